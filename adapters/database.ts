@@ -40,7 +40,7 @@ export interface DatabaseTransport extends Transport {
    * lock before the transaction has ended. PostgreSQL ends a transaction that is idle for longer than the lease's ttl.
    *
    * @param db Your program's client of the same database: a pool of pg, postgres.js 4, Drizzle, Kysely, Knex or Prisma.
-   *   Under Kysely a cut connection ends the process without `pool.on("connect", (c) => c.on("error", () => {}))`.
+   *   Beside Kysely over pg give the locks a pool of pg, too: otherwise a cut connection ends the process.
    * @param lease Holders of a shared lock count as one: others may still join them.
    * @param callback Gets the client's own transaction. Only what it sends through that is guarded.
    * @returns What the callback returned, after the commit.
@@ -100,7 +100,12 @@ export function database(client: object, { table: name, wakeups = true }: Databa
       return steps.run(keys[0] as string, (store) => twin(store, keys as [string, string], args));
     },
     transaction: async (db, lease, callback, options) =>
-      transaction(db, { speaks: known.speaks, guard: guard(lease), lease }, callback as never, options) as never,
+      transaction(
+        db,
+        { client, speaks: known.speaks, guard: guard(lease), lease },
+        callback as never,
+        options,
+      ) as never,
     guard,
     schema: dialect.schema,
   };

@@ -1,7 +1,8 @@
 import { LockLostError, LockOptionsError } from "../../src/api/errors.ts";
 import type { SharedLease } from "../../src/api/lease.ts";
 import { readObject, rejectOption } from "../../src/core/settings.ts";
-import { type Client, methodCheck, surviveErrors } from "./clients.ts";
+import { type Client, methodCheck } from "./clients.ts";
+import { type BoundKysely, borrow, compiled, type PgConnection, type PgPool, protect } from "./connections.ts";
 import { quoted } from "./dialect.ts";
 import { codeOf } from "./errors.ts";
 import { pause, TRIES } from "./table.ts";
@@ -33,33 +34,30 @@ type Run = (text: string) => PromiseLike<unknown>;
 /** Runs in a transaction. */
 type Work = (tx: unknown, run: Run) => Promise<unknown>;
 
-type Method = (...args: unknown[]) => PromiseLike<{ command?: string }>;
-type Tx = Record<"$executeRawUnsafe" | "unsafe" | "executeQuery" | "raw" | "execute" | "query" | "release", Method> & {
-  session?: { client?: Tx };
+type Method = (statement: unknown) => PromiseLike<unknown>;
+type Tx = Record<"$executeRawUnsafe" | "unsafe" | "executeQuery" | "raw" | "execute", Method> & {
+  session?: { client?: unknown };
   isCompleted?(): boolean;
 };
 type Open = (work?: (tx: Tx) => unknown) => Promise<unknown> & { execute: Open };
 
 /** The members of all clients. Each has a few of them. */
-type Members = Record<"$transaction" | "begin" | "transaction", Open> & {
-  connect(): Promise<Tx>;
+interface Members extends PgPool, Record<"$transaction" | "begin" | "transaction", Open> {
+  connection(): { execute(work: (bound: Members & BoundKysely) => unknown): Promise<unknown> };
   isTransaction?: boolean;
-  $client?: { escapeLiteral?: unknown };
-};
+  session?: { client: PgPool };
+}
 
 const ROLLED_BACK = "PostgreSQL rolled the transaction back, as a statement in it failed. Do not catch its error.";
 
 /** How this client opens a transaction. */
-function openerOf(given: object): (work: Work) => Promise<unknown> {
+function openerOf(given: object, locksClient: object): (work: Work) => Promise<unknown> {
   const db = given as Members;
   const has = methodCheck(given);
   if (db?.isTransaction || has("rollback") || (has("$transaction") && !has("$connect")))
     throw new LockOptionsError(
       "transaction() opens a transaction itself. In one that is open run store.guard(lease) first.",
     );
-  // The commit of one transaction would end the guard of another.
-  if (db?.$client?.escapeLiteral)
-    throw new LockOptionsError("transaction() needs a connection to itself. Give Drizzle a Pool of pg, not a Client.");
   if (has("$transaction"))
     return (work) => db.$transaction((tx) => checked(work, tx, (text) => tx.$executeRawUnsafe(text)));
   if (has("begin", "unsafe"))
@@ -71,30 +69,15 @@ function openerOf(given: object): (work: Work) => Promise<unknown> {
         if (Array.isArray(result)) await Promise.all(result.filter((each) => each instanceof Promise));
         return result;
       });
-  if (has("transaction", "selectFrom")) {
-    const compiled = (sql: string) => ({
-      sql,
-      parameters: [],
-      queryId: { queryId: "holdfast" },
-      query: { kind: "RawNode", sqlFragments: [sql], parameters: [] },
-    });
-    return (work) => db.transaction().execute((tx) => checked(work, tx, (text) => tx.executeQuery(compiled(text))));
-  }
-  if (has("transaction", "raw")) return (work) => db.transaction((tx) => checked(work, tx, (text) => tx.raw(text)));
-  if (has("transaction", "execute", "select") && !has("batch"))
+  if (has("transaction", "selectFrom"))
     return (work) =>
-      db.transaction((tx) => {
-        const { session } = tx;
-        const run = () => checked(work, tx, (text) => tx.execute(text));
-        refusePostgresJs3(session?.client);
-        if (!session?.client?.release) return run();
-        // Over a pool of pg, Drizzle makes a session for each transaction.
-        return lend(session.client, (lent) => {
-          session.client = lent;
-          return run();
-        });
+      db.connection().execute(async (bound) => {
+        await protect(bound, locksClient);
+        return bound.transaction().execute((tx) => checked(work, tx, (text) => tx.executeQuery(compiled(text))));
       });
-  if (has("connect", "Client")) return (work) => inPool(db, work);
+  if (has("transaction", "raw")) return (work) => db.transaction((tx) => checked(work, tx, (text) => tx.raw(text)));
+  if (has("transaction", "execute", "select") && !has("batch")) return (work) => inDrizzle(db, work);
+  if (has("connect", "Client")) return (work) => borrow(db, (tx) => inPg(tx, work));
   throw new LockOptionsError(
     "transaction() takes a pool of pg, postgres.js, Drizzle, Kysely, Knex or Prisma. In any other transaction or batch run store.guard(lease) first.",
   );
@@ -122,49 +105,36 @@ async function checked(work: Work, tx: Tx, run: Run): Promise<unknown> {
   return result;
 }
 
-/**
- * Lends a connection of pg that refuses statements once the work has ended: when one branch of a Promise.all fails, the
- * others go on, and pg would run their statements after the rollback, unguarded.
- */
-async function lend(client: Tx, work: (lent: Tx) => Promise<unknown>): Promise<unknown> {
-  surviveErrors(client);
-  let hasEnded = false;
-  const query: Method = (...args) =>
-    // Drizzle ends its transaction over the lent connection.
-    hasEnded && !/^(commit|rollback)$/i.test(Object(args[0]).text)
-      ? Promise.reject(new Error("This transaction has ended. Await its statements in the callback."))
-      : client.query(...args);
-  try {
-    return await work(new Proxy(client, { get: (_, key) => (key === "query" ? query : Reflect.get(client, key)) }));
-  } finally {
-    hasEnded = true;
+function inDrizzle(db: Members, work: Work): Promise<unknown> {
+  const { session } = db;
+  const clientHas = methodCheck(session?.client);
+  // The commit of one transaction would end the guard of another.
+  if (clientHas("escapeLiteral"))
+    throw new LockOptionsError("transaction() needs a connection to itself. Give Drizzle a Pool of pg, not a Client.");
+  function run(tx: Tx): Promise<unknown> {
+    refusePostgresJs3(tx.session?.client);
+    return checked(work, tx, (text) => tx.execute(text));
   }
+  if (!session || !clientHas("connect", "Client")) return db.transaction(run);
+  // A connection that Drizzle takes from the pool itself is never returned if BEGIN fails.
+  return borrow(session.client, (value) => Object.create(session, { client: { value } }).transaction(run));
 }
 
-async function inPool(pool: Members, work: Work): Promise<unknown> {
-  const tx = await pool.connect();
-  let isBroken = false;
+async function inPg(tx: PgConnection, work: Work): Promise<unknown> {
   try {
-    const result = await lend(tx, async (lent) => {
-      await lent.query("BEGIN");
-      return work(lent, (text) => lent.query(text));
-    });
+    await tx.query("BEGIN");
+    const result = await work(tx, (text) => tx.query(text));
     if ((await tx.query("COMMIT")).command === "COMMIT") return result;
     throw new Error(ROLLED_BACK);
   } catch (error) {
-    isBroken = await tx.query("ROLLBACK").then(
-      () => false,
-      () => true,
-    );
+    await tx.query("ROLLBACK").catch(() => {});
     throw error;
-  } finally {
-    void tx.release(isBroken);
   }
 }
 
 export async function transaction(
   db: object,
-  { speaks, guard, lease }: { speaks: Client["speaks"]; guard: string; lease: SharedLease },
+  { client, speaks, guard, lease }: { client: object; speaks: Client["speaks"]; guard: string; lease: SharedLease },
   callback: (tx: unknown) => unknown,
   options: TransactionOptions = {},
 ): Promise<unknown> {
@@ -176,7 +146,7 @@ export async function transaction(
   const { isolation } = readObject(options, "options", ["isolation"]) as TransactionOptions;
   if (isolation !== undefined && !/^(read committed|repeatable read|serializable)$/.test(isolation))
     rejectOption("isolation", isolation, '"read committed", "repeatable read" or "serializable"');
-  const open = openerOf(db);
+  const open = openerOf(db, client);
   for (let tries = 0; ; tries++) {
     let hasPassed = false;
     try {

@@ -2,6 +2,7 @@ import { drizzle as overPg } from "drizzle-orm/node-postgres";
 import { drizzle as overPostgresJs } from "drizzle-orm/postgres-js";
 import knex from "knex";
 import { Kysely, PostgresDialect, sql } from "kysely";
+import * as older from "kysely27";
 import postgres from "postgres";
 import type { TransactionOf } from "../../adapters/database.ts";
 import { poolAt } from "./guard-bench.ts";
@@ -51,16 +52,18 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
       (tx, text) => tx.execute(text),
       (db) => db.$client.end(),
     ),
-  Kysely(url) {
-    const pool = poolAt(url, 1);
-    // Kysely hides its connection, so the program has to listen.
-    pool.on("connect", (client) => client.on("error", () => {}));
-    return builder(
-      new Kysely({ dialect: new PostgresDialect({ pool }) }),
+  Kysely: (url) =>
+    builder(
+      new Kysely({ dialect: new PostgresDialect({ pool: poolAt(url, 1) }) }),
       (tx, text) => sql.raw(text).execute(tx),
       (db) => db.destroy(),
-    );
-  },
+    ),
+  "Kysely 0.27": (url) =>
+    builder(
+      new older.Kysely({ dialect: new older.PostgresDialect({ pool: poolAt(url, 1) }), log() {} }),
+      (tx, text) => older.sql.raw(text).execute(tx),
+      (db) => db.destroy(),
+    ),
   Knex: (connection) =>
     builder(
       knex({ client: "pg", connection, pool: { min: 0, max: 1 }, log: { warn() {} } }),

@@ -1,5 +1,6 @@
-// Has PostgreSQL cut a guarded transaction of each client, goes on writing, and prints what came of it.
+// Cuts a guarded transaction of each client, goes on writing, and prints what came of it.
 import { setTimeout as sleep } from "node:timers/promises";
+import { startTcpProxy } from "../support/tcp-proxy.ts";
 import { BUILDERS } from "./builders.ts";
 import { guardBench } from "./guard-bench.ts";
 
@@ -11,8 +12,18 @@ const ending = (call: Promise<unknown>) =>
     () => "rejected",
   );
 
+let cutsAtBegin = false;
+const { host, hostname, port } = new URL(url);
+const proxy = await startTcpProxy(Number(port), hostname, (bytes) => {
+  if (cutsAtBegin && /begin/i.test(`${bytes}`)) proxy.cut();
+});
+
 for (const [client, connect] of Object.entries(BUILDERS)) {
-  const { db, run, end } = connect(url);
+  const { db, run, end } = connect(url.replace(host, `127.0.0.1:${proxy.port}`));
+  cutsAtBegin = true;
+  const opening = await ending(locks.request(client, (lease) => store.transaction(db, lease, () => {})));
+  console.log(`${client}, opening: call ${opening}`);
+  cutsAtBegin = false;
   for (const moment of ["idle", "busy"]) {
     const lease = await locks.acquire(`cut ${client} ${moment}`);
     const write = (tx: unknown) => ending(run(tx, "INSERT INTO notes VALUES ('cut')"));
@@ -35,4 +46,4 @@ for (const [client, connect] of Object.entries(BUILDERS)) {
   }
   await end();
 }
-await close();
+await Promise.all([close(), proxy.close()]);

@@ -3,18 +3,19 @@ import { DatabaseSync } from "node:sqlite";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { drizzle, type NodePgDatabase } from "drizzle-orm/node-postgres";
-import type { PostgresJsDatabase } from "drizzle-orm/postgres-js";
+import { drizzle as overPostgresJs, type PostgresJsDatabase } from "drizzle-orm/postgres-js";
 import type { Knex } from "knex";
-import type { Kysely, Transaction } from "kysely";
-import { Client, type Pool, type PoolClient } from "pg";
+import { Kysely, PostgresDialect, type Transaction } from "kysely";
+import { Client, Pool, type PoolClient } from "pg";
 import type { Sql, TransactionSql } from "postgres";
-import { afterAll, beforeEach, describe, expect, expectTypeOf, test } from "vitest";
+import postgres3 from "postgres3";
+import { afterAll, beforeEach, describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
 import { database, type TransactionOf } from "../../adapters/database.ts";
 import { type Lease, LockOptionsError } from "../../src/index.ts";
 import { failsWith, outcome } from "../support/outcome.ts";
 import { startPostgres } from "../support/postgres.ts";
 import { BUILDERS } from "./builders.ts";
-import { guardBench, LEVELS } from "./guard-bench.ts";
+import { guardBench, LEVELS, poolAt } from "./guard-bench.ts";
 
 const server = await startPostgres();
 const { pool, store, locks, close } = guardBench(server.url);
@@ -77,6 +78,17 @@ describe.each([...clients])("%s", (_, { db, run }) => {
     expect(await written()).toBe(0);
   });
 
+  test("runs no statement of a branch that outlives the callback", async () => {
+    let branch: Promise<unknown> | undefined;
+    const call = store.transaction(db, lease, (tx) => {
+      branch = run(tx, "SELECT pg_sleep(0.01)::text").then(() => run(tx, WRITE));
+      return Promise.all([branch, Promise.reject(new Error("of another branch"))]);
+    });
+    await expect(call).rejects.toThrow("of another branch");
+    await expect(branch?.catch((error) => Promise.reject(error.cause ?? error))).rejects.toThrow(/transaction/i);
+    expect(await written()).toBe(0);
+  });
+
   test("refuses a late holder", async () => {
     await locks.forceRelease(lease.name);
     const error = await failsWith("LOST", store.transaction(db, lease, never));
@@ -92,17 +104,28 @@ describe.each([...clients])("%s", (_, { db, run }) => {
   });
 });
 
-const OVER_PG = [...clients].filter(([name]) => /\bpg$/.test(name));
+test("Kysely leaves the class of pg's connections as it was, and costs one more statement once", async () => {
+  const { query } = Client.prototype;
+  let statements = 0;
+  const dialect = new PostgresDialect({ pool: poolAt(server.url, 1) });
+  await using db = new Kysely({ dialect, log: () => void statements++ });
+  await store.transaction(db, lease, () => expect(Client.prototype.query).toBe(query));
+  const first = statements;
+  await store.transaction(db, lease, () => {});
+  expect(statements - first).toBe(first - 1);
+});
 
-test.each(OVER_PG)("%s runs no statement of a branch that outlives the callback", async (_, { db, run }) => {
-  let branch: Promise<unknown> | undefined;
+test("a connection goes back to its pool, unless its rollback was not confirmed", async () => {
+  const db = new Pool({ connectionString: server.url });
+  onTestFinished(() => db.end());
+  await expect(store.transaction(db, lease, (tx) => tx.query("SELECT 1 / 0"))).rejects.toThrow("division");
+  expect(db.idleCount).toBe(1);
   const call = store.transaction(db, lease, (tx) => {
-    branch = run(tx, "SELECT").then(() => run(tx, WRITE));
-    return Promise.all([branch, Promise.reject(new Error("of another branch"))]);
+    Object(tx).connectionParameters.query_timeout = 1;
+    return tx.query("SELECT pg_sleep(600)");
   });
-  await expect(call).rejects.toThrow("of another branch");
-  await expect(branch?.catch((error) => Promise.reject(error.cause ?? error))).rejects.toThrow("transaction has ended");
-  expect(await written()).toBe(0);
+  await expect(call).rejects.toThrow("timeout");
+  expect(db.totalCount).toBe(0);
 });
 
 test("postgres.js sends an array of statements, as in its own transactions", async () => {
@@ -130,9 +153,11 @@ test("a wrong call is refused with advice", async () => {
   await refuses(database(file).transaction(file, lease, never), /In SQLite run store\.guard/);
 });
 
-test("a client with the methods of postgres.js 3 is refused", async () => {
-  const db = { unsafe: never, begin: (work: (tx: object) => unknown) => work({ unsafe: never, savepoint: never }) };
-  await refuses(store.transaction(db, lease, never), /Update to postgres\.js 4/);
+test("postgres.js 3 is refused, also under Drizzle", async () => {
+  const sql = postgres3(server.url, { max: 1 });
+  onTestFinished(() => sql.end());
+  for (const db of [sql, overPostgresJs(sql as never)])
+    await refuses(store.transaction(db, lease, never), /Update to postgres\.js 4/);
 });
 
 test("tx has the type of the client's own transaction", () => {
@@ -152,6 +177,10 @@ test("a cut connection neither ends the process nor lets a later statement run u
   const { stdout } = await promisify(execFile)(process.execPath, [child, server.url], { timeout: 100_000 });
   const expected = "call rejected, statement rejected, 0 written, next call resolved";
   expect(stdout.trim().split("\n")).toEqual(
-    [...clients.keys()].flatMap((client) => [`${client}, idle: ${expected}`, `${client}, busy: ${expected}`]),
+    [...clients.keys()].flatMap((client) => [
+      `${client}, opening: call rejected`,
+      `${client}, idle: ${expected}`,
+      `${client}, busy: ${expected}`,
+    ]),
   );
 });
