@@ -6,6 +6,7 @@ import * as older from "kysely27";
 import postgres from "postgres";
 import type { TransactionOf } from "../../adapters/database.ts";
 import { poolAt } from "./guard-bench.ts";
+import { prismaAt } from "./support/prisma.ts";
 
 /** A client that `transaction` takes. It has one connection, so that a test hangs if that is not returned. */
 export interface Builder {
@@ -63,6 +64,12 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
       new older.Kysely({ dialect: new older.PostgresDialect({ pool: poolAt(url, 1) }), log() {} }),
       (tx, text) => older.sql.raw(text).execute(tx),
       (db) => db.destroy(),
+    ),
+  Prisma: (url) =>
+    builder(
+      prismaAt(url),
+      (tx, text) => tx.$queryRawUnsafe(text),
+      (db) => db.$disconnect(),
     ),
   Knex: (connection) =>
     builder(

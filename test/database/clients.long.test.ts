@@ -19,7 +19,7 @@ afterAll(async () => {
 });
 
 describe.each([false, true])("fair: %s", (fair) => {
-  for (const kind of POSTGRES) conformsOver(kind, () => server.url, /^/, fair);
+  for (const kind of [...POSTGRES, "postgres.js 3"] as const) conformsOver(kind, () => server.url, /^/, fair);
   for (const kind of SQLITE) conformsOver(kind, () => `${folder.path}/locks`, /^/, fair);
   conformsOverD1(useD1(), /^/, fair);
 });

@@ -10,6 +10,7 @@ import { Client, Pool, type PoolClient } from "pg";
 import type { Sql, TransactionSql } from "postgres";
 import postgres3 from "postgres3";
 import { afterAll, beforeEach, describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
+import { codeOf } from "../../adapters/database/errors.ts";
 import { database, type TransactionOf } from "../../adapters/database.ts";
 import { type Lease, LockOptionsError } from "../../src/index.ts";
 import { failsWith, outcome } from "../support/outcome.ts";
@@ -74,7 +75,9 @@ describe.each([...clients])("%s", (_, { db, run }) => {
   });
 
   test("rejects if the commit fails", async () => {
-    await expect(store.transaction(db, lease, (tx) => run(tx, `${WRITE}, ('a')`))).rejects.toThrow(/duplicate|commit/);
+    await expect(store.transaction(db, lease, (tx) => run(tx, `${WRITE}, ('a')`))).rejects.toThrow(
+      /duplicate|commit|Unique/,
+    );
     expect(await written()).toBe(0);
   });
 
@@ -99,8 +102,7 @@ describe.each([...clients])("%s", (_, { db, run }) => {
     store.transaction(db, lease, (tx) => refuses(store.transaction(tx, lease, never), /store\.guard/)));
 
   test("the guard refuses outside a transaction", async () => {
-    const error = Object((await outcome(run(db, store.guard(lease)))).error);
-    expect(error.code ?? error.cause.code).toBe("HF002");
+    expect(codeOf((await outcome(run(db, store.guard(lease)))).error)).toBe("HF002");
   });
 });
 

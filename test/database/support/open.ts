@@ -12,6 +12,7 @@ export const OPEN = {
   pg: (url: string): Pool => new (require("pg").Pool)({ connectionString: url, max: 2 }),
   "postgres.js": (url: string): Sql =>
     (require("postgres").default ?? require("postgres"))(url, { max: 2, onnotice() {} }),
+  "postgres.js 3": (url: string): Sql => require("postgres3")(url, { max: 2, onnotice() {} }),
   "node:sqlite": (file: string): DatabaseSync => new (require("node:sqlite").DatabaseSync)(file),
   "better-sqlite3": (file: string): DatabaseSync => new (require("better-sqlite3"))(file),
   libSQL: (file: string): Client => require("@libsql/client").createClient({ url: `file:${file}` }),

@@ -1,0 +1,59 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
+import { database } from "../../adapters/database.ts";
+import { createLocks } from "../../src/index.ts";
+import { outage } from "../support/outcome.ts";
+import { startPostgres } from "../support/postgres.ts";
+import { until } from "../support/redis-process.ts";
+import { startTcpProxy } from "../support/tcp-proxy.ts";
+import { Clients } from "./support/open.ts";
+
+const server = await startPostgres("wal_level=logical", "max_connections=400");
+const clients = new Clients();
+afterEach(() => clients.close());
+afterAll(() => server.stop());
+
+test("replication of all tables goes on after a refused lock, and after the error's advice", async () => {
+  const admin = clients.open("pg", server.url);
+  async function newDatabase(name: string) {
+    await admin.query(`CREATE DATABASE ${name}`);
+    const pool = clients.open("pg", server.url.replace(/postgres$/, name));
+    await pool.query("CREATE TABLE notes (id int)");
+    return pool;
+  }
+  const [publisher, subscriber] = [await newDatabase("publisher"), await newDatabase("subscriber")];
+  async function replicates(id: number): Promise<void> {
+    await publisher.query(`INSERT INTO notes VALUES (${id})`);
+    const hasArrived = async () => !!(await subscriber.query(`SELECT FROM notes WHERE id = ${id}`)).rowCount;
+    await until(hasArrived, "the replication stopped");
+  }
+  await publisher.query("CREATE PUBLICATION everything FOR ALL TABLES");
+  // Within one server a subscription cannot make its slot itself.
+  await publisher.query("SELECT pg_create_logical_replication_slot('everything', 'pgoutput')");
+  const { port } = (await admin.query("SHOW port")).rows[0];
+  await subscriber.query(`CREATE SUBSCRIPTION everything
+    CONNECTION 'postgres://postgres@127.0.0.1:${port}/publisher' PUBLICATION everything WITH (create_slot = false)`);
+  await replicates(1);
+
+  await using locks = createLocks(database(publisher));
+  const { message } = await outage(locks.acquire("a"), /a publication/, /at each subscriber first/);
+  await replicates(2);
+  for (const db of [subscriber, publisher]) await db.query(message.split("\n\n")[1] ?? "");
+  await locks.request("a", () => {});
+  await replicates(3);
+});
+
+test("a distant holder keeps its lock while a hundred near clients wait, and each gets its turn", async () => {
+  const proxy = await startTcpProxy(server.port, server.host);
+  onTestFinished(() => proxy.close());
+  proxy.delay(40);
+  const locksAt = (url: string) => createLocks(database(clients.open("pg", url)), { ttl: "9s", wait: "100s" });
+  await using distant = locksAt(`postgres://postgres@127.0.0.1:${proxy.port}/postgres`);
+  const near = Array.from({ length: 100 }, () => locksAt(server.url));
+  const turns = await distant.request("b", async () => {
+    const waits = near.map((locks) => locks.request("b", ({ fence }) => fence).finally(() => locks.close()));
+    await sleep(20_000);
+    return waits;
+  });
+  expect(new Set(await Promise.all(turns)).size).toBe(100);
+});
