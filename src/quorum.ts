@@ -35,7 +35,7 @@ export interface QuorumOptions {
   maxTtl?: Duration | undefined;
 }
 
-/** Several independent stores, for `createLocks`. {@link quorum} makes them one. */
+/** Several independent stores, for `createLocks` of the same version of holdfast. {@link quorum} makes them one. */
 export interface Quorum {
   /** How many stores there are. */
   readonly size: number;

@@ -71,7 +71,7 @@ export class Draft implements Store {
   }
 
   /** Runs a step, and returns its reply. Returns nothing and changes nothing if it grants the lock, but may not. */
-  run(step: Step, mayGrant: boolean): { reply: unknown } | undefined {
+  run(step: Step, { mayGrant }: { mayGrant: boolean }): { reply: unknown } | undefined {
     const [entries, messages, kind] = [new Map(this.#entries), [...this.#messages], this.#kind];
     const [holder, fence] = this.#grant();
     const reply = step(this);
@@ -90,13 +90,13 @@ export class Draft implements Store {
   runWithoutGrant(step: Step): { reply: unknown } | undefined {
     if (this.#live(LOCK)) this.#disguise.set(LINE, ["", 0]);
     else this.#disguise.set(LOCK, [".", this.#now + GUARDED]);
-    const ran = this.run(step, false);
+    const ran = this.run(step, { mayGrant: false });
     this.#disguise.clear();
     return ran;
   }
 
   /** `insists`: a change of more than the line goes ahead of changes of the line alone, whose waiters restore them. */
-  change(insists: boolean): Change | undefined {
+  change({ insists }: { insists: boolean }): Change | undefined {
     if (!this.#kind) return undefined;
     const from = Number(this.#row.version ?? 0);
     const living = [...this.#entries].filter(([prefix]) => this.#live(prefix));

@@ -19,6 +19,7 @@ export const isMissing = (error: unknown): boolean => /^(42P01|3F000) |no such t
 /** Of several processes that make the table at once, all but one get such an error. */
 export const isMadeByAnother = (error: unknown): boolean => /^(23505|42P06|42P07|42710) /.test(said(error));
 
+const RIGHTS = "this user USAGE on the schema of the locks, and SELECT, INSERT, UPDATE and DELETE on their table";
 const SMALLER = "Take a shorter name, or leave a smaller result";
 
 /** Takes an error that has its advice. */
@@ -29,7 +30,7 @@ const ADVICE: readonly (readonly [pattern: RegExp, hint: string, passing?: boole
   [/^28\w+ |SASL/, "Check the user and the password"],
   [/^3D000|file is not a database/, "Check the name of the database"],
   [/^42501 .*row-level/, "Disable row level security on the table of the locks"],
-  [/^42501/, "Grant this user USAGE on the schema of the locks, and SELECT, INSERT, UPDATE and DELETE on their table"],
+  [/^42501/, `Grant ${RIGHTS}`],
   [/^42703|no such column/, "Another table has this name: choose one by the option table"],
   [/^54000|TOOBIG|too big/, SMALLER],
   [/readonly database/, "Open the file for writing"],
@@ -49,8 +50,7 @@ export function explained(error: unknown): unknown {
 /** The error of a caller that may not make the table. It has the SQL. */
 export function notMade(error: unknown, schema: string): unknown {
   const where = { HF003: "at each subscriber first, and then here", "42501": "as a user who may" }[codeOf(error)];
-  const rights = "Then grant this user USAGE on the schema, and SELECT, INSERT, UPDATE and DELETE on the table";
   return where
-    ? unusable(describe(error), `Make the table of the locks ${where}:\n\n${schema}\n${rights}`)
+    ? unusable(describe(error), `Make the table of the locks ${where}:\n\n${schema}\nThen grant ${RIGHTS}`)
     : explained(error);
 }

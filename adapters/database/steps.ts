@@ -5,7 +5,7 @@ import { pause, type Table, TRIES } from "./table.ts";
 /** How long steps wait for those before them, in milliseconds: a connection may hang. */
 const PATIENCE = 1000;
 
-/** How often a renewal, a release or a grant begins anew for waiters. Many of them could keep a distant holder out for ever. */
+/** After so many conflicts a step overwrites changes of the line. Otherwise many waiters could starve a distant holder. */
 const YIELDS = 4;
 
 type Replies = Promise<({ reply: unknown } | undefined)[]>;
@@ -66,8 +66,9 @@ export class Steps {
       const row = await this.#table.read(lock);
       const draft = new Draft(lock, row ?? { time: 0 });
       // One refusal may come from a grant that another caller is just writing.
-      const replies = steps.map((step) => draft.run(step, refusals < 2) ?? draft.runWithoutGrant(step));
-      const change = draft.change(tries >= YIELDS);
+      const mayGrant = refusals < 2;
+      const replies = steps.map((step) => draft.run(step, { mayGrant }) ?? draft.runWithoutGrant(step));
+      const change = draft.change({ insists: tries >= YIELDS });
       if (!change) return replies;
       // Only a write makes the table: whoever is on call just wants to look.
       const outcome = await (row ? this.#table.write(lock, change) : this.#table.create());

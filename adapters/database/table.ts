@@ -35,7 +35,7 @@ export class Table {
   /** Resolves to nothing if the row has changed since it was read. */
   async write(lock: string, change: Change): Promise<"written" | "guarded" | undefined> {
     const rows = await this.#send<{ outcome?: "written" | "guarded" }>(...this.#dialect.write(rowKeyOf(lock), change));
-    // The next new row tries again.
+    // Awaited, as the client may be closed after this step. If it fails, a later row tries again.
     if (!change.from && Math.random() * SWEEP < 1) await this.#query(this.#dialect.sweep, []).catch(() => {});
     return rows?.[0]?.outcome;
   }
