@@ -31,6 +31,8 @@ export interface Dialect {
   list: string;
   /** Deletes up to a hundred rows that have expired. */
   sweep: string;
+  /** Takes the key of a free lock. Ends its guarded transactions whose client froze within a statement: a row for each. */
+  endFrozen?: string;
   guard(guarded: Guarded): string;
 }
 

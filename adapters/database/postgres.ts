@@ -1,6 +1,8 @@
 import { type Dialect, type Guarded, hexOf, quoted } from "./dialect.ts";
 
 const NOW = "floor(extract(epoch FROM statement_timestamp()) * 1000)::bigint";
+/** "hold" in ASCII. By the advisory lock (MARK, ttl) a guarded transaction shows its ttl to other sessions. */
+const MARK = 1752132708;
 const literal = (text: string) => `convert_from(decode('${hexOf(text)}', 'hex'), 'UTF8')`;
 
 /** Without its schema two users with different search paths would lock in two tables. */
@@ -41,12 +43,21 @@ FROM allowed`;
   const update = write(`UPDATE ${table} SET (${columns}) = (${values})
   WHERE key = $1::text AND version = $2::text::bigint AND $11::text::bigint IN (revision, -1) AND (SELECT ok FROM allowed)`);
 
+  // The idle limit does not run while a statement waits for its values, or for the client to read its result.
+  const held = "FROM pg_locks WHERE pid = session.pid AND locktype = 'advisory' AND granted";
+  const endFrozen = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity AS session
+WHERE datname = current_database() AND state = 'active' AND wait_event IN ('ClientRead', 'ClientWrite')
+  AND NOT EXISTS (SELECT FROM ${table} WHERE key = $1::text AND expires >= ${NOW})
+  AND ${advisory("$1::text")} IN (SELECT (classid::bigint << 32) | objid::bigint ${held} AND objsubid = 1)
+  AND now() - state_change > (SELECT min(objid::bigint) * interval '1 ms' ${held} AND objsubid = 2 AND classid = ${MARK})`;
+
   function guard({ keys, names, fence, ttl }: Guarded): string {
     const rows = `FROM ${table} WHERE key IN (${keys.map(literal).join(", ")})`;
     const late = `This lease is not the last one of ${quoted(names)} in ${name}`;
     return `DO $holdfast$ DECLARE inside text; here text; setting text; BEGIN
 ${IN_A_TRANSACTION}
 ${limitIdleTime(ttl)}
+PERFORM pg_try_advisory_xact_lock_shared(${MARK}, ${ttl});
 ${keys.map((key) => `PERFORM pg_advisory_xact_lock_shared(${advisory(literal(key))});`).join("\n")}
 ${seeLatest(rows)}
 IF (SELECT count(*) ${rows} AND fence = ${fence}) < ${keys.length} THEN
@@ -75,6 +86,7 @@ FROM (SELECT) AS one LEFT JOIN ${table} ON key = $1::text`,
     ],
     list: `SELECT key FROM ${table} WHERE starts_with(key, $1::text) AND expires >= ${NOW}`,
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table} WHERE lives < ${NOW} LIMIT 100 FOR UPDATE SKIP LOCKED)`,
+    endFrozen,
     guard,
   };
 }

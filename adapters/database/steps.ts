@@ -74,6 +74,7 @@ export class Steps {
       const outcome = await (row ? this.#table.write(lock, change) : this.#table.create());
       if (outcome === "written") return replies;
       refusals = outcome === "guarded" ? refusals + 1 : 0;
+      if (refusals === 2 && (await this.#table.endFrozen(lock))) refusals = 0;
       if (tries) await pause(tries);
     }
     const hint =

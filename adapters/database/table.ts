@@ -40,6 +40,12 @@ export class Table {
     return rows?.[0]?.outcome;
   }
 
+  /** Whether it ended the guarded transaction of a frozen client. A user who may not do that goes on waiting. */
+  async endFrozen(lock: string): Promise<boolean> {
+    const text = this.#dialect.endFrozen;
+    return !!text && (await this.#query(text, [rowKeyOf(lock)]).catch(() => [])).length > 0;
+  }
+
   /** The keys of the locks under a prefix. */
   async list(prefix: string): Promise<string[]> {
     const rows = await this.#send<{ key: string }>(this.#dialect.list, [rowKeyOf(prefix)]);

@@ -26,7 +26,7 @@ locks.acquire("line", { fair: true, wait: "10m", owner: "waiter" }).catch(() => 
 await until(async () => (await locks.query("line")).waiting === 1, "nobody waited");
 
 const NUMBER =
-  "SELECT classid::bigint << 32 | objid::bigint AS number FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()";
+  "SELECT classid::bigint << 32 | objid::bigint AS number FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 1 AND pid = pg_backend_pid()";
 const recorded = {
   schemas: { postgres: store.schema, sqlite: database(new DatabaseSync(":memory:")).schema },
   advisory: await store.transaction(pool, held, async (tx) => (await tx.query(NUMBER)).rows[0].number),

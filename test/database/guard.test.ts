@@ -3,11 +3,13 @@
 //   between the snapshot and the guard: the row is newer than the snapshot;
 //   during the guard, not yet committed: the guard waits for the advisory lock;
 //   after the guard, also if it read the row before: the grant does not get the advisory lock.
+import { setTimeout as sleep } from "node:timers/promises";
 import { Client, type PoolClient } from "pg";
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { database } from "../../adapters/database.ts";
 import { type AcquireOptions, createLocks, type Lease, type SharedLease } from "../../src/index.ts";
 import { instrument } from "../../src/otel.ts";
+import { read } from "../docs/markdown.ts";
 import { failsWith } from "../support/outcome.ts";
 import { startPostgres } from "../support/postgres.ts";
 import { until } from "../support/redis-process.ts";
@@ -323,6 +325,12 @@ describe("the idle limit", () => {
     }
   });
 
+  test("shows in pg_locks, where the manual's statement finds the transaction", async () => {
+    await guarded(await locks.acquire(name));
+    const [text = ""] = /SELECT pid[^`]+/.exec(read("docs/database.md")) ?? [];
+    expect((await pool.query(text)).rowCount).toBe(1);
+  });
+
   test.each(["freezes", "dies during a statement"])("frees the name of a client that %s", async (fate) => {
     const lease = locks.restore({ ...(await expired()).handOver(), ttl: 100 });
     const client = new Client(server.url).on("error", () => {});
@@ -338,4 +346,60 @@ describe("the idle limit", () => {
     await expect(client.query("COMMIT")).rejects.toThrow();
     await client.end();
   });
+});
+
+// PostgreSQL's idle limit does not run within a statement.
+describe.each([
+  ["before it has read a large result", "ClientWrite"],
+  ["before it sends the values, which postgres.js does in a second message", "ClientRead"],
+])("a client that freezes %s", (_, event) => {
+  /** Resolves to a check of whether its transaction is still open. */
+  async function freeze(lease: Lease, ttl: number): Promise<() => Promise<boolean>> {
+    const client = new Client(server.url).on("error", () => {});
+    await client.connect();
+    const { connection } = client;
+    onTestFinished(() => void connection.stream.destroy());
+    const { pid } = (await client.query("SELECT pg_backend_pid() AS pid")).rows[0];
+    const guard = store.guard(locks.restore({ ...lease.handOver(), ttl }));
+    await client.query(`BEGIN; ${guard}; SET LOCAL idle_in_transaction_session_timeout = 0`);
+    connection.stream.pause();
+    if (event === "ClientWrite") connection.query("SELECT repeat('x', 100000) FROM generate_series(1, 10000)");
+    else connection.parse({ name: "", text: "SELECT $1::int", types: [] }, false);
+    const waiting = "SELECT FROM pg_stat_activity WHERE pid = $1 AND state = 'active' AND wait_event = $2";
+    const isOpen = async () => !!(await pool.query(waiting, [pid, event])).rowCount;
+    await until(isOpen, "the statement did not wait for its client");
+    await sleep(100);
+    return isOpen;
+  }
+
+  test("is cut off after its ttl by the next caller of its name, and of no other", async () => {
+    const elsewhere = await freeze(await locks.acquire(`${name}+`), 100);
+    await expire(`${name}+`);
+    const isOpen = await freeze(await expired(), 100);
+    await locks.acquire(name, { wait: "20s" });
+    expect([await isOpen(), await elsewhere()]).toEqual([false, true]);
+  });
+
+  test("is left alone until its statement is as old as its ttl", async () => {
+    await freeze(await expired(), 300_000);
+    await nobodyGetsIt();
+  });
+
+  test("is left alone while its lease lasts", async () => {
+    const isOpen = await freeze(await locks.acquire(name), 100);
+    await failsWith("BACKEND", locks.acquire(name, { steal: true, maxAttempts: 1, wait: 0 }));
+    expect(await isOpen()).toBe(true);
+  });
+});
+
+test("a statement that works for longer than the ttl is left alone", async () => {
+  const lease = locks.restore({ ...(await expired()).handOver(), ttl: 100 });
+  const other = await begin();
+  await other.query("SELECT pg_advisory_xact_lock(1)");
+  const call = codeOf(pool.query(`${store.guard(lease)}; SELECT pg_advisory_xact_lock(1)`));
+  await someWaitFor("advisory");
+  await sleep(100);
+  await nobodyGetsIt();
+  await other.query("COMMIT");
+  expect(await call).toBe("passed");
 });
