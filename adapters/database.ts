@@ -86,7 +86,6 @@ export function database(client: object, { table: name, wakeups = true }: Databa
   const dialect = (known.speaks === "sqlite" ? sqlite : postgres)(name);
   const table = new Table(known.query, dialect);
   const steps = new Steps(table, !!known.sharesProcess);
-  const guard = (lease: SharedLease) => dialect.guard(guardedBy(lease));
   return {
     server: "The database",
     advice: "Check that the database is up, its address, and that the locks have connections of their own",
@@ -99,14 +98,12 @@ export function database(client: object, { table: name, wakeups = true }: Databa
       if (!twin) throw unusable("a database runs holdfast's own scripts only", "Use one version of holdfast");
       return steps.run(keys[0] as string, (store) => twin(store, keys as [string, string], args));
     },
-    transaction: async (db, lease, callback, options) =>
-      transaction(
-        db,
-        { client, speaks: known.speaks, guard: guard(lease), lease },
-        callback as never,
-        options,
-      ) as never,
-    guard,
+    async transaction(db, lease, callback, options): Promise<never> {
+      const guarded = guardedBy(lease);
+      const guarding = { ...guarded, guard: dialect.guard(guarded), client, speaks: known.speaks };
+      return transaction(db, guarding, callback as never, options) as never;
+    },
+    guard: (lease) => dialect.guard(guardedBy(lease)),
     schema: dialect.schema,
   };
 }

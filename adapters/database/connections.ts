@@ -28,6 +28,9 @@ interface Loan<Connection> {
   hasEnded(): boolean;
 }
 
+const ENDED =
+  "This transaction has ended. Await its statements in the callback, and send no COMMIT before the last one.";
+
 /** A text as Kysely takes it. */
 export const compiled = (sql: string): object => ({
   sql,
@@ -45,8 +48,7 @@ function lend<Connection extends object>(connection: Connection, method: keyof C
   const send: Send = (statement, ...more) => {
     const { text, sql } = Object(statement);
     const isEnd = /^(commit|rollback)$/i.test(text ?? sql ?? statement);
-    if (!isEnd && state !== "open")
-      return Promise.reject(new Error("This transaction has ended. Await its statements in the callback."));
+    if (!isEnd && state !== "open") return Promise.reject(Object.assign(new Error(ENDED), { code: "HF002" }));
     const reply = (connection[method] as Send)(statement, ...more);
     if (!isEnd) return reply;
     state = "ending";

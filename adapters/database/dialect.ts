@@ -12,6 +12,7 @@ export type Statement = [text: string, values: string[]];
 export interface Guarded {
   /** The keys of its rows, in one order for all callers. */
   keys: string[];
+  name: string;
   names: readonly string[];
   fence: number;
   ttl: number;
@@ -60,7 +61,7 @@ export function guardedBy(lease: SharedLease): Guarded {
       'The guard cannot enforce a limit. Take the lock alone, or with mode: "shared" and no limit.',
       { lockName: lease.name },
     );
-  const { names = [lease.name], fence } = lease;
+  const { name, names = [name], fence } = lease;
   const prefix = leased.keys.lock.slice(0, -leased.keys.name.length);
-  return { keys: names.map((name) => rowKeyOf(prefix + name)).sort(), names, fence, ttl: leased.ttl };
+  return { keys: names.map((each) => rowKeyOf(prefix + each)).sort(), name, names, fence, ttl: leased.ttl };
 }

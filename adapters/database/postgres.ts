@@ -103,11 +103,12 @@ END IF;`;
 
 /**
  * Ends the transaction of a client that froze, or died during a statement: it would block the name for ever. Never lengthens
- * a limit. PostgreSQL 13 and Windows lack the second setting.
+ * a limit. PostgreSQL 13 and Windows lack the second setting. PGlite hangs for ever when the limit is reached.
  */
 const limitIdleTime = (
   ttl: number,
 ) => `FOREACH setting IN ARRAY ARRAY['idle_in_transaction_session_timeout', 'client_connection_check_interval'] LOOP
+  EXIT WHEN version() LIKE '%emscripten%';
   BEGIN
     IF CAST(current_setting(setting) AS interval) NOT BETWEEN interval '1 ms' AND interval '${ttl} ms' THEN
       PERFORM set_config(setting, '${ttl}', true);

@@ -1,10 +1,9 @@
 import { LockLostError, LockOptionsError } from "../../src/api/errors.ts";
-import type { SharedLease } from "../../src/api/lease.ts";
 import { readObject, rejectOption } from "../../src/core/settings.ts";
 import { type Client, methodCheck } from "./clients.ts";
 import { type BoundKysely, borrow, compiled, type PgConnection, type PgPool, protect } from "./connections.ts";
-import { quoted } from "./dialect.ts";
-import { codeOf } from "./errors.ts";
+import { type Guarded, quoted } from "./dialect.ts";
+import { codeOf, isCut } from "./errors.ts";
 import { pause, TRIES } from "./table.ts";
 
 /** Options of `transaction`. */
@@ -27,6 +26,13 @@ export type TransactionOf<Db> = Db extends {
         : Db extends { connect(work: (error: never, client: infer Pg, done: never) => void): unknown }
           ? NonNullable<Pg>
           : never;
+
+/** A lease, its guard, and the client of its locks. */
+interface Guarding extends Guarded {
+  guard: string;
+  client: object;
+  speaks: Client["speaks"];
+}
 
 /** Sends a text over the connection of a transaction. */
 type Run = (text: string) => PromiseLike<unknown>;
@@ -97,10 +103,11 @@ function refusePostgresJs3(tx: unknown): void {
 async function checked(work: Work, tx: Tx, run: Run): Promise<unknown> {
   const result = await work(tx, run);
   try {
-    // A callback of Knex may end the transaction itself.
+    // The callback may have ended the transaction itself, as Drizzle's migrator does.
     if (!tx.isCompleted?.()) await run("SELECT 1");
   } catch (cause) {
-    throw codeOf(cause) === "25P02" ? new Error(ROLLED_BACK, { cause }) : cause;
+    if (codeOf(cause) === "25P02") throw new Error(ROLLED_BACK, { cause });
+    if (codeOf(cause) !== "HF002") throw cause;
   }
   return result;
 }
@@ -134,7 +141,7 @@ async function inPg(tx: PgConnection, work: Work): Promise<unknown> {
 
 export async function transaction(
   db: object,
-  { client, speaks, guard, lease }: { client: object; speaks: Client["speaks"]; guard: string; lease: SharedLease },
+  { client, speaks, guard, name, names, ttl }: Guarding,
   callback: (tx: unknown) => unknown,
   options: TransactionOptions = {},
 ): Promise<unknown> {
@@ -148,6 +155,7 @@ export async function transaction(
     rejectOption("isolation", isolation, '"read committed", "repeatable read" or "serializable"');
   const open = openerOf(db, client);
   for (let tries = 0; ; tries++) {
+    const began = Date.now();
     let hasPassed = false;
     try {
       return await open(async (tx, run) => {
@@ -157,8 +165,12 @@ export async function transaction(
         return callback(tx);
       });
     } catch (cause) {
+      if (isCut(cause) && Date.now() - began >= ttl)
+        throw new Error(
+          `The transaction lost its connection, probably as it was idle for the lease's ttl, ${ttl} ms. Call slow services before it, or raise ttl.`,
+          { cause },
+        );
       const code = hasPassed ? "" : codeOf(cause);
-      const { name, names = [name] } = lease;
       const message = `This lease is not the last one of ${quoted(names)}, so its transaction did not run. Take the lock again.`;
       if (code === "HF001") throw new LockLostError(message, { lockName: name, reason: "taken", cause });
       // A renewal or a waiter changed the row just after the snapshot was taken.

@@ -17,7 +17,9 @@ export function assertTransport(candidate: unknown): Transport {
   const raw = Object.entries(RAW).find(([method]) => has(method));
   if (raw) throw new LockOptionsError(`This is a raw client: wrap it in the adapter from "holdfast/${raw[1]}".`);
   if (!has("set") || !has("eval")) {
-    throw new LockOptionsError("This is not a transport. Use an adapter, such as holdfast/upstash.");
+    throw new LockOptionsError(
+      "This is not a transport. Use an adapter, such as holdfast/upstash or holdfast/database.",
+    );
   }
   return candidate as Transport;
 }

@@ -19,7 +19,7 @@ import { BUILDERS } from "./builders.ts";
 import { guardBench, LEVELS, poolAt } from "./guard-bench.ts";
 
 const server = await startPostgres();
-const { pool, store, locks, close } = guardBench(server.url);
+const { pool, store, locks, expire, close } = guardBench(server.url);
 const clients = new Map(Object.entries(BUILDERS).map(([name, connect]) => [name, connect(server.url)]));
 afterAll(() => Promise.all([close(), ...[...clients.values()].map(({ end }) => end())]).finally(server.stop));
 await pool.query("CREATE TABLE notes (name text UNIQUE DEFERRABLE INITIALLY DEFERRED)");
@@ -92,6 +92,13 @@ describe.each([...clients])("%s", (_, { db, run }) => {
     expect(await written()).toBe(0);
   });
 
+  test("names the ttl if the callback was idle for that long", async () => {
+    await expire(lease.name);
+    const short = locks.restore({ ...lease.handOver(), ttl: 50 });
+    const call = store.transaction(db, short, (tx) => locks.request(short.name, () => run(tx, WRITE)));
+    await expect(call).rejects.toThrow(/idle for the lease's ttl, 50 ms.*raise ttl/);
+  });
+
   test("refuses a late holder", async () => {
     await locks.forceRelease(lease.name);
     const error = await failsWith("LOST", store.transaction(db, lease, never));
@@ -142,6 +149,11 @@ test("the callback may end the transaction in its client's own way", async () =>
   expect(await written()).toBe(0);
   await store.transaction(clients.get("Knex")?.db as Knex, lease, (tx) => tx.raw(WRITE).then(() => tx.commit()));
   expect(await written()).toBe(1);
+  // As Drizzle's migrator does.
+  await store.transaction(drizzle(pool), lease, (tx) =>
+    tx._.session.transaction((own) => own.execute("DELETE FROM notes")),
+  );
+  expect(await written()).toBe(0);
 });
 
 test("a wrong call is refused with advice", async () => {
