@@ -45,7 +45,7 @@ export interface DatabaseTransport extends Transport {
    * @param callback Gets the client's own transaction. Only what it sends through that is guarded.
    * @returns What the callback returned, after the commit.
    * @throws {LockLostError} if another caller has had the lock since. The callback has not run then.
-   * @throws {LockOptionsError} if `db` is none of these clients, or the lease has no fence, or has a `limit`.
+   * @throws {LockOptionsError} if `db` is none of these clients, or the lease has no fence, has a `limit`, or is of a quorum.
    */
   transaction<Db extends object, Result>(
     db: Db,
@@ -58,7 +58,7 @@ export interface DatabaseTransport extends Transport {
    * opens. It fails if another caller has had the lock since, in PostgreSQL with the code `HF001`; there it also fails
    * outside a transaction, with `HF002`.
    *
-   * @throws {LockOptionsError} if the lease has no fence, or has a `limit`.
+   * @throws {LockOptionsError} if the lease has no fence, has a `limit`, or is of a quorum.
    */
   guard(lease: Lease | SharedLease): string;
   /** The SQL that makes the table, for a user who may not make it on first use. */

@@ -54,6 +54,11 @@ export function guardedBy(lease: SharedLease): Guarded {
     throw new LockOptionsError(
       "This is not a lease of this copy of holdfast. Load all of it by import, or all by require.",
     );
+  // The other stores can grant the lock without this one.
+  if (leased.isOfQuorum)
+    throw new LockOptionsError("The guard cannot check a lease of a quorum. Take the lock in this database alone.", {
+      lockName: lease.name,
+    });
   // All holders have one fence, so a late one would pass although another has taken its place.
   const limit = limitOf(leased.token);
   if (limit > 1 && limit < Infinity)

@@ -27,6 +27,7 @@ export type Leased = Pick<
 > & {
   /** The names, if there are several. */
   readonly names?: readonly string[];
+  readonly isOfQuorum?: boolean;
 };
 
 const modeOf = ({ token }: Leased) => (limitOf(token) > 1 ? "shared" : "exclusive");

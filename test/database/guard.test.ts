@@ -9,6 +9,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test
 import { database } from "../../adapters/database.ts";
 import { type AcquireOptions, createLocks, type Lease, type SharedLease } from "../../src/index.ts";
 import { instrument } from "../../src/otel.ts";
+import { quorum } from "../../src/quorum.ts";
 import { read } from "../docs/markdown.ts";
 import { failsWith } from "../support/outcome.ts";
 import { startPostgres } from "../support/postgres.ts";
@@ -303,6 +304,12 @@ describe("leases", () => {
     expect(() => store.guard(null as never)).toThrow(/lease is null/);
     const serialized = (await locks.acquire(name)).handOver();
     expect(() => store.guard(serialized as never)).toThrow(/restore/);
+  });
+
+  test("a lease of a quorum is refused, as the other stores can grant the lock without this one", async () => {
+    const others = ["second.locks", "third.locks"].map((table) => database(pool, { table, wakeups: false }));
+    await using many = createLocks(quorum([store, ...others], { timeout: "30s" }), { ttl: "5m", wait: "1m" });
+    await many.request(name, (lease) => expect(() => store.guard(lease)).toThrow(/quorum.*this database alone/));
   });
 });
 
