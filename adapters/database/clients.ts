@@ -151,9 +151,13 @@ function overFile(client: Members): Query {
   return async (text, values) => (values.length ? client.prepare(text).all(...values) : [client.prepare(text).run()]);
 }
 
+/** After a failover connections may stay silent for minutes. The pool replaces them after so many milliseconds. */
+const QUERY_TIMEOUT = 10_000;
+
 /** Prepares its statements, as PostgreSQL needs longer to plan than to execute them; but not behind a pooler that cannot. */
 function overPool(pool: Members): Query {
   let names: Map<string, string> | undefined = new Map();
+  const query_timeout = Object(pool.options).query_timeout ?? QUERY_TIMEOUT;
   return async (text, values) => {
     if (names && !names.has(text)) {
       // Behind a pooler another process may have prepared another text on the same connection.
@@ -161,11 +165,11 @@ function overPool(pool: Members): Query {
       names.set(text, `holdfast_${hash.toString(36)}`);
     }
     try {
-      return (await pool.query({ name: names?.get(text), text, values })).rows;
+      return (await pool.query({ name: names?.get(text), text, values, query_timeout })).rows;
     } catch (error) {
       if (!/26000|42P05|0A000/.test(codeOf(error))) throw error;
       names = undefined;
-      return (await pool.query({ text, values })).rows;
+      return (await pool.query({ text, values, query_timeout })).rows;
     }
   };
 }

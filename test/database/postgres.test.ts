@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { inspect } from "node:util";
 import knex from "knex";
 import { Client, Pool } from "pg";
-import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type DatabaseOptions, database } from "../../adapters/database.ts";
 import { createLocks, type Locks, type LocksOptions, type Transport, type Wakeups } from "../../src/index.ts";
 import { singleFlight } from "../../src/single-flight.ts";
@@ -304,6 +304,32 @@ test.each(POSTGRES)("%s: a statement that hangs does not hold up the next ones o
   } finally {
     await proxy.close();
   }
+});
+
+test.each([
+  [undefined, 10_000],
+  [60_000, 60_000],
+])("a pool of pg with query_timeout %s replaces its silent connections after %d ms", async (own, limit) => {
+  const proxy = await startTcpProxy(server.port, server.host);
+  const pool = new Pool({ host: "127.0.0.1", port: proxy.port, user: "postgres", max: 2, query_timeout: own });
+  onTestFinished(() => proxy.close().then(() => pool.end()));
+  const store = database(pool);
+  const setBoth = () => Promise.allSettled([1, 2].map(() => store.set(crypto.randomUUID(), "x", SET)));
+  await setBoth();
+  proxy.forget();
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  try {
+    const hanging = setBoth();
+    while (pool.idleCount) await setImmediate();
+    await vi.advanceTimersByTimeAsync(limit - 1);
+    expect(pool.totalCount).toBe(2);
+    await vi.advanceTimersByTimeAsync(1);
+    expect(pool.totalCount).toBe(0);
+    await hanging;
+  } finally {
+    vi.useRealTimers();
+  }
+  expect(await setBoth()).toMatchObject([{ value: "OK" }, { value: "OK" }]);
 });
 
 test("PostgreSQL crashes: the holder keeps its lock, and the waiter gets it after the release", async () => {
