@@ -58,6 +58,8 @@ function lend<Connection extends object>(connection: Connection, method: keyof C
     });
   };
   function get(_: unknown, key: string | symbol): unknown {
+    // A callback that releases it out of habit would give an open transaction to the pool's next user.
+    if (key === "release") return () => {};
     const member = key === method ? send : Reflect.get(connection, key);
     // A proxy lacks the private fields.
     return typeof member === "function" ? member.bind(connection) : member;

@@ -4,6 +4,7 @@ import { type Client, methodCheck } from "./clients.ts";
 import { type BoundKysely, borrow, compiled, type PgConnection, type PgPool, protect } from "./connections.ts";
 import { type Guarded, quoted } from "./dialect.ts";
 import { codeOf, isCut } from "./errors.ts";
+import { STILL_GUARDED } from "./postgres.ts";
 import { pause, TRIES } from "./table.ts";
 
 /** Options of `transaction`. */
@@ -37,13 +38,14 @@ interface Guarding extends Guarded {
 /** Sends a text over the connection of a transaction. */
 type Run = (text: string) => PromiseLike<unknown>;
 
-/** Runs in a transaction. */
-type Work = (tx: unknown, run: Run) => Promise<unknown>;
+/** Runs in a transaction. `hasEnded`: whether the callback has ended it by a method of its client. */
+type Work = (tx: unknown, run: Run, hasEnded?: () => boolean) => Promise<unknown>;
 
 type Method = (statement: unknown) => PromiseLike<unknown>;
 type Tx = Record<"$executeRawUnsafe" | "unsafe" | "executeQuery" | "raw" | "execute", Method> & {
   session?: { client?: unknown };
-  isCompleted?(): boolean;
+  isCompleted(): boolean;
+  rollback?(): unknown;
 };
 type Open = (work?: (tx: Tx) => unknown) => Promise<unknown> & { execute: Open };
 
@@ -55,6 +57,8 @@ interface Members extends PgPool, Record<"$transaction" | "begin" | "transaction
 }
 
 const ROLLED_BACK = "PostgreSQL rolled the transaction back, as a statement in it failed. Do not catch its error.";
+const UNGUARDED =
+  "A COMMIT or ROLLBACK in the callback's SQL ended the guarded transaction, and what followed it ran unguarded. Remove it, or run that SQL under the lock without transaction().";
 
 /** How this client opens a transaction. */
 function openerOf(given: object, locksClient: object): (work: Work) => Promise<unknown> {
@@ -64,24 +68,23 @@ function openerOf(given: object, locksClient: object): (work: Work) => Promise<u
     throw new LockOptionsError(
       "transaction() opens a transaction itself. In one that is open run store.guard(lease) first.",
     );
-  if (has("$transaction"))
-    return (work) => db.$transaction((tx) => checked(work, tx, (text) => tx.$executeRawUnsafe(text)));
-  if (has("begin", "unsafe"))
-    return (work) =>
-      db.begin(async (tx) => {
-        refusePostgresJs3(tx);
-        const result = await work(tx, (text) => tx.unsafe(text));
-        // A callback of postgres.js may return an array of statements, which are sent only when they are awaited.
-        if (Array.isArray(result)) await Promise.all(result.filter((each) => each instanceof Promise));
-        return result;
-      });
+  if (has("$transaction")) return (work) => db.$transaction((tx) => work(tx, (text) => tx.$executeRawUnsafe(text)));
+  if (has("begin", "unsafe")) return (work) => db.begin((tx) => inPostgresJs(tx, work));
   if (has("transaction", "selectFrom"))
     return (work) =>
       db.connection().execute(async (bound) => {
         await protect(bound, locksClient);
-        return bound.transaction().execute((tx) => checked(work, tx, (text) => tx.executeQuery(compiled(text))));
+        return bound.transaction().execute((tx) => work(tx, (text) => tx.executeQuery(compiled(text))));
       });
-  if (has("transaction", "raw")) return (work) => db.transaction((tx) => checked(work, tx, (text) => tx.raw(text)));
+  if (has("transaction", "raw"))
+    return (work) =>
+      db.transaction((tx) =>
+        work(
+          tx,
+          (text) => tx.raw(text),
+          () => tx.isCompleted(),
+        ),
+      );
   if (has("transaction", "execute", "select") && !has("batch")) return (work) => inDrizzle(db, work);
   if (has("connect", "Client")) return (work) => borrow(db, (tx) => inPg(tx, work));
   throw new LockOptionsError(
@@ -99,17 +102,20 @@ function refusePostgresJs3(tx: unknown): void {
     );
 }
 
-/** After a failed statement COMMIT rolls back without an error, which query builders take for a commit. */
-async function checked(work: Work, tx: Tx, run: Run): Promise<unknown> {
-  const result = await work(tx, run);
-  try {
-    // The callback may have ended the transaction itself, as Drizzle's migrator does.
-    if (!tx.isCompleted?.()) await run("SELECT 1");
-  } catch (cause) {
-    if (codeOf(cause) === "25P02") throw new Error(ROLLED_BACK, { cause });
-    if (codeOf(cause) !== "HF002") throw cause;
-  }
-  return result;
+function inPostgresJs(tx: Tx, work: Work): Promise<unknown> {
+  refusePostgresJs3(tx);
+  const { rollback } = tx;
+  let hasEnded = false;
+  if (rollback)
+    tx.rollback = () => {
+      hasEnded = true;
+      return rollback();
+    };
+  return work(
+    tx,
+    (text) => tx.unsafe(text),
+    () => hasEnded,
+  );
 }
 
 function inDrizzle(db: Members, work: Work): Promise<unknown> {
@@ -120,7 +126,7 @@ function inDrizzle(db: Members, work: Work): Promise<unknown> {
     throw new LockOptionsError("transaction() needs a connection to itself. Give Drizzle a Pool of pg, not a Client.");
   function run(tx: Tx): Promise<unknown> {
     refusePostgresJs3(tx.session?.client);
-    return checked(work, tx, (text) => tx.execute(text));
+    return work(tx, (text) => tx.execute(text));
   }
   if (!session || !clientHas("connect", "Client")) return db.transaction(run);
   // A connection that Drizzle takes from the pool itself is never returned if BEGIN fails.
@@ -136,6 +142,19 @@ async function inPg(tx: PgConnection, work: Work): Promise<unknown> {
   } catch (error) {
     await tx.query("ROLLBACK").catch(() => {});
     throw error;
+  }
+}
+
+/** No client notices a COMMIT within a script. After a failed statement most take the rollback for a commit. */
+async function assertGuarded(run: Run): Promise<void> {
+  try {
+    await run(STILL_GUARDED);
+  } catch (cause) {
+    const code = codeOf(cause);
+    if (code === "25P02") throw new Error(ROLLED_BACK, { cause });
+    if (code === "42704" || code === "22P02") throw new Error(UNGUARDED);
+    // The loan saw the callback's own commit, such as that of Drizzle's migrator, and has refused all statements since.
+    if (code !== "HF002") throw cause;
   }
 }
 
@@ -158,11 +177,15 @@ export async function transaction(
     const began = Date.now();
     let hasPassed = false;
     try {
-      return await open(async (tx, run) => {
+      return await open(async (tx, run, hasEnded) => {
         if (isolation) await run(`SET TRANSACTION ISOLATION LEVEL ${isolation}`);
         await run(guard);
         hasPassed = true;
-        return callback(tx);
+        const result = await callback(tx);
+        // A callback of postgres.js may return an array of statements, which are sent only when they are awaited.
+        if (Array.isArray(result)) await Promise.all(result.filter((each) => each instanceof Promise));
+        if (!hasEnded?.()) await assertGuarded(run);
+        return result;
       });
     } catch (cause) {
       if (isCut(cause) && Date.now() - began >= ttl)

@@ -37,7 +37,7 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
     ),
   "postgres.js": (url) =>
     builder(
-      postgres(url, { max: 1 }),
+      postgres(url, { max: 1, onnotice() {} }),
       (tx, text) => tx.unsafe(text),
       (db) => db.end(),
     ),
@@ -49,7 +49,7 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
     ),
   "Drizzle over postgres.js": (url) =>
     builder(
-      overPostgresJs(postgres(url, { max: 1 })),
+      overPostgresJs(postgres(url, { max: 1, onnotice() {} })),
       (tx, text) => tx.execute(text),
       (db) => db.$client.end(),
     ),

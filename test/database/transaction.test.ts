@@ -74,6 +74,12 @@ describe.each([...clients])("%s", (_, { db, run }) => {
     expect(await written()).toBe(0);
   });
 
+  test.each(["COMMIT;", "ROLLBACK;", "COMMIT AND CHAIN"])("rejects if a script ended the guard by %s", async (end) => {
+    const call = store.transaction(db, lease, (tx) => run(tx, end));
+    await expect(call).rejects.toThrow(/COMMIT or ROLLBACK.*without transaction\(\)/);
+    expect(await store.transaction(db, lease, () => "next")).toBe("next");
+  });
+
   test("rejects if the commit fails", async () => {
     await expect(store.transaction(db, lease, (tx) => run(tx, `${WRITE}, ('a')`))).rejects.toThrow(
       /duplicate|commit|Unique/,
@@ -135,6 +141,15 @@ test("a connection goes back to its pool, unless its rollback was not confirmed"
   });
   await expect(call).rejects.toThrow("timeout");
   expect(db.totalCount).toBe(0);
+});
+
+test("a callback that releases pg's connection does not give its transaction to the pool", async () => {
+  const db = clients.get("pg")?.db as Pool;
+  await store.transaction(db, lease, async (tx) => {
+    await tx.query(WRITE).finally(tx.release);
+    expect(db.idleCount).toBe(0);
+  });
+  expect(await written()).toBe(1);
 });
 
 test("postgres.js sends an array of statements, as in its own transactions", async () => {
