@@ -40,7 +40,6 @@ export interface DatabaseTransport extends Transport {
    * lock before the transaction has ended. PostgreSQL ends a transaction that is idle for longer than the lease's ttl.
    *
    * @param db Your program's client of the same database: a pool of pg, postgres.js 4, Drizzle, Kysely, Knex or Prisma.
-   *   Beside Kysely over pg give the locks a pool of pg, too: otherwise a cut connection ends the process.
    * @param lease Holders of a shared lock count as one: others may still join them.
    * @param callback Gets the client's own transaction. Only what it sends through that is guarded.
    * @returns What the callback returned, after the commit.
@@ -100,7 +99,7 @@ export function database(client: object, { table: name, wakeups = true }: Databa
     },
     async transaction(db, lease, callback, options): Promise<never> {
       const guarded = guardedBy(lease);
-      const guarding = { ...guarded, guard: dialect.guard(guarded), client, speaks: known.speaks };
+      const guarding = { ...guarded, guard: dialect.guard(guarded), speaks: known.speaks };
       return transaction(db, guarding, callback as never, options) as never;
     },
     guard: (lease) => dialect.guard(guardedBy(lease)),

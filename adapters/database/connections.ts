@@ -10,7 +10,6 @@ export interface PgConnection {
 
 export interface PgPool {
   connect(): Promise<PgConnection>;
-  Client?: { prototype: PgConnection };
 }
 
 /** Kysely, bound to one connection. */
@@ -20,6 +19,11 @@ export interface BoundKysely {
 
 interface KyselyConnection {
   executeQuery: Send;
+}
+
+/** Passes the server's messages and the socket's events on to a client of pg. */
+interface Wire {
+  emit(event: string, ...args: unknown[]): boolean;
 }
 
 interface Loan<Connection> {
@@ -79,32 +83,51 @@ export async function borrow(pool: PgPool, work: (lent: PgConnection) => Promise
   }
 }
 
-/** Does for Kysely's connection what `borrow` does for pg's. `locksClient` brings the class of pg's connections. */
-export async function protect(kysely: BoundKysely, locksClient: Partial<PgPool>): Promise<void> {
+/** Does for Kysely's connection what `borrow` does for pg's. */
+export async function protect(kysely: BoundKysely): Promise<void> {
   const executor = kysely.getExecutor();
   const provide = executor.provideConnection.bind(executor);
   executor.provideConnection = (use) => provide((connection) => use(lend(connection, "executeQuery").lent));
-  const pg = locksClient.Client?.prototype;
-  if (pg) await provide((connection) => surviveErrorsBehind(connection, pg));
+  await provide(surviveErrorsBehind);
 }
 
-const surviving = new WeakSet<KyselyConnection>();
+const probed = new WeakSet<KyselyConnection>();
 
 /**
- * Kysely keeps pg's connection in a private field, and does not listen for its errors. Only pg's own `query` gets to see
- * it, so that is replaced for one synchronous call.
+ * Kysely keeps pg's client in a private field, and does not listen for its errors. So a probe goes the way of a statement:
+ * pg takes it for a cursor that failed to start, and shows it the client's wire. Other drivers take it for a text.
  */
-function surviveErrorsBehind(connection: KyselyConnection, pg: PgConnection): unknown {
-  if (surviving.has(connection)) return undefined;
-  surviving.add(connection);
-  const { query } = pg;
-  pg.query = function (...args) {
-    surviveErrors(this);
-    return query.apply(this, args);
+async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> {
+  if (probed.has(connection)) return;
+  probed.add(connection);
+  const text = "SELECT 1";
+  const probe = Object.assign(Object(text), {
+    text,
+    // pg-native shows its client to `submit`, and goes on only after this state.
+    state: "error",
+    submit(to: unknown) {
+      surviveErrors(to);
+      return new Error("a probe is not sent");
+    },
+    handleError(_: Error, wire: Wire) {
+      surviveCut(wire);
+      probe.callback(null, { rows: [] });
+    },
+    // pg puts the end of its query_timeout here, and tracers that of their span.
+    callback() {},
+  });
+  await connection.executeQuery(compiled(probe)).catch(() => {});
+}
+
+/** A client without a listener throws the error of a cut, within these events of its wire. The next statement reports it. */
+function surviveCut(wire: Wire): void {
+  const emit = wire.emit.bind(wire);
+  wire.emit = (event, ...args) => {
+    try {
+      return emit(event, ...args);
+    } catch (error) {
+      if (!["error", "errorMessage", "end"].includes(event)) throw error;
+      return true;
+    }
   };
-  try {
-    return connection.executeQuery(compiled("SELECT 1"));
-  } finally {
-    pg.query = query;
-  }
 }

@@ -28,10 +28,9 @@ export type TransactionOf<Db> = Db extends {
           ? NonNullable<Pg>
           : never;
 
-/** A lease, its guard, and the client of its locks. */
+/** A lease, its guard, and the kind of its database. */
 interface Guarding extends Guarded {
   guard: string;
-  client: object;
   speaks: Client["speaks"];
 }
 
@@ -61,7 +60,7 @@ const UNGUARDED =
   "A COMMIT or ROLLBACK in the callback's SQL ended the guarded transaction, and what followed it ran unguarded. Remove it, or run that SQL under the lock without transaction().";
 
 /** How this client opens a transaction. */
-function openerOf(given: object, locksClient: object): (work: Work) => Promise<unknown> {
+function openerOf(given: object): (work: Work) => Promise<unknown> {
   const db = given as Members;
   const has = methodCheck(given);
   if (db?.isTransaction || has("rollback") || (has("$transaction") && !has("$connect")))
@@ -73,7 +72,7 @@ function openerOf(given: object, locksClient: object): (work: Work) => Promise<u
   if (has("transaction", "selectFrom"))
     return (work) =>
       db.connection().execute(async (bound) => {
-        await protect(bound, locksClient);
+        await protect(bound);
         return bound.transaction().execute((tx) => work(tx, (text) => tx.executeQuery(compiled(text))));
       });
   if (has("transaction", "raw"))
@@ -160,7 +159,7 @@ async function assertGuarded(run: Run): Promise<void> {
 
 export async function transaction(
   db: object,
-  { client, speaks, guard, name, names, ttl }: Guarding,
+  { speaks, guard, name, names, ttl }: Guarding,
   callback: (tx: unknown) => unknown,
   options: TransactionOptions = {},
 ): Promise<unknown> {
@@ -172,7 +171,7 @@ export async function transaction(
   const { isolation } = readObject(options, "options", ["isolation"]) as TransactionOptions;
   if (isolation !== undefined && !/^(read committed|repeatable read|serializable)$/.test(isolation))
     rejectOption("isolation", isolation, '"read committed", "repeatable read" or "serializable"');
-  const open = openerOf(db, client);
+  const open = openerOf(db);
   for (let tries = 0; ; tries++) {
     const began = Date.now();
     let hasPassed = false;

@@ -1,11 +1,14 @@
 // Cuts a guarded transaction of each client, goes on writing, and prints what came of it.
 import { setTimeout as sleep } from "node:timers/promises";
+import { database } from "../../adapters/database.ts";
 import { startTcpProxy } from "../support/tcp-proxy.ts";
 import { BUILDERS } from "./builders.ts";
 import { guardBench } from "./guard-bench.ts";
 
 const url = process.argv[2] as string;
-const { pool, store, locks, close } = guardBench(url);
+const { pool, locks, close } = guardBench(url);
+// Whatever client the locks have.
+const store = database({ query: (text: string, values: string[]) => pool.query(text, values) });
 const ending = (call: Promise<unknown>) =>
   call.then(
     () => "resolved",

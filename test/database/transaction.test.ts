@@ -5,18 +5,19 @@ import { promisify } from "node:util";
 import { drizzle, type NodePgDatabase } from "drizzle-orm/node-postgres";
 import { drizzle as overPostgresJs, type PostgresJsDatabase } from "drizzle-orm/postgres-js";
 import type { Knex } from "knex";
-import { Kysely, PostgresDialect, type Transaction } from "kysely";
+import { Kysely, PostgresDialect, sql, type Transaction } from "kysely";
+import { PostgresJSDialect } from "kysely-postgres-js";
 import { Client, Pool, type PoolClient } from "pg";
-import type { Sql, TransactionSql } from "postgres";
+import postgres, { type Sql, type TransactionSql } from "postgres";
 import postgres3 from "postgres3";
-import { afterAll, beforeEach, describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
+import { afterAll, beforeEach, describe, expect, expectTypeOf, onTestFinished, test, vi } from "vitest";
 import { codeOf } from "../../adapters/database/errors.ts";
 import { database, type TransactionOf } from "../../adapters/database.ts";
 import { type Lease, LockOptionsError } from "../../src/index.ts";
 import { failsWith, outcome } from "../support/outcome.ts";
 import { startPostgres } from "../support/postgres.ts";
 import { BUILDERS } from "./builders.ts";
-import { guardBench, LEVELS, poolAt } from "./guard-bench.ts";
+import { guardBench, LEVELS } from "./guard-bench.ts";
 
 const server = await startPostgres();
 const { pool, store, locks, expire, close } = guardBench(server.url);
@@ -119,15 +120,18 @@ describe.each([...clients])("%s", (_, { db, run }) => {
   });
 });
 
-test("Kysely leaves the class of pg's connections as it was, and costs one more statement once", async () => {
-  const { query } = Client.prototype;
-  let statements = 0;
-  const dialect = new PostgresDialect({ pool: poolAt(server.url, 1) });
-  await using db = new Kysely({ dialect, log: () => void statements++ });
-  await store.transaction(db, lease, () => expect(Client.prototype.query).toBe(query));
-  const first = statements;
-  await store.transaction(db, lease, () => {});
-  expect(statements - first).toBe(first - 1);
+test.each([
+  ["pg", () => new PostgresDialect({ pool: new Pool({ connectionString: server.url, query_timeout: 600_000 }) })],
+  ["pg's pipeline", () => new PostgresDialect({ pool: new Pool({ connectionString: server.url, pipeline: true }) })],
+  ["postgres.js", () => new PostgresJSDialect({ postgres: postgres(server.url, { max: 1 }) })],
+])("under Kysely the probe of a connection does no harm to %s", async (_, dialect) => {
+  await using db = new Kysely({ dialect: dialect(), log: ({ level }) => void expect.soft(level).toBe("query") });
+  const [set, clear] = [vi.spyOn(globalThis, "setTimeout"), vi.spyOn(globalThis, "clearTimeout")];
+  onTestFinished(() => void vi.restoreAllMocks());
+  await store.transaction(db, lease, (tx) => sql.raw(WRITE).execute(tx));
+  for (const [at, [, ms]] of set.mock.calls.entries())
+    if (ms === 600_000) expect(clear).toHaveBeenCalledWith(set.mock.results[at]?.value);
+  expect(await written()).toBe(1);
 });
 
 test("a connection goes back to its pool, unless its rollback was not confirmed", async () => {
