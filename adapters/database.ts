@@ -39,7 +39,7 @@ export interface DatabaseTransport extends Transport {
    * Runs the callback in a transaction of PostgreSQL, unless another caller has had the lock since. Nobody else gets the
    * lock before the transaction has ended. PostgreSQL ends a transaction that is idle for longer than the lease's ttl.
    *
-   * @param db Your program's client of the same database: a pool of pg, postgres.js 4, Drizzle, Kysely, Knex or Prisma.
+   * @param db Your program's client of the same database: a pool of pg, postgres.js, Drizzle, Kysely, Knex or Prisma.
    * @param lease Holders of a shared lock count as one: others may still join them.
    * @param callback Gets the client's own transaction. Only what it sends through that is guarded.
    * @returns What the callback returned, after the commit.

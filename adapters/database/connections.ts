@@ -33,7 +33,10 @@ interface Loan<Connection> {
 }
 
 const ENDED =
-  "This transaction has ended. Await its statements in the callback, and send no COMMIT before the last one.";
+  "This transaction has ended. Await its statements in the callback. Remove a COMMIT or ROLLBACK from them, or run them under the lock without transaction().";
+
+/** The error of a statement that would run unguarded. */
+export const ended = (): Error => Object.assign(new Error(ENDED), { code: "HF002" });
 
 /** A text as Kysely takes it. */
 export const compiled = (sql: string): object => ({
@@ -52,7 +55,7 @@ function lend<Connection extends object>(connection: Connection, method: keyof C
   const send: Send = (statement, ...more) => {
     const { text, sql } = Object(statement);
     const isEnd = /^(commit|rollback)$/i.test(text ?? sql ?? statement);
-    if (!isEnd && state !== "open") return Promise.reject(Object.assign(new Error(ENDED), { code: "HF002" }));
+    if (!isEnd && state !== "open") return Promise.reject(ended());
     const reply = (connection[method] as Send)(statement, ...more);
     if (!isEnd) return reply;
     state = "ending";

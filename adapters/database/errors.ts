@@ -15,7 +15,7 @@ export const isBusy = (error: unknown): boolean =>
   /^(40001|40P01) |SQLITE_BUSY|database (table )?is locked/.test(said(error));
 
 /** Whether the connection was cut between two statements. pg does not keep the reason. */
-export const isCut = (error: unknown): boolean => /^25P03 |is not queryable/.test(said(error));
+export const isCut = (error: unknown): boolean => /^(25P03|CONNECTION_CLOSED) |is not queryable/.test(said(error));
 
 export const isMissing = (error: unknown): boolean => /^(42P01|3F000) |no such table/.test(said(error));
 

@@ -5,6 +5,7 @@ import { type BoundKysely, borrow, compiled, type PgConnection, type PgPool, pro
 import { type Guarded, quoted } from "./dialect.ts";
 import { codeOf, isCut } from "./errors.ts";
 import { STILL_GUARDED } from "./postgres.ts";
+import { confine } from "./postgres-js.ts";
 import { pause, TRIES } from "./table.ts";
 
 /** Options of `transaction`. */
@@ -91,18 +92,8 @@ function openerOf(given: object): (work: Work) => Promise<unknown> {
   );
 }
 
-/** After a cut it sends the rest of a transaction over its next connection, or ends the process if there is none yet. */
-function refusePostgresJs3(tx: unknown): void {
-  // Version 4 added `begin` to a transaction.
-  const { savepoint, begin } = Object(tx);
-  if (savepoint && !begin)
-    throw new LockOptionsError(
-      "postgres.js 3 runs the rest of a transaction unguarded if its connection is cut. Update to postgres.js 4, or use pg.",
-    );
-}
-
-function inPostgresJs(tx: Tx, work: Work): Promise<unknown> {
-  refusePostgresJs3(tx);
+async function inPostgresJs(tx: Tx, work: Work): Promise<unknown> {
+  await confine(tx);
   const { rollback } = tx;
   let hasEnded = false;
   if (rollback)
@@ -123,8 +114,8 @@ function inDrizzle(db: Members, work: Work): Promise<unknown> {
   // The commit of one transaction would end the guard of another.
   if (clientHas("escapeLiteral"))
     throw new LockOptionsError("transaction() needs a connection to itself. Give Drizzle a Pool of pg, not a Client.");
-  function run(tx: Tx): Promise<unknown> {
-    refusePostgresJs3(tx.session?.client);
+  async function run(tx: Tx): Promise<unknown> {
+    await confine(tx.session?.client);
     return work(tx, (text) => tx.execute(text));
   }
   if (!session || !clientHas("connect", "Client")) return db.transaction(run);

@@ -4,6 +4,7 @@ import knex from "knex";
 import { Kysely, PostgresDialect, sql } from "kysely";
 import * as older from "kysely27";
 import postgres from "postgres";
+import postgres3 from "postgres3";
 import type { TransactionOf } from "../../adapters/database.ts";
 import { poolAt } from "./guard-bench.ts";
 import { prismaAt } from "./support/prisma.ts";
@@ -41,6 +42,12 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
       (tx, text) => tx.unsafe(text),
       (db) => db.end(),
     ),
+  "postgres.js 3": (url) =>
+    builder(
+      postgres3(url, { max: 1, onnotice() {} }),
+      (tx, text) => tx.unsafe(text),
+      (db) => db.end(),
+    ),
   "Drizzle over pg": (url) =>
     builder(
       overPg(poolAt(url, 1)),
@@ -50,6 +57,12 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
   "Drizzle over postgres.js": (url) =>
     builder(
       overPostgresJs(postgres(url, { max: 1, onnotice() {} })),
+      (tx, text) => tx.execute(text),
+      (db) => db.$client.end(),
+    ),
+  "Drizzle over postgres.js 3": (url) =>
+    builder(
+      overPostgresJs(postgres3(url, { max: 1, onnotice() {} }) as never),
       (tx, text) => tx.execute(text),
       (db) => db.$client.end(),
     ),

@@ -15,10 +15,12 @@ const ending = (call: Promise<unknown>) =>
     () => "rejected",
   );
 
+const RESET = "SELECT 'reset'";
 let cutsAtBegin = false;
 const { host, hostname, port } = new URL(url);
 const proxy = await startTcpProxy(Number(port), hostname, (bytes) => {
   if (cutsAtBegin && /begin/i.test(`${bytes}`)) proxy.cut();
+  if (`${bytes}`.includes(RESET)) proxy.reset();
 });
 
 for (const [client, connect] of Object.entries(BUILDERS)) {
@@ -27,6 +29,8 @@ for (const [client, connect] of Object.entries(BUILDERS)) {
   const opening = await ending(locks.request(client, (lease) => store.transaction(db, lease, () => {})));
   console.log(`${client}, opening: call ${opening}`);
   cutsAtBegin = false;
+  const reset = await ending(locks.request(client, (lease) => store.transaction(db, lease, (tx) => run(tx, RESET))));
+  console.log(`${client}, reset: call ${reset}`);
   for (const moment of ["idle", "busy"]) {
     const lease = await locks.acquire(`cut ${client} ${moment}`);
     const write = (tx: unknown) => ending(run(tx, "INSERT INTO notes VALUES ('cut')"));

@@ -3,13 +3,12 @@ import { DatabaseSync } from "node:sqlite";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { drizzle, type NodePgDatabase } from "drizzle-orm/node-postgres";
-import { drizzle as overPostgresJs, type PostgresJsDatabase } from "drizzle-orm/postgres-js";
+import type { PostgresJsDatabase } from "drizzle-orm/postgres-js";
 import type { Knex } from "knex";
 import { Kysely, PostgresDialect, sql, type Transaction } from "kysely";
 import { PostgresJSDialect } from "kysely-postgres-js";
 import { Client, Pool, type PoolClient } from "pg";
 import postgres, { type Sql, type TransactionSql } from "postgres";
-import postgres3 from "postgres3";
 import { afterAll, beforeEach, describe, expect, expectTypeOf, onTestFinished, test, vi } from "vitest";
 import { codeOf } from "../../adapters/database/errors.ts";
 import { database, type TransactionOf } from "../../adapters/database.ts";
@@ -186,11 +185,37 @@ test("a wrong call is refused with advice", async () => {
   await refuses(database(file).transaction(file, lease, never), /In SQLite run store\.guard/);
 });
 
-test("postgres.js 3 is refused, also under Drizzle", async () => {
-  const sql = postgres3(server.url, { max: 1 });
-  onTestFinished(() => sql.end());
-  for (const db of [sql, overPostgresJs(sql as never)])
-    await refuses(store.transaction(db, lease, never), /Update to postgres\.js 4/);
+describe.each(["postgres.js", "postgres.js 3"])("%s, at the end of the transaction", (client) => {
+  const db = clients.get(client)?.db as Sql;
+  const file = fileURLToPath(new URL("support/write.sql", import.meta.url));
+  const WAYS: Record<string, (tx: TransactionSql) => PromiseLike<unknown>> = {
+    "a template": (tx) => tx`INSERT INTO notes VALUES ('a')`,
+    "a file": (tx) => tx.file(file),
+    "a savepoint": (tx) => tx.savepoint((inner) => inner.unsafe(WRITE)),
+    "a savepoint with a template": (tx) => Object(tx).savepoint`INSERT INTO notes VALUES ('a')`,
+  };
+
+  test("the rollback goes out behind statements that are still queued", async () => {
+    const call = store.transaction(db, lease, async (tx) => {
+      for (const name of "ab") tx.unsafe("INSERT INTO notes VALUES ($1)", [name]).catch(() => {});
+      await Promise.resolve();
+      throw new Error("of the callback");
+    });
+    await expect(call).rejects.toThrow("of the callback");
+    expect([...(await db`SELECT FROM notes`)]).toEqual([]);
+  });
+
+  test.each(Object.entries(WAYS))("%s is refused, also while another transaction is open", async (_, write) => {
+    const [late, inner] = await store.transaction(db, lease, async (tx) => {
+      await write(tx);
+      return [tx, await tx.savepoint((each) => each)] as const;
+    });
+    await pool.query("DELETE FROM notes");
+    await db.begin(async () => {
+      for (const tx of [late, inner]) await expect(write(tx)).rejects.toThrow(/transaction has ended/);
+    });
+    expect(await written()).toBe(0);
+  });
 });
 
 test("tx has the type of the client's own transaction", () => {
@@ -212,6 +237,7 @@ test("a cut connection neither ends the process nor lets a later statement run u
   expect(stdout.trim().split("\n")).toEqual(
     [...clients.keys()].flatMap((client) => [
       `${client}, opening: call rejected`,
+      `${client}, reset: call rejected`,
       `${client}, idle: ${expected}`,
       `${client}, busy: ${expected}`,
     ]),

@@ -13,6 +13,8 @@ export interface TcpProxy {
   readonly accepted: number;
   /** Breaks every connection, and drops the bytes that it held back. Accepts new ones. */
   cut(): void;
+  /** The same by a TCP reset, which clients see as an error of the socket. */
+  reset(): void;
   /**
    * Holds back all bytes, and keeps connections open. When it is turned off they arrive late and in order, as TCP
    * delivers them after an outage; `cut` first to lose them.
@@ -113,6 +115,9 @@ export async function startTcpProxy(
       return accepted;
     },
     cut,
+    reset() {
+      for (const socket of sockets) socket.resetAndDestroy();
+    },
     blackhole(on, direction = "both") {
       if (direction !== "replies") held.requests = on;
       if (direction !== "requests") held.replies = on;
