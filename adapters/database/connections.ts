@@ -9,7 +9,7 @@ export interface PgConnection {
 }
 
 export interface PgPool {
-  connect(): Promise<PgConnection>;
+  connect(done: (error: unknown, connection: PgConnection) => void): void;
 }
 
 /** Kysely, bound to one connection. */
@@ -76,8 +76,13 @@ function lend<Connection extends object>(connection: Connection, method: keyof C
 
 /** Lends a connection of the pool, and closes it afterwards if its transaction may still be open. */
 export async function borrow(pool: PgPool, work: (lent: PgConnection) => Promise<unknown>): Promise<unknown> {
-  const connection = await pool.connect();
-  surviveErrors(connection);
+  const connection = await new Promise<PgConnection>((resolve, reject) =>
+    // Not by the pool's promise: a cut that comes with the end of the login is emitted before that resolves.
+    pool.connect((error, connection) => {
+      surviveErrors(connection);
+      return error ? reject(error) : resolve(connection);
+    }),
+  );
   const { lent, hasEnded } = lend(connection, "query");
   try {
     return await work(lent);

@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { errorMonitor } from "node:events";
 import { DatabaseSync } from "node:sqlite";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -15,6 +16,8 @@ import { database, type TransactionOf } from "../../adapters/database.ts";
 import { type Lease, LockOptionsError } from "../../src/index.ts";
 import { failsWith, outcome } from "../support/outcome.ts";
 import { startPostgres } from "../support/postgres.ts";
+import { until } from "../support/redis-process.ts";
+import { startTcpProxy } from "../support/tcp-proxy.ts";
 import { BUILDERS } from "./builders.ts";
 import { guardBench, LEVELS } from "./guard-bench.ts";
 
@@ -144,6 +147,25 @@ test("a connection goes back to its pool, unless its rollback was not confirmed"
   });
   await expect(call).rejects.toThrow("timeout");
   expect(db.totalCount).toBe(0);
+});
+
+test("a connection of pg has a listener even if its cut comes with the end of its login", async () => {
+  let replies = "";
+  const proxy = await startTcpProxy(server.port, server.host, (bytes) => {
+    replies += bytes;
+  });
+  const db = new Pool({ host: "127.0.0.1", port: proxy.port, user: "postgres", application_name: "newborn" });
+  onTestFinished(() => db.end().then(proxy.close));
+  const listeners: number[] = [];
+  db.on("connect", (client) => client.on(errorMonitor as never, () => listeners.push(client.listenerCount("error"))));
+  proxy.blackhole(true, "replies");
+  const call = outcome(store.transaction(db, lease, never));
+  await until(async () => replies.endsWith("Z\0\0\0\x05I"), "the login did not end");
+  await pool.query("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'newborn'");
+  await until(async () => replies.includes("57P01"), "the connection was not cut");
+  proxy.blackhole(false);
+  expect((await call).error).toBeInstanceOf(Error);
+  expect(listeners[0]).toBe(1);
 });
 
 test("a callback that releases pg's connection does not give its transaction to the pool", async () => {
