@@ -62,7 +62,7 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
     ),
   "Drizzle over postgres.js 3": (url) =>
     builder(
-      overPostgresJs(postgres3(url, { max: 1, onnotice() {} }) as never),
+      overPostgresJs(postgres3(url, { max: 1, onnotice() {} }) as unknown as postgres.Sql),
       (tx, text) => tx.execute(text),
       (db) => db.$client.end(),
     ),

@@ -4,7 +4,14 @@ import knex from "knex";
 import { Client, Pool } from "pg";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type DatabaseOptions, database } from "../../adapters/database.ts";
-import { createLocks, type Locks, type LocksOptions, type Transport, type Wakeups } from "../../src/index.ts";
+import {
+  createLocks,
+  type Lease,
+  type Locks,
+  type LocksOptions,
+  type Transport,
+  type Wakeups,
+} from "../../src/index.ts";
 import { singleFlight } from "../../src/single-flight.ts";
 import { noUnhandledRejections, outage } from "../support/outcome.ts";
 import { type PostgresServer, startPostgres } from "../support/postgres.ts";
@@ -13,6 +20,7 @@ import { SHORT_SUITE } from "../support/short-suite.ts";
 import { startTcpProxy } from "../support/tcp-proxy.ts";
 import { conformsOver } from "./support/conforms.ts";
 import { takeTurns } from "./support/crowd.ts";
+import { neonOver } from "./support/neon.ts";
 import { Clients, close, type Kind, POSTGRES } from "./support/open.ts";
 
 const SET = { nx: true, px: 600_000 } as const;
@@ -281,9 +289,21 @@ test("one connection of pg serves many callers, one statement at a time, but not
   await outage(locks.acquire("a"), /a transaction is open/, /a connection of their own/);
 });
 
-test("a client whose query resolves to the rows works, as Neon's over HTTP does", async () => {
-  const query = async (text: string, values: string[]) => (await admin.query(text, values)).rows;
-  expect(await locksOver(database({ query })).request("a", ({ held }) => held)).toBe(true);
+test("Neon's driver for HTTP makes the table, takes locks, and guards a batch", async () => {
+  const sql = neonOver(admin);
+  const store = database(sql, { table: "neon.locks" });
+  const locks = locksOver(store);
+  const write = (lease: Lease) =>
+    sql.transaction([sql.query(store.guard(lease)), sql`INSERT INTO neon.notes VALUES (1)`]);
+  const late = await locks.request("a", async (lease) => {
+    await sql`CREATE TABLE neon.notes (id int)`;
+    await expect(sql.query(store.guard(lease))).rejects.toMatchObject({ code: "HF002" });
+    await expect(store.transaction(sql, lease, () => {})).rejects.toThrow(/batch run store\.guard/);
+    return write(lease).then(() => lease);
+  });
+  await locks.request("a", () => {});
+  await expect(write(late)).rejects.toMatchObject({ code: "HF001" });
+  expect(await column("TABLE neon.notes")).toEqual([1]);
 });
 
 test("callers in three processes take turns, and each process exits once its client has ended", () =>

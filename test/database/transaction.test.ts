@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { errorMonitor } from "node:events";
+import { type EventEmitter, errorMonitor } from "node:events";
 import { DatabaseSync } from "node:sqlite";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -157,7 +157,9 @@ test("a connection of pg has a listener even if its cut comes with the end of it
   const db = new Pool({ host: "127.0.0.1", port: proxy.port, user: "postgres", application_name: "newborn" });
   onTestFinished(() => db.end().then(proxy.close));
   const listeners: number[] = [];
-  db.on("connect", (client) => client.on(errorMonitor as never, () => listeners.push(client.listenerCount("error"))));
+  db.on("connect", (client) =>
+    (client as EventEmitter).on(errorMonitor, () => listeners.push(client.listenerCount("error"))),
+  );
   proxy.blackhole(true, "replies");
   const call = outcome(store.transaction(db, lease, never));
   await until(async () => replies.endsWith("Z\0\0\0\x05I"), "the login did not end");
