@@ -38,6 +38,12 @@ const HOUR = 3_600_000;
 /** For how long a free lock seems taken while a guarded transaction is open, in milliseconds. */
 const GUARDED = 100;
 
+/**
+ * After so many conflicts a write overwrites changes of the line alone, which their waiters restore. Otherwise many waiters
+ * would starve a distant holder. A renewal has a deadline, while a release should see the newest waiter.
+ */
+const YIELDS = { besideLine: 1, withLine: 4 };
+
 /** The token in a lock's value. A shared lock has none: each new one has a new fence. */
 const holderOf = (value = "") => value.replace(/^[.?]|^t\d+:$/, "");
 
@@ -95,8 +101,8 @@ export class Draft implements Store {
     return ran;
   }
 
-  /** `insists`: a change of more than the line goes ahead of changes of the line alone, whose waiters restore them. */
-  change({ insists }: { insists: boolean }): Change | undefined {
+  /** What to write, if anything, after so many conflicts. */
+  change(conflicts: number): Change | undefined {
     if (!this.#kind) return undefined;
     const from = Number(this.#row.version ?? 0);
     const living = [...this.#entries].filter(([prefix]) => this.#live(prefix));
@@ -105,9 +111,11 @@ export class Draft implements Store {
     // No version may come twice, even if the row was deleted, or a crash forgot a write that somebody has read.
     const version = Math.max(from + 1, this.#time);
     const revision = Number(this.#row.revision ?? 0);
-    const prefixes = [...this.#read.keys(), ...this.#entries.keys()];
-    const isRevision =
-      from && prefixes.every((each) => each === LINE || this.#read.get(each) === this.#entries.get(each));
+    const changed = [...this.#read.keys(), ...this.#entries.keys()].filter(
+      (prefix) => this.#read.get(prefix) !== this.#entries.get(prefix),
+    );
+    const isRevision = from && changed.every((prefix) => prefix === LINE);
+    const insists = !isRevision && conflicts >= (changed.includes(LINE) ? YIELDS.withLine : YIELDS.besideLine);
     const columns = [
       ...(isRevision ? [from, revision + 1] : [version, 0]),
       this.#fence,
@@ -117,7 +125,7 @@ export class Draft implements Store {
     ];
     return {
       from,
-      revision: insists && !isRevision ? -1 : revision,
+      revision: insists ? -1 : revision,
       columns: columns.map(String),
       kind: this.#kind,
       messages: this.#messages,

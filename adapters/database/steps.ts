@@ -5,9 +5,6 @@ import { pause, type Table, TRIES } from "./table.ts";
 /** How long steps wait for those before them, in milliseconds: a connection may hang. */
 const PATIENCE = 1000;
 
-/** After so many conflicts a step overwrites changes of the line. Otherwise many waiters could starve a distant holder. */
-const YIELDS = 4;
-
 type Replies = Promise<({ reply: unknown } | undefined)[]>;
 
 /** The steps on one row that began while others were under way. */
@@ -68,7 +65,7 @@ export class Steps {
       // One refusal may come from a grant that another caller is just writing.
       const mayGrant = refusals < 2;
       const replies = steps.map((step) => draft.run(step, { mayGrant }) ?? draft.runWithoutGrant(step));
-      const change = draft.change({ insists: tries >= YIELDS });
+      const change = draft.change(tries);
       if (!change) return replies;
       // Only a write makes the table: whoever is on call just wants to look.
       const outcome = await (row ? this.#table.write(lock, change) : this.#table.create());

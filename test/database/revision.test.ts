@@ -23,7 +23,8 @@ test("a renewal goes ahead of waiters who keep changing the line, but not of a n
   const lease = await locks.acquire("a");
   statements = 0;
   await lease.extend();
-  expect(statements).toBeGreaterThan(2);
+  // It yields once: each further try is two more round trips before its deadline.
+  expect(statements).toBe(4);
   // Just before the write that went ahead.
   stealAt = 2 * statements;
   await failsWith("LOST", lease.extend());
