@@ -1,9 +1,10 @@
 import { LockLostError, LockOptionsError } from "../../src/api/errors.ts";
 import { readObject, rejectOption } from "../../src/core/settings.ts";
 import { type Client, methodCheck } from "./clients.ts";
-import { type BoundKysely, borrow, compiled, type PgConnection, type PgPool, protect } from "./connections.ts";
+import { borrow, type PgConnection, type PgPool } from "./connections.ts";
 import { type Guarded, quoted } from "./dialect.ts";
 import { codeOf, isCut } from "./errors.ts";
+import { type BoundKysely, compiled, protect } from "./kysely.ts";
 import { STILL_GUARDED } from "./postgres.ts";
 import { confine } from "./postgres-js.ts";
 import { pause, TRIES } from "./table.ts";

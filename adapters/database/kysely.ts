@@ -1,0 +1,73 @@
+import { surviveErrors } from "./clients.ts";
+import { lend, type Send } from "./connections.ts";
+
+/** Kysely, bound to one connection. */
+export interface BoundKysely {
+  getExecutor(): { provideConnection(use: (connection: KyselyConnection) => unknown): Promise<unknown> };
+}
+
+interface KyselyConnection {
+  executeQuery: Send;
+}
+
+/** Passes the server's messages and the socket's events on to a client of pg. */
+interface Wire {
+  emit(event: string, ...args: unknown[]): boolean;
+}
+
+/** A text as Kysely takes it. */
+export const compiled = (sql: string): object => ({
+  sql,
+  parameters: [],
+  queryId: { queryId: "holdfast" },
+  query: { kind: "RawNode", sqlFragments: [sql], parameters: [] },
+});
+
+/** Does for Kysely's connection what `borrow` does for pg's. */
+export async function protect(kysely: BoundKysely): Promise<void> {
+  const executor = kysely.getExecutor();
+  const provide = executor.provideConnection.bind(executor);
+  executor.provideConnection = (use) => provide((connection) => use(lend(connection, "executeQuery").lent));
+  await provide(surviveErrorsBehind);
+}
+
+const probed = new WeakSet<KyselyConnection>();
+
+/**
+ * Kysely keeps pg's client in a private field, and does not listen for its errors. So a probe goes the way of a statement:
+ * pg takes it for a cursor that failed to start, and shows it the client's wire. Other drivers take it for a text.
+ */
+async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> {
+  if (probed.has(connection)) return;
+  probed.add(connection);
+  const text = "SELECT 1";
+  const probe = Object.assign(Object(text), {
+    text,
+    // pg-native shows its client to `submit`, and goes on only after this state.
+    state: "error",
+    submit(to: unknown) {
+      surviveErrors(to);
+      return new Error("a probe is not sent");
+    },
+    handleError(_: Error, wire: Wire) {
+      surviveCut(wire);
+      probe.callback(null, { rows: [] });
+    },
+    // pg puts the end of its query_timeout here, and tracers that of their span.
+    callback() {},
+  });
+  await connection.executeQuery(compiled(probe)).catch(() => {});
+}
+
+/** A client without a listener throws the error of a cut, within these events of its wire. The next statement reports it. */
+function surviveCut(wire: Wire): void {
+  const emit = wire.emit.bind(wire);
+  wire.emit = (event, ...args) => {
+    try {
+      return emit(event, ...args);
+    } catch (error) {
+      if (!["error", "errorMessage", "end"].includes(event)) throw error;
+      return true;
+    }
+  };
+}
