@@ -64,7 +64,8 @@ export async function lateHolders(
       } catch (error) {
         if (isLockError(error, "LOST")) counts.refused++;
         else if (Object(error).code === "40001") counts.conflicts++;
-        else if (/idle-in-transaction|not queryable|terminated|ECONNRESET|EPIPE/.test(`${error}`)) counts.cut++;
+        else if (/lost its connection|idle-in-transaction|not queryable|terminated|ECONNRESET|EPIPE/.test(`${error}`))
+          counts.cut++;
         else throw error;
       }
       // On a busy machine the reply may take longer than the ttl, which ends the lock anyway.
