@@ -43,7 +43,7 @@ export function lend<Connection extends object>(connection: Connection, method: 
     });
   };
   function get(_: unknown, key: string | symbol): unknown {
-    // A callback that releases it out of habit would give an open transaction to the pool's next user.
+    // A callback that releases the connection out of habit would give an open transaction to the pool's next user.
     if (key === "release") return () => {};
     const member = key === method ? send : Reflect.get(connection, key);
     // A proxy lacks the private fields.
@@ -55,7 +55,7 @@ export function lend<Connection extends object>(connection: Connection, method: 
 /** Lends a connection of the pool, and closes it afterwards if its transaction may still be open. */
 export async function borrow(pool: PgPool, work: (lent: PgConnection) => Promise<unknown>): Promise<unknown> {
   const connection = await new Promise<PgConnection>((resolve, reject) =>
-    // Not by the pool's promise: a cut that comes with the end of the login is emitted before that resolves.
+    // If a cut comes right behind the login, pg emits the error before a promise of the pool would resolve.
     pool.connect((error, connection) => {
       surviveErrors(connection);
       return error ? reject(error) : resolve(connection);

@@ -34,8 +34,8 @@ export async function protect(kysely: BoundKysely): Promise<void> {
 const probed = new WeakSet<KyselyConnection>();
 
 /**
- * Kysely keeps pg's client in a private field, and does not listen for its errors. So a probe goes the way of a statement:
- * pg takes it for a cursor that failed to start, and shows it the client's wire. Other drivers take it for a text.
+ * Kysely keeps pg's client in a private field, and does not listen for its errors. So this sends a probe as a statement.
+ * pg takes the probe for a cursor that failed to start, and passes the client's wire to it. Other drivers run its text.
  */
 async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> {
   if (probed.has(connection)) return;
@@ -43,7 +43,7 @@ async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> 
   const text = "SELECT 1";
   const probe = Object.assign(Object(text), {
     text,
-    // pg-native shows its client to `submit`, and goes on only after this state.
+    // pg-native passes its client to `submit`, and sends the next statement only if the probe has this state.
     state: "error",
     submit(to: unknown) {
       surviveErrors(to);
@@ -53,7 +53,7 @@ async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> 
       surviveCut(wire);
       probe.callback(null, { rows: [] });
     },
-    // pg puts the end of its query_timeout here, and tracers that of their span.
+    // pg wraps this function to clear the timer of query_timeout.
     callback() {},
   });
   await connection.executeQuery(compiled(probe)).catch(() => {});

@@ -4,7 +4,7 @@ import { LockOptionsError } from "../../src/api/errors.ts";
 import { ended } from "./connections.ts";
 
 interface Statement extends PromiseLike<unknown> {
-  /** Passes it to the connection. Each transaction, savepoint and file has its own. */
+  /** Passes the statement to the connection. Each transaction, savepoint and file has its own. */
   handler: object;
   strings: string[];
   reject(error: Error): void;
@@ -49,7 +49,7 @@ export async function confine(tx: unknown): Promise<void> {
     if (refused) return refused;
     if (END.test(`${strings[0]}`)) end = ended();
     statement.reject = (error) => {
-      // The socket has failed, but not closed yet. The next one would wait for ever for the reply to a rollback.
+      // The socket has failed, but not closed yet. After a rollback sent now, the connection would wait for ever for a reply.
       if (Object(error).syscall) end = error;
       reject(error);
     };
@@ -58,7 +58,7 @@ export async function confine(tx: unknown): Promise<void> {
 
   function register(sql: Sql): Sql {
     const { file, savepoint } = sql;
-    // A statement is sent only when it is awaited.
+    // Only reads the handler: postgres.js sends no statement that nobody awaits.
     checks.set(sql.unsafe("").handler, check);
     sql.file = (...args) => {
       const statement = file(...args);
@@ -97,7 +97,7 @@ function checksOf(connection: Connection): Checks {
     const refused = checks.get(statement.handler)?.(statement);
     if (!refused) return execute(statement);
     statement.reject(refused);
-    // The connection has room for more.
+    // Otherwise postgres.js takes the connection for busy.
     return true;
   };
   return checks;

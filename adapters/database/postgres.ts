@@ -3,10 +3,10 @@ import { type Dialect, type Guarded, hexOf, quoted } from "./dialect.ts";
 const NOW = "floor(extract(epoch FROM statement_timestamp()) * 1000)::bigint";
 /** "hold" in ASCII. By the advisory lock (MARK, ttl) a guarded transaction shows its ttl to other sessions. */
 const MARK = 1752132708;
-/** A setting that the guard makes for its own transaction. */
-const GUARDED = "holdfast.guarded";
+/** The guard sets it until its transaction ends. */
+const GUARD_SETTING = "holdfast.guarded";
 /** Fails with 42704 or 22P02 if the guard's transaction has ended, even if another has begun. */
-export const STILL_GUARDED: string = `SELECT current_setting('${GUARDED}')::int`;
+export const STILL_GUARDED: string = `SELECT current_setting('${GUARD_SETTING}')::int`;
 const literal = (text: string) => `convert_from(decode('${hexOf(text)}', 'hex'), 'UTF8')`;
 
 /** Without its schema two users with different search paths would lock in two tables. */
@@ -61,7 +61,7 @@ WHERE datname = current_database() AND state = 'active' AND wait_event IN ('Clie
     return `DO $holdfast$ DECLARE inside text; here text; setting text; BEGIN
 ${IN_A_TRANSACTION}
 ${limitIdleTime(ttl)}
-PERFORM set_config('${GUARDED}', '1', true);
+PERFORM set_config('${GUARD_SETTING}', '1', true);
 PERFORM pg_try_advisory_xact_lock_shared(${MARK}, ${ttl});
 ${keys.map((key) => `PERFORM pg_advisory_xact_lock_shared(${advisory(literal(key))});`).join("\n")}
 ${seeLatest(rows)}

@@ -123,17 +123,27 @@ describe.each([...clients])("%s", (_, { db, run }) => {
 });
 
 test.each([
-  ["pg", () => new PostgresDialect({ pool: new Pool({ connectionString: server.url, query_timeout: 600_000 }) })],
+  ["pg", () => new PostgresDialect({ pool: new Pool({ connectionString: server.url }) })],
   ["pg's pipeline", () => new PostgresDialect({ pool: new Pool({ connectionString: server.url, pipeline: true }) })],
   ["postgres.js", () => new PostgresJSDialect({ postgres: postgres(server.url, { max: 1 }) })],
 ])("under Kysely the probe of a connection does no harm to %s", async (_, dialect) => {
   await using db = new Kysely({ dialect: dialect(), log: ({ level }) => void expect.soft(level).toBe("query") });
+  await store.transaction(db, lease, (tx) => sql.raw(WRITE).execute(tx));
+  expect(await written()).toBe(1);
+});
+
+test("under Kysely a connection of pg gets one probe, which leaves no timer of query_timeout", async () => {
   const [set, clear] = [vi.spyOn(globalThis, "setTimeout"), vi.spyOn(globalThis, "clearTimeout")];
   onTestFinished(() => void vi.restoreAllMocks());
-  await store.transaction(db, lease, (tx) => sql.raw(WRITE).execute(tx));
-  for (const [at, [, ms]] of set.mock.calls.entries())
-    if (ms === 600_000) expect(clear).toHaveBeenCalledWith(set.mock.results[at]?.value);
-  expect(await written()).toBe(1);
+  const sent: string[] = [];
+  const dialect = new PostgresDialect({ pool: new Pool({ connectionString: server.url, query_timeout: 600_000 }) });
+  await using db = new Kysely({ dialect, log: ({ query }) => void sent.push(`${query.sql}`) });
+  await store.transaction(db, lease, () => {});
+  await store.transaction(db, lease, () => {});
+  expect(sent.filter((text) => text === "SELECT 1")).toHaveLength(1);
+  const timers = set.mock.results.filter((_, at) => set.mock.calls[at]?.[1] === 600_000);
+  expect(timers).toHaveLength(sent.length);
+  for (const { value } of timers) expect(clear.mock.calls.some(([timer]) => timer === value)).toBe(true);
 });
 
 test("a connection goes back to its pool, unless its rollback was not confirmed", async () => {
@@ -205,6 +215,9 @@ test("a wrong call is refused with advice", async () => {
   await refuses(store.transaction(pool, lease, never, { isolation: "snapshot" as never }), /"serializable"/);
   await refuses(store.transaction(pool, lease, never, { isolationLevel: "serializable" } as never), /isolation/);
   await refuses(store.transaction(drizzle(new Client(server.url)), lease, never), /Give Drizzle a Pool/);
+  const unknownTx = { savepoint() {}, unsafe: async () => [] };
+  const lookalike = { ...unknownTx, begin: (work: (tx: object) => unknown) => work(unknownTx) };
+  await refuses(store.transaction(lookalike, lease, never), /cannot guard this version of postgres\.js/);
   using file = new DatabaseSync(":memory:");
   await refuses(database(file).transaction(file, lease, never), /In SQLite run store\.guard/);
 });
