@@ -14,6 +14,7 @@ export interface Client {
   wakeups?: Wakeups | undefined;
   /** Whether it belongs to one process or one request. A binding or a client over HTTP may serve all requests of a Worker. */
   sharesProcess?: boolean;
+  connections?: number;
 }
 
 /** The members of all clients. Each has a few of them. */
@@ -78,6 +79,7 @@ export function clientOf(given: object): Client {
       speaks: "postgres",
       query,
       sharesProcess: true,
+      connections: Object(client.options).max,
       wakeups: has("listen") ? overPostgresJs(client, query) : undefined,
     };
   }
@@ -85,7 +87,13 @@ export function clientOf(given: object): Client {
   surviveErrors(client);
   if (has("Client")) {
     const query = overPool(client);
-    return { speaks: "postgres", query, sharesProcess: true, wakeups: overPg(client, query) };
+    return {
+      speaks: "postgres",
+      query,
+      sharesProcess: true,
+      connections: Object(client.options).max,
+      wakeups: overPg(client, query),
+    };
   }
   // Neon over HTTP resolves to the rows themselves.
   const query: Query = (text, values) => client.query(text, values).then((result) => result.rows ?? result);

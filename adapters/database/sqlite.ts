@@ -1,4 +1,5 @@
 import { type Dialect, hexOf } from "./dialect.ts";
+import { RESERVATION_TTL } from "./row.ts";
 
 const NOW = "CAST((julianday('now') - 2440587.5) * 86400000 + 0.5 AS integer)";
 
@@ -21,14 +22,25 @@ export function sqlite(name = "holdfast_locks"): Dialect {
   ];
   const columns = "version, revision, fence, expires, lives, state";
   const written = "RETURNING 'written' AS outcome";
-  const insert = `INSERT INTO ${table} (${columns}, key) VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING ${written}`;
-  const update = `UPDATE ${table} SET (${columns}) = (?, ?, ?, ?, ?, ?) WHERE key = ? AND version = ? AND CAST(? AS integer) IN (revision, -1) ${written}`;
+  const insert = `INSERT INTO ${table} (${columns}, key) VALUES (?, 0, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING ${written}`;
+  const update = `UPDATE ${table} SET (${columns}) = (?, 0, ?, ?, ?, ?) WHERE key = ? AND version = ? AND revision = ? ${written}`;
+  const row = `${NOW} * 1000 AS time, coalesce(version, 0) AS version, coalesce(revision, 0) AS revision,
+  coalesce(fence, 0) AS fence, coalesce(state, '{}') AS state, 'no' AS applied`;
   return {
     schema: `${create.join(";\n")};\n`,
     create,
-    read: `SELECT ${NOW} * 1000 AS time, version, revision, fence, state FROM (SELECT 1) LEFT JOIN ${table} ON key = ?`,
-    write: (key, { from, revision, columns }) =>
-      from ? [update, [...columns, key, `${from}`, `${revision}`]] : [insert, [...columns, key]],
+    read: `SELECT ${row} FROM (SELECT 1) LEFT JOIN ${table} ON key = ?`,
+    // A SELECT of SQLite cannot contain a write, so the clients that have replicas route their own reads.
+    onPrimary: (select) => select,
+    reserve: (reservation) => {
+      const [sign, orOrdinary] = reservation === "preempting" ? ["-", "OR revision > 0"] : ["", ""];
+      return `UPDATE ${table} SET revision = ${sign}${NOW}
+WHERE key = ? AND (abs(${NOW} - abs(revision)) >= ${RESERVATION_TTL} ${orOrdinary}) RETURNING ${row}`;
+    },
+    write: (key, { from, version, fence, expires, lives, state }) => {
+      const values = [version, fence, expires, lives, JSON.stringify(state), key].map(String);
+      return from.version ? [update, [...values, `${from.version}`, `${from.revision}`]] : [insert, values];
+    },
     list: `SELECT key FROM ${table} WHERE instr(key, ?) = 1 AND expires >= ${NOW}`,
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table} WHERE lives < ${NOW} LIMIT 100)`,
     // A statement of SQLite can fail only by a constraint. As a write it also keeps all other writers out until the commit.

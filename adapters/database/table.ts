@@ -1,22 +1,27 @@
+import { MAX_TRIES, pause } from "./backoff.ts";
 import type { Query } from "./clients.ts";
-import { type Dialect, lockOf, rowKeyOf } from "./dialect.ts";
-import type { Change, Row } from "./draft.ts";
-import { explained, isBusy, isMadeByAnother, isMissing, notMade } from "./errors.ts";
+import { type Dialect, lockOf, rowKeyOf, type Statement } from "./dialect.ts";
+import { explained, isBusy, isMadeByAnother, isMissing, isWriteRefused, notMade } from "./errors.ts";
+import { parseColumns, parseOutcome, parseRow, parseRows } from "./results.ts";
+import type { Change, Outcome, Reservation, Row } from "./row.ts";
+import type { FastPath } from "./step.ts";
 
-/** How often a statement or a step is tried while others are in its way. */
-export const TRIES = 30;
-
-/** For how long a statement is retried, in milliseconds. Each try of better-sqlite3 may block the process for 5 s. */
+/** How long a statement is retried, in milliseconds. Each try of better-sqlite3 may block the process for 5 s. */
 const BUSY_LIMIT = 1500;
 
-/** One new row in so many also deletes up to a hundred old ones. */
-const SWEEP = 16;
+/** On average, one in this many new rows also deletes expired ones. */
+const SWEEP_EVERY = 16;
 
-export function pause(tries: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, Math.random() * Math.min(100, 2 ** tries)));
+/** A guarded transaction that blocks a lock, and whose current statement is waiting for its client. */
+export interface Blocker {
+  /** Identifies the session and how far it has got. */
+  progress: string;
+  /** How long it has certainly made no progress, and the TTL of its lease, in milliseconds. */
+  stalledFor: number;
+  ttl: number;
 }
 
-/** The table of the locks, with a row for each name. Each statement stands alone, so poolers and HTTP drivers work. */
+/** The lock table, with one row per lock. Every statement is its own transaction, so poolers and HTTP drivers work. */
 export class Table {
   readonly #query: Query;
   readonly #dialect: Dialect;
@@ -26,59 +31,104 @@ export class Table {
     this.#dialect = dialect;
   }
 
-  /** Resolves to nothing if there is no table. */
-  async read(lock: string): Promise<Row | undefined> {
-    const rows = await this.#send<Row>(this.#dialect.read, [rowKeyOf(lock)]);
-    return rows?.[0];
+  /** Reads a row from the primary. Resolves to undefined if the table does not exist. */
+  async read(lock: string, fastPath?: FastPath): Promise<Row | undefined> {
+    const { read, onPrimary } = this.#dialect;
+    const key = rowKeyOf(lock);
+    const rows = await this.#send((fastPath && this.#dialect.fastPath?.(key, fastPath)) ?? [onPrimary(read), [key]]);
+    const row = rows && parseRow(rows[0]);
+    if (row?.applied === "inserted") await this.#sweep();
+    return row;
   }
 
-  /** Resolves to nothing if the row has changed since it was read. */
-  async write(lock: string, change: Change): Promise<"written" | "guarded" | undefined> {
-    const rows = await this.#send<{ outcome?: "written" | "guarded" }>(...this.#dialect.write(rowKeyOf(lock), change));
-    // Awaited, as the client may be closed after this step. If it fails, a later row tries again.
-    if (!change.from && Math.random() * SWEEP < 1) await this.#query(this.#dialect.sweep, []).catch(() => {});
-    return rows?.[0]?.outcome;
+  /** Like `read`, but also works on a standby and without write permissions. */
+  async inspect(lock: string): Promise<Row | undefined> {
+    const rows = await this.#select([this.#dialect.read, [rowKeyOf(lock)]]);
+    return rows && parseRow(rows[0]);
   }
 
-  /** Whether it ended the guarded transaction of a frozen client. A user who may not do that goes on waiting. */
-  async endFrozen(lock: string): Promise<boolean> {
-    const text = this.#dialect.endFrozen;
-    return !!text && (await this.#query(text, [rowKeyOf(lock)]).catch(() => [])).length > 0;
-  }
-
-  /** The keys of the locks under a prefix. */
+  /** The keys of the held locks that start with a prefix. */
   async list(prefix: string): Promise<string[]> {
-    const rows = await this.#send<{ key: string }>(this.#dialect.list, [rowKeyOf(prefix)]);
-    return (rows ?? []).map(({ key }) => lockOf(key));
+    const rows = await this.#select([this.#dialect.list, [rowKeyOf(prefix)]]);
+    return (rows ?? []).map((row) => lockOf(`${parseColumns(row, "key")[0]}`));
+  }
+
+  /** Reserves a row and reads it. Resolves to undefined if it is already reserved or does not exist. */
+  async reserve(lock: string, reservation: Reservation): Promise<Row | undefined> {
+    const [row] = (await this.#send([this.#dialect.reserve(reservation), [rowKeyOf(lock)]])) ?? [];
+    // libSQL cannot return columns from a write to a file.
+    if (Object(row).outcome === "written") return this.read(lock);
+    return row === undefined ? undefined : parseRow(row);
+  }
+
+  async write(lock: string, change: Change): Promise<Outcome> {
+    const rows = await this.#send(this.#dialect.write(rowKeyOf(lock), change));
+    if (!change.from.version) await this.#sweep();
+    return parseOutcome(rows?.[0]);
+  }
+
+  async blockers(lock: string): Promise<Blocker[]> {
+    const { blockers, onPrimary } = this.#dialect;
+    const rows = await this.#sendIfAllowed(blockers && onPrimary(blockers), [rowKeyOf(lock)]);
+    return rows.map((row) => {
+      const [progress, stalled, ttl] = parseColumns(row, "progress", "stalled", "ttl");
+      return { progress: `${progress}`, stalledFor: Number(stalled), ttl: Number(ttl) };
+    });
+  }
+
+  /** Terminates a blocker unless it has made progress since. Resolves to whether it did. */
+  async terminate(lock: string, progress: string): Promise<boolean> {
+    const { terminate, onPrimary } = this.#dialect;
+    return (await this.#sendIfAllowed(terminate && onPrimary(terminate), [rowKeyOf(lock), progress])).length > 0;
   }
 
   async create(): Promise<undefined> {
     try {
-      for (const text of this.#dialect.create) await this.#retryWhileBusy(text, []);
+      for (const text of this.#dialect.create) await this.#retryWhileBusy([text, []]);
     } catch (error) {
       if (!isMadeByAnother(error)) throw notMade(error, this.#dialect.schema);
     }
   }
 
-  /** Resolves to the rows, or to nothing if there is no table. */
-  async #send<T>(text: string, values: string[]): Promise<T[] | undefined> {
-    try {
-      return (await this.#retryWhileBusy(text, values)) as T[];
-    } catch (error) {
-      if (isMissing(error)) return undefined;
-      throw explained(error);
-    }
+  /** Must be awaited, because the client may be closed right after this step. */
+  async #sweep(): Promise<void> {
+    if (Math.random() * SWEEP_EVERY < 1) await this.#sendIfAllowed(this.#dialect.sweep, []);
   }
 
-  async #retryWhileBusy(text: string, values: string[]): Promise<unknown[]> {
+  /** For housekeeping, which must not fail the step that triggered it. */
+  async #sendIfAllowed(text: string | undefined, values: string[]): Promise<unknown[]> {
+    if (!text) return [];
+    return this.#query(text, values)
+      .then(parseRows)
+      .catch(() => []);
+  }
+
+  /** Prefers the primary, but settles for a connection that cannot write. */
+  #select([text, values]: Statement): Promise<unknown[] | undefined> {
+    return this.#retryWhileBusy([this.#dialect.onPrimary(text), values])
+      .catch((error) => (isWriteRefused(error) ? this.#retryWhileBusy([text, values]) : Promise.reject(error)))
+      .then(parseRows, unlessMissing);
+  }
+
+  /** Resolves to undefined if the table does not exist. */
+  #send(statement: Statement): Promise<unknown[] | undefined> {
+    return this.#retryWhileBusy(statement).then(parseRows, unlessMissing);
+  }
+
+  async #retryWhileBusy([text, values]: Statement): Promise<unknown> {
     const began = Date.now();
     for (let tries = 0; ; tries++) {
       try {
         return await this.#query(text, values);
       } catch (error) {
-        if (!isBusy(error) || tries === TRIES || Date.now() - began > BUSY_LIMIT) throw error;
-        await pause(tries);
+        if (!isBusy(error) || tries === MAX_TRIES || Date.now() - began > BUSY_LIMIT) throw error;
+        // Short pauses, because a busy SQLite file is only free for moments.
+        await pause(Math.min(tries, 6));
       }
     }
   }
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (!isMissing(error)) throw explained(error);
 }

@@ -1,13 +1,13 @@
 import { LockLostError, LockOptionsError } from "../../src/api/errors.ts";
 import { readObject, rejectOption } from "../../src/core/settings.ts";
+import { MAX_TRIES, pause } from "./backoff.ts";
 import { type Client, methodCheck } from "./clients.ts";
 import { borrow, type PgConnection, type PgPool } from "./connections.ts";
 import { type Guarded, quoted } from "./dialect.ts";
 import { codeOf, isCut } from "./errors.ts";
 import { type BoundKysely, compiled, protect } from "./kysely.ts";
-import { STILL_GUARDED } from "./postgres.ts";
+import { STILL_GUARDED } from "./postgres-guard.ts";
 import { confine } from "./postgres-js.ts";
-import { pause, TRIES } from "./table.ts";
 
 /** Options of `transaction`. */
 export interface TransactionOptions {
@@ -128,7 +128,8 @@ async function inPg(tx: PgConnection, work: Work): Promise<unknown> {
   try {
     await tx.query("BEGIN");
     const result = await work(tx, (text) => tx.query(text));
-    if ((await tx.query("COMMIT")).command === "COMMIT") return result;
+    // Test helpers that wrap each test in a transaction turn COMMIT into RELEASE.
+    if ((await tx.query("COMMIT")).command !== "ROLLBACK") return result;
     throw new Error(ROLLED_BACK);
   } catch (error) {
     await tx.query("ROLLBACK").catch(() => {});
@@ -185,10 +186,10 @@ export async function transaction(
           { cause },
         );
       const code = hasPassed ? "" : codeOf(cause);
-      const message = `This lease is not the last one of ${quoted(names)}, so its transaction did not run. Take the lock again.`;
+      const message = `This lease is not the last one of ${quoted(names)}, so its transaction did not run: another caller has claimed the lock, or the lock table was dropped. Acquire the lock again.`;
       if (code === "HF001") throw new LockLostError(message, { lockName: name, reason: "taken", cause });
       // A renewal or a waiter changed the row just after the snapshot was taken.
-      if (code !== "40001" || tries === TRIES) throw cause;
+      if (code !== "40001" || tries === MAX_TRIES) throw cause;
       await pause(tries);
     }
   }

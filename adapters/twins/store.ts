@@ -20,6 +20,11 @@ export interface Store {
    * long. Absent: a place lapses unless its waiter asks.
    */
   hears?(channel: string): boolean;
+  /**
+   * For stores where writes conflict: how many milliseconds a queue entry lasts beyond what its waiter asks for, for each
+   * other process in the queue. A heartbeat that arrives within that extra time writes nothing.
+   */
+  readonly queueSlack?: number;
 }
 
 /** The next time in microseconds after `last`, which a store returned before. `now` is in milliseconds. */

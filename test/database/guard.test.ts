@@ -217,7 +217,8 @@ describe("during a guarded transaction", () => {
       expect(await lease.release()).toBe(true);
       await nobodyGetsIt();
       expect(await locks.query(name)).toMatchObject({ held: false, waiting: 1 });
-      expect(await verdict(lease)).toBe("passed");
+      // Overlapping transactions would otherwise keep the waiter out.
+      expect(await verdict(lease)).toBe("HF001");
       await tx.query("COMMIT");
       expect(await verdict(await waiter)).toBe("passed");
       expect(await verdict(lease)).toBe("HF001");

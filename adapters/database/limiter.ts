@@ -1,0 +1,92 @@
+/** Renewals go first because they have a deadline. Requests go last because each of them leads to a release. */
+export const Priority = { renewal: 0, release: 1, request: 2 } as const;
+export type Priority = (typeof Priority)[keyof typeof Priority];
+
+/** How long a task may wait for a slot, in milliseconds: just under the default `commandTimeout` of its caller. */
+const MAX_WAIT = 4000;
+
+export interface Limits {
+  /** How many tasks may run at the same time. */
+  slots: number;
+  /** When a running task stops counting, in milliseconds. */
+  slotTtl: number;
+}
+
+interface Waiter {
+  since: number;
+  /** Reports whether the task got a slot. */
+  settle(isAdmitted: boolean): void;
+}
+
+/**
+ * Bounds the work that is handed to the client. A client's own queue is first in, first out and sends everything, however
+ * late. Renewals would wait behind every burst, and after a stall, retries would fill the queue faster than it drains.
+ */
+export class Limiter {
+  readonly #limits: Limits;
+  /** The waiting tasks by priority, oldest first. */
+  readonly #queues = Object.values(Priority).map(() => new Map<object, Waiter>());
+  /** When each running task started, oldest first. */
+  readonly #running = new Map<object, number>();
+
+  constructor(limits: Limits) {
+    this.#limits = limits;
+  }
+
+  /** Runs `work` once a slot is free. Rejects without running it if that takes too long. `task` identifies it. */
+  async run<T>(task: object, priority: Priority, work: () => Promise<T>): Promise<T> {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const isAdmitted = await new Promise<boolean>((settle) => {
+      this.#queues[priority]?.set(task, { since: performance.now(), settle });
+      this.#admit();
+      if (!this.#running.has(task)) timer = setTimeout(() => this.#dequeue(task)?.settle(false), MAX_WAIT);
+    });
+    clearTimeout(timer);
+    if (!isAdmitted) throw overloaded();
+    try {
+      return await work();
+    } finally {
+      this.#running.delete(task);
+      this.#admit();
+    }
+  }
+
+  /** Raises the priority of a task that is still waiting. */
+  promote(task: object, priority: Priority): void {
+    if (this.#queues.findIndex((queue) => queue.has(task)) > priority)
+      this.#queues[priority]?.set(task, this.#dequeue(task) as Waiter);
+  }
+
+  #dequeue(task: object): Waiter | undefined {
+    const queue = this.#queues.find((each) => each.has(task));
+    const waiter = queue?.get(task);
+    queue?.delete(task);
+    return waiter;
+  }
+
+  #admit(): void {
+    const now = performance.now();
+    for (const [task, since] of this.#running) {
+      if (now - since < this.#limits.slotTtl) break;
+      this.#running.delete(task);
+    }
+    for (const queue of this.#queues) {
+      for (const [task, { since, settle }] of queue) {
+        if (this.#running.size >= this.#limits.slots) return;
+        queue.delete(task);
+        // Its timer is late if the event loop was blocked, and never fires if a Worker's request was cancelled.
+        const isInTime = now - since < MAX_WAIT;
+        if (isInTime) this.#running.set(task, now);
+        settle(isInTime);
+      }
+    }
+  }
+}
+
+function overloaded(): Error {
+  return Object.assign(new Error("earlier statements from this process are still waiting for a response"), {
+    hint: "Check that the database is responding, then use fewer locks at a time or give them more connections",
+    definitive: true,
+    platform: { retryAfter: 100 },
+  });
+}

@@ -1,0 +1,73 @@
+// Statements that read a row and, if the lock is uncontended, also acquire or release it. They write exactly what the
+// script would write, and leave every other case to the script. They edit the state as a string because a cast to json
+// rejects characters that an owner or a result may contain.
+import { LINE, RECORD } from "../../src/redis/keys.ts";
+import { ID_LENGTH, idOf } from "../../src/redis/token.ts";
+import type { Statement } from "./dialect.ts";
+import {
+  advisoryLock,
+  asciiJson,
+  COLUMNS,
+  COMMIT_DURABLY,
+  COMMIT_LAZILY,
+  isReservedAt,
+  type PgTable,
+  rowColumns,
+  TIME,
+} from "./postgres-sql.ts";
+import { HOUR } from "./row.ts";
+import type { FastPath } from "./step.ts";
+
+/** A record is the last fencing token, followed by the new entry and at most seven older ones. */
+const FENCE_DIGITS = 16;
+const OLDER_ENTRIES = 7 * (1 + ID_LENGTH);
+
+/** A state that holds nothing but a record. It avoids backslashes, whose meaning depends on a server setting. */
+const IDLE = `^[{]"${RECORD}":[[]"[0-9]{${FENCE_DIGITS}}[+][^"]*",[0-9]+]}$`;
+
+export function fastPathOf(target: PgTable): (key: string, fastPath: FastPath) => Statement {
+  const { table } = target;
+  // OFFSET 0 makes PostgreSQL read the clock only once.
+  const seen = `seen AS (
+  SELECT *, time / 1000 AS now, split_part(coalesce(state, ''), '"', 4) AS record
+  FROM (SELECT ${TIME} AS time OFFSET 0) AS clock LEFT JOIN ${table} ON key = $1::text)`;
+  const unchanged = "(stored.version, stored.revision) = (SELECT version, revision FROM seen)";
+
+  // Returns the row after the write, where the script finds its own token as it would for a repeated request.
+  const [token, id, ttl, recordTtl] = ["$2::text", "$3::text", "$4::text::bigint", "$5::text::bigint"];
+  const acquire = `WITH ${seen},
+acquired AS (
+  INSERT INTO ${table} AS stored (key, ${COLUMNS})
+  SELECT $1::text, time, 0, time, now + ${ttl}, (now + ${recordTtl} + ${HOUR - 1}) / ${HOUR} * ${HOUR},
+    format('{"${RECORD}":["%s+%s%s",%s],"":[%s,%s]}',
+      time, ${id}, translate(substr(record, ${FENCE_DIGITS + 1}, ${OLDER_ENTRIES}), '+', '.'), now + ${recordTtl},
+      ${token}, now + ${ttl})
+  FROM seen
+  WHERE CASE
+    WHEN ${isReservedAt("now")} OR left(state, 500) !~ '${IDLE}' THEN false
+    WHEN time <= greatest(version, ('0' || left(record, ${FENCE_DIGITS}))::bigint) THEN false
+    WHEN strpos(record, ${id}) > 0 THEN false
+    ELSE pg_try_advisory_xact_lock(${advisoryLock(target, "$1::text")}) END
+  ON CONFLICT (key) DO UPDATE SET (${COLUMNS}) = (${COLUMNS.replace(/\w+/g, "excluded.$&")}) WHERE ${unchanged}
+  RETURNING *, ${COMMIT_DURABLY})
+SELECT ${rowColumns("version", "(SELECT CASE WHEN state IS NULL THEN 'inserted' ELSE 'updated' END FROM seen)")}
+FROM acquired
+UNION ALL SELECT ${rowColumns("time")} FROM seen WHERE NOT EXISTS (SELECT FROM acquired)`;
+
+  // Returns the row before the write, where the script still finds the lock held.
+  const entry = `format(',"":[%s,%s]', ${token}, seen.expires)`;
+  const release = `WITH ${seen},
+released AS (
+  UPDATE ${table} AS stored
+  SET version = greatest(seen.version + 1, time), revision = 0, expires = 0, state = replace(seen.state, ${entry}, '')
+  FROM seen
+  WHERE stored.key = $1::text AND ${unchanged} AND NOT ${isReservedAt("now", "seen.revision")}
+    AND seen.expires >= now AND strpos(seen.state, ${entry}) > 0 AND strpos(seen.state, '"${LINE}":') = 0
+  RETURNING ${COMMIT_LAZILY})
+SELECT ${rowColumns("time", "coalesce((SELECT 'updated' FROM released), 'no')")} FROM seen`;
+
+  return (key, path) =>
+    path.kind === "acquire"
+      ? [acquire, [key, asciiJson(path.token), idOf(path.token), path.ttl, path.recordTtl]]
+      : [release, [key, asciiJson(path.token)]];
+}

@@ -1,0 +1,42 @@
+// The names and expressions that the PostgreSQL statements share.
+import { RESERVATION_TTL } from "./row.ts";
+
+/** One lock table. */
+export interface PgTable {
+  /** As the user wrote it, such as `holdfast.locks`. */
+  name: string;
+  /** Quoted for SQL. */
+  table: string;
+}
+
+/** The current time in microseconds. It mentions `now()` because Hyperdrive caches statements that do not. */
+export const TIME = "(extract(epoch FROM greatest(now(), clock_timestamp())) * 1000000)::bigint";
+
+/** The start of the statement in milliseconds. Unlike `TIME` it is stable, so it can be compared with an index. */
+export const NOW = "floor(extract(epoch FROM greatest(now(), statement_timestamp())) * 1000)::bigint";
+
+/** The columns after `key`. */
+export const COLUMNS = "version, revision, fence, expires, lives, state";
+
+/** The select list for `parseRow`. It returns strings because drivers disagree about large integers. */
+export const rowColumns = (time: string, applied = "'no'"): string =>
+  `${time}::text AS time, coalesce(version, 0)::text AS version, coalesce(revision, 0)::text AS revision,
+  coalesce(fence, 0)::text AS fence, coalesce(state, '{}') AS state, ${applied} AS applied`;
+
+export const isReservedAt = (now: string, revision = "revision"): string =>
+  `abs(${now} - abs(${revision})) < ${RESERVATION_TTL}`;
+
+/** Commits without waiting for the disk. */
+export const COMMIT_LAZILY = "set_config('synchronous_commit', 'off', true)";
+
+/** Waits for the disk even if the server, database or role is configured not to. */
+export const COMMIT_DURABLY =
+  "CASE WHEN current_setting('synchronous_commit') = 'off' THEN set_config('synchronous_commit', 'on', true) END";
+
+/** The advisory lock that guarded transactions share and a grant takes exclusively. All versions must agree on it. */
+export const advisoryLock = ({ name }: PgTable, key: string): string =>
+  `hashtextextended('holdfast ${name} ' || ${key}, 0)`;
+
+/** JSON in pure ASCII, because the database's encoding may lack the characters of a result or an owner. */
+export const asciiJson = (value: unknown): string =>
+  JSON.stringify(value).replace(/[^\0-~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);

@@ -1,0 +1,55 @@
+// Clients can be configured to return rows as arrays, rename columns or convert values. A row that we misread would make
+// a held lock look free, so anything unexpected is an error.
+import type { Outcome, Row, State } from "./row.ts";
+
+/** The statement may have been executed, so this error is not `definitive`. It still ends the wait. */
+function unreadable(what: string): Error {
+  return Object.assign(new Error(`the client returned ${what} in an unexpected format`), {
+    hint: "Give the locks a client that does not transform its results",
+    platform: { retryAfter: Infinity },
+  });
+}
+
+export function parseRows(result: unknown): unknown[] {
+  if (!Array.isArray(result)) throw unreadable("a result");
+  return result;
+}
+
+/** Reads the leading columns of a row: by position from an array, otherwise by name in any letter case. */
+export function parseColumns(row: unknown, ...names: string[]): unknown[] {
+  const byName = new Map(Object.entries(Object(row)).map(([name, value]) => [name.toLowerCase(), value]));
+  if (names.every((name) => byName.has(name))) return names.map((name) => byName.get(name));
+  if (Array.isArray(row) && row.length >= names.length) return row.slice(0, names.length);
+  throw unreadable("a row");
+}
+
+function parseInteger(value: unknown): number {
+  if (typeof value === "object" || !/^-?\d+$/.test(String(value))) throw unreadable("a number");
+  return Number(value);
+}
+
+function parseState(text: unknown): State {
+  const isEntry = (entry: unknown) => Array.isArray(entry) && typeof entry[0] === "string" && Number.isFinite(entry[1]);
+  try {
+    const state = typeof text === "string" && text.startsWith("{") && JSON.parse(text);
+    if (state && Object.values(state).every(isEntry)) return state;
+  } catch {
+    // The parser's own message would quote tokens.
+  }
+  throw unreadable("the state of a lock");
+}
+
+export function parseRow(row: unknown): Row {
+  const columns = parseColumns(row, "time", "version", "revision", "fence", "state", "applied");
+  const [time, version, revision, fence] = columns.slice(0, 4).map(parseInteger) as [number, number, number, number];
+  const applied = (["inserted", "updated"] as const).find((each) => each === columns[5]);
+  if (!applied && columns[5] !== "no") throw unreadable("a row");
+  return { time, version, revision, fence, state: parseState(columns[4]), applied };
+}
+
+/** SQLite reports a conflict by returning no row. */
+export function parseOutcome(row: unknown): Outcome {
+  const [outcome] = row === undefined ? ["conflict"] : parseColumns(row, "outcome");
+  if (outcome === "written" || outcome === "guarded" || outcome === "conflict") return outcome;
+  throw unreadable("the outcome of a write");
+}

@@ -1,0 +1,137 @@
+import { attempt } from "./attempt.ts";
+import { MAX_TRIES, pause } from "./backoff.ts";
+import type { Client } from "./clients.ts";
+import { isTooLarge } from "./errors.ts";
+import { Limiter, Priority } from "./limiter.ts";
+import type { Reservation } from "./row.ts";
+import type { Step } from "./step.ts";
+import type { Table } from "./table.ts";
+
+/** How long steps wait for an earlier attempt on their row, whose connection may hang, in milliseconds. */
+const HUNG_AFTER = 1000;
+
+/** How long a renewal respects the reservations of other steps, in milliseconds. */
+const PREEMPT_AFTER = 200;
+
+/** Enough to keep a connection busy, and few enough that a renewal has little to wait for. */
+const SLOTS_PER_CONNECTION = 8;
+
+/** A Worker can cancel a request in mid-statement, so the slots of a client that may serve many requests expire. */
+const SHARED_LIMITS = { slots: 64, slotTtl: 30_000 };
+
+interface Job extends Step {
+  began: number;
+  conflicts: number;
+  resolve(reply: unknown): void;
+  reject(error: unknown): void;
+}
+
+/** The jobs that wait for the next attempt on a row, oldest first. */
+interface Batch {
+  readonly lock: string;
+  jobs: Job[];
+}
+
+/**
+ * Decides when steps are sent, and retries them after a conflict. Steps of one process on the same row share an attempt,
+ * because they would otherwise conflict with each other.
+ */
+export class Scheduler {
+  readonly #table: Table;
+  readonly #limiter: Limiter;
+  /** The batch that new steps on each row join. Undefined in a Worker, where one request cannot work for another. */
+  readonly #batches: Map<string, Batch> | undefined;
+
+  constructor(table: Table, { sharesProcess, connections = 1 }: Client) {
+    this.#table = table;
+    this.#batches = sharesProcess ? new Map() : undefined;
+    this.#limiter = new Limiter(
+      sharesProcess ? { slots: SLOTS_PER_CONNECTION * connections, slotTtl: Infinity } : SHARED_LIMITS,
+    );
+  }
+
+  /** Resolves to the reply of the step's script. */
+  run(lock: string, step: Step): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const job: Job = { ...step, began: performance.now(), conflicts: 0, resolve, reject };
+      const batch = this.#batches?.get(lock);
+      if (!batch) return this.#open({ lock, jobs: [job] });
+      batch.jobs.push(job);
+      this.#limiter.promote(batch, job.priority);
+    });
+  }
+
+  #open(batch: Batch): void {
+    this.#batches?.set(batch.lock, batch);
+    void this.#drain(batch);
+  }
+
+  /** Stops new steps from joining this batch, and moves its waiting jobs to a new one. */
+  #close(batch: Batch): void {
+    if (this.#batches?.get(batch.lock) !== batch) return;
+    this.#batches.delete(batch.lock);
+    if (batch.jobs.length) this.#open({ lock: batch.lock, jobs: batch.jobs.splice(0) });
+  }
+
+  async #drain(batch: Batch): Promise<void> {
+    while (batch.jobs.length) {
+      const priority = batch.jobs.reduce((top, job) => Math.min(top, job.priority), Infinity) as Priority;
+      try {
+        await this.#limiter.run(batch, priority, () => this.#attempt(batch));
+      } catch (error) {
+        for (const job of batch.jobs.splice(0)) job.reject(error);
+      }
+      const conflicts = batch.jobs[0]?.conflicts;
+      // The first retry is immediate because it reserves the row.
+      if (conflicts && conflicts > 1) await pause(batch.jobs.some(isRenewal) ? Math.min(conflicts, 6) : conflicts);
+    }
+    this.#close(batch);
+  }
+
+  /** Settles the jobs of the batch, or puts them back after a conflict. Never rejects. */
+  async #attempt(batch: Batch): Promise<void> {
+    const { lock } = batch;
+    const jobs = batch.jobs.splice(0);
+    const timer = this.#batches && setTimeout(() => this.#close(batch), HUNG_AFTER);
+    try {
+      const replies = await attempt(this.#table, lock, jobs, reservationFor(jobs));
+      const retries: Job[] = [];
+      for (const [index, job] of jobs.entries()) {
+        const result = replies?.[index];
+        if (result) job.resolve(result.reply);
+        else if (replies) job.reject(blocked());
+        else if (++job.conflicts >= MAX_TRIES) job.reject(contended());
+        else retries.push(job);
+      }
+      batch.jobs = retries.concat(batch.jobs);
+    } catch (error) {
+      for (const job of jobs) {
+        // Another job's result may have made the row too large.
+        if (jobs.length > 1 && isTooLarge(error)) void this.#drain({ lock, jobs: [job] });
+        else job.reject(error);
+      }
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+}
+
+const isRenewal = (job: Job): boolean => job.priority === Priority.renewal;
+
+function reservationFor(jobs: Job[]): Reservation | undefined {
+  if (!jobs[0]?.conflicts) return undefined;
+  const now = performance.now();
+  return jobs.some((job) => isRenewal(job) && now - job.began > PREEMPT_AFTER) ? "preempting" : "ordinary";
+}
+
+function blocked(): Error {
+  return Object.assign(new Error("the holder is in a guarded transaction"), {
+    hint: "It cannot start another one, so retry once its open transactions have ended, or terminate their connections",
+  });
+}
+
+function contended(): Error {
+  return Object.assign(new Error("other callers kept changing the row of this lock"), {
+    hint: "Spread the callers over more locks. Row level security on the lock table also causes this error",
+  });
+}

@@ -1,0 +1,50 @@
+import { NAMES } from "../../src/protocol/scripts.ts";
+import { isFlight } from "../../src/redis/token.ts";
+import { unusable } from "../support/unusable.ts";
+import { twinOf } from "../twins/all.ts";
+import type { Script } from "./draft.ts";
+import { Priority } from "./limiter.ts";
+
+/** What PostgreSQL needs to acquire or release an uncontended lock in the statement that reads its row. */
+export type FastPath =
+  | { kind: "acquire"; token: string; ttl: string; recordTtl: string }
+  | { kind: "release"; token: string };
+
+/** One call of a script on the row of one lock. */
+export interface Step {
+  script: Script;
+  priority: Priority;
+  fastPath?: FastPath | undefined;
+  /** Whether it only reports on the lock, which also works on a standby and without write permissions. */
+  isInspection?: boolean;
+}
+
+export function stepOf(source: string, keys: string[], args: string[]): Step {
+  const port = twinOf(source);
+  if (!port) throw unusable("a database can only run holdfast's own scripts", "Use a single version of holdfast");
+  const name = NAMES.get(source) as string;
+  return {
+    script: (store) => port(store, keys as [string, string], args),
+    priority: priorityOf(name),
+    fastPath: fastPathOf(name, args),
+    // With "1", `query` reads the value that a forced release is about to replace.
+    isInspection: (name === "query" || name === "shared-query") && args[0] !== "1",
+  };
+}
+
+function priorityOf(name: string): Priority {
+  if (name.endsWith("extend") || name === "join") return Priority.renewal;
+  return name.endsWith("release") ? Priority.release : Priority.request;
+}
+
+function fastPathOf(name: string, args: string[]): FastPath | undefined {
+  if (name === "acquire" || name === "line-acquire") {
+    const [token = "", ttl = "", recordTtl, , , waited] = args;
+    if (recordTtl && !waited) return { kind: "acquire", token, ttl, recordTtl };
+  }
+  if (name === "release" || name === "line-release") {
+    const [token = "", keepFor] = args;
+    if (keepFor === "0" && !isFlight(token)) return { kind: "release", token };
+  }
+  return undefined;
+}
