@@ -1,6 +1,6 @@
 import { Draft, type Sightings } from "./draft.ts";
 import { isReserved, type Reservation, type Row } from "./row.ts";
-import type { Step } from "./step.ts";
+import { fastPathReply, type Step } from "./step.ts";
 import type { Table } from "./table.ts";
 
 /** The reply of each step, or undefined for one that a guarded transaction blocks. */
@@ -25,10 +25,12 @@ export async function attempt(
   const fastPath = steps.length === 1 && !reservation ? steps[0]?.fastPath : undefined;
   const row =
     reserved ?? (await (steps.every((step) => step.isInspection) ? table.inspect(lock) : table.read(lock, fastPath)));
+  if (fastPath && row?.isApplied) return [{ reply: fastPathReply(fastPath, row.time) }];
+
   const draft = new Draft(lock, row ?? NO_ROW);
   const replies = steps.map(({ script }) => draft.run(script));
   // A reserved row is written even if nothing has changed, because that ends the reservation.
-  if (row?.applied || !(draft.isChanged || reserved)) return replies;
+  if (!draft.isChanged && !reserved) return replies;
   // Only a write creates the table, so that inspecting locks has no side effects.
   if (!row) return table.create();
   if (!reserved && isReserved(row)) return undefined;

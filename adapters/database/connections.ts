@@ -1,5 +1,4 @@
 // What pg leaves to whoever takes a connection from its pool, and what query builders do not do.
-import { surviveErrors } from "./clients.ts";
 
 export type Send = (...args: unknown[]) => Promise<{ command?: string }>;
 
@@ -20,6 +19,13 @@ export interface Loan<Connection> {
 
 const ENDED =
   "This transaction has ended. Await its statements in the callback. Remove a COMMIT or ROLLBACK from them, or run them under the lock without transaction().";
+
+const ignore = () => {};
+
+/** pg emits an error when a connection drops, which crashes the process unless someone listens. The next statement reports it. */
+export function surviveErrors(emitter: unknown): void {
+  Object(emitter).off?.("error", ignore).on("error", ignore);
+}
 
 /** The error of a statement that would run unguarded. */
 export const ended = (): Error => Object.assign(new Error(ENDED), { code: "HF002" });

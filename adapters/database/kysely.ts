@@ -1,5 +1,4 @@
-import { surviveErrors } from "./clients.ts";
-import { lend, type Send } from "./connections.ts";
+import { lend, type Send, surviveErrors } from "./connections.ts";
 
 /** Kysely, bound to one connection. */
 export interface BoundKysely {

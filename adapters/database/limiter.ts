@@ -35,14 +35,8 @@ export class Limiter {
 
   /** Runs `work` once a slot is free. Rejects without running it if that takes too long. `task` identifies it. */
   async run<T>(task: object, priority: Priority, work: () => Promise<T>): Promise<T> {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const isAdmitted = await new Promise<boolean>((settle) => {
-      this.#queues[priority]?.set(task, { since: performance.now(), settle });
-      this.#admit();
-      if (!this.#running.has(task)) timer = setTimeout(() => this.#dequeue(task)?.settle(false), MAX_WAIT);
-    });
-    clearTimeout(timer);
-    if (!isAdmitted) throw overloaded();
+    if (this.#running.size < this.#limits.slots) this.#running.set(task, performance.now());
+    else await this.#waitForSlot(task, priority);
     try {
       return await work();
     } finally {
@@ -55,6 +49,16 @@ export class Limiter {
   promote(task: object, priority: Priority): void {
     if (this.#queues.findIndex((queue) => queue.has(task)) > priority)
       this.#queues[priority]?.set(task, this.#dequeue(task) as Waiter);
+  }
+
+  async #waitForSlot(task: object, priority: Priority): Promise<void> {
+    const timer = setTimeout(() => this.#dequeue(task)?.settle(false), MAX_WAIT);
+    const isAdmitted = await new Promise<boolean>((settle) => {
+      this.#queues[priority]?.set(task, { since: performance.now(), settle });
+      this.#admit();
+    });
+    clearTimeout(timer);
+    if (!isAdmitted) throw overloaded();
   }
 
   #dequeue(task: object): Waiter | undefined {

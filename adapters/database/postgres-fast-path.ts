@@ -11,6 +11,7 @@ import {
   COMMIT_DURABLY,
   COMMIT_LAZILY,
   isReservedAt,
+  NOW,
   type PgTable,
   rowColumns,
   TIME,
@@ -27,15 +28,12 @@ const IDLE = `^[{]"${RECORD}":[[]"[0-9]{${FENCE_DIGITS}}[+][^"]*",[0-9]+]}$`;
 
 export function fastPathOf(target: PgTable): (key: string, fastPath: FastPath) => Statement {
   const { table } = target;
-  // OFFSET 0 makes PostgreSQL read the clock only once.
-  const seen = `seen AS (
-  SELECT *, time / 1000 AS now, split_part(coalesce(state, ''), '"', 4) AS record
-  FROM (SELECT ${TIME} AS time OFFSET 0) AS clock LEFT JOIN ${table} ON key = $1::text)`;
-  const unchanged = "(stored.version, stored.revision) = (SELECT version, revision FROM seen)";
-
-  // Returns the row after the write, where the script finds its own token as it would for a repeated request.
   const [token, id, ttl, recordTtl] = ["$2::text", "$3::text", "$4::text::bigint", "$5::text::bigint"];
-  const acquire = `WITH ${seen},
+
+  // OFFSET 0 makes PostgreSQL read the clock only once. That time becomes the version and the fencing token.
+  const acquire = `WITH seen AS (
+  SELECT time, time / 1000 AS now, version, revision, fence, state, split_part(coalesce(state, ''), '"', 4) AS record
+  FROM (SELECT ${TIME} AS time OFFSET 0) AS clock LEFT JOIN ${table} ON key = $1::text),
 acquired AS (
   INSERT INTO ${table} AS stored (key, ${COLUMNS})
   SELECT $1::text, time, 0, time, now + ${ttl}, (now + ${recordTtl} + ${HOUR - 1}) / ${HOUR} * ${HOUR},
@@ -48,23 +46,19 @@ acquired AS (
     WHEN time <= greatest(version, ('0' || left(record, ${FENCE_DIGITS}))::bigint) THEN false
     WHEN strpos(record, ${id}) > 0 THEN false
     ELSE pg_try_advisory_xact_lock(${advisoryLock(target, "$1::text")}) END
-  ON CONFLICT (key) DO UPDATE SET (${COLUMNS}) = (${COLUMNS.replace(/\w+/g, "excluded.$&")}) WHERE ${unchanged}
-  RETURNING *, ${COMMIT_DURABLY})
-SELECT ${rowColumns("version", "(SELECT CASE WHEN state IS NULL THEN 'inserted' ELSE 'updated' END FROM seen)")}
-FROM acquired
-UNION ALL SELECT ${rowColumns("time")} FROM seen WHERE NOT EXISTS (SELECT FROM acquired)`;
+  ON CONFLICT (key) DO UPDATE SET (${COLUMNS}) = (${COLUMNS.replace(/\w+/g, "excluded.$&")})
+    WHERE (stored.version, stored.revision) = (SELECT version, revision FROM seen)
+  RETURNING ${COMMIT_DURABLY})
+SELECT ${rowColumns("time", "EXISTS (SELECT FROM acquired)")} FROM seen`;
 
-  // Returns the row before the write, where the script still finds the lock held.
-  const entry = `format(',"":[%s,%s]', ${token}, seen.expires)`;
-  const release = `WITH ${seen},
-released AS (
-  UPDATE ${table} AS stored
-  SET version = greatest(seen.version + 1, time), revision = 0, expires = 0, state = replace(seen.state, ${entry}, '')
-  FROM seen
-  WHERE stored.key = $1::text AND ${unchanged} AND NOT ${isReservedAt("now", "seen.revision")}
-    AND seen.expires >= now AND strpos(seen.state, ${entry}) > 0 AND strpos(seen.state, '"${LINE}":') = 0
+  const entry = `format(',"":[%s,%s]', ${token}, expires)`;
+  const release = `WITH released AS (
+  UPDATE ${table}
+  SET version = greatest(version + 1, ${TIME}), revision = 0, expires = 0, state = replace(state, ${entry}, '')
+  WHERE key = $1::text AND NOT ${isReservedAt(NOW)}
+    AND expires >= ${NOW} AND strpos(state, ${entry}) > 0 AND strpos(state, '"${LINE}":') = 0
   RETURNING ${COMMIT_LAZILY})
-SELECT ${rowColumns("time", "coalesce((SELECT 'updated' FROM released), 'no')")} FROM seen`;
+SELECT ${rowColumns(TIME, "EXISTS (SELECT FROM released)")} FROM (SELECT) AS one LEFT JOIN ${table} ON key = $1::text`;
 
   return (key, path) =>
     path.kind === "acquire"

@@ -19,12 +19,11 @@ export const NOW = "floor(extract(epoch FROM greatest(now(), statement_timestamp
 export const COLUMNS = "version, revision, fence, expires, lives, state";
 
 /** The select list for `parseRow`. It returns strings because drivers disagree about large integers. */
-export const rowColumns = (time: string, applied = "'no'"): string =>
+export const rowColumns = (time: string, isApplied = "false"): string =>
   `${time}::text AS time, coalesce(version, 0)::text AS version, coalesce(revision, 0)::text AS revision,
-  coalesce(fence, 0)::text AS fence, coalesce(state, '{}') AS state, ${applied} AS applied`;
+  coalesce(fence, 0)::text AS fence, coalesce(state, '{}') AS state, (${isApplied})::int::text AS applied`;
 
-export const isReservedAt = (now: string, revision = "revision"): string =>
-  `abs(${now} - abs(${revision})) < ${RESERVATION_TTL}`;
+export const isReservedAt = (now: string): string => `abs(${now} - abs(revision)) < ${RESERVATION_TTL}`;
 
 /** Commits without waiting for the disk. */
 export const COMMIT_LAZILY = "set_config('synchronous_commit', 'off', true)";

@@ -17,8 +17,11 @@ export function parseRows(result: unknown): unknown[] {
 
 /** Reads the leading columns of a row: by position from an array, otherwise by name in any letter case. */
 export function parseColumns(row: unknown, ...names: string[]): unknown[] {
-  const byName = new Map(Object.entries(Object(row)).map(([name, value]) => [name.toLowerCase(), value]));
-  if (names.every((name) => byName.has(name))) return names.map((name) => byName.get(name));
+  const columns = Object(row);
+  const keys = names.map((name) =>
+    Object.hasOwn(columns, name) ? name : Object.keys(columns).find((key) => key.toLowerCase() === name),
+  );
+  if (keys.every((key) => key !== undefined)) return keys.map((key) => columns[key]);
   if (Array.isArray(row) && row.length >= names.length) return row.slice(0, names.length);
   throw unreadable("a row");
 }
@@ -40,11 +43,23 @@ function parseState(text: unknown): State {
 }
 
 export function parseRow(row: unknown): Row {
-  const columns = parseColumns(row, "time", "version", "revision", "fence", "state", "applied");
-  const [time, version, revision, fence] = columns.slice(0, 4).map(parseInteger) as [number, number, number, number];
-  const applied = (["inserted", "updated"] as const).find((each) => each === columns[5]);
-  if (!applied && columns[5] !== "no") throw unreadable("a row");
-  return { time, version, revision, fence, state: parseState(columns[4]), applied };
+  const [time, version, revision, fence, state, applied] = parseColumns(
+    row,
+    "time",
+    "version",
+    "revision",
+    "fence",
+    "state",
+    "applied",
+  );
+  return {
+    time: parseInteger(time),
+    version: parseInteger(version),
+    revision: parseInteger(revision),
+    fence: parseInteger(fence),
+    state: parseState(state),
+    isApplied: parseInteger(applied) === 1,
+  };
 }
 
 /** SQLite reports a conflict by returning no row. */

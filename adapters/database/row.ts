@@ -10,8 +10,8 @@ export interface Row {
   fence: number;
   /** What Redis would store under each key of the lock, by key prefix. */
   state: State;
-  /** Set if the fast path has already written the step's change. */
-  applied?: "inserted" | "updated" | undefined;
+  /** Whether the statement that read this row also applied the step, by the fast path. */
+  isApplied?: boolean;
 }
 
 export type Entry = [value: string, expires: number];

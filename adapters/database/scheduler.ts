@@ -1,8 +1,8 @@
 import { attempt } from "./attempt.ts";
 import { MAX_TRIES, pause } from "./backoff.ts";
-import type { Client } from "./clients.ts";
 import { isTooLarge } from "./errors.ts";
 import { Limiter, Priority } from "./limiter.ts";
+import type { Client } from "./query.ts";
 import type { Reservation } from "./row.ts";
 import type { Step } from "./step.ts";
 import type { Table } from "./table.ts";
@@ -19,7 +19,8 @@ const SLOTS_PER_CONNECTION = 8;
 /** A Worker can cancel a request in mid-statement, so the slots of a client that may serve many requests expire. */
 const SHARED_LIMITS = { slots: 64, slotTtl: 30_000 };
 
-interface Job extends Step {
+interface Job {
+  step: Step;
   began: number;
   conflicts: number;
   resolve(reply: unknown): void;
@@ -30,6 +31,8 @@ interface Job extends Step {
 interface Batch {
   readonly lock: string;
   jobs: Job[];
+  /** The attempt in progress, with a timer once jobs are waiting behind it. */
+  running?: { timer?: ReturnType<typeof setTimeout> } | undefined;
 }
 
 /**
@@ -53,11 +56,12 @@ export class Scheduler {
   /** Resolves to the reply of the step's script. */
   run(lock: string, step: Step): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const job: Job = { ...step, began: performance.now(), conflicts: 0, resolve, reject };
+      const job: Job = { step, began: performance.now(), conflicts: 0, resolve, reject };
       const batch = this.#batches?.get(lock);
       if (!batch) return this.#open({ lock, jobs: [job] });
       batch.jobs.push(job);
-      this.#limiter.promote(batch, job.priority);
+      if (batch.running) batch.running.timer ??= setTimeout(() => this.#close(batch), HUNG_AFTER);
+      else this.#limiter.promote(batch, step.priority);
     });
   }
 
@@ -74,8 +78,10 @@ export class Scheduler {
   }
 
   async #drain(batch: Batch): Promise<void> {
+    // Lets the steps that start in the same tick join.
+    await undefined;
     while (batch.jobs.length) {
-      const priority = batch.jobs.reduce((top, job) => Math.min(top, job.priority), Infinity) as Priority;
+      const priority = batch.jobs.reduce((top, job) => Math.min(top, job.step.priority), Infinity) as Priority;
       try {
         await this.#limiter.run(batch, priority, () => this.#attempt(batch));
       } catch (error) {
@@ -92,9 +98,14 @@ export class Scheduler {
   async #attempt(batch: Batch): Promise<void> {
     const { lock } = batch;
     const jobs = batch.jobs.splice(0);
-    const timer = this.#batches && setTimeout(() => this.#close(batch), HUNG_AFTER);
+    batch.running = {};
     try {
-      const replies = await attempt(this.#table, lock, jobs, reservationFor(jobs));
+      const replies = await attempt(
+        this.#table,
+        lock,
+        jobs.map((job) => job.step),
+        reservationFor(jobs),
+      );
       const retries: Job[] = [];
       for (const [index, job] of jobs.entries()) {
         const result = replies?.[index];
@@ -111,12 +122,13 @@ export class Scheduler {
         else job.reject(error);
       }
     } finally {
-      clearTimeout(timer);
+      clearTimeout(batch.running.timer);
+      batch.running = undefined;
     }
   }
 }
 
-const isRenewal = (job: Job): boolean => job.priority === Priority.renewal;
+const isRenewal = (job: Job): boolean => job.step.priority === Priority.renewal;
 
 function reservationFor(jobs: Job[]): Reservation | undefined {
   if (!jobs[0]?.conflicts) return undefined;

@@ -25,7 +25,7 @@ export function sqlite(name = "holdfast_locks"): Dialect {
   const insert = `INSERT INTO ${table} (${columns}, key) VALUES (?, 0, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING ${written}`;
   const update = `UPDATE ${table} SET (${columns}) = (?, 0, ?, ?, ?, ?) WHERE key = ? AND version = ? AND revision = ? ${written}`;
   const row = `${NOW} * 1000 AS time, coalesce(version, 0) AS version, coalesce(revision, 0) AS revision,
-  coalesce(fence, 0) AS fence, coalesce(state, '{}') AS state, 'no' AS applied`;
+  coalesce(fence, 0) AS fence, coalesce(state, '{}') AS state, 0 AS applied`;
   return {
     schema: `${create.join(";\n")};\n`,
     create,

@@ -2,6 +2,7 @@ import { NAMES } from "../../src/protocol/scripts.ts";
 import { isFlight } from "../../src/redis/token.ts";
 import { unusable } from "../support/unusable.ts";
 import { twinOf } from "../twins/all.ts";
+import { reply } from "../twins/scripts.ts";
 import type { Script } from "./draft.ts";
 import { Priority } from "./limiter.ts";
 
@@ -47,4 +48,9 @@ function fastPathOf(name: string, args: string[]): FastPath | undefined {
     if (keepFor === "0" && !isFlight(token)) return { kind: "release", token };
   }
   return undefined;
+}
+
+/** What the script would have replied. `time` is when the fast path ran, in microseconds since 1970. */
+export function fastPathReply(fastPath: FastPath, time: number): unknown {
+  return fastPath.kind === "acquire" ? reply("granted", Number(fastPath.ttl), `${time}`) : reply("freed");
 }

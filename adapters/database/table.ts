@@ -1,7 +1,7 @@
 import { MAX_TRIES, pause } from "./backoff.ts";
-import type { Query } from "./clients.ts";
 import { type Dialect, lockOf, rowKeyOf, type Statement } from "./dialect.ts";
 import { explained, isBusy, isMadeByAnother, isMissing, isWriteRefused, notMade } from "./errors.ts";
+import type { Query } from "./query.ts";
 import { parseColumns, parseOutcome, parseRow, parseRows } from "./results.ts";
 import type { Change, Outcome, Reservation, Row } from "./row.ts";
 import type { FastPath } from "./step.ts";
@@ -37,7 +37,7 @@ export class Table {
     const key = rowKeyOf(lock);
     const rows = await this.#send((fastPath && this.#dialect.fastPath?.(key, fastPath)) ?? [onPrimary(read), [key]]);
     const row = rows && parseRow(rows[0]);
-    if (row?.applied === "inserted") await this.#sweep();
+    if (row?.isApplied && !row.version) await this.#sweep();
     return row;
   }
 
@@ -56,7 +56,7 @@ export class Table {
   /** Reserves a row and reads it. Resolves to undefined if it is already reserved or does not exist. */
   async reserve(lock: string, reservation: Reservation): Promise<Row | undefined> {
     const [row] = (await this.#send([this.#dialect.reserve(reservation), [rowKeyOf(lock)]])) ?? [];
-    // libSQL cannot return columns from a write to a file.
+    // Clients that write by script cannot return columns.
     if (Object(row).outcome === "written") return this.read(lock);
     return row === undefined ? undefined : parseRow(row);
   }

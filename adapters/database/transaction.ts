@@ -1,13 +1,13 @@
 import { LockLostError, LockOptionsError } from "../../src/api/errors.ts";
 import { readObject, rejectOption } from "../../src/core/settings.ts";
 import { MAX_TRIES, pause } from "./backoff.ts";
-import { type Client, methodCheck } from "./clients.ts";
 import { borrow, type PgConnection, type PgPool } from "./connections.ts";
 import { type Guarded, quoted } from "./dialect.ts";
 import { codeOf, isCut } from "./errors.ts";
 import { type BoundKysely, compiled, protect } from "./kysely.ts";
 import { STILL_GUARDED } from "./postgres-guard.ts";
 import { confine } from "./postgres-js.ts";
+import { type Client, methodCheck } from "./query.ts";
 
 /** Options of `transaction`. */
 export interface TransactionOptions {
@@ -33,7 +33,7 @@ export type TransactionOf<Db> = Db extends {
 /** A lease, its guard, and the kind of its database. */
 interface Guarding extends Guarded {
   guard: string;
-  speaks: Client["speaks"];
+  dialect: Client["dialect"];
 }
 
 /** Sends a text over the connection of a transaction. */
@@ -152,11 +152,11 @@ async function assertGuarded(run: Run): Promise<void> {
 
 export async function transaction(
   db: object,
-  { speaks, guard, name, names, ttl }: Guarding,
+  { dialect, guard, name, names, ttl }: Guarding,
   callback: (tx: unknown) => unknown,
   options: TransactionOptions = {},
 ): Promise<unknown> {
-  if (speaks === "sqlite")
+  if (dialect === "sqlite")
     throw new LockOptionsError(
       "transaction() is for PostgreSQL. In SQLite run store.guard(lease) first in your transaction or batch.",
     );

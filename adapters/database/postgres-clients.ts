@@ -1,0 +1,101 @@
+import { noStore } from "../support/no-store.ts";
+import { surviveErrors } from "./connections.ts";
+import { codeOf } from "./errors.ts";
+import { type Listening, type Notifying, overPg, overPostgresJs } from "./notifications.ts";
+import { type Client, type Connection, oneAtATime, outsideTransactions, type Query, yielding } from "./query.ts";
+
+interface Queryable extends Connection {
+  query(text: string, values: string[], options?: object): Promise<unknown>;
+}
+
+interface PgPool extends Notifying {
+  options: { max?: number; query_timeout?: number } | undefined;
+  query(statement: object): Promise<{ rows: unknown }>;
+}
+
+interface PostgresJs extends Partial<Listening> {
+  options?: { max?: number };
+  unsafe(text: string, values: string[], options: { prepare: boolean }): Promise<unknown>;
+}
+
+interface DataSource {
+  options: { type: string; poolSize?: number };
+  createQueryRunner(): Queryable & { release(): Promise<void> };
+}
+
+/** After a failover, connections can stay silent for minutes. The pool replaces them after this many milliseconds. */
+const QUERY_TIMEOUT = 10_000;
+
+/** The errors of a pooler that does not support prepared statements. */
+const CANNOT_PREPARE = /26000|42P05|0A000/;
+
+const rowsOf = (result: unknown): unknown => Object(result).rows ?? result;
+
+/** Prepares its statements, because PostgreSQL takes longer to plan them than to execute them. */
+export function pgPool(pool: PgPool): Client {
+  surviveErrors(pool);
+  let names: Map<string, string> | undefined = new Map();
+  const query_timeout = pool.options?.query_timeout ?? QUERY_TIMEOUT;
+  const query: Query = async (text, values) => {
+    if (names && !names.has(text)) {
+      // Behind a pooler, another process may have prepared a different statement on the same connection.
+      const hash = [...text].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 2 ** 48, 0);
+      names.set(text, `holdfast_${hash.toString(36)}`);
+    }
+    try {
+      return (await pool.query({ name: names?.get(text), text, values, query_timeout })).rows;
+    } catch (error) {
+      if (!CANNOT_PREPARE.test(codeOf(error))) throw error;
+      names = undefined;
+      return (await pool.query({ text, values, query_timeout })).rows;
+    }
+  };
+  const connections = pool.options?.max;
+  return { dialect: "postgres", query, sharesProcess: true, connections, wakeups: overPg(pool, query) };
+}
+
+/** pg has deprecated queuing statements on a single connection. */
+export function pgClient(client: Queryable): Client {
+  return { dialect: "postgres", query: oneAtATime(generic(client).query), sharesProcess: true };
+}
+
+/** postgres.js and `Bun.SQL`. */
+export function postgresJs(sql: PostgresJs): Client {
+  // A client that was created with `prepare: false` ignores this option.
+  const query: Query = async (text, values) => sql.unsafe(text, values, { prepare: values.length > 0 });
+  const wakeups = sql.listen && overPostgresJs(sql as Listening, query);
+  return { dialect: "postgres", query, sharesProcess: true, connections: sql.options?.max, wakeups };
+}
+
+export function neonHttp(sql: Queryable): Client {
+  return {
+    dialect: "postgres",
+    query: (text, values) => sql.query(text, values, { fetchOptions: noStore() }).then(rowsOf),
+  };
+}
+
+export function pglite(db: Queryable): Client {
+  return { dialect: "postgres", query: yielding(generic(db).query) };
+}
+
+/** A data source, entity manager or repository. Their own `query` can join the caller's transaction. */
+export function typeorm(client: object): Client {
+  const { manager = client } = Object(client);
+  const source: DataSource = "createQueryRunner" in client ? client : (manager.dataSource ?? manager.connection);
+  if (!/postgres/.test(source?.options.type))
+    throw new TypeError(
+      "database() supports TypeORM only with PostgreSQL. For SQLite use node:sqlite or better-sqlite3.",
+    );
+  const query: Query = async (text, values) => {
+    const runner = source.createQueryRunner();
+    return runner.query(text, values).finally(() => runner.release());
+  };
+  return { dialect: "postgres", query, sharesProcess: true, connections: source.options.poolSize ?? 10 };
+}
+
+/** Anything with a `query(text, values)` that resolves to the rows or to `{ rows }`. */
+export function generic(client: Queryable): Client {
+  surviveErrors(client);
+  const query: Query = async (text, values) => rowsOf(await client.query(text, values));
+  return { dialect: "postgres", query: outsideTransactions(client, query) };
+}

@@ -1,0 +1,83 @@
+import type { Wakeups } from "../../src/api/transport.ts";
+import { unusable } from "../support/unusable.ts";
+
+/** Runs one statement and resolves to its rows, which the caller must validate. */
+export type Query = (text: string, values: string[]) => Promise<unknown>;
+
+/** What the adapter needs from a database client. */
+export interface Client {
+  dialect: "postgres" | "sqlite";
+  query: Query;
+  wakeups?: Wakeups | undefined;
+  /** Whether it belongs to one process or one request. A binding or an HTTP client may serve all requests of a Worker. */
+  sharesProcess?: boolean;
+  /** The size of its pool. */
+  connections?: number | undefined;
+}
+
+/** A single connection, which the application may also use for its own transactions. */
+export interface Connection {
+  isTransaction?: boolean;
+  inTransaction?: boolean;
+  getTransactionStatus?(): string | null;
+}
+
+/** How long statements may keep the event loop from running timers, in milliseconds. */
+const YIELD_AFTER = 10;
+
+const OPEN_TRANSACTION = "a transaction is open on this connection";
+const OWN_CONNECTION = "Give the locks a connection of their own";
+
+export const openTransactionError = (): Error => unusable(OPEN_TRANSACTION, OWN_CONNECTION);
+
+/** Returns a function that checks whether a client has all of the named methods. */
+export function methodCheck(client: unknown): (...methods: string[]) => boolean {
+  return (...methods) => methods.every((method) => typeof Object(client)[method] === "function");
+}
+
+/** Rejects statements while the application has a transaction open, because its rollback would undo an acquisition. */
+export function outsideTransactions(connection: Connection, run: (text: string, values: string[]) => unknown): Query {
+  const isOpen = () =>
+    connection.isTransaction || connection.inTransaction || /[TE]/.test(connection.getTransactionStatus?.() ?? "");
+  return async (text, values) => {
+    if (isOpen()) throw openTransactionError();
+    const result = run(text, values);
+    if (!(result instanceof Promise)) return result;
+    const rows = await result;
+    // The statement may have been queued behind a BEGIN. It was executed, so this error is not definitive.
+    if (isOpen()) throw Object.assign(new Error(OPEN_TRANSACTION), { hint: OWN_CONNECTION });
+    return rows;
+  };
+}
+
+export function oneAtATime(query: Query): Query {
+  let last: Promise<unknown> = Promise.resolve();
+  return (text, values) => {
+    const rows = last.then(() => query(text, values));
+    last = rows.catch(() => {}).then(() => {});
+    return rows;
+  };
+}
+
+/** An embedded database responds without I/O, so a loop of acquisitions would starve the timers that renew other locks. */
+export function yielding(query: Query): Query {
+  let lastTurn = performance.now();
+  return async (text, values) => {
+    if (performance.now() - lastTurn > YIELD_AFTER) {
+      await nextTurn();
+      lastTurn = performance.now();
+    }
+    return query(text, values);
+  };
+}
+
+/** Uses a message instead of a timer, which would never fire in a test with fake timers. */
+function nextTurn(): Promise<void> {
+  return new Promise((resolve) => {
+    if (typeof MessageChannel !== "function") return void setTimeout(resolve);
+    const { port1, port2 } = new MessageChannel();
+    port1.addEventListener("message", () => resolve(port1.close()));
+    port1.start();
+    port2.postMessage(undefined);
+  });
+}
