@@ -78,10 +78,10 @@ export function pglite(db: Queryable): Client {
   return { dialect: "postgres", query: yielding(generic(db).query) };
 }
 
-/** A data source, entity manager or repository. Their own `query` can join the caller's transaction. */
+/** A data source or a repository. Their own `query` can join the caller's transaction. */
 export function typeorm(client: object): Client {
-  const { manager = client } = Object(client);
-  const source: DataSource = "createQueryRunner" in client ? client : (manager.dataSource ?? manager.connection);
+  const { manager } = Object(client);
+  const source: DataSource = "createQueryRunner" in client ? client : (manager?.dataSource ?? manager?.connection);
   if (!/postgres/.test(source?.options.type))
     throw new TypeError(
       "database() supports TypeORM only with PostgreSQL. For SQLite use node:sqlite or better-sqlite3.",

@@ -17,6 +17,7 @@ export interface Client {
 
 /** A single connection, which the application may also use for its own transactions. */
 export interface Connection {
+  open?: unknown;
   isTransaction?: boolean;
   inTransaction?: boolean;
   getTransactionStatus?(): string | null;
@@ -37,15 +38,17 @@ export function methodCheck(client: unknown): (...methods: string[]) => boolean 
 
 /** Rejects statements while the application has a transaction open, because its rollback would undo an acquisition. */
 export function outsideTransactions(connection: Connection, run: (text: string, values: string[]) => unknown): Query {
-  const isOpen = () =>
-    connection.isTransaction || connection.inTransaction || /[TE]/.test(connection.getTransactionStatus?.() ?? "");
+  // Turso and libsql throw from `inTransaction` unless the database is open.
+  const inTransaction = () =>
+    connection.open !== false &&
+    (connection.isTransaction || connection.inTransaction || /[TE]/.test(connection.getTransactionStatus?.() ?? ""));
   return async (text, values) => {
-    if (isOpen()) throw openTransactionError();
+    if (inTransaction()) throw openTransactionError();
     const result = run(text, values);
     if (!(result instanceof Promise)) return result;
     const rows = await result;
     // The statement may have been queued behind a BEGIN. It was executed, so this error is not definitive.
-    if (isOpen()) throw Object.assign(new Error(OPEN_TRANSACTION), { hint: OWN_CONNECTION });
+    if (inTransaction()) throw Object.assign(new Error(OPEN_TRANSACTION), { hint: OWN_CONNECTION });
     return rows;
   };
 }

@@ -124,6 +124,7 @@ export function libsqlFile(client: LibsqlClient): Client {
 export function libsqlDatabase(db: SyncDatabase): Client {
   /** Synchronous, so that no statement of the application runs inside our transaction. */
   function transact(work: () => unknown): unknown {
+    if (!db.open) throw new Error("the database is not open");
     try {
       return work();
     } finally {

@@ -7,6 +7,8 @@ import { database } from "../../adapters/database.ts";
 import { createLocks } from "../../src/index.ts";
 import { singleFlight } from "../../src/single-flight.ts";
 import { type PostgresServer, startPostgres } from "../support/postgres.ts";
+import * as released from "./released/8a1e511.js";
+import { shareTable, WORKLOADS } from "./shared-table.ts";
 
 const { schemas, rows, leases, advisory } = JSON.parse(
   readFileSync(new URL("released/table-1.json", import.meta.url), "utf8"),
@@ -79,4 +81,20 @@ test("guards and grants take the advisory lock of format 1", async () => {
   } finally {
     earlierGuard.release();
   }
+});
+
+test.each(WORKLOADS)("clients of 8a1e511 and of this version share a table: %s", (_, options) =>
+  shareTable(server.url, options, 4, 8),
+);
+
+test("a blocked acquisition also stops the guards of 8a1e511", async () => {
+  const store = released.database(pool);
+  await using earlier = released.createLocks(store, { commandTimeout: "30s" });
+  await using locks = createLocks(database(pool), { commandTimeout: "30s" });
+  const lease = await earlier.acquire("overlapping");
+  await store.transaction(pool, lease, async () => {
+    await lease.release();
+    expect(await locks.tryAcquire("overlapping")).toBeNull();
+    await expect(store.transaction(pool, lease, () => {})).rejects.toMatchObject({ code: "LOST" });
+  });
 });

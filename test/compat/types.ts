@@ -2,6 +2,7 @@
 import type * as Now from "holdfast";
 import type * as Command from "holdfast/command";
 import type * as Conformance from "holdfast/conformance";
+import type * as Database from "holdfast/database";
 import type * as Decorators from "holdfast/decorators";
 import type * as Diagnostics from "holdfast/diagnostics";
 import type * as DurableObject from "holdfast/durable-object";
@@ -16,6 +17,7 @@ import type * as Upstash from "holdfast/upstash";
 import type * as UpstashSubscribe from "holdfast/upstash-subscribe";
 import type * as WebLocks from "holdfast/web-locks";
 import type * as First from "./released/1e1ffc4.js";
+import type * as Fourth from "./released/8a1e511.js";
 import type * as Second from "./released/ab04b0e.js";
 import type * as Third from "./released/d8d891c.js";
 
@@ -99,6 +101,14 @@ export type SinceThird = [
   Fits<SingleFlight.SingleFlightOptions<Date, number>, Third.SingleFlightOptions<Date, number>>,
 ];
 
+/** The same for 8a1e511. */
+export type SinceFourth = [
+  Fits<Fourth.Locks, Now.Locks>,
+  Fits<Fourth.DatabaseTransport, Database.DatabaseTransport>,
+  Fits<Database.DatabaseOptions, Fourth.DatabaseOptions>,
+  Fits<Database.TransactionOptions, Fourth.TransactionOptions>,
+];
+
 /** What is optional could be gone, and the types above would still fit: so its names have to be there. */
 export type Names = [
   Fits<keyof Now.LocksOptions, keyof Second.LocksOptions>,
@@ -124,10 +134,11 @@ export type Names = [
 
 /** Every function and class is there, and called as it was. */
 export type Calls = Fits<
-  typeof First & typeof Second & typeof Third,
+  typeof First & typeof Second & typeof Third & typeof Fourth,
   typeof Now &
     typeof Command &
     typeof Conformance &
+    typeof Database &
     typeof Decorators &
     typeof Diagnostics &
     typeof DurableObject &

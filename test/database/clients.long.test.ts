@@ -21,11 +21,12 @@ afterAll(async () => {
 describe.each([false, true])("fair: %s", (fair) => {
   for (const kind of [...POSTGRES, "postgres.js 3"] as const) conformsOver(kind, () => server.url, /^/, fair);
   for (const kind of SQLITE) conformsOver(kind, () => `${folder.path}/locks`, /^/, fair);
+  conformsOver("Turso", () => `${folder.path}/turso`, /^/, fair);
   conformsOverD1(useD1(), /^/, fair);
 });
 
 test("300 callers in six processes take turns in PostgreSQL", () =>
   takeTurns([...POSTGRES, ...POSTGRES, ...POSTGRES], server.url, 50, 3));
 
-test("120 callers in six processes take turns in one file", () =>
+test("160 callers in eight processes take turns in one file", () =>
   takeTurns([...SQLITE, ...SQLITE], `${folder.path}/crowd`, 20, 3));

@@ -3,6 +3,7 @@ import postgres from "postgres";
 import { afterAll, describe, expect, test } from "vitest";
 import { database } from "../../adapters/database.ts";
 import { createLocks } from "../../src/index.ts";
+import { shareTable, WORKLOADS } from "../compat/shared-table.ts";
 import { failsWith } from "../support/outcome.ts";
 import { startPgBouncer } from "../support/pgbouncer.ts";
 import { startPostgres } from "../support/postgres.ts";
@@ -28,6 +29,13 @@ describe.each([
     expect(guarded.refused).toBeGreaterThan(0);
     expect(unguarded.lost).toBeGreaterThan(0);
   });
+});
+
+describe.each([
+  ["directly", server.url],
+  ["through PgBouncer", pooler.url],
+])("clients of 8a1e511 and of this version share a table, %s", (_, url) => {
+  test.each(WORKLOADS)("%s", (_, options) => shareTable(url, options, 12, 40));
 });
 
 test.each([

@@ -3,8 +3,10 @@
 //   between the snapshot and the guard: the row is newer than the snapshot;
 //   during the guard, not yet committed: the guard waits for the advisory lock;
 //   after the guard, also if it read the row before: the grant does not get the advisory lock.
+import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, type PoolClient } from "pg";
+import { from as copyFrom } from "pg-copy-streams";
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { database } from "../../adapters/database.ts";
 import { type AcquireOptions, createLocks, type Lease, type SharedLease } from "../../src/index.ts";
@@ -168,6 +170,32 @@ test("outside a transaction the guard refuses", async () => {
   expect(await codeOf(pool.query(`${text}; SELECT`))).toBe("passed");
 });
 
+test("the guard fails if its comment was removed, and several guards in one script all count", async () => {
+  const [current, stale] = [await locks.acquire(`${name}+`), await expired()];
+  await locks.request(name, () => {});
+  const run = (text: string) => codeOf(pool.query(`${text}; SELECT`));
+  expect(await run(store.guard(current).replace(/; \/\*.*$/, ""))).toBe("HF004");
+  expect(await run(`${store.guard(current)}; ${store.guard(current)}`)).toBe("passed");
+  expect(await run(`${store.guard(current)}; ${store.guard(stale)}`)).toBe("HF001");
+});
+
+test("after a migration tool has dropped the table, the errors say so", async () => {
+  const dropped = database(pool, { table: "dropped.locks", wakeups: false });
+  await using own = createLocks(dropped, { ttl: "5m", commandTimeout: "30s" });
+  const lease = await own.acquire(name);
+  await pool.query("DROP SCHEMA dropped CASCADE");
+  await expect(dropped.transaction(pool, lease, () => {})).rejects.toThrow(/dropped the table/);
+  await pool.query(dropped.schema);
+  await expect(dropped.transaction(pool, lease, () => {})).rejects.toThrow(/table was dropped/);
+  await expect(lease.extend()).rejects.toThrow(/dropped lock table/);
+});
+
+test("the schema can run again in a guarded migration, without blocking renewals", async () => {
+  const lease = await locks.acquire(name);
+  await store.transaction(pool, lease, (tx) => tx.query(store.schema).then(() => lease.extend("10m")));
+  expect((await pool.query("SELECT FROM pg_indexes WHERE schemaname = 'holdfast'")).rowCount).toBe(2);
+});
+
 test("a holder that was refused blocks nobody, even before its rollback", async () => {
   const lease = await expired();
   await locks.request(name, () => {});
@@ -183,7 +211,7 @@ describe("during a guarded transaction", () => {
     let whileOpen: boolean | undefined;
     const other = locksOver(async (text, values) => {
       const result = await pool.query(text, values);
-      // A step gives up after two refusals, so the third is of the caller's retry.
+      // A step gives up after its second refusal, so the third is of the caller's retry.
       if (result.rows[0]?.outcome === "guarded" && ++refusals === 3) {
         whileOpen = await lease.verify();
         await tx.query("COMMIT");
@@ -193,6 +221,37 @@ describe("during a guarded transaction", () => {
     await (way === "steal" ? other.acquire(name, { steal: true, wait: "1m" }) : other.forceRelease(name));
     expect(whileOpen).toBe(true);
     expect(await verdict(lease)).toBe("HF001");
+  });
+
+  test.each([
+    ["forceRelease", () => locks.forceRelease(name)],
+    ["steal", () => locks.acquire(name, { steal: true })],
+    ["a caller after the lease has expired", () => expire(name).then(() => locks.acquire(name))],
+  ])("%s needs only the open transactions to end, because no new one passes", async (_, takeOver) => {
+    const lease = await locks.acquire(name);
+    const tx = await guarded(lease);
+    const taken = takeOver();
+    const passes = () => store.transaction(pool, lease, () => true).catch(() => false);
+    await until(async () => !(await passes()), "new transactions were not refused");
+    expect((await tx.query("COMMIT")).command).toBe("COMMIT");
+    expect(await taken).toBeTruthy();
+  });
+
+  test("a forceRelease that timed out still stops new transactions, and succeeds when it is retried", async () => {
+    const lease = await locks.acquire(name);
+    const tx = await guarded(lease);
+    await failsWith("BACKEND", locks.withOptions({ commandTimeout: "2s" }).forceRelease(name));
+    await lease.extend("10m");
+    expect(await verdict(lease)).toBe("HF001");
+    await tx.query("COMMIT");
+    expect(await locks.forceRelease(name)).toBe(true);
+  });
+
+  test("callers that merely wait do not disturb a holder whose lease is valid", async () => {
+    const lease = await locks.acquire(name);
+    await guarded(lease);
+    await nobodyGetsIt();
+    expect(await verdict(lease)).toBe("passed");
   });
 
   test.each([
@@ -389,14 +448,55 @@ describe.each([
   });
 
   test("is left alone until its statement is as old as its ttl", async () => {
-    await freeze(await expired(), 300_000);
+    const isOpen = await freeze(await expired(), 300_000);
     await nobodyGetsIt();
+    expect(await isOpen()).toBe(true);
   });
 
   test("is left alone while its lease lasts", async () => {
     const isOpen = await freeze(await locks.acquire(name), 100);
     await failsWith("BACKEND", locks.acquire(name, { steal: true, maxAttempts: 1, wait: 0 }));
     expect(await isOpen()).toBe(true);
+  });
+});
+
+describe("a COPY that outlasts its lease", () => {
+  async function startCopy() {
+    const lease = locks.restore({ ...(await expired()).handOver(), ttl: 100 });
+    const client = new Client(server.url).on("error", () => {});
+    await client.connect();
+    onTestFinished(() => client.end());
+    await client.query(`BEGIN; ${store.guard(lease)}; SET LOCAL idle_in_transaction_session_timeout = 0`);
+    await client.query("CREATE TEMP TABLE imported (n int)");
+    const stream = client.query(copyFrom("COPY imported FROM STDIN"));
+    const ended = codeOf(finished(stream));
+    let bytes = 0;
+    async function sendRow(): Promise<void> {
+      stream.write("1\n");
+      bytes += 2;
+      const text = "SELECT FROM pg_stat_progress_copy WHERE bytes_processed = $1";
+      await until(async () => !!(await pool.query(text, [bytes])).rowCount, "the row did not arrive");
+    }
+    return { stream, ended, sendRow };
+  }
+
+  test("is left alone while it makes progress", async () => {
+    const { stream, ended, sendRow } = await startCopy();
+    for (let round = 0; round < 3; round++) {
+      await sleep(150);
+      await sendRow();
+      expect(await locks.tryAcquire(name)).toBeNull();
+    }
+    stream.end();
+    expect(await ended).toBe("passed");
+  });
+
+  test("is terminated once it stalls, even if every caller is a new process that tries once", async () => {
+    const { ended, sendRow } = await startCopy();
+    await sendRow();
+    const tryOnce = () => locksOver((text, values) => pool.query(text, values)).tryAcquire(name);
+    await until(async () => !!(await tryOnce()), "the lock stayed blocked");
+    expect(await ended).toBe("57P01");
   });
 });
 

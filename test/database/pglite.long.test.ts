@@ -5,6 +5,15 @@ import { database } from "../../adapters/database.ts";
 import { createLocks } from "../../src/index.ts";
 import { failsWith } from "../support/outcome.ts";
 
+test("in PGlite a loop of acquisitions lets timers run", async () => {
+  await using client = new PGlite();
+  await using locks = createLocks(database(client), { commandTimeout: "30s", wait: "1m" });
+  await locks.request("creates the table", () => {});
+  const signal = AbortSignal.timeout(50);
+  for (let item = 0; !signal.aborted && item < 5000; item++) await locks.request(`${item}`, () => {});
+  expect(signal.aborted).toBe(true);
+});
+
 test("in PGlite the guard refuses a late holder, and sets no idle limit, which would freeze the process", async () => {
   await using client = new PGlite();
   const store = database(client);

@@ -57,3 +57,77 @@ test("a distant holder keeps its lock while a hundred near clients wait, and eac
   });
   expect(new Set(await Promise.all(turns)).size).toBe(100);
 });
+
+/** A pool whose round trips take 2 ms, so that it serves a few hundred locks a second. */
+async function distantPool() {
+  const proxy = await startTcpProxy(server.port, server.host);
+  onTestFinished(() => proxy.close());
+  proxy.delay(1);
+  return clients.open("pg", `postgres://postgres@127.0.0.1:${proxy.port}/postgres`);
+}
+
+test.each([
+  ["a pool", "10s"],
+  ["a pool", "1s"],
+  ["a wrapper around a pool", "10s"],
+] as const)("%s recovers from a 15 s stall under steady load, with wait: %s", async (kind, wait) => {
+  const pool = await distantPool();
+  const client = kind === "a pool" ? pool : { query: (text: string, values: string[]) => pool.query(text, values) };
+  const locks = createLocks(database(client, { table: "stall.locks" }), { wait });
+  await locks.request("creates the table", () => {});
+  let streak = 0;
+  const request = () =>
+    locks
+      .request(crypto.randomUUID(), () => {})
+      .then(
+        () => streak++,
+        () => {
+          streak = 0;
+        },
+      );
+  const load = setInterval(request, 14);
+  try {
+    await clients.open("pg", server.url).query("BEGIN; LOCK stall.locks; SELECT pg_sleep(15); COMMIT");
+    expect(pool.waitingCount).toBeLessThanOrEqual(64);
+    await until(async () => streak > 300, "calls did not succeed again");
+  } finally {
+    clearInterval(load);
+    await locks.close();
+  }
+});
+
+test("a holder keeps its lock during a burst of 10,000 requests from its own process", async () => {
+  await using locks = createLocks(database(await distantPool()));
+  const held = await locks.request("holder", { ttl: "6s" }, async (lease) => {
+    await Promise.allSettled(Array.from({ length: 10_000 }, (_, index) => locks.request(`burst ${index}`, () => {})));
+    return lease.verify();
+  });
+  expect(held).toBe(true);
+});
+
+test("a handover takes about as many writes with 100 clients as with 10", async () => {
+  const proxy = await startTcpProxy(server.port, server.host);
+  onTestFinished(() => proxy.close());
+  proxy.delay(1);
+  async function writesPerHandover(size: number): Promise<number> {
+    let [writes, handovers, writesBefore] = [0, 0, 0];
+    async function compete(): Promise<void> {
+      const pool = clients.open("pg", `postgres://postgres@127.0.0.1:${proxy.port}/postgres`);
+      const query = pool.query.bind(pool) as (statement: object) => unknown;
+      pool.query = ((statement: { text: string }) => {
+        if (statement.text.includes("AS outcome") && handovers < 400) writes++;
+        return query(statement);
+      }) as never;
+      await using locks = createLocks(database(pool), { wait: "100s" });
+      while (handovers < 400)
+        await locks.request(`crowd ${size}`, () => {
+          // The first hundred form the queue.
+          if (++handovers === 100) writesBefore = writes;
+          return sleep(5);
+        });
+    }
+    await Promise.all(Array.from({ length: size }, compete));
+    return (writes - writesBefore) / 300;
+  }
+  expect(await writesPerHandover(100)).toBeLessThan(2 * (await writesPerHandover(10)));
+});

@@ -111,6 +111,14 @@ describe.each(POSTGRES)("the table, over %s", (kind) => {
     await locks.request("a", () => {});
   });
 
+  test("a user who may only read the table can inspect locks", async () => {
+    const { user, url } = await newUser("IN ROLE pg_read_all_data");
+    await locksOver(storeOver(kind, server.url), { prefix: user }).acquire("a");
+    const listed: string[] = [];
+    for await (const { name } of locksOver(storeOver(kind, url), { prefix: user }).list()) listed.push(name);
+    expect(listed).toEqual(["a"]);
+  });
+
   test("the owner of a schema needs no other right", async () => {
     const { user, url, table } = await newUser("");
     await admin.query(`CREATE SCHEMA AUTHORIZATION ${user}`);
@@ -271,7 +279,8 @@ test("database() refuses what is not a client of its own", async () => {
     refuses(builder, "no query builder");
   refuses(having("query", "escapeId"), "MySQL");
   refuses(having("query", "authenticate"), "Sequelize");
-  refuses(having("prepare", "parallelize"), "the package sqlite3");
+  refuses(having("prepare", "parallelize"), "sqlite3 package");
+  refuses(having("prepare", "all", "batch", "close", "push", "pull"), "@tursodatabase/serverless");
   for (const table of ["locks", "My.locks", 'a.b"']) expect(() => database(pool, { table })).toThrow("schema.table");
 });
 
@@ -390,9 +399,10 @@ test("a write from before a crash does not match a version from after it", async
     await other.acquire("a");
   }
   async function query(text: string, values: string[]) {
-    if (!text.startsWith("SELECT")) crashed ??= crash();
+    if (text.includes("AS outcome")) crashed ??= crash();
     await crashed;
     return admin.query(text, values);
   }
-  expect(await locksOver(database({ query }, { table })).tryAcquire("a")).toBeNull();
+  // Without a fencing token there is no fast path, so the read and the write are separate statements.
+  expect(await locksOver(database({ query }, { table })).tryAcquire("a", { fence: false })).toBeNull();
 });

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../adapters/database.ts";
 import { createLocks, type Lease } from "../../src/index.ts";
 import { storageFolder } from "../durable-object/support/site.ts";
@@ -119,6 +119,18 @@ describe.each(SQLITE)("%s", (kind) => {
     await run("CREATE TABLE small (id)");
   });
 
+  test("a loop of acquisitions lets timers run, and does not depend on them", async () => {
+    const { locks } = setUp(kind);
+    let hasFired = false;
+    setTimeout(() => {
+      hasFired = true;
+    }, 20);
+    vi.useFakeTimers({ toFake: ["setTimeout", "setImmediate"] });
+    onTestFinished(() => void vi.useRealTimers());
+    for (let item = 0; !hasFired && item < 20_000; item++) await locks.request(`${item}`, () => {});
+    expect(hasFired).toBe(true);
+  });
+
   test("query and list make no table; the schema makes one that works", async () => {
     const { store, locks, run, column } = setUp(kind);
     expect((await locks.query("a")).held).toBe(false);
@@ -146,9 +158,9 @@ describe.each(SQLITE)("%s", (kind) => {
   });
 });
 
-test("callers in three processes take turns in one new file", () => takeTurns(SQLITE, newFile(), 5, 4));
+test("callers in several processes take turns in one new file", () => takeTurns(SQLITE, newFile(), 5, 4));
 
-test.each(["node:sqlite", "better-sqlite3"] satisfies Kind[])(
+test.each(["node:sqlite", "better-sqlite3", "libsql's Database"] satisfies Kind[])(
   "%s: no lock joins the program's transaction",
   async (kind) => {
     const db = clients.open(kind, ":memory:");
@@ -232,6 +244,10 @@ describe("D1 in workerd", () => {
       refusal: expect.stringContaining(LATE),
       notes: ["in time"],
     });
+  });
+
+  test("a session batches each read with a write, which only the primary can serve", async () => {
+    expect(await run({ task: "session" })).toEqual({ verified: [true, false], unbatchedReads: 0 });
   });
 
   test("a result that is too large reaches its caller, and the lock is released without it", async () => {

@@ -6,10 +6,11 @@ import { conformance } from "../../conformance/index.ts";
 interface D1 {
   prepare(text: string): { raw(): Promise<unknown[][]> };
   batch(statements: unknown[]): Promise<unknown>;
+  withSession(): D1;
 }
 
 export interface Order {
-  task: "suite" | "batches" | "largeResult";
+  task: "suite" | "batches" | "largeResult" | "session";
   only?: string;
   fair?: boolean;
   name?: string;
@@ -45,6 +46,24 @@ const TASKS: Record<Order["task"], (db: D1, order: Order) => Promise<unknown>> =
     await locks.request(name, (lease) => write(lease, "in time"));
     const refusal = await write(late, "late").catch(String);
     return { refusal, notes: (await db.prepare("SELECT * FROM notes").raw()).flat() };
+  },
+
+  async session(db) {
+    const session = db.withSession();
+    const [prepare, batch] = [session.prepare.bind(session), session.batch.bind(session)];
+    let unbatchedReads = 0;
+    session.prepare = (text) => {
+      if (text.startsWith("SELECT")) unbatchedReads++;
+      return prepare(text);
+    };
+    session.batch = (statements) => {
+      unbatchedReads--;
+      return batch(statements);
+    };
+    const lease = await createLocks(database(session)).acquire("session");
+    const verified = [await lease.verify()];
+    await createLocks(database(db)).forceRelease("session");
+    return { verified: [...verified, await lease.verify()], unbatchedReads };
   },
 
   async largeResult(db) {

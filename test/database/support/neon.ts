@@ -9,7 +9,7 @@ interface Statement {
 const AS_TEXT = { getTypeParser: () => (text: string) => text };
 
 /** Neon's own driver for HTTP. This pool takes the place of Neon's endpoint: one request is one statement, or a transaction. */
-export function neonOver(pool: Pool): NeonQueryFunction<false, false> {
+export function neonOver(pool: Pool, options: object = {}): NeonQueryFunction<false, false> {
   neonConfig.fetchFunction = async (_: string, { body }: { body: string }) => {
     const request: Statement & { queries?: Statement[] } = JSON.parse(body);
     const connection = await pool.connect();
@@ -28,5 +28,5 @@ export function neonOver(pool: Pool): NeonQueryFunction<false, false> {
       connection.release();
     }
   };
-  return neon("postgres://user@neon.invalid/database");
+  return neon("postgres://user@neon.invalid/database", options);
 }

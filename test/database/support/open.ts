@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import type { DatabaseSync } from "node:sqlite";
 import type { Client } from "@libsql/client";
+import type { Database as TursoDatabase } from "@tursodatabase/database";
 import type { Pool } from "pg";
 import type { Sql } from "postgres";
 
@@ -15,6 +16,8 @@ export const OPEN = {
   "postgres.js 3": (url: string): Sql => require("postgres3")(url, { max: 2, onnotice() {} }),
   "node:sqlite": (file: string): DatabaseSync => new (require("node:sqlite").DatabaseSync)(file),
   "better-sqlite3": (file: string): DatabaseSync => new (require("better-sqlite3"))(file),
+  "libsql's Database": (file: string): DatabaseSync => new (require("libsql"))(file),
+  Turso: (file: string): TursoDatabase => new (require("@tursodatabase/database").Database)(file),
   libSQL: (file: string): Client => require("@libsql/client").createClient({ url: `file:${file}` }),
 };
 
@@ -22,7 +25,7 @@ export type Kind = keyof typeof OPEN;
 export type Opened<K extends Kind = Kind> = ReturnType<(typeof OPEN)[K]>;
 
 export const POSTGRES = ["pg", "postgres.js"] as const;
-export const SQLITE = ["node:sqlite", "better-sqlite3", "libSQL"] as const;
+export const SQLITE = ["node:sqlite", "better-sqlite3", "libSQL", "libsql's Database"] as const;
 
 export async function close(client: Opened): Promise<void> {
   await ("end" in client ? client.end() : client.close());
