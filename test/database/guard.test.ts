@@ -415,6 +415,13 @@ describe("the idle limit", () => {
   });
 });
 
+/** It can take two sightings to find a transaction stalled. The TTL of these tests is 100 ms. */
+async function twiceATtlApart(attempt: () => Promise<unknown>): Promise<void> {
+  await attempt();
+  await sleep(150);
+  await attempt();
+}
+
 // PostgreSQL's idle limit does not run within a statement.
 describe.each([
   ["before it has read a large result", "ClientWrite"],
@@ -455,7 +462,7 @@ describe.each([
 
   test("is left alone while its lease lasts", async () => {
     const isOpen = await freeze(await locks.acquire(name), 100);
-    await failsWith("BACKEND", locks.acquire(name, { steal: true, maxAttempts: 1, wait: 0 }));
+    await twiceATtlApart(() => failsWith("BACKEND", locks.acquire(name, { steal: true, maxAttempts: 1, wait: 0 })));
     expect(await isOpen()).toBe(true);
   });
 });
@@ -506,8 +513,7 @@ test("a statement that works for longer than the ttl is left alone", async () =>
   await other.query("SELECT pg_advisory_xact_lock(1)");
   const call = codeOf(pool.query(`${store.guard(lease)}; SELECT pg_advisory_xact_lock(1)`));
   await someWaitFor("advisory");
-  await sleep(100);
-  await nobodyGetsIt();
+  await twiceATtlApart(nobodyGetsIt);
   await other.query("COMMIT");
   expect(await call).toBe("passed");
 });
