@@ -1,5 +1,8 @@
-/** Renewals go first because they have a deadline. Requests go last because each of them leads to a release. */
-export const Priority = { renewal: 0, release: 1, request: 2 } as const;
+/**
+ * Renewals go first because they have a deadline, and requests wait for releases because each leads to one. Cleanups after
+ * callers that gave up go last: under overload they would otherwise use up the capacity, and make more callers give up.
+ */
+export const Priority = { renewal: 0, release: 1, request: 2, cleanup: 3 } as const;
 export type Priority = (typeof Priority)[keyof typeof Priority];
 
 /** How long a task may wait for a slot, in milliseconds: just under the default `commandTimeout` of its caller. */
@@ -45,10 +48,10 @@ export class Limiter {
     }
   }
 
-  /** Raises the priority of a task that is still waiting. */
-  promote(task: object, priority: Priority): void {
-    if (this.#queues.findIndex((queue) => queue.has(task)) > priority)
-      this.#queues[priority]?.set(task, this.#dequeue(task) as Waiter);
+  /** Changes the priority of a task if it is still waiting. */
+  move(task: object, priority: Priority): void {
+    const waiter = this.#dequeue(task);
+    if (waiter) this.#queues[priority]?.set(task, waiter);
   }
 
   async #waitForSlot(task: object, priority: Priority): Promise<void> {

@@ -19,8 +19,12 @@ const SLOTS_PER_CONNECTION = 8;
 /** A Worker can cancel a request in mid-statement, so the slots of a client that may serve many requests expire. */
 const SHARED_LIMITS = { slots: 64, slotTtl: 30_000 };
 
+/** Bounds the memory for tokens that were never sent and never released. Forgetting one only raises a priority. */
+const MAX_UNSENT = 100_000;
+
 interface Job {
   step: Step;
+  priority: Priority;
   began: number;
   conflicts: number;
   resolve(reply: unknown): void;
@@ -31,6 +35,8 @@ interface Job {
 interface Batch {
   readonly lock: string;
   jobs: Job[];
+  /** The priority with which it waits for a slot. */
+  priority?: Priority;
   /** The attempt in progress, with a timer once jobs are waiting behind it. */
   running?: { timer?: ReturnType<typeof setTimeout> } | undefined;
 }
@@ -44,6 +50,8 @@ export class Scheduler {
   readonly #limiter: Limiter;
   /** The batch that new steps on each row join. Undefined in a Worker, where one request cannot work for another. */
   readonly #batches: Map<string, Batch> | undefined;
+  /** The tokens whose last request has not been sent. */
+  readonly #unsent = new Set<string | undefined>();
 
   constructor(table: Table, { sharesProcess, connections = 1 }: Client) {
     this.#table = table;
@@ -56,13 +64,32 @@ export class Scheduler {
   /** Resolves to the reply of the step's script. */
   run(lock: string, step: Step): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const job: Job = { step, began: performance.now(), conflicts: 0, resolve, reject };
+      const priority = this.#prioritize(step);
+      const job: Job = { step, priority, began: performance.now(), conflicts: 0, resolve, reject };
       const batch = this.#batches?.get(lock);
-      if (!batch) return this.#open({ lock, jobs: [job] });
-      batch.jobs.push(job);
-      if (batch.running) batch.running.timer ??= setTimeout(() => this.#close(batch), HUNG_AFTER);
-      else this.#limiter.promote(batch, step.priority);
+      if (batch) this.#join(batch, job);
+      else this.#open({ lock, jobs: [job] });
     });
+  }
+
+  /** Releasing a token whose last request was never sent is a cleanup, because its caller cannot have got the lock. */
+  #prioritize({ priority, token }: Step): Priority {
+    if (!token) return priority;
+    if (priority === Priority.release) return this.#unsent.has(token) ? Priority.cleanup : priority;
+    if (this.#unsent.size >= MAX_UNSENT) this.#unsent.clear();
+    this.#unsent.add(token);
+    return priority;
+  }
+
+  #join(batch: Batch, job: Job): void {
+    batch.jobs.push(job);
+    const isAbandoned =
+      job.priority === Priority.cleanup && batch.jobs.every(({ step }) => step.token === job.step.token);
+    if (batch.running) batch.running.timer ??= setTimeout(() => this.#close(batch), HUNG_AFTER);
+    else if (isAbandoned || job.priority < (batch.priority ?? 0)) {
+      batch.priority = job.priority;
+      this.#limiter.move(batch, job.priority);
+    }
   }
 
   #open(batch: Batch): void {
@@ -81,9 +108,9 @@ export class Scheduler {
     // Lets the steps that start in the same tick join.
     await undefined;
     while (batch.jobs.length) {
-      const priority = batch.jobs.reduce((top, job) => Math.min(top, job.step.priority), Infinity) as Priority;
+      batch.priority = batch.jobs.reduce((top, job) => Math.min(top, job.priority), Infinity) as Priority;
       try {
-        await this.#limiter.run(batch, priority, () => this.#attempt(batch));
+        await this.#limiter.run(batch, batch.priority, () => this.#attempt(batch));
       } catch (error) {
         for (const job of batch.jobs.splice(0)) job.reject(error);
       }
@@ -98,6 +125,7 @@ export class Scheduler {
   async #attempt(batch: Batch): Promise<void> {
     const { lock } = batch;
     const jobs = batch.jobs.splice(0);
+    for (const job of jobs) if (job.priority === Priority.request) this.#unsent.delete(job.step.token);
     batch.running = {};
     try {
       const replies = await attempt(
@@ -128,7 +156,7 @@ export class Scheduler {
   }
 }
 
-const isRenewal = (job: Job): boolean => job.step.priority === Priority.renewal;
+const isRenewal = (job: Job): boolean => job.priority === Priority.renewal;
 
 function reservationFor(jobs: Job[]): Reservation | undefined {
   if (!jobs[0]?.conflicts) return undefined;

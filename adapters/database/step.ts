@@ -2,7 +2,7 @@ import { NAMES } from "../../src/protocol/scripts.ts";
 import { isFlight } from "../../src/redis/token.ts";
 import { unusable } from "../support/unusable.ts";
 import { twinOf } from "../twins/all.ts";
-import { reply } from "../twins/scripts.ts";
+import { reply, set } from "../twins/scripts.ts";
 import type { Script } from "./draft.ts";
 import { Priority } from "./limiter.ts";
 
@@ -15,6 +15,8 @@ export type FastPath =
 export interface Step {
   script: Script;
   priority: Priority;
+  /** The token that it acquires or releases. */
+  token?: string | undefined;
   fastPath?: FastPath | undefined;
   /** Whether it only reports on the lock, which also works on a standby and without write permissions. */
   isInspection?: boolean;
@@ -27,10 +29,16 @@ export function stepOf(source: string, keys: string[], args: string[]): Step {
   return {
     script: (store) => port(store, keys as [string, string], args),
     priority: priorityOf(name),
+    token: /(acquire|release)$/.test(name) ? args[0] : undefined,
     fastPath: fastPathOf(name, args),
     // With "1", `query` reads the value that a forced release is about to replace.
     isInspection: (name === "query" || name === "shared-query") && args[0] !== "1",
   };
+}
+
+/** `SET key token NX PX ttl`. */
+export function setStep(key: string, token: string, ttl: number): Step {
+  return { script: (store) => set(store, [key, ""], [token, `${ttl}`]), priority: Priority.request, token };
 }
 
 function priorityOf(name: string): Priority {

@@ -14,8 +14,9 @@ await pool.query(database(pool).schema);
 afterAll(() => pool.end().finally(server.stop));
 afterEach(() => void vi.useRealTimers());
 
-const TOKEN = `t${"x".repeat(22)}`;
-const ARGS = { acquire: [TOKEN, "60000", "900000"], extend: [TOKEN, "60000"], release: [TOKEN, "0", ""] };
+/** The arguments after the token. */
+const ARGS = { acquire: ["60000", "900000"], extend: ["60000"], release: ["0", ""] };
+const tokenOf = (name: string) => `t${name.padStart(22, "x")}`;
 
 /** A store whose database responds only after `resume`. Time does not pass unless the test advances it. */
 function stalled(kind: "a pool" | "any other client") {
@@ -38,7 +39,7 @@ function stalled(kind: "a pool" | "any other client") {
   const store = database(kind === "a pool" ? asPool : { query });
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   const send = (script: keyof typeof ARGS, name: string) =>
-    outcome(store.eval(SCRIPTS[script], [prefix + name, RECORD + prefix + name], ARGS[script]));
+    outcome(store.eval(SCRIPTS[script], [prefix + name, RECORD + prefix + name], [tokenOf(name), ...ARGS[script]]));
   return {
     sent,
     send,
@@ -82,6 +83,20 @@ test("a renewal does not wait behind a burst with the request that shares its ro
   resume();
   await Promise.all(calls);
   expect(sent[16]).toBe("199");
+});
+
+test("cleanups after requests that were never sent go last, also when they are retried", async () => {
+  const { sent, send, burst, resume } = stalled("a pool");
+  const calls = burst(17);
+  await vi.advanceTimersByTimeAsync(4000);
+  calls.push(send("acquire", "abandoned"));
+  await setImmediate();
+  calls.push(send("release", "16"), send("release", "abandoned"), send("acquire", "fresh"));
+  await setImmediate();
+  resume();
+  await Promise.all(calls);
+  expect(sent[16]).toBe("fresh");
+  expect(sent).toEqual(expect.arrayContaining(["16", "abandoned"]));
 });
 
 test.each([
