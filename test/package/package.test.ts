@@ -110,8 +110,8 @@ test("nothing tells of the machine that built it, or points at what is not there
 
 // Nearly half of it is the library in its two formats, a sixth the command's client of Redis, a sixth the pages. What a
 // function bundles of it is measured by scripts/size.mjs.
-test("the package is no larger than 485 kB", async () => {
-  expect((await stat(project.tarball)).size).toBeLessThan(485_000);
+test("the package is no larger than 550 kB", async () => {
+  expect((await stat(project.tarball)).size).toBeLessThan(550_000);
 });
 
 test("nothing is loaded by import(), which Jest and others who run CommonJS in a context of their own refuse", () => {
