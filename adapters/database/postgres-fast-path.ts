@@ -1,8 +1,8 @@
 // Statements that read a row and, if the lock is uncontended, also acquire or release it. They write exactly what the
 // script would write, and leave every other case to the script. They edit the state as a string because a cast to json
 // rejects characters that an owner or a result may contain.
-import { LINE, RECORD } from "../../src/redis/keys.ts";
-import { ID_LENGTH, idOf } from "../../src/redis/token.ts";
+import { LINE, RECORD } from "../../src/protocol/keys.ts";
+import { ID_LENGTH, idOf } from "../../src/protocol/token.ts";
 import type { Statement } from "./dialect.ts";
 import {
   advisoryLock,

@@ -1,8 +1,8 @@
-import { NAMES } from "../../src/protocol/scripts.ts";
-import { isFlight } from "../../src/redis/token.ts";
+import { NAMES } from "../../src/protocol/all.ts";
+import { isFlight } from "../../src/protocol/token.ts";
 import { unusable } from "../support/unusable.ts";
 import { twinOf } from "../twins/all.ts";
-import { reply, set } from "../twins/scripts.ts";
+import { reply, set } from "../twins/lock-scripts.ts";
 import type { Script } from "./draft.ts";
 import { Priority } from "./limiter.ts";
 

@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { database } from "../../adapters/database.ts";
-import { SCRIPTS } from "../../src/protocol/scripts.ts";
-import { RECORD } from "../../src/redis/keys.ts";
+import { SCRIPTS } from "../../src/protocol/all.ts";
+import { RECORD } from "../../src/protocol/keys.ts";
 import { noUnhandledRejections, outcome } from "../support/outcome.ts";
 import { startPostgres } from "../support/postgres.ts";
 import { poolAt } from "./guard-bench.ts";
