@@ -1,8 +1,10 @@
 // Statements that read a row and, if the lock is uncontended, also acquire or release it. They write exactly what the
 // script would write, and leave every other case to the script. They edit the state as a string because a cast to json
 // rejects characters that an owner or a result may contain.
+
+import { FENCE_LENGTH, OLDER_ENTRIES } from "../../src/protocol/formats.ts";
 import { LINE, RECORD } from "../../src/protocol/keys.ts";
-import { ID_LENGTH, idOf } from "../../src/protocol/token.ts";
+import { idOf } from "../../src/protocol/token.ts";
 import type { Statement } from "./dialect.ts";
 import {
   advisoryLock,
@@ -19,12 +21,8 @@ import {
 import { HOUR } from "./row.ts";
 import type { FastPath } from "./step.ts";
 
-/** A record is the last fencing token, followed by the new entry and at most seven older ones. */
-const FENCE_DIGITS = 16;
-const OLDER_ENTRIES = 7 * (1 + ID_LENGTH);
-
 /** A state that holds nothing but a record. It avoids backslashes, whose meaning depends on a server setting. */
-const IDLE = `^[{]"${RECORD}":[[]"[0-9]{${FENCE_DIGITS}}[+][^"]*",[0-9]+]}$`;
+const IDLE = `^[{]"${RECORD}":[[]"[0-9]{${FENCE_LENGTH}}[+][^"]*",[0-9]+]}$`;
 
 export function fastPathOf(target: PgTable): (key: string, fastPath: FastPath) => Statement {
   const { table } = target;
@@ -38,12 +36,12 @@ acquired AS (
   INSERT INTO ${table} AS stored (key, ${COLUMNS})
   SELECT $1::text, time, 0, time, now + ${ttl}, (now + ${recordTtl} + ${HOUR - 1}) / ${HOUR} * ${HOUR},
     format('{"${RECORD}":["%s+%s%s",%s],"":[%s,%s]}',
-      time, ${id}, translate(substr(record, ${FENCE_DIGITS + 1}, ${OLDER_ENTRIES}), '+', '.'), now + ${recordTtl},
+      time, ${id}, translate(substr(record, ${FENCE_LENGTH + 1}, ${OLDER_ENTRIES}), '+', '.'), now + ${recordTtl},
       ${token}, now + ${ttl})
   FROM seen
   WHERE CASE
     WHEN ${isReservedAt("now")} OR left(state, 500) !~ '${IDLE}' THEN false
-    WHEN time <= greatest(version, ('0' || left(record, ${FENCE_DIGITS}))::bigint) THEN false
+    WHEN time <= greatest(version, ('0' || left(record, ${FENCE_LENGTH}))::bigint) THEN false
     WHEN strpos(record, ${id}) > 0 THEN false
     ELSE pg_try_advisory_xact_lock(${advisoryLock(target, "$1::text")}) END
   ON CONFLICT (key) DO UPDATE SET (${COLUMNS}) = (${COLUMNS.replace(/\w+/g, "excluded.$&")})

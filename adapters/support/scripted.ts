@@ -1,4 +1,5 @@
 import type { Transport } from "../../src/api/transport.ts";
+import { DELETE_IF } from "../../src/protocol/delete-if.ts";
 import { readRefusal, unconnected } from "./unusable.ts";
 
 /** Sends one command; `key` is the first key it touches, for clients that route by it. */
@@ -36,8 +37,6 @@ export function scripted(send: SendCommand): Transport {
     },
   };
 }
-
-const DELETE_IF = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0";
 
 /** Adds a release by a script that only compares and deletes, which costs the server half as much as the whole one. */
 export function deleting(transport: Transport): Transport {

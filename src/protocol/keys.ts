@@ -1,3 +1,5 @@
+import { FLIGHT_CHANNEL, HASH_BASE, HASH_MODULUS } from "./formats.ts";
+
 /** The keys of one name. */
 export interface Keys {
   /** The name without the prefix. */
@@ -31,7 +33,9 @@ export const holdersOf = (keys: Keys): string[] => [...lineOf(keys), HOLDERS + k
  * take only short, plain names. If two keys share a channel, their waiters send a request in vain.
  */
 export function channelOf(lock: string): string {
-  return `holdfast:flight.${new TextEncoder().encode(lock).reduce((hash, byte) => (hash * 257 + byte) % 2147483647, 0)}`;
+  return (
+    FLIGHT_CHANNEL + new TextEncoder().encode(lock).reduce((hash, byte) => (hash * HASH_BASE + byte) % HASH_MODULUS, 0)
+  );
 }
 
 /** Whether this is text of at most `bytes` bytes in UTF-8, which has no lone surrogates. */

@@ -3,9 +3,9 @@ import type { Clock } from "../api/clock.ts";
 /** 132 random bits, as base64url. */
 const LENGTH = 22;
 /** A token begins with its id: `t` and those characters. */
-export const ID_LENGTH = 23;
+export const ID_LENGTH: number = 1 + LENGTH;
 /** The pattern of an id. */
-export const ID = "t[\\w-]{22}";
+export const ID: string = `t[\\w-]{${LENGTH}}`;
 /** A token, also behind the `.` or `?` of a lock's value: its limit, and its owner's label. */
 const TOKEN = /* @__PURE__ */ new RegExp(`^[.?]?${ID}(?::(\\*|\\d*))?(?: (.*))?$`, "s");
 /** Random bytes for 256 tokens: one draw costs the same whatever its length. Three bytes make four characters. */
