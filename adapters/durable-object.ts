@@ -86,8 +86,8 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
     if (response.status === 200 || response.status === 101) return response;
     // An object refuses with 400. Any other status is the platform's, whose reason is plain text.
     if (response.status !== 400) explain(new Error((await response.text?.()) || `HTTP ${response.status}`));
-    const { error, hint } = (await response.json()) as { error: string; hint?: string };
-    throw refused(error, hint);
+    const { error, hint, kind = kindOfOlder(error) } = (await response.json()) as Refusal;
+    throw Object.assign(refused(error, hint), { kind });
   }
 
   async function ask(operation: string, keys: string[], args: string[]): Promise<unknown> {
@@ -102,7 +102,7 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
     try {
       if (!hasMetOlder) return await ask(operation, keys, args);
     } catch (error) {
-      if (!(error as Error).message.startsWith("the object does not know")) throw error;
+      if (Object(error).kind !== "unknown-operation") throw error;
       hasMetOlder = true;
     }
     return sendVersion1(args, (older) => ask(operation.replace("/2", "/1"), keys, older));
@@ -130,5 +130,15 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
     },
   };
 }
+
+/** The body of an object's 400 response. */
+interface Refusal {
+  error: string;
+  hint?: string;
+  kind?: string | undefined;
+}
+
+/** Objects up to 8a1e511 send no `kind`. They are released, so their wording cannot change. */
+const kindOfOlder = (error: string) => (error.startsWith("the object does not know") ? "unknown-operation" : undefined);
 
 const refused = (error: string, hint?: string) => Object.assign(new Error(error), { definitive: true, hint });

@@ -116,9 +116,7 @@ function withEcho(client: object, send: Send, connect: (events: SubscriberEvents
   return {
     listen: (...args) =>
       listen(...args).catch((error) => {
-        const hint = /^LISTEN/.test(error.message)
-          ? HINT
-          : "Check that PostgreSQL accepts one more connection from here";
+        const hint = Date.now() < deafUntil ? HINT : "Check that PostgreSQL accepts one more connection from here";
         throw Object.assign(error, { hint });
       }),
   };

@@ -191,8 +191,9 @@ async function messages({ command, wakeups, timeout }: Work): Promise<Finding[]>
 }
 
 /** Splits an error of the library into its cause and its advice. */
-function parts({ message }: Error): [found: string, advice: string] {
-  const [found = "", advice = ""] = message.replace(/^Redis did not (\w+).*?": /, "").split(/\. (?=[A-Z])/);
+function parts({ message, cause }: Error): [found: string, advice: string] {
+  const reason = cause instanceof Error ? message.indexOf(cause.message) : 0;
+  const [found = "", advice = ""] = message.slice(Math.max(reason, 0)).split(/\. (?=[A-Z])/);
   return [found, advice.replace(/\.$/, "")];
 }
 

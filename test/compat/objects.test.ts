@@ -74,6 +74,7 @@ test("an object that is asked for what it does not know says so, and what to do"
   expect(response.status).toBe(400);
   expect(await response.json()).toEqual({
     error: "the object does not know acquire/99, as it runs an older version of holdfast",
+    kind: "unknown-operation",
     hint: "Deploy the Worker that has the class LocksObject, to all of its traffic",
   });
 });
