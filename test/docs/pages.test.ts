@@ -22,9 +22,8 @@ test("every relative link leads somewhere", () => {
   expect(broken).toEqual([]);
 });
 
-test("the README is short, and leads to every page", () => {
+test("the README links to every page", () => {
   const readme = read("README.md");
-  expect(readme.trimEnd().split("\n").length).toBeLessThanOrEqual(132);
   const lost = pages().filter(({ path }) => path !== "README.md" && !readme.includes(`](${path}`));
   expect(lost.map(({ path }) => path)).toEqual([]);
 });

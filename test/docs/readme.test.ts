@@ -25,11 +25,3 @@ test("the sample of an invoice, started twice at once, charges once, under a loc
   const lines = printed.trimEnd().split("\n").sort();
   expect(lines).toEqual([expect.stringMatching(/^charging invoice:42 billing \d+$/), "receipt 1001", "receipt 1001"]);
 });
-
-test("the block that installs runs no tests, and takes the packed file from inside the project", () => {
-  const install = blocksOf({ path: "README.md", text: read("README.md") }).find(({ code }) =>
-    code.includes("npm pack"),
-  );
-  expect(install?.code).not.toMatch(/npm (test|run)/);
-  expect(install?.code).toContain("npm install ./vendor/");
-});

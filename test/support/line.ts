@@ -42,13 +42,7 @@ export interface Line {
   nothingLeft(): Promise<void>;
 }
 
-/** Loads the modules of the line now: the first wait imports them, which takes real time while the clock is virtual. */
-async function warmUp(): Promise<void> {
-  await (await createLocks(memory(), { fair: true }).acquire("warm-up")).release();
-}
-
 export async function line(way: Way = "polling", defaults: LocksOptions = {}): Promise<Line> {
-  await warmUp();
   const clock = virtualClock();
   let ahead = 0;
   const store = memory({ clock: { now: () => clock.now() + ahead } });

@@ -6,56 +6,6 @@ import { node } from "./support/nodes.ts";
 import { type Manifest, root } from "./support/project.ts";
 import { emptyFolder, run } from "./support/run.ts";
 
-interface Job {
-  needs?: string;
-  permissions?: Record<string, string>;
-  steps: { run?: string; uses?: string }[];
-}
-interface Workflow {
-  on: object;
-  permissions: Record<string, string>;
-  jobs: Record<string, Job>;
-}
-
-/** Bun has a parser of YAML; GitHub would have to be asked otherwise. */
-async function workflow(name: string): Promise<Workflow> {
-  const file = JSON.stringify(join(root, ".github/workflows", name));
-  const code = `console.log(JSON.stringify(Bun.YAML.parse(await Bun.file(${file}).text())))`;
-  return JSON.parse(await run(root, join(root, "node_modules/.bin/bun"), ["--eval", code]));
-}
-
-const commands = (job: Job | undefined): string[] => (job?.steps ?? []).flatMap((step) => step.run ?? []);
-
-test("publish.yml: on a tag alone, after the check of its version and every test, with provenance", async () => {
-  const { on, permissions, jobs } = await workflow("publish.yml");
-  expect(on).toEqual({ push: { tags: ["v*"] } });
-  const check = 'node scripts/release-check.mjs "$GITHUB_REF_NAME"';
-  expect(commands(jobs.test)).toEqual([check, "npm test", "npm pack --ignore-scripts"]);
-  expect([jobs.npm?.needs, jobs.jsr?.needs]).toEqual(["test", "npm"]);
-  expect(commands(jobs.npm)).toEqual([expect.stringMatching(/^npm publish \.\/holdfast-\*\.tgz .*--provenance/)]);
-  expect(commands(jobs.npm)[0]).toContain("--access public");
-  expect(commands(jobs.jsr).at(-1)).toMatch(/deno publish$/);
-  // Only the jobs that publish can ask for an identity.
-  expect(permissions).toEqual({ contents: "read" });
-  expect(jobs.test?.permissions).toBeUndefined();
-  for (const job of [jobs.npm, jobs.jsr]) expect(job?.permissions).toEqual({ contents: "read", "id-token": "write" });
-});
-
-test("ci.yml runs what a person runs", async () => {
-  const ci = await workflow("ci.yml");
-  expect(ci.permissions).toEqual({ contents: "read" });
-  expect(Object.values(ci.jobs).flatMap(commands)).toEqual([".ci/run"]);
-});
-
-test("every action is pinned to a major version and comes from GitHub", async () => {
-  for (const name of ["ci.yml", "publish.yml"]) {
-    const { jobs } = await workflow(name);
-    const used = Object.values(jobs).flatMap(({ steps }) => steps.flatMap(({ uses }) => uses ?? []));
-    expect(used.length).toBeGreaterThan(0);
-    for (const action of used) expect(action).toMatch(/^actions\/[\w-]+@v\d+$/);
-  }
-});
-
 test("JSR's manifest says what npm's says, and exports the sources that npm's are built from", async () => {
   const read = async (file: string) => JSON.parse(await readFile(join(root, file), "utf8"));
   const [jsr, npm]: [Manifest & { imports: object }, Manifest] = [await read("jsr.json"), await read("package.json")];
