@@ -1,4 +1,6 @@
+import { execFile } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
 import { database } from "../../adapters/database.ts";
 import { createLocks } from "../../src/index.ts";
@@ -47,15 +49,19 @@ test("a distant holder keeps its lock while a hundred near clients wait, and eac
   const proxy = await startTcpProxy(server.port, server.host);
   onTestFinished(() => proxy.close());
   proxy.delay(40);
-  const locksAt = (url: string) => createLocks(database(clients.open("pg", url)), { ttl: "9s", wait: "100s" });
-  await using distant = locksAt(`postgres://postgres@127.0.0.1:${proxy.port}/postgres`);
-  const near = Array.from({ length: 100 }, () => locksAt(server.url));
-  const turns = await distant.request("b", async () => {
-    const waits = near.map((locks) => locks.request("b", ({ fence }) => fence).finally(() => locks.close()));
+  const pool = clients.open("pg", `postgres://postgres@127.0.0.1:${proxy.port}/postgres`);
+  await using distant = createLocks(database(pool), { ttl: "9s" });
+  const { waiters } = await distant.request("b", async () => {
+    // In another process, or on a busy machine they would delay this event loop for longer than a reservation lasts.
+    const waiters = promisify(execFile)(process.execPath, [
+      `${import.meta.dirname}/support/waiters-child.ts`,
+      server.url,
+      "b",
+    ]);
     await sleep(20_000);
-    return waits;
+    return { waiters };
   });
-  expect(new Set(await Promise.all(turns)).size).toBe(100);
+  expect((await waiters).stdout).toBe("100\n");
 });
 
 /** A pool whose round trips take 2 ms, so that it serves a few hundred locks a second. */
