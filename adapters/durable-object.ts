@@ -90,30 +90,30 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
     throw Object.assign(refused(error, hint), { kind });
   }
 
-  async function ask(operation: string, keys: string[], args: string[]): Promise<unknown> {
+  async function call(operation: string, keys: string[], args: string[]): Promise<unknown> {
     const body = JSON.stringify([keys, args]);
     return (await send(keys[0] as string, operation, { method: "POST", body })).json();
   }
 
   /** Whether an object has refused version 2. Newer objects serve version 1, too. */
-  let hasMetOlder = false;
+  let isOlderObject = false;
 
-  async function askEitherVersion(operation: string, keys: string[], args: string[]): Promise<unknown> {
+  async function callEitherVersion(operation: string, keys: string[], args: string[]): Promise<unknown> {
     try {
-      if (!hasMetOlder) return await ask(operation, keys, args);
+      if (!isOlderObject) return await call(operation, keys, args);
     } catch (error) {
       if (Object(error).kind !== "unknown-operation") throw error;
-      hasMetOlder = true;
+      isOlderObject = true;
     }
-    return sendVersion1(args, (older) => ask(operation.replace("/2", "/1"), keys, older));
+    return sendVersion1(args, (older) => call(operation.replace("/2", "/1"), keys, older));
   }
 
   return {
     server: "The Durable Object",
-    set: (key, value, { px }) => ask("set/1", [key], [value, `${px}`]),
+    set: (key, value, { px }) => call("set/1", [key], [value, `${px}`]),
     async eval(script, keys, args) {
       const operation = OPERATIONS.get(script);
-      if (operation) return (operation.endsWith("/2") ? askEitherVersion : ask)(operation, keys, args);
+      if (operation) return (operation.endsWith("/2") ? callEitherVersion : call)(operation, keys, args);
       if (keys.length) throw refused("ERR an object runs holdfast's own scripts only");
       throw refused(
         "each name has an object of its own, and none knows all names",

@@ -4,7 +4,7 @@
  * @module holdfast/ioredis
  */
 import type { Transport } from "../src/api/transport.ts";
-import { deleting, masters, scripted } from "./support/scripted.ts";
+import { primaries, scripted, withDeleteIf } from "./support/scripted.ts";
 import { type Subscriber, type SubscriberEvents, subscriptionsOf } from "./support/subscriptions.ts";
 import { closed, NO_MOCK, NO_PREFIX } from "./support/unusable.ts";
 
@@ -80,8 +80,8 @@ export function ioredis(client: IoredisClient | IoredisCluster, options: Ioredis
   if (typeof client?.call !== "function")
     throw new TypeError(`ioredis() takes an ioredis Redis or Cluster. ${NO_MOCK}`);
   if (client.options?.keyPrefix) throw new TypeError(`ioredis(): ${NO_PREFIX}`);
-  const transport: Transport = { ...deleting(over(client)), sharesProcess: true };
-  if ("nodes" in client) transport.nodes = () => masters(client.nodes("master").map(over));
+  const transport: Transport = { ...withDeleteIf(over(client)), sharesProcess: true };
+  if ("nodes" in client) transport.nodes = () => primaries(client.nodes("master").map(over));
   if (wakeups && client.duplicate) transport.wakeups = subscriptionsOf(client, (events) => subscriber(client, events));
   return transport;
 }

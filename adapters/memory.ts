@@ -5,7 +5,7 @@
  */
 import type { Transport } from "../src/api/transport.ts";
 import { MemoryData } from "./memory/data.ts";
-import { twinOf } from "./twins/all.ts";
+import { portOf } from "./twins/all.ts";
 
 /** Options of {@link memory}. */
 export interface MemoryOptions {
@@ -58,7 +58,7 @@ export function memory({ clock }: MemoryOptions = {}): MemoryTransport {
       return "OK";
     },
     async eval(script, keys, args) {
-      const twin = twinOf(script);
+      const twin = portOf(script);
       if (!twin) throw new Error("ERR memory() runs holdfast's own scripts only");
       return twin(data, keys as [string, string], args);
     },

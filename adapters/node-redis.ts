@@ -12,7 +12,7 @@ import {
   sentinelSubscriber,
   subscriber,
 } from "./support/node-redis-subscriber.ts";
-import { deleting, masters, type SendCommand, scripted } from "./support/scripted.ts";
+import { primaries, type SendCommand, scripted, withDeleteIf } from "./support/scripted.ts";
 import { routingKey } from "./support/slot.ts";
 import { subscriptionsOf } from "./support/subscriptions.ts";
 import { closed, NO_MOCK, NO_PREFIX } from "./support/unusable.ts";
@@ -68,7 +68,7 @@ export function nodeRedis(
 ): Transport {
   const { wakeups = true } = options as NodeRedisOptions;
   assertUsable(client);
-  const transport: Transport = deleting(over(client));
+  const transport: Transport = withDeleteIf(over(client));
   transport.sharesProcess = true;
   if (!wakeups) return transport;
   if ("getMasterNode" in client)
@@ -122,7 +122,7 @@ function overCluster(cluster: NodeRedisCluster): Transport {
         const connected = async () => cluster.nodeClient(node) as Promise<NodeRedisClient>;
         return scripted(async (args) => (await connected()).sendCommand(args, TEXTS));
       });
-      return masters(known);
+      return primaries(known);
     },
   };
 }

@@ -136,12 +136,12 @@ interface Metadata {
 }
 
 /** Properties that cannot be copied from one function to another. */
-const ITS_OWN: readonly unknown[] = ["prototype", "arguments", "caller"];
+const OWN_PROPERTIES: readonly unknown[] = ["prototype", "arguments", "caller"];
 
 /** Copies the method's name and length, and what decorators below this one have put on it: frameworks look for them. */
 function like<Made extends object>(method: object, made: Made): Made {
   for (const key of Reflect.ownKeys(method)) {
-    if (ITS_OWN.includes(key)) continue;
+    if (OWN_PROPERTIES.includes(key)) continue;
     Object.defineProperty(made, key, Object.getOwnPropertyDescriptor(method, key) as PropertyDescriptor);
   }
   const metadata = Reflect as unknown as Metadata;

@@ -71,7 +71,7 @@ export function instrument(options: InstrumentOptions = {}): Instrumentation {
     return made;
   };
   const record = recorder(tracer, measured, clock, nameInMetrics);
-  return { onEvent: record.told, traced: (locks) => traced(locks, record) };
+  return { onEvent: record.reported, traced: (locks) => traced(locks, record) };
 }
 
 function traced(locks: Locks, record: Recorder): Locks {

@@ -7,7 +7,7 @@ import { LockOptionsError } from "./api/errors.ts";
 import type { Lease } from "./api/lease.ts";
 import type { Locks } from "./api/locks.ts";
 import type { AcquireOptions } from "./api/options.ts";
-import { handTo } from "./core/clean-up.ts";
+import { keepAlive } from "./core/clean-up.ts";
 import type { Inside } from "./core/context.ts";
 import { INSIDE } from "./core/context.ts";
 import { rejectOption } from "./core/settings.ts";
@@ -111,5 +111,5 @@ function begin<Value, Result>(
     );
   const call = new Call(context, keysFor(name), settings, own);
   const result = watch ? watch(name, compute, (watched) => call.run(watched)) : call.run(compute);
-  return { call, result: handTo(settings.waitUntil, result), server: context.store.transport?.server };
+  return { call, result: keepAlive(settings.waitUntil, result), server: context.store.transport?.server };
 }

@@ -49,7 +49,7 @@ async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> 
       return new Error("a probe is not sent");
     },
     handleError(_: Error, wire: Wire) {
-      surviveCut(wire);
+      surviveDisconnect(wire);
       probe.callback(null, { rows: [] });
     },
     // pg wraps this function to clear the timer of query_timeout.
@@ -59,7 +59,7 @@ async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> 
 }
 
 /** A client without a listener throws the error of a cut, within these events of its wire. The next statement reports it. */
-function surviveCut(wire: Wire): void {
+function surviveDisconnect(wire: Wire): void {
   const emit = wire.emit.bind(wire);
   wire.emit = (event, ...args) => {
     try {

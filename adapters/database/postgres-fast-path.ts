@@ -2,8 +2,8 @@
 // script would write, and leave every other case to the script. They edit the state as a string because a cast to json
 // rejects characters that an owner or a result may contain.
 
-import { FENCE_LENGTH, OLDER_ENTRIES } from "../../src/protocol/formats.ts";
-import { LINE, RECORD } from "../../src/protocol/keys.ts";
+import { FENCE_LENGTH, OLDER_ITEMS_LENGTH } from "../../src/protocol/formats.ts";
+import { QUEUE, RECORD } from "../../src/protocol/keys.ts";
 import { idOf } from "../../src/protocol/token.ts";
 import type { Statement } from "./dialect.ts";
 import {
@@ -36,7 +36,7 @@ acquired AS (
   INSERT INTO ${table} AS stored (key, ${COLUMNS})
   SELECT $1::text, time, 0, time, now + ${ttl}, (now + ${recordTtl} + ${HOUR - 1}) / ${HOUR} * ${HOUR},
     format('{"${RECORD}":["%s+%s%s",%s],"":[%s,%s]}',
-      time, ${id}, translate(substr(record, ${FENCE_LENGTH + 1}, ${OLDER_ENTRIES}), '+', '.'), now + ${recordTtl},
+      time, ${id}, translate(substr(record, ${FENCE_LENGTH + 1}, ${OLDER_ITEMS_LENGTH}), '+', '.'), now + ${recordTtl},
       ${token}, now + ${ttl})
   FROM seen
   WHERE CASE
@@ -54,7 +54,7 @@ SELECT ${rowColumns("time", "EXISTS (SELECT FROM acquired)")} FROM seen`;
   UPDATE ${table}
   SET version = greatest(version + 1, ${TIME}), revision = 0, expires = 0, state = replace(state, ${entry}, '')
   WHERE key = $1::text AND NOT ${isReservedAt(NOW)}
-    AND expires >= ${NOW} AND strpos(state, ${entry}) > 0 AND strpos(state, '"${LINE}":') = 0
+    AND expires >= ${NOW} AND strpos(state, ${entry}) > 0 AND strpos(state, '"${QUEUE}":') = 0
   RETURNING ${COMMIT_LAZILY})
 SELECT ${rowColumns(TIME, "EXISTS (SELECT FROM released)")} FROM (SELECT) AS one LEFT JOIN ${table} ON key = $1::text`;
 

@@ -1,7 +1,7 @@
 import { NAMES } from "../../src/protocol/all.ts";
 import { isFlight } from "../../src/protocol/token.ts";
 import { unusable } from "../support/unusable.ts";
-import { twinOf } from "../twins/all.ts";
+import { portOf } from "../twins/all.ts";
 import { reply, set } from "../twins/lock-scripts.ts";
 import type { Script } from "./draft.ts";
 import { Priority } from "./limiter.ts";
@@ -23,7 +23,7 @@ export interface Step {
 }
 
 export function stepOf(source: string, keys: string[], args: string[]): Step {
-  const port = twinOf(source);
+  const port = portOf(source);
   if (!port) throw unusable("a database can only run holdfast's own scripts", "Use a single version of holdfast");
   const name = NAMES.get(source) as string;
   return {

@@ -1,6 +1,6 @@
 import { MAX_TRIES, pause } from "./backoff.ts";
 import { type Dialect, lockOf, rowKeyOf, type Statement } from "./dialect.ts";
-import { explained, isBusy, isMadeByAnother, isMissing, isWriteRefused, notMade } from "./errors.ts";
+import { creationError, explained, isBusy, isCreatedByAnother, isMissing, isWriteRefused } from "./errors.ts";
 import type { Query } from "./query.ts";
 import { parseColumns, parseOutcome, parseRow, parseRows } from "./results.ts";
 import type { Change, Outcome, Reservation, Row } from "./row.ts";
@@ -86,7 +86,7 @@ export class Table {
     try {
       for (const text of this.#dialect.create) await this.#retryWhileBusy([text, []]);
     } catch (error) {
-      if (!isMadeByAnother(error)) throw notMade(error, this.#dialect.schema);
+      if (!isCreatedByAnother(error)) throw creationError(error, this.#dialect.schema);
     }
   }
 

@@ -3,7 +3,7 @@ import { readObject, rejectOption } from "../../src/core/settings.ts";
 import { MAX_TRIES, pause } from "./backoff.ts";
 import { borrow, type PgConnection, type PgPool } from "./connections.ts";
 import { type Guarded, quoted } from "./dialect.ts";
-import { codeOf, isCut } from "./errors.ts";
+import { codeOf, isDisconnected } from "./errors.ts";
 import { type BoundKysely, compiled, protect } from "./kysely.ts";
 import { STILL_GUARDED } from "./postgres-guard.ts";
 import { confine } from "./postgres-js.ts";
@@ -180,7 +180,7 @@ export async function transaction(
         return result;
       });
     } catch (cause) {
-      if (isCut(cause) && Date.now() - began >= ttl)
+      if (isDisconnected(cause) && Date.now() - began >= ttl)
         throw new Error(
           `The transaction lost its connection, probably as it was idle for the lease's ttl, ${ttl} ms. Call slow services before it, or raise ttl.`,
           { cause },

@@ -62,7 +62,7 @@ export class ObjectStore implements Store {
   set(key: string, value: string, px: number): void {
     const now = Date.now();
     this.#state.storage.kv.put(key, [value, now + px]);
-    this.callBy(now + px + GRACE, Infinity);
+    this.setAlarmBy(now + px + GRACE, Infinity);
   }
 
   delete(key: string): void {
@@ -87,7 +87,7 @@ export class ObjectStore implements Store {
     return this.#state.getWebSockets(channel).filter(({ readyState }) => readyState === OPEN);
   }
 
-  hears(channel: string): boolean {
+  hasSubscriber(channel: string): boolean {
     return this.#sockets(channel).length > 0;
   }
 
@@ -98,12 +98,12 @@ export class ObjectStore implements Store {
   }
 
   /** Whether a message that begins with this text is about to be sent. */
-  isTold(id: string): boolean {
+  isNotified(id: string): boolean {
     return this.#messages.some(([, message]) => message.startsWith(id));
   }
 
   /** Sets the alarm, unless one is set that rings by `latest`: each change is billed. */
-  callBy(at: number, latest: number = at + 1000): void {
+  setAlarmBy(at: number, latest: number = at + 1000): void {
     if (this.#alarm > Date.now() && this.#alarm <= latest) return;
     this.#alarm = at;
     void this.#state.storage.setAlarm(at);
@@ -113,7 +113,7 @@ export class ObjectStore implements Store {
   async empty(): Promise<void> {
     const ends = [...this.#state.storage.kv.list()].map(([, entry]) => (entry as Entry)[1]);
     const at = Math.max(0, ...ends) + GRACE;
-    if (at > Date.now()) return this.callBy(at);
+    if (at > Date.now()) return this.setAlarmBy(at);
     this.#alarm = 0;
     // With a compatibility date before 2026-02-24 `deleteAll` leaves the data of the alarm.
     await this.#state.storage.deleteAlarm();

@@ -25,7 +25,7 @@ export function isRefusal(error: unknown): boolean {
  *
  * @param failure The connection's last error, for a listener that only timed out.
  */
-export function noMessages(error: unknown, failure?: unknown): Error {
+export function subscriptionError(error: unknown, failure?: unknown): Error {
   const told = isRefusal(error) ? [error] : [error, failure];
   const text = told.map(textOf).filter(Boolean).join(", ").replace(/\.$/, "");
   const hint = ADVICE.find(([pattern]) => pattern.test(text))?.[1];

@@ -39,11 +39,11 @@ export function scripted(send: SendCommand): Transport {
 }
 
 /** Adds a release by a script that only compares and deletes, which costs the server half as much as the whole one. */
-export function deleting(transport: Transport): Transport {
+export function withDeleteIf(transport: Transport): Transport {
   return { ...transport, deleteIf: async (key, value) => Number(await transport.eval(DELETE_IF, [key], [value])) };
 }
 
 /** Returns the transports of a cluster's masters. A client that is not connected knows none, so each command then fails. */
-export function masters(known: Transport[]): Transport[] {
+export function primaries(known: Transport[]): Transport[] {
   return known.length ? known : [scripted(() => Promise.reject(unconnected()))];
 }

@@ -19,7 +19,7 @@ export interface Store {
    * Whether somebody is subscribed to the channel now. Where a store knows that, a subscriber keeps its place in line for as
    * long. Absent: a place lapses unless its waiter asks.
    */
-  hears?(channel: string): boolean;
+  hasSubscriber?(channel: string): boolean;
   /**
    * For stores where writes conflict: how many milliseconds a queue entry lasts beyond what its waiter asks for, for each
    * other process in the queue. A heartbeat that arrives within that extra time writes nothing.

@@ -56,11 +56,11 @@ export async function cleanUp(
       }),
     ),
   );
-  await handTo(settings.waitUntil, over);
+  await keepAlive(settings.waitUntil, over);
 }
 
 /** Lets the runtime finish this work even if its request has ended, as when a visitor leaves. Settles as it does. */
-export function handTo<T>(waitUntil: WaitUntil | undefined, work: Promise<T>): Promise<T> {
+export function keepAlive<T>(waitUntil: WaitUntil | undefined, work: Promise<T>): Promise<T> {
   if (!waitUntil) return work;
   let end = () => {};
   void extendRequest(

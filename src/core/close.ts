@@ -1,18 +1,18 @@
 import type { Clock } from "../api/clock.ts";
 import type { Context } from "./context.ts";
-import { answerWithin } from "./limits.ts";
-import type { OpenWork } from "./open-work.ts";
+import { withTimeout } from "./limits.ts";
+import type { PendingWork } from "./open-work.ts";
 
 /** Waits for all of this work, and for what begins meanwhile, for `ms` milliseconds at most. */
-async function settle(work: OpenWork, clock: Clock, ms: number): Promise<void> {
+async function settle(work: PendingWork, clock: Clock, ms: number): Promise<void> {
   const until = clock.monotonic() + ms;
   for (let left = ms; work.size && left > 0; left = until - clock.monotonic()) {
     const over = () => Promise.allSettled([...work].map((each) => each.over()));
-    await answerWithin(clock, left, over).catch(() => {});
+    await withTimeout(clock, left, over).catch(() => {});
   }
 }
 
-async function end(work: OpenWork): Promise<void> {
+async function end(work: PendingWork): Promise<void> {
   await Promise.all([...work].map((each) => each.end()));
 }
 

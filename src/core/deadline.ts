@@ -7,7 +7,7 @@ export function since(clock: Clock, { mono, wall }: Instant): number {
 }
 
 /** `ms` less the drift between two clocks: 1 % and 2 ms, as in Redlock. */
-export function lessDrift(ms: number): number {
+export function minusDrift(ms: number): number {
   return ms - ms / 100 - 2;
 }
 

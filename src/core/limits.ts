@@ -16,7 +16,7 @@ export class Cancellation {
  * Calls back if there was no reply for `ms`. After the event loop was blocked, timers run before the replies that
  * have arrived: one more turn lets those count.
  */
-export function unanswered(clock: Clock, ms: number, late: () => void): Pick<Timer, "cancel"> {
+export function responseTimer(clock: Clock, ms: number, late: () => void): Pick<Timer, "cancel"> {
   let timer = clock.timer(ms, () => {
     timer = clock.timer(0, late);
   });
@@ -24,7 +24,7 @@ export function unanswered(clock: Clock, ms: number, late: () => void): Pick<Tim
 }
 
 /** Resolves to the reply to one command. Rejects if there is none within `ms`: the outcome is unknown then. */
-export function answerWithin<T>(
+export function withTimeout<T>(
   clock: Clock,
   ms: number,
   command: (ms: number) => Promise<T>,
@@ -50,7 +50,7 @@ export function answerWithin<T>(
       }, fail);
       // Set the timer after the command was sent, so as not to delay it. The command may have cancelled itself.
       if (!cancellation?.cancelled)
-        timer = unanswered(clock, ms, () => fail(new Error(`no answer within ${Math.round(ms)} ms`)));
+        timer = responseTimer(clock, ms, () => fail(new Error(`no answer within ${Math.round(ms)} ms`)));
     } catch (thrown) {
       fail(thrown);
     }

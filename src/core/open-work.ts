@@ -6,7 +6,7 @@ export interface Work {
   over(): Promise<unknown>;
   end(): unknown;
   /** Its list, and its neighbours there. */
-  list?: OpenWork | undefined;
+  list?: PendingWork | undefined;
   before?: Work | undefined;
   after?: Work | undefined;
 }
@@ -18,7 +18,7 @@ const LATE = 60_000;
  * The work that is under way. A linked list, as a set that is filled and emptied for each lock allocates its table
  * each time.
  */
-export class OpenWork {
+export class PendingWork {
   size = 0;
   #first: Work | undefined;
   #last: Work | undefined;

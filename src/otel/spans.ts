@@ -48,7 +48,7 @@ export interface HoldSpan {
 export interface Recorder {
   wait(names: readonly string[], parent: Context): WaitSpan;
   hold(call: Call, lease: Lease, parent: Context): HoldSpan;
-  told(event: LockEvent): void;
+  reported(event: LockEvent): void;
 }
 
 const CALL = /* @__PURE__ */ createContextKey("holdfast call");
@@ -151,7 +151,7 @@ export function recorder(
       };
     },
 
-    told(event) {
+    reported(event) {
       const { type, name, attempts, owner, reason, during, error } = event;
       measured().event(event, grouped(name));
       const call = context.active().getValue(CALL) as Call | undefined;

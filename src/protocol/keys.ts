@@ -12,7 +12,7 @@ export interface Keys {
 /** Prefix of the record. */
 export const RECORD = "fence.7t5:";
 /** Prefix of the line. */
-export const LINE = "queue.b0v5:";
+export const QUEUE = "queue.b0v5:";
 /** Prefix of a single flight's result. */
 export const RESULT = "result.qdb:";
 /** Prefix of the holders of a shared lock. */
@@ -22,11 +22,11 @@ export const HOLDERS = "shared.nla:";
  * The prefixes of all keys beside the lock. Each has the CRC16 0 and no brace, so that on Redis Cluster prefix + key
  * has the slot of key, hash tags included. `{key}:suffix` would be wrong for keys with braces.
  */
-export const AUXILIARY: readonly string[] = [RECORD, LINE, RESULT, HOLDERS];
+export const AUXILIARY: readonly string[] = [RECORD, QUEUE, RESULT, HOLDERS];
 
 /** The keys of a lock that callers wait for in line, and of one that several may hold. */
-export const lineOf = ({ lock, record }: Keys): string[] => [lock, record, LINE + lock];
-export const holdersOf = (keys: Keys): string[] => [...lineOf(keys), HOLDERS + keys.lock];
+export const queueKeysOf = ({ lock, record }: Keys): string[] => [lock, record, QUEUE + lock];
+export const sharedKeysOf = (keys: Keys): string[] => [...queueKeysOf(keys), HOLDERS + keys.lock];
 
 /**
  * The channel on which a release publishes that a single flight has ended. A hash, as Durable Objects and REST streams

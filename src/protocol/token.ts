@@ -9,7 +9,7 @@ export const ID: string = `t[\\w-]{${LENGTH}}`;
 /** A token, also behind the `.` or `?` of a lock's value: its limit, and its owner's label. */
 const TOKEN = /* @__PURE__ */ new RegExp(`^[.?]?${ID}(?::(\\*|\\d*))?(?: (.*))?$`, "s");
 /** Random bytes for 256 tokens: one draw costs the same whatever its length. Three bytes make four characters. */
-const DRAW = (256 * LENGTH * 3) / 4;
+const RANDOM_BATCH_BYTES = (256 * LENGTH * 3) / 4;
 
 /**
  * Follows the id in a token, and tells other callers what its release will do. `:`: hand the lock to the first waiter, so
@@ -32,7 +32,7 @@ export class Tokens {
 
   mint(owner: string | undefined, tag: Tag = "", limit = 1): string {
     if (this.#used === this.#drawn.length) {
-      const text = btoa(String.fromCharCode(...this.#clock.randomBytes(DRAW)));
+      const text = btoa(String.fromCharCode(...this.#clock.randomBytes(RANDOM_BATCH_BYTES)));
       this.#drawn = text.replaceAll("+", "-").replaceAll("/", "_");
       this.#used = 0;
     }

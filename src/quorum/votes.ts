@@ -1,11 +1,11 @@
 import type { Clock, Timer } from "../api/clock.ts";
-import { unanswered } from "../core/limits.ts";
+import { responseTimer } from "../core/limits.ts";
 import type { Failure } from "../redis/refusals.ts";
 import { classify } from "../redis/refusals.ts";
-import type { Answer } from "../redis/reply.ts";
+import type { Reply } from "../redis/reply.ts";
 
 /** A server's reply, or why there is none. A vote that is still open has neither. */
-export interface Vote<T = Answer> {
+export interface Vote<T = Reply> {
   answer?: T;
   failure?: Failure;
 }
@@ -65,7 +65,7 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
             open = 0;
           };
           const room = Math.max(0, Math.min(limit, until - clock.monotonic()));
-          timer = unanswered(clock, room, () => {
+          timer = responseTimer(clock, room, () => {
             const late = classify(`no answer within ${Math.round(room)} ms`);
             for (const [index, each] of seen.entries())
               if (!each.answer && !each.failure) seen[index] = { failure: late };
@@ -94,7 +94,7 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
 }
 
 /** The replies that have one of these outcomes. */
-export function answersOf(votes: readonly Vote[], ...outcomes: string[]): Answer[] {
+export function answersOf(votes: readonly Vote[], ...outcomes: string[]): Reply[] {
   return votes.flatMap(({ answer }) => (answer && outcomes.includes(answer.outcome) ? [answer] : []));
 }
 

@@ -12,7 +12,7 @@ export function instant(clock: Clock): Instant {
 }
 
 /** A script's reply, and the moment just before the request was sent: deadlines count from there. */
-export interface Answer<Outcome extends string = string> extends Instant {
+export interface Reply<Outcome extends string = string> extends Instant {
   outcome: Outcome;
   /** Milliseconds until the key expires; -1 if that is unknown or never. */
   left: number;
@@ -34,7 +34,7 @@ export interface Answer<Outcome extends string = string> extends Instant {
 }
 
 /** What a script may reply: `{ outcome, left, fence, '=' .. owner }`, except as stated here. */
-export interface Replies<Outcome extends string> {
+export interface ReplySchema<Outcome extends string> {
   readonly outcomes: readonly Outcome[];
   /** What these outcomes have in place of the owner. */
   readonly texts?: Readonly<Record<string, "value" | "result" | "run" | "reason">>;
@@ -59,19 +59,19 @@ function numberIn(field: unknown): number {
  * Expands a reply that is a number alone: 1 is a release; a fence, which is a time in microseconds, is a grant for
  * the whole ttl.
  */
-function inFull(reply: unknown): unknown {
+function expandReply(reply: unknown): unknown {
   const number = numberIn(reply);
   if (number === 1) return ["freed", -1, "", "="];
   return number > 1e15 ? ["granted", Number.MAX_SAFE_INTEGER, number, "="] : reply;
 }
 
 /** Translates a reply into names. Rejects anything that this script cannot reply. */
-export function readAnswer<Outcome extends string>(
+export function parseReply<Outcome extends string>(
   reply: unknown,
-  { outcomes, texts, counted, timed }: Replies<Outcome>,
+  { outcomes, texts, counted, timed }: ReplySchema<Outcome>,
   { mono, wall }: Instant,
-): Answer<Outcome> {
-  const fields = Array.isArray(reply) ? reply : inFull(reply);
+): Reply<Outcome> {
+  const fields = Array.isArray(reply) ? reply : expandReply(reply);
   if (!Array.isArray(fields) || !outcomes.includes(fields[0])) throw malformed(reply);
   const [outcome, time, minted, text, count = 0] = fields;
   const name = texts?.[outcome] ?? "owner";
@@ -81,14 +81,14 @@ export function readAnswer<Outcome extends string>(
   const isWhole = fields.length === (isCounted ? 5 : 4) && typeof text === "string" && text[0] === "=";
   if (!(isWhole && left >= -1 && (fence ?? 1) > 0 && numberIn(count) >= 0))
     throw malformed(name === "result" ? [outcome] : reply);
-  const answer: Answer<Outcome> = { outcome, left, fence, owner: undefined, mono, wall };
+  const answer: Reply<Outcome> = { outcome, left, fence, owner: undefined, mono, wall };
   answer[name] = text.slice(1);
   if (isCounted) answer.waiters = numberIn(count);
   return outcome === timed ? { ...answer, fence: undefined, serverTime: fence } : answer;
 }
 
 /** Reads a list of texts. Each begins with `=`, so that no JSON parser turns it into another type. */
-export function readTexts(reply: unknown): string[] {
+export function parseStrings(reply: unknown): string[] {
   const isMarked = (item: unknown) => typeof item === "string" && item[0] === "=";
   if (!Array.isArray(reply) || !reply.every(isMarked)) throw malformed(reply);
   return reply.map((item) => item.slice(1));

@@ -5,7 +5,7 @@ import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { database } from "../../adapters/database.ts";
 import type { AcquireOptions } from "../../src/index.ts";
 import { SCRIPTS } from "../../src/protocol/all.ts";
-import { LINE, RECORD } from "../../src/protocol/keys.ts";
+import { QUEUE, RECORD } from "../../src/protocol/keys.ts";
 import { failsWith, outcome } from "../support/outcome.ts";
 import { startPostgres } from "../support/postgres.ts";
 import { until } from "../support/redis-process.ts";
@@ -152,7 +152,7 @@ describe.each([
     const heartbeat = (number: number) =>
       store.eval(
         SCRIPTS["line-acquire"],
-        [name, RECORD + name, LINE + name],
+        [name, RECORD + name, QUEUE + name],
         [`t${`${number}`.padStart(22, "x")}:`, "60000", "900000", `channel${number}`, "3000", "1", ""],
       );
     for (let number = 0; number < 100; number++) await heartbeat(number);

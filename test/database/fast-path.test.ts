@@ -5,7 +5,7 @@ import { parseRow } from "../../adapters/database/results.ts";
 import { stepOf } from "../../adapters/database/step.ts";
 import { database } from "../../adapters/database.ts";
 import { SCRIPTS } from "../../src/protocol/all.ts";
-import { LINE, RECORD } from "../../src/protocol/keys.ts";
+import { QUEUE, RECORD } from "../../src/protocol/keys.ts";
 import { startPostgres } from "../support/postgres.ts";
 import { until } from "../support/redis-process.ts";
 import { poolAt } from "./guard-bench.ts";
@@ -25,7 +25,7 @@ const spy = new Interceptor(async (text, values) => {
 });
 const store = database({ query: spy.query });
 
-const keysOf = (lock: string) => [lock, RECORD + lock, LINE + lock];
+const keysOf = (lock: string) => [lock, RECORD + lock, QUEUE + lock];
 const tokenOf = (number: number) => `t${`${number}`.padStart(22, "x")}:`;
 const stored = async (key: string) => (await pool.query("SELECT * FROM holdfast.locks WHERE key = $1", [key])).rows[0];
 

@@ -4,7 +4,7 @@ import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
 import { command, type Send } from "../../adapters/command.ts";
 import { ioredis } from "../../adapters/ioredis.ts";
 import { memory } from "../../adapters/memory.ts";
-import { noMessages } from "../../adapters/support/no-messages.ts";
+import { subscriptionError } from "../../adapters/support/no-messages.ts";
 import { createLocks, type Locks, type Transport } from "../../src/index.ts";
 import { quorum } from "../../src/quorum.ts";
 import { singleFlight } from "../../src/single-flight.ts";
@@ -90,7 +90,7 @@ test("a list of clients, as redlock takes it, is sent to their adapter", () => {
 
 test.each(["unsupported command 'subscribe'", "ERR unknown command 'subscribe'", "the connection was closed"])(
   "a proxy without SUBSCRIBE is named as the cause: %s",
-  (words) => expect(Object(noMessages(new Error(words))).hint).toMatch(/proxy.*SUBSCRIBE.*wakeups: false/),
+  (words) => expect(Object(subscriptionError(new Error(words))).hint).toMatch(/proxy.*SUBSCRIBE.*wakeups: false/),
 );
 
 test("the connection for messages sends no CLIENT command, which would hide the error of a full server", async () => {
