@@ -29,7 +29,7 @@ const library: Options = {
     otel: "src/otel.ts",
     diagnostics: "src/diagnostics.ts",
     testing: "src/testing.ts",
-    conformance: "test/conformance/index.ts",
+    conformance: "src/conformance/index.ts",
   },
   format: ["esm", "cjs"],
   dts: { banner: DECLARATIONS },

@@ -17,12 +17,9 @@ export const luaPlugin: { name: string; setup(build: Build): void } = {
   name: "lua",
   setup(build: Build): void {
     // The single-flight scripts were released with their indentation, and removing it would change their hashes.
-    build.onLoad(
-      { filter: /[\\/]src[\\/]protocol[\\/](lock|line|queue|shared|quorum)-scripts\.ts$/ },
-      async ({ path }) => ({
-        contents: dense(await readFile(path, "utf8")),
-        loader: "ts",
-      }),
-    );
+    build.onLoad({ filter: /[\\/]src[\\/]protocol[\\/](lock|queue|shared|quorum)-scripts\.ts$/ }, async ({ path }) => ({
+      contents: dense(await readFile(path, "utf8")),
+      loader: "ts",
+    }));
   },
 };

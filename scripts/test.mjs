@@ -27,7 +27,7 @@ const vitest = {
 };
 const simulation = (name, ...args) => ({
   name: `simulation, ${name}`,
-  run: ["./test/simulation/main.ts", "--quiet", ...args],
+  run: ["./test/protocol/simulation/main.ts", "--quiet", ...args],
   report: "--report",
 });
 const attw = ["--pack", ".", "--profile", "node16", "--no-emoji", "--no-definitely-typed"];
@@ -50,8 +50,8 @@ const SHORT = [
   { name: "package, publint", run: ["publint/src/cli.js", "--strict"], needs: "build" },
   { name: "package, attw", run: ["@arethetypeswrong/cli/dist/index.js", ...attw], needs: "build" },
   { name: "size", run: ["./scripts/size.mjs"], needs: "build", print: true },
-  { name: "simulation", run: ["./test/simulation/short.ts"], report: "--report" },
-  { name: "runtimes", run: ["./test/runtimes/run.ts"], report: "--json", needs: "build", print: true },
+  { name: "simulation", run: ["./test/protocol/simulation/short.ts"], report: "--report" },
+  { name: "runtimes", run: ["./test/package/runtimes/run.ts"], report: "--json", needs: "build", print: true },
 ];
 const LONG = [
   build,
@@ -64,8 +64,8 @@ const LONG = [
   simulation("contended", "--seeds", "100000", "--contended"),
   simulation("several holders", "--seeds", "100000", "--sharing"),
   simulation("quorum", "--seeds", "100000", "--stores", "3,5"),
-  { name: "soak, in which nothing grows", run: ["./test/soak/main.ts", "120"] },
-  { name: "mutants", run: ["./test/mutants/main.ts"], report: "--report" },
+  { name: "soak, in which nothing grows", run: ["./test/protocol/soak/main.ts", "120"] },
+  { name: "mutants", run: ["./test/protocol/mutants/main.ts"], report: "--report" },
 ].map((step) => ({ ...step, shown: true }));
 
 /** The seconds that each step and each file of vitest took, by name. */

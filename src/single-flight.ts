@@ -11,7 +11,7 @@ import { keepAlive } from "./core/clean-up.ts";
 import type { Inside } from "./core/context.ts";
 import { INSIDE } from "./core/context.ts";
 import { rejectOption } from "./core/settings.ts";
-import { backendError, classify } from "./redis/refusals.ts";
+import { backendError, classify } from "./redis/failures.ts";
 import { Call } from "./single-flight/call.ts";
 import type { SingleFlightOptions } from "./single-flight/options.ts";
 import { FLIGHT_OPTIONS, readFlight } from "./single-flight/options.ts";

@@ -49,5 +49,5 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-      - run: npm ci --prefix test/runtimes
-      - run: test/runtimes/node_modules/.bin/deno publish
+      - run: npm ci --prefix test/package/runtimes
+      - run: test/package/runtimes/node_modules/.bin/deno publish

@@ -1,7 +1,7 @@
 import { nextTime, type Store } from "../twins/store.ts";
 import type { ObjectState, Socket } from "./platform.ts";
 
-/** What is stored under a key. Later versions read it: test/compat has one of each. */
+/** What is stored under a key. Later versions read it: test/protocol/compat has one of each. */
 type Entry = [value: string, expires: number];
 
 /** How long an object outlives its last key, in milliseconds: fences then rest on the clock of another machine. */

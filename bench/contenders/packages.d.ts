@@ -1,5 +1,5 @@
 // What is used of two peers: theirs are in bench/node_modules, which is there only where the benchmarks were run, and
-// redlock 5 has types that its exports do not lead to. The types of the others come from test/migrating, by tsconfig.json.
+// redlock 5 has types that its exports do not lead to. The types of the others come from test/docs/migrating, by tsconfig.json.
 declare module "redlock" {
   export default class Redlock {
     constructor(clients: Iterable<unknown>, settings?: { retryCount?: number });

@@ -9,7 +9,7 @@ import type * as upstashAdapter from "../../adapters/upstash.ts";
 import type * as upstashSubscribe from "../../adapters/upstash-subscribe.ts";
 import type * as holdfast from "../../src/index.ts";
 import type * as flights from "../../src/single-flight.ts";
-import { storageFolder } from "../../test/durable-object/support/site.ts";
+import { storageFolder } from "../../test/backends/durable-object/support/site.ts";
 import type { RedisServer } from "../../test/support/redis-server.ts";
 import { startRestServer } from "../../test/support/rest-server.ts";
 import { built, ROOT } from "../support/built.ts";

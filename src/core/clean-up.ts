@@ -3,7 +3,7 @@ import type { WaitUntil } from "../api/options.ts";
 import type { Claim, LockStore } from "../redis/store.ts";
 import type { Context } from "./context.ts";
 import { Cancellation } from "./limits.ts";
-import type { Work } from "./open-work.ts";
+import type { Work } from "./pending-work.ts";
 import { withRetries } from "./retry.ts";
 
 /**

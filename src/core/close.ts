@@ -1,7 +1,7 @@
 import type { Clock } from "../api/clock.ts";
 import type { Context } from "./context.ts";
 import { withTimeout } from "./limits.ts";
-import type { PendingWork } from "./open-work.ts";
+import type { PendingWork } from "./pending-work.ts";
 
 /** Waits for all of this work, and for what begins meanwhile, for `ms` milliseconds at most. */
 async function settle(work: PendingWork, clock: Clock, ms: number): Promise<void> {

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "../api/clock.ts";
 import { responseTimer } from "../core/limits.ts";
-import type { Failure } from "../redis/refusals.ts";
-import { classify } from "../redis/refusals.ts";
+import type { Failure } from "../redis/failures.ts";
+import { classify } from "../redis/failures.ts";
 import type { Reply } from "../redis/reply.ts";
 
 /** A server's reply, or why there is none. A vote that is still open has neither. */

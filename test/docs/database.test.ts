@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { run } from "../examples/support/run.ts";
 import { startPostgres } from "../support/postgres.ts";
+import { run } from "./examples/support/run.ts";
 import { blocksOf, read, root } from "./markdown.ts";
 
 /** Two replicas that ran this at once would both make the table, and one would fail. */

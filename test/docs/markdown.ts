@@ -47,7 +47,7 @@ export function blocksOf({ path, text }: Page): Block[] {
 
 /** The examples in the docstrings of whatever is published. */
 export function examples(): Block[] {
-  return ["src", "adapters", "test/conformance"].flatMap((folder) =>
+  return ["src", "adapters"].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
       .filter((file) => file.endsWith(".ts"))
       // The margin of a comment is no part of it, and taking it away leaves the lines.

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { objectBench } from "../durable-object/support/bench.ts";
-import type { Answer, Order } from "../durable-object/workers/locks.ts";
+import { objectBench } from "../backends/durable-object/support/bench.ts";
+import type { Answer, Order } from "../backends/durable-object/workers/locks.ts";
 import { read, tableUnder } from "./markdown.ts";
 
 const bench = objectBench();

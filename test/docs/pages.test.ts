@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { line } from "../support/line.ts";
+import { line } from "../support/queue.ts";
 import { headingsOf, pages, read, root, tableUnder } from "./markdown.ts";
 
 const headings = new Map<string, ReturnType<typeof headingsOf>>();

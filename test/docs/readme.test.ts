@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { run } from "../examples/support/run.ts";
 import { startRedis } from "../support/redis-server.ts";
+import { run } from "./examples/support/run.ts";
 import { blocksOf, read, root } from "./markdown.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "holdfast-readme-"));

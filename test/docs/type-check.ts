@@ -13,7 +13,7 @@ export const SOURCES: Record<string, string> = Object.fromEntries(
 );
 
 /** The package `node-cron`. */
-export const NODE_CRON: string = join(root, "test/examples/node_modules/node-cron/dist/node-cron.js");
+export const NODE_CRON: string = join(root, "test/docs/examples/node_modules/node-cron/dist/node-cron.js");
 
 /** Type-checks samples as a user's compiler would, each as a module of its own; what it says names page and line. */
 export function typeCheck(samples: Block[], options: object = {}): string {
@@ -40,8 +40,8 @@ export function typeCheck(samples: Block[], options: object = {}): string {
       noUnusedParameters: false,
       paths: {
         ...Object.fromEntries(Object.entries(SOURCES).map(([name, source]) => [name, [source]])),
-        "@nestjs/common": [join(root, "test/nestjs/node_modules/@nestjs/common/index.d.ts")],
-        bullmq: [join(root, "test/migrating/node_modules/bullmq/dist/esm/index.d.ts")],
+        "@nestjs/common": [join(root, "test/docs/nestjs/node_modules/@nestjs/common/index.d.ts")],
+        bullmq: [join(root, "test/docs/migrating/node_modules/bullmq/dist/esm/index.d.ts")],
         "node-cron": [NODE_CRON.replace(".js", ".d.ts")],
         "@vercel/functions": [join(root, "test/docs/clients.ts")],
       },

@@ -17,9 +17,9 @@ export interface BunProcess {
   end(): void;
 }
 
-/** Starts a file of test/transports/bun in Bun, which runs TypeScript as it is. */
+/** Starts a file of test/backends/redis/bun in Bun, which runs TypeScript as it is. */
 export function bun(file: string, ...args: string[]): BunProcess {
-  const path = fileURLToPath(new URL(`../transports/bun/${file}`, import.meta.url));
+  const path = fileURLToPath(new URL(`../backends/redis/bun/${file}`, import.meta.url));
   const child = spawn(BUN, ["run", path, ...args], { stdio: ["pipe", "pipe", "pipe"] });
   const lines: string[] = [];
   let errors = "";

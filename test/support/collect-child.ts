@@ -1,5 +1,5 @@
 /**
- * Run by test/unit/collect.test.ts with --expose-gc, and once more with every function compiled by the optimizer, which
+ * Run by test/features/lock/collect.unit.test.ts with --expose-gc, and once more with every function compiled by the optimizer, which
  * forgets variables that are not read any more. Prints the renewals.
  */
 import { bench, collect } from "./bench.ts";

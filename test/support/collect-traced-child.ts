@@ -1,5 +1,5 @@
-/** Run by test/observability/collect.test.ts with --expose-gc. Prints how often each lease was renewed. */
-import { useContext, watched } from "../observability/sdk.ts";
+/** Run by test/features/observability/collect.test.ts with --expose-gc. Prints how often each lease was renewed. */
+import { useContext, watched } from "../features/observability/sdk.ts";
 import { collect } from "./bench.ts";
 
 useContext();

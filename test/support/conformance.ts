@@ -1,5 +1,5 @@
 import { afterAll, inject, test, vi } from "vitest";
-import { conformance } from "../conformance/index.ts";
+import { conformance } from "../../src/conformance/index.ts";
 import type { Connect, ConnectCluster, Connected } from "./clients.ts";
 import { rawCommands } from "./raw-commands.ts";
 

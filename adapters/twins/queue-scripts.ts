@@ -1,0 +1,218 @@
+import {
+  ENTRY_TTL,
+  FENCE_LENGTH,
+  IMPOSSIBLE_ENTRY_TTL,
+  MAX_ENTRY_SCORE,
+  MAX_ENTRY_TTL,
+  MAX_SKIPPED,
+  QUEUE_EPOCH,
+  QUEUE_TTL,
+  SUBSCRIBER_FRACTION,
+} from "../../src/protocol/formats.ts";
+import { idOf } from "../../src/protocol/token.ts";
+import { grant, mint, notifyFlightEnded, release, reply, type ScriptPort } from "./lock-scripts.ts";
+import type { Store } from "./store.ts";
+
+/** A record that is empty, or whose last fencing token is a timestamp followed by its grant. */
+const USUAL_RECORD = new RegExp(`^(\\d{${FENCE_LENGTH}}\\+|$)`);
+
+type Member = [member: string, score: number];
+
+/** With less time left a line is written again although nothing changed, in milliseconds. */
+const REFRESH_BELOW = 45_000;
+
+/** A line as a sorted set: first the places, then the addresses by the time at which their places lapse. */
+export class Queue {
+  readonly #data: Store;
+  readonly #key: string;
+  members: Member[];
+
+  constructor(data: Store, key: string) {
+    this.#data = data;
+    this.#key = key;
+    this.members = JSON.parse(data.get(key) ?? "[]");
+    if (!data.hasSubscriber) return;
+    const lapses = Math.floor(data.time() / 1000) + ENTRY_TTL;
+    for (const member of this.members)
+      if (member[1] > MAX_ENTRY_SCORE && data.hasSubscriber(member[0])) member[1] = lapses;
+  }
+
+  score(member: string): number | undefined {
+    return this.members.find(([each]) => each === member)?.[1];
+  }
+
+  set(member: string, score: number): void {
+    this.members = this.members.filter(([each]) => each !== member);
+    this.members.push([member, score]);
+    this.members.sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
+  }
+
+  save(px: number = this.#data.pttl(this.#key)): void {
+    this.#data.set(this.#key, JSON.stringify(this.members), px);
+  }
+
+  /** Whether the store refreshes the place of this waiter, so that a request of it has nothing to write. */
+  isRefreshed(address: string): boolean {
+    return !!this.#data.hasSubscriber?.(address) && this.#data.pttl(this.#key) > REFRESH_BELOW;
+  }
+
+  /** Removes members. The key goes with the last place. */
+  leave(...gone: string[]): void {
+    if (!gone.some((member) => this.score(member) !== undefined)) return;
+    this.members = this.members.filter(([member]) => !gone.includes(member));
+    if (this.members.some(([, score]) => score <= MAX_ENTRY_SCORE)) this.save();
+    else {
+      this.members = [];
+      this.#data.delete(this.#key);
+    }
+  }
+}
+
+interface Waiter {
+  entry: string;
+  address: string;
+  token: string;
+  id: string;
+  /** Milliseconds until its place lapses. */
+  left: number;
+}
+
+/** The functions that all scripts of a line share, as in Lua. */
+export class QueueScript {
+  readonly queue: Queue;
+  readonly now: number;
+  readonly entry: string;
+  readonly token: string;
+  readonly last: string;
+  readonly entries: string;
+  readonly mark: string;
+  readonly #data: Store;
+  readonly #keys: Parameters<ScriptPort>[1];
+  readonly #recordTtl: string;
+
+  constructor(data: Store, keys: Parameters<ScriptPort>[1], [token = "", , recordTtl = "", address = ""]: string[]) {
+    this.#data = data;
+    this.#keys = keys;
+    this.#recordTtl = recordTtl;
+    this.queue = new Queue(data, keys[2] ?? "");
+    this.now = Math.floor(data.time() / 1000);
+    this.token = token;
+    this.entry = `${address} ${token}`;
+    const [, last = "", entries = ""] = /^(\d*)([\s\S]*)$/.exec(data.get(keys[1]) ?? "") ?? [];
+    this.last = last;
+    this.entries = entries;
+    const at = entries.indexOf(idOf(token));
+    this.mark = at < 0 ? "" : (entries[at - 1] as string);
+  }
+
+  grant(token: string): string {
+    return mint(this.#data, this.#keys[1], this.last, this.entries, idOf(token), this.#recordTtl);
+  }
+
+  /** Removes the caller's own place. */
+  leave(): void {
+    this.queue.leave(this.entry, idOf(this.token));
+  }
+
+  first(): Waiter | undefined {
+    const gone: string[] = [];
+    let first: Waiter | undefined;
+    for (const [entry] of this.queue.members.slice(0, MAX_SKIPPED)) {
+      const [, address, token] = /^(\S+) (.*)$/s.exec(entry) ?? [];
+      if (first || !address || !token) break;
+      const [id, left] = [idOf(token), Math.floor((this.queue.score(address) ?? 0) - this.now)];
+      if (left > 0 && left < IMPOSSIBLE_ENTRY_TTL && !this.entries.includes(id))
+        first = { entry, address, token, id, left };
+      else gone.push(entry, id);
+    }
+    // All at once, as each write is billed.
+    this.queue.leave(...gone);
+    // A subscriber responds within its usual TTL, so slack must not lengthen the wait for one that has died.
+    if (first && this.#data.queueSlack && first.address !== first.id) first.left = Math.min(first.left, ENTRY_TTL);
+    return first;
+  }
+
+  wake(waiter: Waiter | undefined, more = ""): void {
+    if (waiter && waiter.address !== waiter.id) this.#data.publish(waiter.address, waiter.id + more);
+  }
+
+  handOver(): string | undefined {
+    const waiter = this.first();
+    if (!waiter || waiter.token === this.token) return undefined;
+    this.queue.leave(waiter.entry, waiter.id);
+    const fence = this.grant(waiter.token);
+    this.#data.set(this.#keys[0], `?${waiter.token}`, waiter.left);
+    this.wake(waiter, ` ${fence}`);
+    return `?${waiter.token}`;
+  }
+
+  /** Takes or refreshes the place of a caller that has to wait. */
+  enqueue(held: string, left: number, [, , , address = "", entryTtl, waited]: string[]): unknown[] {
+    const { queue, entry, now } = this;
+    if (!entryTtl) return reply("busy", left, "", held);
+    const isNew = queue.score(entry) === undefined;
+    const ttl = Number(entryTtl);
+    const slack = this.#slack(address, ttl);
+    const remaining = (queue.score(address) ?? 0) - now;
+    const isFresh = slack > 0 && remaining > ttl && remaining < IMPOSSIBLE_ENTRY_TTL;
+    queue.set(address, now + ttl + slack + (address === idOf(this.token) ? 0 : SUBSCRIBER_FRACTION));
+    if (isNew) {
+      queue.members = queue.members.filter(([, score]) => score <= MAX_ENTRY_SCORE || score > now);
+      const back = waited ? 0 : (queue.members.filter(([, score]) => score <= MAX_ENTRY_SCORE).at(-1)?.[1] ?? 0);
+      queue.set(entry, Math.max(back + 1, now - QUEUE_EPOCH - Number(waited)));
+    }
+    if (isNew || !(isFresh || queue.isRefreshed(address))) queue.save(QUEUE_TTL);
+    const ahead = queue.members.findIndex(([member]) => member === entry);
+    if (held[0] === "?") return ["handed", left, "", `=${held}`, ahead];
+    return [...reply(ahead || /^(\.|t[\w-]+:)/.test(held) ? "waiting" : "watch", left, "", held), ahead];
+  }
+
+  #slack(address: string, ttl: number): number {
+    const { queueSlack } = this.#data;
+    if (!queueSlack) return 0;
+    const others = this.queue.members.filter(([member, score]) => score > MAX_ENTRY_SCORE && member !== address).length;
+    return Math.max(0, Math.min(others * queueSlack, MAX_ENTRY_TTL - ttl));
+  }
+}
+
+export const queueAcquire: ScriptPort = (data, keys, args) => {
+  const [lock] = keys;
+  const [token = "", ttl, , , , waited, fair] = args;
+  let held = data.get(lock);
+  if ((held === undefined && !waited && !fair) || held === token || held === `?${token}`)
+    return grant(data, keys, held, args);
+  const script = new QueueScript(data, keys, args);
+  if (script.mark) {
+    script.leave();
+    return reply("spent");
+  }
+  held ??= script.handOver();
+  if (held !== undefined) return script.enqueue(held, data.pttl(lock), args);
+  script.leave();
+  const fence = script.grant(token);
+  data.set(lock, token, Number(ttl));
+  return reply("granted", Number(ttl), fence);
+};
+
+export const queueRelease: ScriptPort = (data, keys, args) => {
+  const [lock, , queueKey = ""] = keys;
+  const [token = "", keepFor, , address, next = "", nextTtl] = args;
+  const held = data.get(lock);
+  const ours = held === token || held === `?${token}`;
+  if (ours) notifyFlightEnded(data, lock);
+  if (data.get(queueKey) === undefined) return release(data, keys, args);
+  const script = new QueueScript(data, keys, args);
+  const [[first] = []] = script.queue.members;
+  script.leave();
+  if (ours && keepFor === "0") {
+    // Where Redis grants at once.
+    const usual = USUAL_RECORD.test(script.last + script.entries) && data.time() > Number(script.last);
+    if (first === `${address} ${next}` && usual && !script.entries.includes(idOf(next))) {
+      script.queue.leave(first);
+      data.set(lock, next, Number(nextTtl));
+      return Number(script.grant(next));
+    }
+    if (script.handOver()) return reply("freed");
+  } else if (ours || first === script.entry) script.wake(script.first());
+  return release(data, keys, args);
+};

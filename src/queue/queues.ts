@@ -1,0 +1,69 @@
+import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
+import { QUEUE_RELEASE } from "../protocol/queue-scripts.ts";
+import { SHARED_RELEASE } from "../protocol/shared-scripts.ts";
+import { idOf, limitOf } from "../protocol/token.ts";
+import { lacksPermission } from "../redis/failures.ts";
+import type { Runner } from "../redis/runner.ts";
+import type { Attempt, Claim, ReleaseOutcome, Send } from "../redis/store.ts";
+import type { Channels } from "./channel.ts";
+import { LocalQueues } from "./local-queues.ts";
+
+/** How long all callers do without the line after Redis refused a right that it needs, in milliseconds. */
+const BYPASS_DURATION = 1000;
+
+/** What the waiters of one `createLocks` share, and the release that hands them the lock. */
+export class Queues {
+  readonly runner: Runner;
+  readonly #channels: Channels;
+  /** The places of all waiters, where one caller may wake another. */
+  #localQueues: LocalQueues | undefined;
+  /** On the monotonic clock. */
+  #bypassedUntil = -Infinity;
+
+  constructor(runner: Runner, channels: Channels) {
+    this.runner = runner;
+    this.#channels = channels;
+  }
+
+  get arePermitted(): boolean {
+    return this.runner.clock.monotonic() >= this.#bypassedUntil;
+  }
+
+  /** Rethrows, unless Redis refused a right that only the line needs: then callers do without it for a while. */
+  bypassOrRethrow(thrown: unknown): void {
+    if (!lacksPermission(thrown)) throw thrown;
+    this.#bypassedUntil = this.runner.clock.monotonic() + BYPASS_DURATION;
+  }
+
+  /** Where messages reach a new place. */
+  localQueues(): LocalQueues {
+    if (this.#localQueues) return this.#localQueues;
+    const { clock, transport } = this.runner;
+    const localQueues = new LocalQueues(
+      this.#channels,
+      `holdfast:${btoa(String.fromCharCode(...clock.randomBytes(15)))}`,
+    );
+    if (transport.sharesProcess) this.#localQueues = localQueues;
+    return localQueues;
+  }
+
+  /** Releases a lock or a place, and hands the lock to the first waiter. */
+  async release(claim: Claim, send: Send): Promise<ReleaseOutcome> {
+    const { keys, token, settings, address = this.#localQueues?.address ?? idOf(token) } = claim;
+    const args = [token, `${claim.keepFor?.() ?? 0}`, `${settings.recordTtl}`, address];
+    if (limitOf(token) > 1)
+      return (await this.runner.release(SHARED_RELEASE, claim, sharedKeysOf(keys), args, send)).outcome;
+    const next = this.#localQueues?.first(keys.lock);
+    if (next?.caller.settings.limit === 1) args.push(next.token, `${next.caller.settings.ttl}`);
+    const answer = await this.runner.release(QUEUE_RELEASE, claim, queueKeysOf(keys), args, send);
+    if (next && answer.outcome === "granted") {
+      next.grant = answer as Attempt;
+      next.wasNotified = true;
+      next.caller.wake();
+      // The new holder goes on first: a release is often followed by a request, which would delay it.
+      for (let turn = 0; turn < 10; turn++) await undefined;
+    }
+    // Without a fence no record shows that an earlier copy of this release freed the lock.
+    return answer.outcome === "unrecorded" && !settings.fence ? "gone" : answer.outcome;
+  }
+}

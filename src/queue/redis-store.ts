@@ -1,0 +1,162 @@
+import type { Clock } from "../api/clock.ts";
+import type { LockEvent } from "../api/events.ts";
+import type { Transport } from "../api/transport.ts";
+import { HOLDERS, queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
+import { EXTEND, FORCE, JOIN, QUERY, RELEASE } from "../protocol/lock-scripts.ts";
+import { SHARED_EXTEND, SHARED_QUERY } from "../protocol/shared-scripts.ts";
+import { isTagged, limitOf, type Tag } from "../protocol/token.ts";
+import { isSlotMoving } from "../redis/failures.ts";
+import type { Reply } from "../redis/reply.ts";
+import { malformed } from "../redis/reply.ts";
+import { Runner } from "../redis/runner.ts";
+import type {
+  Attempt,
+  Caller,
+  Claim,
+  ExtendReply,
+  ForceOutcome,
+  LockStore,
+  LockTarget,
+  QueryReply,
+  ReleaseOutcome,
+  Send,
+  Wait,
+} from "../redis/store.ts";
+import { Channels } from "./channel.ts";
+import { Queues } from "./queues.ts";
+import { Waiter } from "./waiter.ts";
+
+const EXTEND_REPLIES = { outcomes: ["held", "gone", "forced", "busy"] } as const;
+const QUERY_REPLIES = { outcomes: ["held", "shared", "kept", "free"] } as const;
+const COUNTED_QUERY_REPLIES = { ...QUERY_REPLIES, counted: QUERY_REPLIES.outcomes };
+const VALUE_QUERY_REPLIES = { outcomes: ["held", "free"], texts: { held: "value" } } as const;
+const FORCE_REPLIES = { outcomes: ["granted", "busy", "gone"] } as const;
+
+/** One Redis. `Waiter` has all that a caller does until it has the lock. */
+export class RedisStore implements LockStore {
+  readonly transport: Transport;
+  readonly runner: Runner;
+  readonly channels: Channels;
+  readonly #queues: Queues;
+
+  constructor(transport: Transport, clock: Clock, background: Clock, emit: ((event: LockEvent) => void) | undefined) {
+    this.transport = transport;
+    this.runner = new Runner(transport, clock);
+    this.channels = new Channels(transport, background, emit);
+    this.#queues = new Queues(this.runner, this.channels);
+  }
+
+  get tag(): Tag {
+    return this.transport.wakeups && this.#queues.arePermitted ? ":" : "";
+  }
+
+  begin(caller: Caller): Wait {
+    return caller.settings.steal ? { attempt: (send) => this.#steal(caller, send) } : new Waiter(caller, this.#queues);
+  }
+
+  async extend({ keys, token, fence }: Claim, ttl: number | undefined, send: Send): Promise<ExtendReply> {
+    const args = [token, ttl ? `${ttl}` : ""];
+    if (limitOf(token) > 1)
+      return this.runner.run(send, SHARED_EXTEND, EXTEND_REPLIES, [keys.lock, HOLDERS + keys.lock], args);
+    const extend = (...more: string[]) => this.runner.run(send, EXTEND, EXTEND_REPLIES, [keys.lock, ...more], args);
+    if (fence) return extend(keys.record);
+    // Without a fence there may be no record. Only a lost lock needs it, for the reason.
+    const alone = await extend();
+    return alone.outcome === "held" ? alone : extend(keys.record).catch(() => alone);
+  }
+
+  join({ keys, token, settings }: Claim, fence: number, send: Send): Promise<ExtendReply> {
+    const args = [token, `${settings.ttl}`, `${settings.recordTtl}`, `${fence}`];
+    return this.runner.run(send, JOIN, EXTEND_REPLIES, [keys.lock, keys.record], args);
+  }
+
+  release(claim: Claim, send: Send): Promise<ReleaseOutcome> {
+    const { token, address, wasQueued, settings } = claim;
+    if (limitOf(token) > 1) return this.#queues.release(claim, send);
+    const mayHaveWaiters = isTagged(token) || address || wasQueued || settings.fair;
+    if (!mayHaveWaiters || !this.#queues.arePermitted) return this.#free(claim, send);
+    return this.#queues.release(claim, send).catch((thrown) => {
+      if (!isSlotMoving(thrown)) this.#queues.bypassOrRethrow(thrown);
+      return this.#free(claim, send);
+    });
+  }
+
+  /** Releases without a look at the line. */
+  async #free(claim: Claim, send: Send): Promise<ReleaseOutcome> {
+    const { transport } = this;
+    const { keys, token, settings } = claim;
+    const keepFor = claim.keepFor?.() ?? 0;
+    if (transport.deleteIf && !keepFor && !claim.result) {
+      try {
+        if ((await send(() => transport.deleteIf?.(keys.lock, token) as Promise<unknown>)) === 1) return "freed";
+      } catch {
+        // The script finds out what happened.
+      }
+    }
+    const args = [token, `${keepFor}`, settings.fence ? `${settings.recordTtl}` : ""];
+    return (await this.runner.release(RELEASE, claim, [keys.lock, keys.record], args, send)).outcome;
+  }
+
+  async query({ keys }: LockTarget, send: Send): Promise<QueryReply> {
+    const find = () => this.runner.run(send, QUERY, QUERY_REPLIES, [keys.lock, keys.record], [""]);
+    const count = () =>
+      this.runner.run(send, QUERY, COUNTED_QUERY_REPLIES, queueKeysOf(keys), [""]).catch((thrown) => {
+        this.#queues.bypassOrRethrow(thrown);
+        return find();
+      });
+    const found: QueryReply = await (this.#queues.arePermitted ? count() : find());
+    if (found.outcome === "shared")
+      found.holders = (await this.runner.list(send, SHARED_QUERY, sharedKeysOf(keys), [""])).map(readHolder);
+    return found;
+  }
+
+  async force(claim: Claim, send: Send): Promise<ForceOutcome> {
+    return (await this.#takeOver(claim, send))?.outcome ?? "free";
+  }
+
+  /**
+   * Takes the lock from exactly the value that was read, so that a late copy takes it from no later holder. Resolves
+   * to nothing if the lock is free.
+   */
+  async #takeOver(
+    { keys, token, settings }: Claim,
+    send: Send,
+  ): Promise<Reply<Exclude<ForceOutcome, "free">> | undefined> {
+    const { lock, record } = keys;
+    const found = await this.runner.run(send, QUERY, VALUE_QUERY_REPLIES, [lock, record], ["1"]);
+    if (found.outcome === "free") return undefined;
+    const args = [token, `${settings.ttl}`, `${settings.recordTtl}`, found.value as string];
+    return this.runner.run(send, FORCE, FORCE_REPLIES, [lock, record], args);
+  }
+
+  /** Takes the lock from its holder, ahead of all waiters. */
+  async #steal(caller: Caller, send: Send): Promise<Attempt> {
+    const taken = (await this.#takeOver(caller, send)) ?? (await this.runner.acquire(caller, true, false, send));
+    const { outcome } = taken;
+    const fence = caller.settings.fence ? taken.fence : undefined;
+    // If the lock changed hands meanwhile, the next attempt takes it from the new holder.
+    return {
+      ...taken,
+      outcome: outcome === "gone" ? "busy" : outcome,
+      fence,
+      left: outcome === "granted" ? taken.left : -1,
+      wasQueued: true,
+      pause: 0,
+    };
+  }
+
+  scan(prefix: string, send: Send): AsyncIterable<string> {
+    return this.runner.scan(prefix, send);
+  }
+
+  close(): void {
+    this.channels.close();
+  }
+}
+
+/** Reads milliseconds, a space and a token. */
+function readHolder(text: string): [token: string, left: number] {
+  const [, left, token] = /^(\d+) (.+)$/s.exec(text) ?? [];
+  if (!token) throw malformed(text);
+  return [token, Number(left)];
+}

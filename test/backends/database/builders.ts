@@ -1,0 +1,93 @@
+import { drizzle as overPg } from "drizzle-orm/node-postgres";
+import { drizzle as overPostgresJs } from "drizzle-orm/postgres-js";
+import knex from "knex";
+import { Kysely, PostgresDialect, sql } from "kysely";
+import * as older from "kysely27";
+import postgres from "postgres";
+import postgres3 from "postgres3";
+import type { TransactionOf } from "../../../adapters/database.ts";
+import { poolAt } from "./guard-bench.ts";
+import { prismaAt } from "./support/prisma.ts";
+
+/** A client that `transaction` takes. It has one connection, so that a test hangs if that is not returned. */
+export interface Builder {
+  db: object;
+  /** Sends a statement through `db` or a transaction of it, and resolves to the rows. */
+  run(tx: unknown, text: string): Promise<Record<string, unknown>[]>;
+  end(): Promise<unknown>;
+}
+
+function builder<Db extends object>(
+  db: Db,
+  run: (tx: TransactionOf<Db>, text: string) => PromiseLike<unknown>,
+  end: (db: Db) => Promise<unknown>,
+): Builder {
+  return {
+    db,
+    run: async (tx, text) => run(tx as never, text).then((result) => [...(Object(result).rows ?? result)]),
+    end: () => end(db),
+  };
+}
+
+export const BUILDERS: Record<string, (url: string) => Builder> = {
+  pg: (url) =>
+    builder(
+      poolAt(url, 1),
+      (tx, text) => tx.query(text),
+      (db) => db.end(),
+    ),
+  "postgres.js": (url) =>
+    builder(
+      postgres(url, { max: 1, onnotice() {} }),
+      (tx, text) => tx.unsafe(text),
+      (db) => db.end(),
+    ),
+  "postgres.js 3": (url) =>
+    builder(
+      postgres3(url, { max: 1, onnotice() {} }),
+      (tx, text) => tx.unsafe(text),
+      (db) => db.end(),
+    ),
+  "Drizzle over pg": (url) =>
+    builder(
+      overPg(poolAt(url, 1)),
+      (tx, text) => tx.execute(text),
+      (db) => db.$client.end(),
+    ),
+  "Drizzle over postgres.js": (url) =>
+    builder(
+      overPostgresJs(postgres(url, { max: 1, onnotice() {} })),
+      (tx, text) => tx.execute(text),
+      (db) => db.$client.end(),
+    ),
+  "Drizzle over postgres.js 3": (url) =>
+    builder(
+      overPostgresJs(postgres3(url, { max: 1, onnotice() {} }) as unknown as postgres.Sql),
+      (tx, text) => tx.execute(text),
+      (db) => db.$client.end(),
+    ),
+  Kysely: (url) =>
+    builder(
+      new Kysely({ dialect: new PostgresDialect({ pool: poolAt(url, 1) }) }),
+      (tx, text) => sql.raw(text).execute(tx),
+      (db) => db.destroy(),
+    ),
+  "Kysely 0.27": (url) =>
+    builder(
+      new older.Kysely({ dialect: new older.PostgresDialect({ pool: poolAt(url, 1) }), log() {} }),
+      (tx, text) => older.sql.raw(text).execute(tx),
+      (db) => db.destroy(),
+    ),
+  Prisma: (url) =>
+    builder(
+      prismaAt(url),
+      (tx, text) => tx.$queryRawUnsafe(text),
+      (db) => db.$disconnect(),
+    ),
+  Knex: (connection) =>
+    builder(
+      knex({ client: "pg", connection, pool: { min: 0, max: 1 }, log: { warn() {} } }),
+      (tx, text) => tx.raw(text),
+      (db) => db.destroy(),
+    ),
+};

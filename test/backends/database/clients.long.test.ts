@@ -1,0 +1,32 @@
+// The whole conformance suite over every client, and larger crowds than `npm test` has.
+import { afterAll, beforeAll, describe, test } from "vitest";
+import { type PostgresServer, startPostgres } from "../../support/postgres.ts";
+import { storageFolder } from "../durable-object/support/site.ts";
+import { conformsOver, conformsOverD1 } from "./support/conforms.ts";
+import { takeTurns } from "./support/crowd.ts";
+import { useD1 } from "./support/d1.ts";
+import { POSTGRES, SQLITE } from "./support/open.ts";
+
+let folder: ReturnType<typeof storageFolder>;
+let server: PostgresServer;
+beforeAll(async () => {
+  folder = storageFolder();
+  server = await startPostgres();
+});
+afterAll(async () => {
+  folder.remove();
+  await server?.stop();
+});
+
+describe.each([false, true])("fair: %s", (fair) => {
+  for (const kind of [...POSTGRES, "postgres.js 3"] as const) conformsOver(kind, () => server.url, /^/, fair);
+  for (const kind of SQLITE) conformsOver(kind, () => `${folder.path}/locks`, /^/, fair);
+  conformsOver("Turso", () => `${folder.path}/turso`, /^/, fair);
+  conformsOverD1(useD1(), /^/, fair);
+});
+
+test("300 callers in six processes take turns in PostgreSQL", () =>
+  takeTurns([...POSTGRES, ...POSTGRES, ...POSTGRES], server.url, 50, 3));
+
+test("160 callers in eight processes take turns in one file", () =>
+  takeTurns([...SQLITE, ...SQLITE], `${folder.path}/crowd`, 20, 3));

@@ -1,0 +1,34 @@
+import { Pool } from "pg";
+import { type DatabaseTransport, database } from "../../../adapters/database.ts";
+import { createLocks, type Locks } from "../../../src/index.ts";
+
+export const LEVELS = ["read committed", "repeatable read", "serializable"] as const;
+export type Level = (typeof LEVELS)[number];
+
+export const poolAt = (connectionString: string, max = 10): Pool =>
+  new Pool({ connectionString, max }).on("error", () => {});
+
+/** Locks that expire only when a test says so, and the program's own pool beside them. */
+export interface GuardBench {
+  pool: Pool;
+  store: DatabaseTransport;
+  locks: Locks;
+  /** Ends the ttl at the server. A short ttl would not do: it is also the idle limit, which a busy machine exceeds. */
+  expire(name: string): Promise<unknown>;
+  close(): Promise<unknown>;
+}
+
+export function guardBench(url: string): GuardBench {
+  const [pool, own] = [poolAt(url), poolAt(url, 2)];
+  const store = database(own);
+  const locks = createLocks(store, { prefix: "lock:", ttl: "5m", wait: "1m", commandTimeout: "30s", renew: false });
+  const expire = `UPDATE holdfast.locks
+    SET version = version + 1, expires = 0, state = jsonb_set(state::jsonb, '{"",1}', '0') WHERE key = 'lock:' || $1`;
+  return {
+    pool,
+    store,
+    locks,
+    expire: (name) => pool.query(expire, [name]),
+    close: () => locks.close({ grace: 0 }).then(() => Promise.all([pool.end(), own.end()])),
+  };
+}

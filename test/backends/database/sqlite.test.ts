@@ -1,0 +1,257 @@
+import { writeFileSync } from "node:fs";
+import { DatabaseSync } from "node:sqlite";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { database } from "../../../adapters/database.ts";
+import { createLocks, type Lease } from "../../../src/index.ts";
+import { noUnhandledRejections, outage } from "../../support/outcome.ts";
+import { SHORT_SUITE } from "../../support/short-suite.ts";
+import { storageFolder } from "../durable-object/support/site.ts";
+import { conformsOver, conformsOverD1 } from "./support/conforms.ts";
+import { takeTurns } from "./support/crowd.ts";
+import { useD1 } from "./support/d1.ts";
+import { Clients, close, type Kind, SQLITE } from "./support/open.ts";
+
+const ODD = 'it\'s "?" $1 :a %00 \0 \\ ; --\n🔒';
+const LATE = "this lease is not the last one of its lock";
+const SET = { nx: true, px: 600_000 } as const;
+
+noUnhandledRejections();
+const clients = new Clients();
+let folder: ReturnType<typeof storageFolder>;
+beforeAll(() => {
+  folder = storageFolder();
+});
+afterAll(async () => {
+  await clients.close();
+  folder.remove();
+});
+
+let files = 0;
+const newFile = () => `${folder.path}/${files++}`;
+
+/** Locks in a new file, and the program's own connection. One client for both: two copies of SQLite miss each other's locks. */
+function setUp(kind: (typeof SQLITE)[number]) {
+  const file = newFile();
+  const [client, db] = [clients.open(kind, file), clients.open(kind, file)];
+  const store = database(client);
+  const column = async (text: string) =>
+    ("batch" in db ? (await db.execute(text)).rows : db.prepare(text).all()).map((row) => Object.values(row)[0]);
+  const run = async (text: string) => ("batch" in db ? db.executeMultiple(text) : db.exec(text));
+  /** Opens a transaction with this statement, and resolves to its commit. */
+  async function begin(text: string): Promise<() => unknown> {
+    if (!("batch" in db)) return run(`BEGIN; ${text}`).then(() => () => run("COMMIT"));
+    const tx = await db.transaction("deferred");
+    await tx.execute(text);
+    return () => tx.commit();
+  }
+  async function write(lease: Lease, note: string): Promise<unknown> {
+    const texts = [
+      store.guard(lease),
+      "CREATE TABLE IF NOT EXISTS notes (text)",
+      `INSERT INTO notes VALUES ('${note}')`,
+    ];
+    if ("batch" in db) return db.batch(texts);
+    db.exec("BEGIN");
+    try {
+      return texts.map((text) => db.prepare(text).run());
+    } finally {
+      db.exec("COMMIT");
+    }
+  }
+  return { client, store, locks: createLocks(store), column, run, begin, write };
+}
+
+for (const kind of SQLITE) conformsOver(kind, () => `${folder.path}/conformance`, SHORT_SUITE);
+
+describe.each(SQLITE)("%s", (kind) => {
+  test.each(["invoice", ODD])("the guard of %j passes until another caller has had the lock", async (name) => {
+    const { locks, write, column } = setUp(kind);
+    const lease = await locks.acquire(name);
+    await write(lease, "held");
+    await lease.release();
+    await write(lease, "still the last");
+    await locks.request(name, (next) => write(next, "next"));
+    await expect(write(lease, "late")).rejects.toThrow(LATE);
+    expect(await column("SELECT * FROM notes")).toEqual(["held", "still the last", "next"]);
+  });
+
+  test("the guard of several names fails once one of them was taken, even without a fence", async () => {
+    const { locks, write } = setUp(kind);
+    const lease = await locks.request(["a", "b"], (both) => write(both, "held").then(() => both));
+    await locks.request("b", { fence: false }, () => {});
+    await expect(write(lease, "late")).rejects.toThrow(LATE);
+  });
+
+  test.each(["wal", "delete"])(
+    "a grant waits for a guarded transaction, and is then committed: journal %s",
+    async (mode) => {
+      const { client, store, locks, run, begin, column } = setUp(kind);
+      await run(`PRAGMA journal_mode = ${mode}`);
+      if ("exec" in client) client.exec("PRAGMA busy_timeout = 0");
+      const commit = await begin(await locks.request("a", (lease) => store.guard(lease)));
+      const next = locks.acquire("a", { wait: "1m" });
+      expect(await Promise.race([next, sleep(100, "waits")])).toBe("waits");
+      await commit();
+      const { fence } = await next;
+      expect(await column("SELECT fence FROM holdfast_locks")).toEqual([fence]);
+      await locks.close();
+    },
+  );
+
+  test("a grant whose commit a reader held up is committed", async () => {
+    const { client, locks, begin, column } = setUp(kind);
+    if ("exec" in client) client.exec("PRAGMA busy_timeout = 0");
+    await locks.request("a", () => {});
+    const commit = await begin("SELECT * FROM holdfast_locks");
+    const [{ fence }] = await Promise.all([locks.acquire("a", { wait: "1m" }), sleep(100).then(commit)]);
+    expect(await column("SELECT fence FROM holdfast_locks")).toEqual([fence]);
+    await locks.close();
+  });
+
+  test("a read that found the file busy leaves no lock on it", async () => {
+    const { client, locks, begin, run } = setUp(kind);
+    if ("exec" in client) client.exec("PRAGMA busy_timeout = 0");
+    await locks.request("a", () => {});
+    // A write that outgrows the cache keeps readers out, too.
+    const commit = await begin("CREATE TABLE large AS SELECT randomblob(20000000)");
+    await Promise.all([locks.request("a", { wait: "1m" }, () => {}), sleep(50).then(commit)]);
+    await run("CREATE TABLE small (id)");
+  });
+
+  test("a loop of acquisitions lets timers run, and does not depend on them", async () => {
+    const { locks } = setUp(kind);
+    let hasFired = false;
+    setTimeout(() => {
+      hasFired = true;
+    }, 20);
+    vi.useFakeTimers({ toFake: ["setTimeout", "setImmediate"] });
+    onTestFinished(() => void vi.useRealTimers());
+    for (let item = 0; !hasFired && item < 20_000; item++) await locks.request(`${item}`, () => {});
+    expect(hasFired).toBe(true);
+  });
+
+  test("query and list make no table; the schema makes one that works", async () => {
+    const { store, locks, run, column } = setUp(kind);
+    expect((await locks.query("a")).held).toBe(false);
+    for await (const { name } of locks.list()) expect.unreachable(name);
+    expect(await column("SELECT name FROM sqlite_master")).toEqual([]);
+    await run(store.schema);
+    await locks.request("a", () => {});
+  });
+
+  test("new rows sweep out expired ones, and no others", async () => {
+    const { store, run, column } = setUp(kind);
+    await run(`${store.schema} INSERT INTO holdfast_locks VALUES ('old', 1, 0, 0, 0, 1, '{}')`);
+    const keys = () => column("SELECT key FROM holdfast_locks");
+    let made = 0;
+    while ((await keys()).includes("old") && made < 1000) await store.set(`new:${made++}`, "x", SET);
+    expect(await keys()).toHaveLength(made);
+  });
+
+  test("errors have advice: another table of this name, a closed client", async () => {
+    const { client, locks, run } = setUp(kind);
+    await run("CREATE TABLE holdfast_locks (id)");
+    await outage(locks.acquire("a"), /no such column/, /the option table/);
+    await close(client);
+    await outage(locks.acquire("a"), /^The database did not/, /Close the locks before their client/);
+  });
+});
+
+test("callers in several processes take turns in one new file", () => takeTurns(SQLITE, newFile(), 5, 4));
+
+test.each(["node:sqlite", "better-sqlite3", "libsql's Database"] satisfies Kind[])(
+  "%s: no lock joins the program's transaction",
+  async (kind) => {
+    const db = clients.open(kind, ":memory:");
+    db.exec("BEGIN");
+    await outage(createLocks(database(db)).acquire("a"), /a transaction is open/, /a connection of their own/);
+  },
+);
+
+test("errors have advice: a file that is read-only, or is not a database", async () => {
+  const file = newFile();
+  writeFileSync(file, "");
+  using readOnly = new DatabaseSync(file, { readOnly: true });
+  await outage(createLocks(database(readOnly)).acquire("a"), /readonly/, /Open the file for writing/);
+  writeFileSync(file, "text ".repeat(100));
+  await outage(
+    createLocks(database(clients.open("node:sqlite", file))).acquire("a"),
+    /not a database/,
+    /Check the name of the database/,
+  );
+});
+
+/** A database in memory. `before` sees each statement with its values, and may throw. */
+function watched(before: (statement: string) => void) {
+  const db = clients.open("node:sqlite", ":memory:");
+  function prepare(text: string) {
+    function all(...values: string[]) {
+      before(`${text} ${values}`);
+      return db.prepare(text).all(...values);
+    }
+    return { all, run: all };
+  }
+  return { db, store: database({ prepare }) };
+}
+
+test("the index is made although the file was busy just then", async () => {
+  let tries = 0;
+  const { db, store } = watched((statement) => {
+    if (statement.startsWith("CREATE INDEX") && !tries++) throw new Error("database is locked");
+  });
+  await store.set("a", "x", SET);
+  expect(db.prepare("SELECT * FROM sqlite_master WHERE name = 'holdfast_locks_lives'").all()).toHaveLength(1);
+});
+
+test("a statement is not repeated after the client itself blocked the process for long", async () => {
+  let tries = 0;
+  const { store } = watched(() => {
+    if (!tries++) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1600);
+    throw new Error("database is locked");
+  });
+  await expect(store.set("a", "x", SET)).rejects.toMatchObject({ hint: expect.stringMatching(/transactions short/) });
+  expect(tries).toBe(1);
+});
+
+test("a refused step does not fail the steps that shared its write", async () => {
+  const { store } = watched((statement) => {
+    if (statement.includes("large")) throw new Error("string or blob too big");
+  });
+  const replies = await Promise.allSettled([store.set("a", "large", SET), store.set("a", "small", SET)]);
+  expect(replies).toMatchObject([{ reason: { definitive: true } }, { value: "OK" }]);
+});
+
+test("the limit of a Worker's requests has advice", async () => {
+  const { store } = watched(() => {
+    throw new Error("Too many API requests by single worker invocation.");
+  });
+  await outage(createLocks(store).acquire("a"), /Too many/, /raise the limit of this Worker/);
+});
+
+test("the option table takes a keyword, and refuses what would need escaping", async () => {
+  const db = clients.open("node:sqlite", ":memory:");
+  for (const table of ["", "Locks", "main.locks", 'a"b']) expect(() => database(db, { table })).toThrow(TypeError);
+  for (const table of ["order", undefined]) expect(await database(db, { table }).set("a", "x", SET)).toBe("OK");
+});
+
+describe("D1 in workerd", () => {
+  const run = useD1();
+  conformsOverD1(run, SHORT_SUITE);
+
+  test("the guard fails the batch of a late holder", async () => {
+    expect(await run({ task: "batches", name: ODD })).toEqual({
+      refusal: expect.stringContaining(LATE),
+      notes: ["in time"],
+    });
+  });
+
+  test("a session batches each read with a write, which only the primary can serve", async () => {
+    expect(await run({ task: "session" })).toEqual({ verified: [true, false], unbatchedReads: 0 });
+  });
+
+  test("a result that is too large reaches its caller, and the lock is released without it", async () => {
+    const errors = [expect.stringMatching(/^.{0,300}leave a smaller result/)];
+    expect(await run({ task: "largeResult" })).toEqual({ length: 3_000_000, errors, next: "small" });
+  });
+});

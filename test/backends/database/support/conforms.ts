@@ -1,0 +1,25 @@
+import { afterAll, describe, expect, test } from "vitest";
+import { database } from "../../../../adapters/database.ts";
+import { conformance } from "../../../../src/conformance/index.ts";
+import type { useD1 } from "./d1.ts";
+import { Clients, type Kind } from "./open.ts";
+
+/** Runs those tests of the conformance suite whose names match. */
+export function conformsOver(kind: Kind, address: () => string, only: RegExp = /^/, fair = false): void {
+  describe(`the conformance suite over ${kind}`, () => {
+    const clients = new Clients();
+    afterAll(() => clients.close());
+    conformance({
+      test: (name, fn) => only.test(name) && test.concurrent(name, fn),
+      transport: () => database(clients.open(kind, address())),
+      fair,
+    });
+  });
+}
+
+export function conformsOverD1(run: ReturnType<typeof useD1>, only: RegExp = /^/, fair = false): void {
+  test("the conformance suite over D1", { timeout: 300_000 }, async () => {
+    const report = await run({ task: "suite", only: only.source, fair });
+    expect(report).toEqual({ count: expect.toSatisfy((count) => count > 20), errors: [] });
+  });
+}

@@ -1,0 +1,282 @@
+import { execFile } from "node:child_process";
+import { type EventEmitter, errorMonitor } from "node:events";
+import { DatabaseSync } from "node:sqlite";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { drizzle, type NodePgDatabase } from "drizzle-orm/node-postgres";
+import type { PostgresJsDatabase } from "drizzle-orm/postgres-js";
+import type { Knex } from "knex";
+import { Kysely, PostgresDialect, sql, type Transaction } from "kysely";
+import { PostgresJSDialect } from "kysely-postgres-js";
+import { Client, Pool, type PoolClient } from "pg";
+import postgres, { type Sql, type TransactionSql } from "postgres";
+import { afterAll, beforeEach, describe, expect, expectTypeOf, onTestFinished, test, vi } from "vitest";
+import { codeOf } from "../../../adapters/database/errors.ts";
+import { database, type TransactionOf } from "../../../adapters/database.ts";
+import { type Lease, LockOptionsError } from "../../../src/index.ts";
+import { failsWith, outcome } from "../../support/outcome.ts";
+import { startPostgres } from "../../support/postgres.ts";
+import { until } from "../../support/redis-process.ts";
+import { startTcpProxy } from "../../support/tcp-proxy.ts";
+import { BUILDERS } from "./builders.ts";
+import { guardBench, LEVELS } from "./guard-bench.ts";
+
+const server = await startPostgres();
+const { pool, store, locks, expire, close } = guardBench(server.url);
+const clients = new Map(Object.entries(BUILDERS).map(([name, connect]) => [name, connect(server.url)]));
+afterAll(() => Promise.all([close(), ...[...clients.values()].map(({ end }) => end())]).finally(server.stop));
+await pool.query("CREATE TABLE notes (name text UNIQUE DEFERRABLE INITIALLY DEFERRED)");
+
+let lease: Lease;
+beforeEach(async () => {
+  await pool.query("DELETE FROM notes");
+  lease = await locks.acquire(`'? $1 :a ${crypto.randomUUID()}`);
+});
+
+const WRITE = "INSERT INTO notes VALUES ('a')";
+const written = async () => (await pool.query("SELECT FROM notes")).rowCount;
+const never = () => expect.unreachable("the callback ran");
+
+async function refuses(call: Promise<unknown>, advice: RegExp): Promise<void> {
+  await expect(call).rejects.toThrow(LockOptionsError);
+  await expect(call).rejects.toThrow(advice);
+}
+
+describe.each([...clients])("%s", (_, { db, run }) => {
+  test.each(LEVELS)("commits at %s, and keeps others out until then", async (isolation) => {
+    async function work(tx: unknown) {
+      await run(tx, WRITE);
+      await lease.release();
+      expect(await locks.tryAcquire(lease.name)).toBeNull();
+      expect(await written()).toBe(0);
+      return run(tx, "SHOW transaction_isolation");
+    }
+    expect(await store.transaction(db, lease, work, { isolation })).toEqual([{ transaction_isolation: isolation }]);
+    expect(await written()).toBe(1);
+    expect(await locks.tryAcquire(lease.name)).not.toBeNull();
+  });
+
+  test.each(["40001", "HF001"])(
+    "rolls back, and does not take the callback's error %s for the guard's",
+    async (code) => {
+      const error = Object.assign(new Error("of the callback"), { code });
+      let calls = 0;
+      const call = store.transaction(db, lease, async (tx) => {
+        calls++;
+        await run(tx, WRITE);
+        throw error;
+      });
+      await expect(call).rejects.toBe(error);
+      expect([calls, await written()]).toEqual([1, 0]);
+    },
+  );
+
+  test("rejects if the callback swallowed an error", async () => {
+    const call = store.transaction(db, lease, (tx) => run(tx, WRITE).then(() => outcome(run(tx, "SELECT 1 / 0"))));
+    await expect(call).rejects.toThrow(/rolled the transaction back|division by zero/);
+    expect(await written()).toBe(0);
+  });
+
+  test.each(["COMMIT;", "ROLLBACK;", "COMMIT AND CHAIN"])("rejects if a script ended the guard by %s", async (end) => {
+    const call = store.transaction(db, lease, (tx) => run(tx, end));
+    await expect(call).rejects.toThrow(/COMMIT or ROLLBACK.*without transaction\(\)/);
+    expect(await store.transaction(db, lease, () => "next")).toBe("next");
+  });
+
+  test("rejects if the commit fails", async () => {
+    await expect(store.transaction(db, lease, (tx) => run(tx, `${WRITE}, ('a')`))).rejects.toThrow(
+      /duplicate|commit|Unique/,
+    );
+    expect(await written()).toBe(0);
+  });
+
+  test("runs no statement of a branch that outlives the callback", async () => {
+    let branch: Promise<unknown> | undefined;
+    const call = store.transaction(db, lease, (tx) => {
+      branch = run(tx, "SELECT pg_sleep(0.01)::text").then(() => run(tx, WRITE));
+      return Promise.all([branch, Promise.reject(new Error("of another branch"))]);
+    });
+    await expect(call).rejects.toThrow("of another branch");
+    await expect(branch?.catch((error) => Promise.reject(error.cause ?? error))).rejects.toThrow(/transaction/i);
+    expect(await written()).toBe(0);
+  });
+
+  test("names the ttl if the callback was idle for that long", async () => {
+    await expire(lease.name);
+    const short = locks.restore({ ...lease.handOver(), ttl: 50 });
+    const call = store.transaction(db, short, (tx) => locks.request(short.name, () => run(tx, WRITE)));
+    await expect(call).rejects.toThrow(/idle for the lease's ttl, 50 ms.*raise ttl/);
+  });
+
+  test("refuses a late holder", async () => {
+    await locks.forceRelease(lease.name);
+    const error = await failsWith("LOST", store.transaction(db, lease, never));
+    expect(error).toMatchObject({ lockName: lease.name, reason: "taken" });
+  });
+
+  test("refuses a transaction as db, which it could not commit", () =>
+    store.transaction(db, lease, (tx) => refuses(store.transaction(tx, lease, never), /store\.guard/)));
+
+  test("the guard refuses outside a transaction", async () => {
+    expect(codeOf((await outcome(run(db, store.guard(lease)))).error)).toBe("HF002");
+  });
+});
+
+test.each([
+  ["pg", () => new PostgresDialect({ pool: new Pool({ connectionString: server.url }) })],
+  ["pg's pipeline", () => new PostgresDialect({ pool: new Pool({ connectionString: server.url, pipeline: true }) })],
+  ["postgres.js", () => new PostgresJSDialect({ postgres: postgres(server.url, { max: 1 }) })],
+])("under Kysely the probe of a connection does no harm to %s", async (_, dialect) => {
+  await using db = new Kysely({ dialect: dialect(), log: ({ level }) => void expect.soft(level).toBe("query") });
+  await store.transaction(db, lease, (tx) => sql.raw(WRITE).execute(tx));
+  expect(await written()).toBe(1);
+});
+
+test("under Kysely a connection of pg gets one probe, which leaves no timer of query_timeout", async () => {
+  const [set, clear] = [vi.spyOn(globalThis, "setTimeout"), vi.spyOn(globalThis, "clearTimeout")];
+  onTestFinished(() => void vi.restoreAllMocks());
+  const sent: string[] = [];
+  const dialect = new PostgresDialect({ pool: new Pool({ connectionString: server.url, query_timeout: 600_000 }) });
+  await using db = new Kysely({ dialect, log: ({ query }) => void sent.push(`${query.sql}`) });
+  await store.transaction(db, lease, () => {});
+  await store.transaction(db, lease, () => {});
+  expect(sent.filter((text) => text === "SELECT 1")).toHaveLength(1);
+  const timers = set.mock.results.filter((_, at) => set.mock.calls[at]?.[1] === 600_000);
+  expect(timers).toHaveLength(sent.length);
+  for (const { value } of timers) expect(clear.mock.calls.some(([timer]) => timer === value)).toBe(true);
+});
+
+test("a connection goes back to its pool, unless its rollback was not confirmed", async () => {
+  const db = new Pool({ connectionString: server.url });
+  onTestFinished(() => db.end());
+  await expect(store.transaction(db, lease, (tx) => tx.query("SELECT 1 / 0"))).rejects.toThrow("division");
+  expect(db.idleCount).toBe(1);
+  const call = store.transaction(db, lease, (tx) => {
+    Object(tx).connectionParameters.query_timeout = 1;
+    return tx.query("SELECT pg_sleep(600)");
+  });
+  await expect(call).rejects.toThrow("timeout");
+  expect(db.totalCount).toBe(0);
+});
+
+test("a connection of pg has a listener even if its cut comes with the end of its login", async () => {
+  let replies = "";
+  const proxy = await startTcpProxy(server.port, server.host, (bytes) => {
+    replies += bytes;
+  });
+  const db = new Pool({ host: "127.0.0.1", port: proxy.port, user: "postgres", application_name: "newborn" });
+  onTestFinished(() => db.end().then(proxy.close));
+  const listeners: number[] = [];
+  db.on("connect", (client) =>
+    (client as EventEmitter).on(errorMonitor, () => listeners.push(client.listenerCount("error"))),
+  );
+  proxy.blackhole(true, "replies");
+  const call = outcome(store.transaction(db, lease, never));
+  await until(async () => replies.endsWith("Z\0\0\0\x05I"), "the login did not end");
+  await pool.query("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'newborn'");
+  await until(async () => replies.includes("57P01"), "the connection was not cut");
+  proxy.blackhole(false);
+  expect((await call).error).toBeInstanceOf(Error);
+  expect(listeners[0]).toBe(1);
+});
+
+test("a callback that releases pg's connection does not give its transaction to the pool", async () => {
+  const db = clients.get("pg")?.db as Pool;
+  await store.transaction(db, lease, async (tx) => {
+    await tx.query(WRITE).finally(tx.release);
+    expect(db.idleCount).toBe(0);
+  });
+  expect(await written()).toBe(1);
+});
+
+test("postgres.js sends an array of statements, as in its own transactions", async () => {
+  await store.transaction(clients.get("postgres.js")?.db as Sql, lease, (tx) => [tx.unsafe(WRITE)]);
+  expect(await written()).toBe(1);
+});
+
+test("the callback may end the transaction in its client's own way", async () => {
+  await store.transaction(clients.get("postgres.js")?.db as Sql, lease, (tx) =>
+    tx.unsafe(WRITE).then(() => tx.rollback()),
+  );
+  expect(await written()).toBe(0);
+  await store.transaction(clients.get("Knex")?.db as Knex, lease, (tx) => tx.raw(WRITE).then(() => tx.commit()));
+  expect(await written()).toBe(1);
+  // As Drizzle's migrator does.
+  await store.transaction(drizzle(pool), lease, (tx) =>
+    tx._.session.transaction((own) => own.execute("DELETE FROM notes")),
+  );
+  expect(await written()).toBe(0);
+});
+
+test("a wrong call is refused with advice", async () => {
+  for (const db of [new Client(server.url), server.url, undefined, lease])
+    await refuses(store.transaction(db as object, lease, never), /takes a pool of pg.*store\.guard/);
+  await refuses(store.transaction(pool, lease, undefined as never), /callback/);
+  await refuses(store.transaction(pool, lease, never, { isolation: "snapshot" as never }), /"serializable"/);
+  await refuses(store.transaction(pool, lease, never, { isolationLevel: "serializable" } as never), /isolation/);
+  await refuses(store.transaction(drizzle(new Client(server.url)), lease, never), /Give Drizzle a Pool/);
+  const unknownTx = { savepoint() {}, unsafe: async () => [] };
+  const lookalike = { ...unknownTx, begin: (work: (tx: object) => unknown) => work(unknownTx) };
+  await refuses(store.transaction(lookalike, lease, never), /cannot guard this version of postgres\.js/);
+  using file = new DatabaseSync(":memory:");
+  await refuses(database(file).transaction(file, lease, never), /In SQLite run store\.guard/);
+});
+
+describe.each(["postgres.js", "postgres.js 3"])("%s, at the end of the transaction", (client) => {
+  const db = clients.get(client)?.db as Sql;
+  const file = fileURLToPath(new URL("support/write.sql", import.meta.url));
+  const WAYS: Record<string, (tx: TransactionSql) => PromiseLike<unknown>> = {
+    "a template": (tx) => tx`INSERT INTO notes VALUES ('a')`,
+    "a file": (tx) => tx.file(file),
+    "a savepoint": (tx) => tx.savepoint((inner) => inner.unsafe(WRITE)),
+    "a savepoint with a template": (tx) => Object(tx).savepoint`INSERT INTO notes VALUES ('a')`,
+  };
+
+  test("the rollback goes out behind statements that are still queued", async () => {
+    const call = store.transaction(db, lease, async (tx) => {
+      for (const name of "ab") tx.unsafe("INSERT INTO notes VALUES ($1)", [name]).catch(() => {});
+      await Promise.resolve();
+      throw new Error("of the callback");
+    });
+    await expect(call).rejects.toThrow("of the callback");
+    expect([...(await db`SELECT FROM notes`)]).toEqual([]);
+  });
+
+  test.each(Object.entries(WAYS))("%s is refused, also while another transaction is open", async (_, write) => {
+    const [late, inner] = await store.transaction(db, lease, async (tx) => {
+      await write(tx);
+      return [tx, await tx.savepoint((each) => each)] as const;
+    });
+    await pool.query("DELETE FROM notes");
+    await db.begin(async () => {
+      for (const tx of [late, inner]) await expect(write(tx)).rejects.toThrow(/transaction has ended/);
+    });
+    expect(await written()).toBe(0);
+  });
+});
+
+test("tx has the type of the client's own transaction", () => {
+  type Tables = { notes: { name: string } };
+  type OfDrizzle<Db extends NodePgDatabase | PostgresJsDatabase> = Parameters<Parameters<Db["transaction"]>[0]>[0];
+  expectTypeOf<TransactionOf<Pool>>().toEqualTypeOf<PoolClient>();
+  expectTypeOf<TransactionOf<Sql>>().toEqualTypeOf<TransactionSql>();
+  expectTypeOf<TransactionOf<Kysely<Tables>>>().toEqualTypeOf<Transaction<Tables>>();
+  expectTypeOf<TransactionOf<Knex>>().toEqualTypeOf<Knex.Transaction>();
+  expectTypeOf<TransactionOf<NodePgDatabase>>().toEqualTypeOf<OfDrizzle<NodePgDatabase>>();
+  expectTypeOf<TransactionOf<PostgresJsDatabase>>().toEqualTypeOf<OfDrizzle<PostgresJsDatabase>>();
+  expectTypeOf(() => store.transaction(pool, lease, async () => 1)).returns.toEqualTypeOf<Promise<number>>();
+});
+
+test("a cut connection neither ends the process nor lets a later statement run unguarded", async () => {
+  const child = fileURLToPath(new URL("cut-child.ts", import.meta.url));
+  const { stdout } = await promisify(execFile)(process.execPath, [child, server.url], { timeout: 100_000 });
+  const expected = "call rejected, statement rejected, 0 written, next call resolved";
+  expect(stdout.trim().split("\n")).toEqual(
+    [...clients.keys()].flatMap((client) => [
+      `${client}, opening: call rejected`,
+      `${client}, reset: call rejected`,
+      `${client}, idle: ${expected}`,
+      `${client}, busy: ${expected}`,
+    ]),
+  );
+});

@@ -1,0 +1,94 @@
+import { once } from "node:events";
+import { Worker } from "node:worker_threads";
+import { createClient } from "@libsql/client";
+import { Database as CompatDatabase } from "@tursodatabase/database/compat";
+import { connect } from "@tursodatabase/serverless";
+import { createClient as createCompatClient } from "@tursodatabase/serverless/compat";
+import Libsql from "libsql";
+import AsyncLibsql from "libsql/promise";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { database } from "../../../adapters/database.ts";
+import { noUnhandledRejections, outage } from "../../support/outcome.ts";
+import { SHORT_SUITE } from "../../support/short-suite.ts";
+import { storageFolder } from "../durable-object/support/site.ts";
+import { conformsOver } from "./support/conforms.ts";
+import { patientLocks } from "./support/intercept.ts";
+import { OPEN } from "./support/open.ts";
+
+noUnhandledRejections();
+const folder = storageFolder();
+const server = new Worker(new URL("support/turso-server.ts", import.meta.url), {
+  workerData: `${folder.path}/primary`,
+});
+const url = `http://127.0.0.1:${await once(server, "message")}`;
+afterAll(() => server.terminate().finally(folder.remove));
+
+const newFile = () => `${folder.path}/${crypto.randomUUID()}`;
+
+function locksOver(client: { close(): unknown }) {
+  onTestFinished(async () => void (await client.close()));
+  return patientLocks(database(client));
+}
+
+const REMOTE = {
+  "@tursodatabase/serverless": () => connect({ url }),
+  "@tursodatabase/serverless/compat": () => createCompatClient({ url }),
+  "@libsql/client over HTTP": () => createClient({ url, fetch: (request: Request) => fetch(request) }),
+};
+const REPLICAS = {
+  "an embedded replica of @libsql/client": (options?: object) =>
+    createClient({ url: `file:${newFile()}`, syncUrl: url, ...options }),
+  "an embedded replica of libsql": (options?: object) => new Libsql(newFile(), { syncUrl: url, ...options }),
+};
+
+conformsOver("Turso", () => `${folder.path}/conformance`, SHORT_SUITE);
+
+test.each(Object.entries({ ...REMOTE, ...REPLICAS }))("%s sees what other instances do", async (name, open) => {
+  const [one, two] = [locksOver(open()), locksOver(open())];
+  const first = await one.acquire(name);
+  expect(await two.tryAcquire(name)).toBeNull();
+  await first.release();
+  const second = await two.acquire(name, { wait: 0 });
+  await one.acquire(name, { steal: true });
+  expect(await second.verify()).toBe(false);
+});
+
+test.each(Object.entries(REMOTE))("%s never repeats a request, which Next.js would cache", async (_, open) => {
+  const lease = await locksOver(open()).acquire(crypto.randomUUID());
+  const bodies: string[] = [];
+  const { fetch } = globalThis;
+  const spy = vi.spyOn(globalThis, "fetch").mockImplementation(async (input, init) => {
+    const request = new Request(input, init);
+    bodies.push(await request.clone().text());
+    return fetch(request);
+  });
+  onTestFinished(() => spy.mockRestore());
+  await lease.verify();
+  await lease.verify();
+  expect(new Set(bodies.filter((body) => body.includes("holdfast_locks"))).size).toBe(2);
+});
+
+test.each(Object.entries(REPLICAS))("%s is rejected in offline mode", async (_, open) => {
+  await outage(locksOver(open({ offline: true })).acquire("a"), /offline mode/, /libsql:\/\//);
+});
+
+test("the synchronous flavor of @tursodatabase/database works, and the asynchronous one of libsql gets advice", async () => {
+  expect(await locksOver(new CompatDatabase(":memory:")).request("a", (lease) => lease.verify())).toBe(true);
+  await outage(locksOver(new AsyncLibsql(":memory:", {})).acquire("a"), /asynchronously/, /@libsql\/client/);
+});
+
+describe("@tursodatabase/database", () => {
+  test("does not join the application's transaction, and guards a batch", async () => {
+    const db = OPEN.Turso(":memory:");
+    await db.connect();
+    const locks = locksOver(db);
+    const write = (guard: string) => db.batch([guard, "CREATE TABLE IF NOT EXISTS notes (id)"], "write");
+    const stale = await locks.request("a", (lease) => database(db).guard(lease));
+    await write(stale);
+    await locks.request("a", () => {});
+    await expect(write(stale)).rejects.toThrow(/CHECK constraint/);
+    await db.transactionAsync(async (tx) => expect(() => database(tx)).toThrow("no transaction"))();
+    await db.exec("BEGIN");
+    await outage(locks.acquire("a"), /a transaction is open/, /a connection of their own/);
+  });
+});

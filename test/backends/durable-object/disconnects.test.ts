@@ -1,0 +1,116 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import { seededRandom } from "../../support/random.ts";
+import { until } from "../../support/redis-process.ts";
+import { fleet } from "./support/fleet.ts";
+
+const open = fleet("today");
+const visitors = (length: number) => Array.from({ length }, (_, index) => `visitor ${index}`);
+
+describe("with `waitUntil: ctx`", () => {
+  test("a computation goes on after its visitor has left, and the next visitor gets the result", async () => {
+    const page = open({ call: "singleFlight", name: "token" });
+    const first = page.visit("first");
+    await page.reached("began", "first");
+    first.leave();
+    await page.reached("left", "first");
+    const next = page.visit("next");
+    await page.waiting("next");
+    await page.finish();
+    expect(await next.answer).toMatchObject({ result: "first" });
+    expect(await page.query()).toMatchObject({ held: false });
+  });
+
+  test("a waiter whose visitor reloads the page has its turn, and releases the lock", async () => {
+    const page = open({ call: "request", name: "reload" });
+    page.visit("holder");
+    await page.reached("began", "holder");
+    const waiter = page.visit("waiter", { takes: 200 });
+    await page.waiting("waiter");
+    waiter.leave();
+    await page.reached("left", "waiter");
+    const reloaded = page.visit("reloaded");
+    await page.waiting("reloaded");
+    await page.finish();
+    expect(await reloaded.answer).toMatchObject({ result: "reloaded" });
+    expect((await page.steps()).finished).toEqual(["holder", "waiter", "reloaded"]);
+  });
+
+  test.each([
+    { signal: false, waiters: "keep their places", places: 3 },
+    { signal: true, waiters: "give up their places by `request.signal`", places: 0 },
+  ])("an invoice that is reloaded four times is charged once; waiters $waiters", async ({ signal, places }) => {
+    const page = open({ call: "charge", name: `invoice ${signal}` });
+    for (const visitor of ["first", ...visitors(3)]) {
+      const { leave } = page.visit(visitor, { signal });
+      await (visitor === "first" ? page.reached("began", visitor) : page.waiting(visitor));
+      leave();
+      await page.reached("left", visitor);
+    }
+    await until(async () => ((await page.query()).waiting ?? 0) === places, `not ${places} in line`);
+    const last = page.visit("last", { signal });
+    await page.waiting("last");
+    await page.finish();
+    expect(await last.answer).toMatchObject({ result: "first" });
+    expect((await page.steps()).began).toEqual(["first"]);
+    expect(await page.query()).toMatchObject({ held: false });
+  });
+
+  test.each([1, 2, 3])(
+    "visitors of a flight leave at random, and one computation serves the rest: seed %i",
+    async (seed) => {
+      const random = seededRandom(seed);
+      const page = open({ call: "singleFlight", name: `random ${seed}` });
+      const plans = visitors(30).map((visitor, index) => ({
+        visitor,
+        arrives: index * 10 + random() * 10,
+        // The first visitors always leave, as one of them computes.
+        stays: index < 5 || random() < 0.5 ? random() * 100 : Infinity,
+        signal: random() < 0.5,
+      }));
+      const replies = await Promise.all(
+        plans.map(async ({ visitor, arrives, stays, signal }) => {
+          await sleep(arrives);
+          const { answer, leave } = page.visit(visitor, { signal, takes: 250 });
+          if (stays === Infinity) return [await answer];
+          await page.reached("arrived", visitor);
+          await sleep(stays);
+          leave();
+          return [];
+        }),
+      );
+      await page.reached("settled", ...visitors(30));
+      const { began } = await page.steps();
+      expect(began).toHaveLength(1);
+      expect(new Set(replies.flat().map(({ result, error }) => result ?? error))).toEqual(new Set(began));
+      expect(await page.query()).toMatchObject({ held: false });
+    },
+  );
+});
+
+test("a hundred waiters of a flight stand in no line, and each gets the result by one more request", async () => {
+  const page = open({ call: "singleFlight", name: "crowd" });
+  page.visit("first");
+  await page.reached("began", "first");
+  const crowd = visitors(100).map((visitor) => page.visit(visitor, { polls: false }).answer);
+  await page.waiting(...visitors(100));
+  expect((await page.query()).waiting ?? 0).toBe(0);
+  await page.finish();
+  const sent = ["flight-acquire/1", "listen/1", "flight-acquire/1", "flight-acquire/1"];
+  for (const reply of await Promise.all(crowd)) expect(reply).toEqual({ result: "first", sent, failures: [] });
+  expect(await page.query()).toMatchObject({ held: false });
+});
+
+test("a result that is too large causes a `failed` event, and a waiter computes again", async () => {
+  const page = open({ call: "singleFlight", name: "large" });
+  const large = page.visit("large", { length: 5_000_000 });
+  await page.reached("began", "large");
+  const waiter = page.visit("waiter");
+  await page.waiting("waiter");
+  await page.finish();
+  expect(await large.answer).toMatchObject({
+    result: "large",
+    failures: [expect.stringContaining("store the result")],
+  });
+  expect(await waiter.answer).toMatchObject({ result: "waiter", failures: [] });
+});

@@ -1,0 +1,55 @@
+// Errors of Cloudflare's platform, which workerd cannot be made to throw, in the words of its documentation.
+import { expect, test } from "vitest";
+import { durableObject } from "../../../adapters/durable-object.ts";
+import { createLocks, type Transport } from "../../../src/index.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import { bench, lockKeys, rejection } from "../../support/bench.ts";
+
+const API_LIMIT = new Error("Too many API requests by single worker invocation.");
+const DEPTH_LIMIT = new Error("Subrequest depth limit exceeded. This request recursed through Workers too many times.");
+const OVERLOADED = Object.assign(new Error("Durable Object is overloaded. Too many requests queued."), {
+  overloaded: true,
+  retryable: false,
+});
+
+/** Locks whose requests fail with this error if `fails` says so of their number, from 1. `times`: when each was sent. */
+function failing(error: Error, fails: (nth: number) => boolean) {
+  const { clock, store } = bench();
+  const times: number[] = [];
+  const object = durableObject({ idFromName: () => ({}), get: () => ({ fetch: () => Promise.reject(error) }) });
+  const send: Transport["eval"] = (...args) => (fails(times.push(clock.monotonic())) ? object : store).eval(...args);
+  const pauses = () => times.slice(1).map((time, at) => time - (times[at] as number));
+  return { clock, store, times, pauses, locks: createLocks({ ...object, eval: send }, { clock }) };
+}
+
+test.each([
+  [API_LIMIT, "Take fewer locks in one invocation"],
+  [DEPTH_LIMIT, "pass through fewer Workers"],
+])("a limit that is used up ends the wait at once: %s", async (error, advice) => {
+  const { locks, times } = failing(error, () => true);
+  const refusal = { code: "BACKEND", message: expect.stringMatching(`^The Durable Object did not .*${advice}`) };
+  expect(await rejection(locks.acquire("x"))).toMatchObject(refusal);
+  expect(await rejection(singleFlight(locks, "x", { keep: "1m" }, () => 1))).toMatchObject(refusal);
+  // One request each, and a clean-up of the place that the first may have got.
+  expect(times).toHaveLength(3);
+});
+
+test("an overloaded object gets the next request, or release, after a second or more", async () => {
+  const { clock, locks, pauses } = failing(OVERLOADED, (nth) => nth % 3 > 0);
+  await clock.runUntilSettled(locks.request("x", () => {}));
+  expect(pauses().map((pause) => pause >= 1000)).toEqual([true, true, false, true, true]);
+});
+
+test.each([API_LIMIT, DEPTH_LIMIT, OVERLOADED])("a release is repeated after %s", async (error) => {
+  const { clock, locks, store } = failing(error, (nth) => nth === 2);
+  expect(await clock.runUntilSettled((await locks.acquire("x")).release())).toBe(true);
+  expect(lockKeys(store)).toEqual([]);
+});
+
+test("the cause has the platform's marks, and the clean-up is repeated", async () => {
+  const { clock, locks, times } = failing(OVERLOADED, (nth) => nth < 4);
+  const error = await clock.runUntilSettled(rejection(locks.acquire("x", { wait: "500ms" })));
+  expect(error).toMatchObject({ code: "BACKEND", cause: { overloaded: true, retryable: false } });
+  await clock.advance(30_000);
+  expect(times).toHaveLength(4);
+});

@@ -1,0 +1,92 @@
+// The pages' own samples in workerd, with their own ttl and wait, in real time.
+import { setTimeout as sleep } from "node:timers/promises";
+import { Response } from "miniflare";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { startRedis } from "../../support/redis-server.ts";
+import { startRestServer } from "../../support/rest-server.ts";
+import { blockWith, type Sample, startSample, startTokenSample } from "./support/samples.ts";
+
+const LONG = { timeout: 120_000 };
+
+async function startUpstashSample(work: () => unknown): Promise<Sample> {
+  const redis = await startRedis();
+  const { url, token, close } = await startRestServer({ redisUrl: redis.url });
+  onTestFinished(() => close().then(() => redis.stop()));
+  return startSample(
+    blockWith("edge.md", "fromEnv(env)"),
+    async (request) => {
+      if (!request.url.startsWith(url)) return work();
+      const reply = await fetch(url, {
+        method: "POST",
+        headers: { authorization: `Bearer ${token}` },
+        body: await request.text(),
+      });
+      return new Response(await reply.text(), { status: reply.status });
+    },
+    { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token },
+  );
+}
+
+interface Program {
+  name: string;
+  start(work: () => unknown): Promise<Sample>;
+  call(sample: Sample): Promise<unknown>;
+  answer: unknown;
+  /** How often two callers have the work done. */
+  runs?: number;
+}
+
+describe.each<Program>([
+  {
+    name: "the mail",
+    start: (work) => startSample(blockWith("edge.md", "sendMail"), work),
+    call: ({ visit }) => visit("/orders/42"),
+    answer: "200 Sent",
+  },
+  { name: "the rates", start: startUpstashSample, call: ({ visit }) => visit("/"), answer: "200 null" },
+  { name: "the token", start: startTokenSample, call: ({ visit }) => visit("/products"), answer: "200 access-1" },
+  {
+    name: "the nightly job",
+    start: (work) => startSample(blockWith("workers.md", "sendReport"), work),
+    call: ({ tick }) => tick("2026-12-01T03:00Z"),
+    answer: "ok",
+  },
+  {
+    name: "the queue",
+    start: (work) => startSample(blockWith("workers.md", "handleMessage"), work),
+    call: ({ deliver }) => deliver("a1"),
+    answer: { acked: ["a1"], retried: [] },
+    runs: 2,
+  },
+])("$name", ({ start, call, answer, runs = 1 }) => {
+  test("serves a second caller behind work of 15 s", LONG, async () => {
+    const work = vi.fn().mockImplementationOnce(() => sleep(15_000));
+    const sample = await start(work);
+    expect(await Promise.all([call(sample), call(sample)])).toEqual([answer, answer]);
+    expect(work).toHaveBeenCalledTimes(runs);
+  });
+
+  test("serves the next caller after the holder was killed", LONG, async () => {
+    const work = vi.fn().mockReturnValueOnce(new Promise(() => {}));
+    const sample = await start(work);
+    call(sample).catch(() => {});
+    await vi.waitUntil(() => work.mock.calls.length, { timeout: 30_000 });
+    await sample.restart();
+    expect(await call(sample)).toEqual(answer);
+    expect(work).toHaveBeenCalledTimes(2);
+  });
+});
+
+test(
+  "a provider that fails gets one attempt for all waiting requests, and the next request succeeds",
+  LONG,
+  async () => {
+    const refresh = vi
+      .fn()
+      .mockImplementationOnce(() => sleep(5000, new Error("down")).then((error) => Promise.reject(error)));
+    const { visit } = await startTokenSample(refresh);
+    for (const answer of await Promise.all([1, 2, 3].map(() => visit("/products")))) expect(answer).toMatch(/^500 /);
+    expect(refresh).toHaveBeenCalledTimes(1);
+    expect(await visit("/products")).toBe("200 access-1");
+  },
+);

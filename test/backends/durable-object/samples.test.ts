@@ -1,0 +1,71 @@
+// The pages' own samples in workerd. samples.long.test.ts has them with slow work and killed holders.
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, test, vi } from "vitest";
+import { read } from "../../docs/markdown.ts";
+import { blockWith, startSample, startTokenSample } from "./support/samples.ts";
+
+test("the guarded route answers a bad name with 400, and a missing token with 401", async () => {
+  const { visit } = await startSample(blockWith("edge.md", "ADMIN_TOKEN"), undefined, { ADMIN_TOKEN: "secret" });
+  const headers = { authorization: "Bearer secret" };
+  for (const method of ["GET", "DELETE"]) {
+    expect(await visit("/locks/100%", { method })).toBe("401 ");
+    for (const name of ["100%", "%ff", "x".repeat(5000)])
+      expect(await visit(`/locks/${name}`, { method, headers })).toMatch(/^400 /);
+  }
+  expect(await visit("/locks/100%25", { headers })).toMatch(/^200 .*"100%"/);
+  expect(await visit("/locks/100%25", { method: "DELETE", headers })).toBe('200 {"freed":false}');
+});
+
+test.each([
+  [{ LOCAL: "1" }, /^200 Sent/],
+  [{}, /^500 .*jurisdiction/is],
+])("the switch for a jurisdiction, in a local run with %j", async (variables, answer) => {
+  const [, binding = ""] = /Pass `(.*?)` to `durableObject`/.exec(read("docs/edge.md")) ?? [];
+  const { visit } = await startSample(
+    blockWith("edge.md", "sendMail").replace("env.LOCKS", binding),
+    undefined,
+    variables,
+  );
+  expect(await visit("/orders/42")).toMatch(answer);
+});
+
+test("the nightly job is repeated until it succeeds, and runs again the next night", async () => {
+  const report = vi.fn().mockRejectedValueOnce(new Error("down"));
+  const { tick } = await startSample(blockWith("workers.md", "sendReport"), report);
+  expect(await tick("2026-12-01T03:00Z")).toBe("exception");
+  expect(await Promise.all([tick("2026-12-01T03:20Z"), tick("2026-12-01T03:20Z")])).toEqual(["ok", "ok"]);
+  expect(await tick("2026-12-01T03:40Z")).toBe("ok");
+  expect(report).toHaveBeenCalledTimes(2);
+  await tick("2026-12-02T03:00Z");
+  expect(report).toHaveBeenCalledTimes(3);
+});
+
+test("ten requests rotate the token once, and once more after the provider revoked it", async () => {
+  const refresh = vi.fn(() => sleep(50));
+  const { visit, revoke } = await startTokenSample(refresh);
+  for (const round of [1, 2]) {
+    const answers = await Promise.all(Array.from({ length: 10 }, () => visit("/products")));
+    expect(answers).toEqual(Array(10).fill(`200 access-${round}`));
+    expect(refresh).toHaveBeenCalledTimes(round);
+    revoke();
+  }
+});
+
+test("consumers handle one message of a customer at a time, and retry only the one that failed", async () => {
+  const busy: string[] = [];
+  const seen = new Set<string>();
+  const { deliver } = await startSample(blockWith("workers.md", "handleMessage"), async (request) => {
+    const { id, customer } = (await request.json()) as { id: string; customer: string };
+    busy.push(customer);
+    seen.add(busy.sort().join(""));
+    await vi.waitUntil(() => seen.has("ab"), { timeout: 30_000 });
+    await sleep(20);
+    busy.splice(busy.indexOf(customer), 1);
+    if (id === "a3") throw new Error("down");
+  });
+  expect(await Promise.all([deliver("a1", "a2", "b1"), deliver("a3", "b2", "a4")])).toEqual([
+    { acked: ["a1", "a2", "b1"], retried: [] },
+    { acked: ["a4", "b2"], retried: ["a3"] },
+  ]);
+  for (const customers of seen) expect(customers).toMatch(/^a?b?$/);
+});

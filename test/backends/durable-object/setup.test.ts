@@ -1,0 +1,87 @@
+import { expect, test } from "vitest";
+import { durableObject, type LocksNamespace } from "../../../adapters/durable-object.ts";
+import { createLocks } from "../../../src/index.ts";
+import { blocksOf, read } from "../../docs/markdown.ts";
+import { type Declaration, startWorker, storageFolder } from "./support/site.ts";
+import type { Answer } from "./workers/locks.ts";
+
+/** Both ways to declare the class: wrangler refuses them together. */
+const BOTH = [
+  /your wrangler configuration, in wrangler\.jsonc.*"exports".*"new_sqlite_classes".*in wrangler\.toml/s,
+  /\[exports\.LocksObject]\ntype = "durable-object"\nstorage = "sqlite"/,
+  /new_sqlite_classes = \["LocksObject"]/,
+];
+
+/** What a caller reads in a Worker whose class is declared like this. */
+async function messageWith(durableObject: Declaration, wait = 0): Promise<string> {
+  const storage = storageFolder();
+  const miniflare = await startWorker("locks", { storage: storage.path, durableObject });
+  try {
+    const order = { do: "acquire", name: "a", options: { wait } };
+    const response = await miniflare.dispatchFetch("http://worker/", { method: "POST", body: JSON.stringify(order) });
+    return ((await response.json()) as Answer).error?.message ?? "";
+  } finally {
+    await miniflare.dispose();
+    storage.remove();
+  }
+}
+
+test("without a binding the error says what to add to the configuration, and what to export", () => {
+  const without = () => durableObject(undefined as unknown as LocksNamespace);
+  for (const part of [...BOTH, /class_name = "LocksObject"/, /export \{ LocksObject } from "holdfast\/durable-object"/])
+    expect(without).toThrow(part);
+});
+
+test("the error has the page's configuration, in both formats", () => {
+  const blocks = blocksOf({ path: "", text: read("docs/edge.md") }).filter(({ language }) => language !== "ts");
+  expect(blocks.map(({ language }) => language)).toEqual(["jsonc", "toml"]);
+  for (const { code } of blocks) expect(() => durableObject(undefined as never)).toThrow(code);
+});
+
+test("if the Worker of script_name is not running, the wait ends at once and the error names that Worker", async () => {
+  const message = await messageWith({ className: "LocksObject", useSQLite: true, scriptName: "shop-locks" }, 600_000);
+  expect(message).toMatch(/Worker "shop-locks" not found.*script_name/);
+});
+
+test.each([
+  ["Bad gateway", "Bad gateway"],
+  ["", "HTTP 502"],
+])("a response of the platform with the body %j is reported as %j", async (body, reason) => {
+  const fetch = async () => new Response(body, { status: 502 });
+  const transport = durableObject({ idFromName: (name) => ({ name }), get: () => ({ fetch }) });
+  const error = await transport.set("a", "token", { nx: true, px: 1000 }).catch((thrown) => thrown);
+  expect(error).toMatchObject({ message: reason });
+  // The object may have executed the request.
+  expect(error).not.toHaveProperty("definitive");
+});
+
+test("a class that was declared without SQLite says what to declare instead", async () => {
+  const message = await messageWith({ className: "LocksObject", useSQLite: false });
+  for (const part of BOTH) expect(message).toMatch(part);
+});
+
+test("where the Worker does not export the class, a caller is told what to add", async () => {
+  const message = await messageWith({ className: "Missing", useSQLite: true });
+  for (const part of [...BOTH, /export \{ LocksObject }/]) expect(message).toMatch(part);
+});
+
+test("locks made once, of what cloudflare:workers exports, serve every request", async () => {
+  const storage = storageFolder();
+  const miniflare = await startWorker("imported", { storage: storage.path });
+  try {
+    for (let i = 0; i < 3; i++) expect(await (await miniflare.dispatchFetch("http://worker/")).json()).toBe(true);
+  } finally {
+    await miniflare.dispose();
+    storage.remove();
+  }
+});
+
+test("when the free plan is used up, which no local runtime does, a call ends at once and says until when", async () => {
+  const used = new Error("Exceeded allowed volume of requests in Durable Objects free tier.");
+  const binding: LocksNamespace = {
+    idFromName: (name) => ({ name }),
+    get: () => ({ fetch: () => Promise.reject(used) }),
+  };
+  const call = createLocks(durableObject(binding), { wait: "10m" }).acquire("a");
+  await expect(call).rejects.toThrow(/free tier\. Wait until midnight UTC, or take the paid plan/);
+});

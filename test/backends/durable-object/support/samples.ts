@@ -1,0 +1,119 @@
+import type { Readable } from "node:stream";
+import { build } from "esbuild";
+import { Miniflare, type Request, Response } from "miniflare";
+import { onTestFinished } from "vitest";
+import { blocksOf, read, root } from "../../../docs/markdown.ts";
+import { storageFolder } from "./site.ts";
+
+/** The samples' work, as requests to the test. */
+const WORK = `
+const work = (name) => async (argument = null) => {
+  const response = await fetch("https://work.example/" + name, { method: "POST", body: JSON.stringify(argument) });
+  if (!response.ok) throw new Error(name + " failed");
+  return response.json();
+};
+const [sendMail, sendReport, fetchRates, handleMessage] = ["mail", "report", "rates", "message"].map(work);`;
+
+/** Answers every `fetch` of a Worker: with a response, with a value as JSON, or with a 500 if it throws. */
+export type World = (request: Request) => unknown;
+
+export interface Sample {
+  /** Resolves to the status and the body. */
+  visit(path: string, init?: { method?: string; headers?: Record<string, string> }): Promise<string>;
+  /** Resolves to the outcome. */
+  tick(time: string): Promise<string>;
+  /** Delivers one batch. The first letter of a message's id is its customer. */
+  deliver(...ids: string[]): Promise<{ acked: string[]; retried: string[] }>;
+  sql(statements: string): Promise<unknown>;
+  /** Kills workerd, and starts it on the same storage. */
+  restart(): Promise<void>;
+}
+
+interface Handlers {
+  scheduled(options: { scheduledTime: Date }): Promise<{ outcome: string }>;
+  queue(name: string, messages: object[]): Promise<{ explicitAcks: string[]; retryMessages: { msgId: string }[] }>;
+}
+
+/** The first code block of a page in docs that contains this text. */
+export function blockWith(page: string, text: string): string {
+  const block = blocksOf({ path: page, text: read(`docs/${page}`) }).find(({ code }) => code.includes(text));
+  if (!block) throw new Error(`${page} has no block with ${text}`);
+  return block.code;
+}
+
+/** Runs a sample in workerd until the test ends. */
+export async function startSample(
+  code: string,
+  world: World = () => {},
+  bindings: Record<string, string> = {},
+): Promise<Sample> {
+  const stdin = { contents: code + WORK, loader: "ts", resolveDir: root } as const;
+  const { outputFiles } = await build({
+    stdin,
+    tsconfig: `${root}/tsconfig.json`,
+    bundle: true,
+    write: false,
+    format: "esm",
+  });
+  const storage = storageFolder();
+  const start = () =>
+    new Miniflare({
+      modules: [{ type: "ESModule", path: "index.mjs", contents: outputFiles[0]?.text ?? "" }],
+      compatibilityDate: "2026-07-01",
+      compatibilityFlags: ["service_binding_extra_handlers"],
+      cf: false,
+      bindings,
+      durableObjects: code.includes("LocksObject") ? { LOCKS: { className: "LocksObject", useSQLite: true } } : {},
+      d1Databases: code.includes("env.DB") ? ["DB"] : [],
+      defaultPersistRoot: storage.path,
+      async outboundService(request: Request) {
+        const reply = await world(request);
+        return reply instanceof Response ? reply : Response.json(reply ?? null);
+      },
+      handleRuntimeStdio: (...streams: Readable[]) => streams.forEach((stream) => void stream.resume()),
+    });
+  let miniflare = start();
+  onTestFinished(async () => {
+    await miniflare.dispose();
+    storage.remove();
+  });
+  const handlers = async () => (await miniflare.getWorker()) as unknown as Handlers;
+  return {
+    async visit(path, init) {
+      const response = await miniflare.dispatchFetch(`http://worker${path}`, init);
+      return `${response.status} ${await response.text()}`;
+    },
+    tick: async (time) => (await (await handlers()).scheduled({ scheduledTime: new Date(time) })).outcome,
+    async deliver(...ids) {
+      const messages = ids.map((id) => ({ id, timestamp: new Date(), attempts: 1, body: { id, customer: id[0] } }));
+      const { explicitAcks, retryMessages } = await (await handlers()).queue("events", messages);
+      return { acked: [...explicitAcks].sort(), retried: retryMessages.map(({ msgId }) => msgId) };
+    },
+    sql: async (statements) => (await miniflare.getD1Database("DB")).exec(statements),
+    async restart() {
+      await miniflare.dispose();
+      miniflare = start();
+    },
+  };
+}
+
+/** The token's sample, before a provider that accepts each refresh token once and runs `before` ahead of each refresh. */
+export async function startTokenSample(before: () => unknown): Promise<Sample & { revoke(): void }> {
+  let [issued, access, refresh] = [0, "", "the first refresh token"];
+  const sample = await startSample(blockWith("workers.md", "grant_type"), async (request) => {
+    if (request.url.endsWith("/products"))
+      return new Response(access, { status: request.headers.get("authorization") === `Bearer ${access}` ? 200 : 401 });
+    const given = new URLSearchParams(await request.text()).get("refresh_token");
+    await before();
+    if (given !== refresh) return new Response("invalid_grant", { status: 400 });
+    [access, refresh] = [`access-${++issued}`, `refresh-${issued}`];
+    return { access_token: access, refresh_token: refresh, expires_in: 3600 };
+  });
+  await sample.sql(blockWith("workers.md", "CREATE TABLE"));
+  return {
+    ...sample,
+    revoke() {
+      access = "revoked";
+    },
+  };
+}

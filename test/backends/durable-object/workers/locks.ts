@@ -1,0 +1,210 @@
+import { NamedObject } from "../../../../adapters/durable-object/object.ts";
+import type { ObjectState } from "../../../../adapters/durable-object/platform.ts";
+import { durableObject, type LocksNamespace } from "../../../../adapters/durable-object.ts";
+import { type AcquireOptions, createLocks, isLockError, type SerializedLease } from "../../../../src/index.ts";
+import { singleFlight } from "../../../../src/single-flight.ts";
+import { lockManager } from "../../../../src/web-locks.ts";
+
+/** What a test asks the Worker to do, and what it is answered. */
+export interface Order {
+  do:
+    | "acquire"
+    | "request"
+    | "endless"
+    | "crowd"
+    | "try"
+    | "extend"
+    | "release"
+    | "verify"
+    | "query"
+    | "force"
+    | "list"
+    | "fly"
+    | "platform"
+    | "stored"
+    | "age"
+    | "clock";
+  name: string;
+  options?: AcquireOptions;
+  lease?: SerializedLease;
+  /** Of "fly": how long the result is, and how many ask for it at once. */
+  length?: number;
+  callers?: number;
+  keep?: string;
+  /** Of "clock": milliseconds to add, and how fast it goes. */
+  ahead?: number;
+  speed?: number;
+}
+
+export interface Answer {
+  /** What the object was asked for, in order. */
+  asked: string[];
+  /** How many rows of storage all objects have written since the order came. */
+  written: number;
+  // biome-ignore lint/suspicious/noExplicitAny: each order has its own.
+  value?: any;
+  error?: { code?: string; message: string };
+}
+
+const now = Date.now.bind(Date);
+const timer = setTimeout;
+
+/** Lets the time of this isolate, its objects included, go on faster, or from another moment. */
+function setClock(ahead = 0, speed = 1): void {
+  const began = now();
+  Date.now = () => began + ahead + Math.floor((now() - began) * speed);
+  Object.defineProperty(globalThis, "performance", {
+    value: { now: () => (now() - began) * speed },
+    configurable: true,
+  });
+  globalThis.setTimeout = ((run: () => void, ms = 0) => timer(run, ms / speed)) as typeof setTimeout;
+}
+
+let written = 0;
+
+/** The same state, whose billed writes are counted. */
+function counted(state: ObjectState): ObjectState {
+  const { storage } = state;
+  function counts<Args extends unknown[], Result>(write: (...args: Args) => Result) {
+    return (...args: Args): Result => {
+      written++;
+      return write(...args);
+    };
+  }
+  return {
+    storage: {
+      kv: {
+        get: (key) => storage.kv.get(key),
+        put: counts((key, value) => storage.kv.put(key, value)),
+        delete: counts((key) => storage.kv.delete(key)),
+        list: () => storage.kv.list(),
+      },
+      transactionSync: (run) => storage.transactionSync(run),
+      getAlarm: () => storage.getAlarm(),
+      setAlarm: counts((at) => storage.setAlarm(at)),
+      deleteAlarm: () => storage.deleteAlarm(),
+      deleteAll() {
+        written += [...storage.kv.list()].length;
+        return storage.deleteAll();
+      },
+    },
+    blockConcurrencyWhile: (run) => state.blockConcurrencyWhile(run),
+    acceptWebSocket: (socket, tags) => state.acceptWebSocket(socket, tags),
+    getWebSockets: (tag) => state.getWebSockets(tag),
+  };
+}
+
+/** The object, which a test may look into. */
+export class LocksObject extends NamedObject {
+  readonly #state: ObjectState;
+
+  constructor(state: unknown) {
+    super(counted(state as ObjectState));
+    this.#state = state as ObjectState;
+  }
+
+  /** Moves the clock from alarm to alarm until the object is empty. */
+  async #age(): Promise<{ bytes: number; alarms: number; minutes: number }> {
+    const storage = this.#state.storage as ObjectState["storage"] & { sql: { databaseSize: number } };
+    const life = { bytes: storage.sql.databaseSize, alarms: 0, minutes: 0 };
+    for (let at = await storage.getAlarm(); at; at = await storage.getAlarm()) {
+      life.alarms++;
+      life.minutes = (at - now()) / 60_000;
+      setClock(at - now() + 1);
+      await this.alarm();
+    }
+    setClock();
+    return life;
+  }
+
+  override async fetch(request: Request): Promise<unknown> {
+    if (request.url.endsWith("/age")) return Response.json(await this.#age());
+    if (!request.url.endsWith("/stored")) return super.fetch(request);
+    const { storage } = this.#state;
+    return Response.json({ entries: [...storage.kv.list()], alarm: await storage.getAlarm() });
+  }
+}
+
+/** A binding that notes what is asked through it. */
+function noting({ idFromName, get }: LocksNamespace, binding: LocksNamespace, asked: string[]): LocksNamespace {
+  return {
+    idFromName: (name) => idFromName.call(binding, name),
+    get(id, options) {
+      const stub = get.call(binding, id, options);
+      return {
+        fetch(url, init) {
+          asked.push(new URL(url).pathname.slice(1));
+          return stub.fetch(url, init);
+        },
+      };
+    },
+  };
+}
+
+export default {
+  async fetch(request: Request, env: { LOCKS: LocksNamespace }): Promise<Response> {
+    const order = (await request.json()) as Order;
+    const { name, options, lease } = order;
+    const asked: string[] = [];
+    const before = written;
+    const locks = createLocks(durableObject(noting(env.LOCKS, env.LOCKS, asked)));
+    const inspect = async () =>
+      (await env.LOCKS.get(env.LOCKS.idFromName(`lock:${name}`)).fetch(`http://object/${order.do}`)).json();
+
+    const does: Record<Order["do"], () => unknown> = {
+      acquire: async () => (await locks.acquire(name, options)).handOver(),
+      /** Callers that take ten turns each: the fences in their order, and how many were ever inside at once. */
+      async crowd() {
+        const fences: number[] = [];
+        let [inside, most] = [0, 0];
+        const turn = () =>
+          locks.request(name, options ?? {}, async ({ fence }) => {
+            fences.push(fence);
+            most = Math.max(most, ++inside);
+            await new Promise((resolve) => timer(resolve, 5));
+            inside--;
+          });
+        await Promise.all(
+          Array.from({ length: order.callers ?? 1 }, async () => {
+            for (let at = 0; at < 10; at++) await turn();
+          }),
+        );
+        return { fences, most };
+      },
+      request: () => locks.request(name, options ?? {}, () => "done"),
+      // JSON cannot carry this option.
+      endless: () => locks.request(name, { maxHold: Infinity }, () => "done"),
+      try: async () => !!(await locks.tryAcquire(name, options)),
+      extend: () => locks.restore(lease as SerializedLease).extend(),
+      release: () => locks.restore(lease as SerializedLease).release(),
+      verify: () => locks.restore(lease as SerializedLease).verify(),
+      query: () => locks.query(name),
+      force: () => locks.forceRelease(name),
+      list: async () => {
+        for await (const _ of locks.list()) return "something";
+      },
+      async fly() {
+        let computed = 0;
+        const { length = 10, callers = 1, keep = "50m" } = order;
+        const fly = () => singleFlight(locks, name, { keep }, () => `${++computed}`.padEnd(length, "☃"));
+        const results = await Promise.all(Array.from({ length: callers }, fly));
+        return { computed, lengths: results.map((result) => result.length) };
+      },
+      platform: () => lockManager(locks).request(name, (lock) => lock?.name),
+      stored: inspect,
+      age: inspect,
+      clock: () => setClock(order.ahead, order.speed),
+    };
+    try {
+      const value = await does[order.do]();
+      return Response.json({ asked, written: written - before, value });
+    } catch (error) {
+      const { message } = error as Error;
+      return Response.json({
+        asked,
+        written: written - before,
+        error: { message, code: isLockError(error) ? error.code : undefined },
+      });
+    }
+  },
+};

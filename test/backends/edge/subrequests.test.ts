@@ -1,0 +1,68 @@
+import { afterAll, beforeAll, expect, inject, test } from "vitest";
+import { createLocks, type Lease } from "../../../src/index.ts";
+import type { Subject } from "../../support/key-ring.ts";
+import { type RestBench, restBench } from "../../support/rest-bench.ts";
+import { virtualClock } from "../../support/virtual-clock.ts";
+import { isRelease } from "./support/bench.ts";
+
+let rest: RestBench;
+beforeAll(async () => {
+  rest = await restBench(`${inject("redisPrefix")}subrequests:`, { redisUrl: inject("redisUrl") });
+});
+afterAll(() => rest?.close());
+
+const sent = (lock: Subject) => rest.server.requests.filter(({ command }) => lock.about(command));
+
+// What verify() and extend() cost is in docs/cost.md, and seen by its test.
+test("a release is one subrequest, of what is gone two", async () => {
+  const lock = rest.fresh();
+  async function releasing(lease: Lease): Promise<number> {
+    const before = sent(lock).length;
+    await lease.release();
+    return sent(lock).length - before;
+  }
+  const lease = await rest.locks().acquire(lock.name);
+  expect([await releasing(lease), await releasing(lease)]).toEqual([1, 0]);
+  const gone = await rest.locks().acquire(lock.name);
+  await rest.redis.send("DEL", lock.key);
+  expect(await releasing(gone)).toBe(2);
+});
+
+test.each(["busy", "badGateway", "stall"] as const)(
+  "a wait (%s) is no more requests than maxAttempts, and a clean-up of two at most",
+  async (trouble) => {
+    const lock = rest.fresh();
+    if (trouble === "busy") await rest.redis.send("SET", lock.key, "somebody else", "PX", "600000");
+    else {
+      const when = (command: string[]) => lock.about(command) && !isRelease(command);
+      rest.server.faults.always(trouble, { executed: true, when });
+    }
+    const cleanUps: Promise<unknown>[] = [];
+    const options = { maxAttempts: 6, wait: "10m", retry: { min: 5, max: 20 }, commandTimeout: 1000 };
+    const waitUntil = (cleanUp: Promise<unknown>) => void cleanUps.push(cleanUp);
+    const code = trouble === "busy" ? "TIMEOUT" : "BACKEND";
+    await expect(rest.locks({ ...options, waitUntil }).acquire(lock.name)).rejects.toMatchObject({ code });
+    await Promise.all(cleanUps);
+    const releases = sent(lock).filter(({ command }) => isRelease(command)).length;
+    expect(sent(lock).length - releases).toBe(6);
+    expect([1, 2]).toContain(releases);
+  },
+);
+
+test("a clean-up that nobody answers goes on for one ttl, in some twenty to fifty requests", async () => {
+  for (const ttl of ["5s", "30s"]) {
+    const clock = virtualClock();
+    let count = 0;
+    const fails = async () => {
+      count++;
+      throw new Error("HTTP 502");
+    };
+    const cleanUps: Promise<unknown>[] = [];
+    const waitUntil = (cleanUp: Promise<unknown>) => void cleanUps.push(cleanUp);
+    const locks = createLocks({ set: fails, eval: fails, deleteIf: fails }, { clock, wait: 0, ttl, waitUntil });
+    await expect(clock.runUntilSettled(locks.acquire("n"))).rejects.toMatchObject({ code: "BACKEND" });
+    await clock.runUntilSettled(Promise.all(cleanUps));
+    expect(count).toBeGreaterThan(20);
+    expect(count).toBeLessThan(50);
+  }
+});

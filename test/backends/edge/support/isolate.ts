@@ -1,0 +1,146 @@
+import { request as httpRequest } from "node:http";
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
+import { EdgeRuntime } from "edge-runtime";
+import { Log, LogLevel, Miniflare } from "miniflare";
+import type { Order } from "../workers/routes.ts";
+import { bundle } from "./bundle.ts";
+
+const COMPATIBILITY_DATE = "2026-07-30";
+
+/** Starts a Worker of these modules, the first as its entry, and returns its response. Rejects if it does not start. */
+export async function answerOf(modules: Record<string, string>, compatibilityFlags: string[] = []): Promise<unknown> {
+  const miniflare = new Miniflare({
+    cf: false,
+    modules: Object.entries(modules).map(([path, contents]) => ({ type: "ESModule", path, contents })),
+    compatibilityDate: COMPATIBILITY_DATE,
+    compatibilityFlags,
+    log: new Log(LogLevel.NONE),
+    handleRuntimeStdio: (...streams: Readable[]) => streams.forEach((stream) => void stream.resume()),
+  });
+  try {
+    return await (await miniflare.dispatchFetch("http://worker/")).json();
+  } finally {
+    await miniflare.dispose().catch(() => {});
+  }
+}
+
+/** A client of a Worker that may leave at any moment. */
+export interface Call<T> {
+  /** The Worker's response. Rejects if the client left, or the Worker threw. */
+  answer: Promise<T>;
+  /** Resets the connection, as a browser does that is closed. */
+  leave(): void;
+}
+
+/** Sends one request on a connection of its own. */
+export function call<T>(url: URL, body: unknown): Call<T> {
+  const request = httpRequest(url, { method: "POST", agent: false });
+  const answer = new Promise<T>((resolve, reject) => {
+    request.on("error", reject);
+    request.on("response", (response) => {
+      let text = "";
+      response.setEncoding("utf8").on("data", (chunk) => {
+        text += chunk;
+      });
+      response.on("error", reject);
+      response.on("end", () => {
+        if (response.statusCode === 200) resolve(JSON.parse(text) as T);
+        else reject(new Error(`HTTP ${response.statusCode}: ${text}`));
+      });
+    });
+  });
+  answer.catch(() => {});
+  request.end(JSON.stringify(body));
+  return {
+    answer,
+    // A plain close looks to workerd like a client that has sent everything and still reads.
+    leave: () => void request.socket?.resetAndDestroy(),
+  };
+}
+
+/** How a route ended. */
+export interface Answer {
+  // biome-ignore lint/suspicious/noExplicitAny: what a route answers is its own affair.
+  value?: any;
+  error?: { code?: string; reason?: string; message: string; attempts?: number };
+}
+
+/** One isolate that runs test/backends/edge/workers/routes.ts. */
+export interface Isolate {
+  send(route: string, order: Order): Call<Answer>;
+  /** What the isolate noted so far: events, unhandled rejections. */
+  log(): Promise<string[]>;
+  close(): Promise<void>;
+}
+
+export interface Rest {
+  url: string;
+  token: string;
+  prefix: string;
+}
+
+const WORKER = `
+import { handle } from "./routes.ts";
+export default { fetch: (request, env, context) => handle(request, context) };`;
+
+/** workerd warns, with a stack trace, when `close()` ends a call whose request is over. ends.test.ts does so on purpose. */
+const EXPECTED = "Warning: A promise was resolved or rejected from a different request context";
+
+/** Prints the output of workerd, except for that warning once the locks are closed. */
+function printUnexpected(stream: Readable, isClosed: () => boolean): void {
+  let isExpected = false;
+  createInterface(stream).on("line", (line) => {
+    if (!/^\s+at /.test(line)) isExpected = isClosed() && line.includes(EXPECTED);
+    if (!isExpected) console.error(line);
+  });
+}
+
+/** In workerd. */
+export async function startIsolate(rest: Rest): Promise<Isolate> {
+  const contents = await bundle(WORKER, { define: { REST: rest } });
+  let isClosed = false;
+  const miniflare = new Miniflare({
+    cf: false,
+    handleRuntimeStdio(...streams: Readable[]) {
+      for (const stream of streams) printUnexpected(stream, () => isClosed);
+    },
+    workers: [
+      {
+        name: "edge",
+        modules: [{ type: "ESModule", path: "index.mjs", contents }],
+        compatibilityDate: COMPATIBILITY_DATE,
+        // Bypasses miniflare's own Worker, so that ours notices a client that leaves.
+        unsafeDirectSockets: [{ host: "127.0.0.1", port: 0 }],
+      },
+    ],
+  });
+  const url = await miniflare.unsafeGetDirectURL("edge");
+  const send = (route: string, order: Order) => {
+    isClosed ||= route === "close";
+    return call<Answer>(new URL(`/${route}`, url), order);
+  };
+  return {
+    send,
+    log: async () => (await send("log", {}).answer).value,
+    close: () => miniflare.dispose(),
+  };
+}
+
+const FUNCTION = `
+import { handle } from "./routes.ts";
+addEventListener("fetch", (event) => event.respondWith(handle(event.request, event)));`;
+
+/** In edge-runtime. A call resolves after the promises passed to waitUntil, and no client can leave. */
+export async function startEdgeRuntime(rest: Rest): Promise<Pick<Isolate, "send">> {
+  const initialCode = await bundle(FUNCTION, { format: "iife", define: { REST: rest } });
+  const runtime = new EdgeRuntime({ initialCode });
+  async function answer(route: string, order: Order): Promise<Answer> {
+    const init = { method: "POST", body: JSON.stringify(order) };
+    const response = await runtime.dispatchFetch(`http://edge/${route}`, init);
+    const answered = (await response.json()) as Answer;
+    await response.waitUntil();
+    return answered;
+  }
+  return { send: (route, order) => ({ answer: answer(route, order), leave() {} }) };
+}

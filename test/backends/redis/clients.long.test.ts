@@ -1,0 +1,13 @@
+// The whole conformance suite over every client. Over most of them `npm test` runs only its short form.
+import { describe } from "vitest";
+import { CLIENTS, CLUSTERS, REST } from "../../support/clients.ts";
+import { conforms, conformsOnCluster } from "../../support/conformance.ts";
+import { overRest } from "./over-rest.ts";
+
+// bun.test.ts runs the whole suite inside Bun.
+const { Bun, ...clients } = CLIENTS;
+
+for (const [name, connect] of Object.entries(clients)) describe(name, () => conforms(connect));
+for (const [name, connect] of Object.entries(CLUSTERS)) describe(`${name}, Cluster`, () => conformsOnCluster(connect));
+for (const [name, speak] of Object.entries(REST))
+  describe(name, () => conforms(overRest(speak), { inLine: name === "REST" }));

@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { command } from "../../../adapters/command.ts";
+import { createLocks } from "../../../src/index.ts";
+import { outage } from "../../support/outcome.ts";
+import { startRedis } from "../../support/redis-server.ts";
+import { RespError, respClient, text } from "../../support/resp.ts";
+
+test("Deno's own client leaves the protocol's dash in front of an error, which is known all the same", async () => {
+  // One that has no script yet.
+  const server = await startRedis();
+  const redis = respClient(server.url);
+  const texts = (reply: unknown): unknown =>
+    Array.isArray(reply) ? reply.map(texts) : reply instanceof Uint8Array ? text(reply as never) : reply;
+  const denoRedis = {
+    async sendCommand(name: string, args: string[]): Promise<unknown> {
+      const [reply] = await redis.sendAll([[name, ...args]]);
+      if (reply instanceof RespError) throw new Error(`-${reply.message}`);
+      return texts(reply);
+    },
+  };
+  try {
+    const locks = createLocks(command(([name = "", ...args]) => denoRedis.sendCommand(name, args)));
+    expect(await locks.request("it", () => "ran")).toBe("ran");
+    await redis.sendAll([["LPUSH", "lock:list", "x"]]);
+    await outage(locks.acquire("list"), /WRONGTYPE/, /take another name/);
+  } finally {
+    redis.close();
+    await server.stop();
+  }
+});

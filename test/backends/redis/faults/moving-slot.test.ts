@@ -1,0 +1,40 @@
+import { expect, onTestFinished, test } from "vitest";
+import { createLocks } from "../../../../src/index.ts";
+import { CLUSTERS } from "../../../support/clients.ts";
+import { noUnhandledRejections } from "../../../support/outcome.ts";
+import { startOwnCluster } from "../../../support/redis-server.ts";
+import { askOnce } from "../../../support/resp.ts";
+
+noUnhandledRejections();
+
+test("while a Cluster moves a slot, its locks are held on: alone, without a fence, by several", async () => {
+  const cluster = await startOwnCluster();
+  onTestFinished(() => cluster.stop());
+  const { transport, close } = await CLUSTERS["ioredis 6"](cluster.nodes);
+  onTestFinished(async () => void (await close()));
+  const locks = createLocks(transport, { ttl: "5m" });
+  const polling = createLocks({ ...transport, wakeups: undefined }, { ttl: "5m" });
+  // One slot for all.
+  const leases = await Promise.all([
+    locks.acquire("{q}alone"),
+    polling.acquire("{q}no fence", { fence: false }),
+    locks.acquire("{q}places", { limit: 5 }),
+    locks.acquire("{q}readers", { mode: "shared" }),
+  ]);
+  const sizes = await Promise.all(cluster.servers.map(({ url }) => askOnce(url, "DBSIZE")));
+  const full = sizes.findIndex((size) => size !== "0");
+  const urls = [0, 1].map((next) => cluster.servers[(full + next) % 3]?.url as string) as [string, string];
+  const slot = await askOnce(urls[0], "CLUSTER", "KEYSLOT", "{q}");
+  const [source = "", target = ""] = await Promise.all(urls.map((url) => askOnce(url, "CLUSTER", "MYID")));
+  await askOnce(urls[1], "CLUSTER", "SETSLOT", slot, "IMPORTING", source);
+  await askOnce(urls[0], "CLUSTER", "SETSLOT", slot, "MIGRATING", target);
+
+  for (const lease of leases) {
+    expect(await lease.verify()).toBe(true);
+    await lease.extend("10m");
+    expect(lease.remaining()).toBeGreaterThan(500_000);
+  }
+  // A release that looks for the next in line names a key that is not there.
+  expect(await leases[0]?.release()).toBe(true);
+  expect(await leases[1]?.release()).toBe(true);
+});

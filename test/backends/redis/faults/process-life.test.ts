@@ -1,0 +1,63 @@
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdirSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { describe, expect, inject, test } from "vitest";
+import { noUnhandledRejections } from "../../../support/outcome.ts";
+import { startRestServer } from "../../../support/rest-server.ts";
+
+const program = (name: string) => fileURLToPath(new URL(`../../../support/${name}.ts`, import.meta.url));
+
+noUnhandledRejections();
+
+/** Runs the process to its end; what does not end is killed, and has no code. */
+async function run(...args: string[]): Promise<{ code: number | null; printed: string }> {
+  const child = spawn(process.execPath, [program("life-child"), ...args], { stdio: ["ignore", "pipe", "inherit"] });
+  const limit = setTimeout(() => child.kill("SIGKILL"), 45_000);
+  let printed = "";
+  child.stdout.on("data", (chunk) => {
+    printed += chunk;
+  });
+  const [code] = await once(child, "close");
+  clearTimeout(limit);
+  return { code, printed };
+}
+
+describe.concurrent("a Node process", () => {
+  test.each(["hold and watch", "renew", "request"])("is not kept alive by its lease: %s", async (what) => {
+    expect(await run(what)).toEqual({ code: 0, printed: "" });
+  });
+
+  test.each([
+    ["a wait, until it is granted", "wait", "granted"],
+    ["a wait, until it times out", "time out", "TIMEOUT"],
+    ["a release that waits for a renewal which is not answered", "release behind a renewal", "true"],
+  ])("is kept alive by %s", async (_, what, printed) => {
+    expect(await run(what)).toEqual({ code: 0, printed });
+  });
+
+  test("over REST it is the same", async () => {
+    const { url, token, close } = await startRestServer({ redisUrl: inject("redisUrl") });
+    const over = (what: string) => run(what, url, token, `${inject("redisPrefix")}life, ${what}:`);
+    const ended = await Promise.all(["hold and watch", "renew", "wait"].map(over));
+    expect(ended).toEqual(["", "", "granted"].map((printed) => ({ code: 0, printed })));
+    await close();
+  });
+});
+
+const touching = (...modules: string[]) => promisify(execFile)(process.execPath, [program("import-child"), ...modules]);
+
+test("importing any entry touches no timer, clock, randomness, crypto, network or AbortController", async () => {
+  const root = new URL("../../../../", import.meta.url);
+  const files = ["src", "adapters"].flatMap((folder) =>
+    readdirSync(new URL(folder, root)).flatMap((file) => (file.endsWith(".ts") ? [`${folder}/${file}`] : [])),
+  );
+  const { stdout } = await touching(...files.map((file) => new URL(file, root).href));
+  expect(Number(stdout)).toBeGreaterThan(files.length);
+  // What touches one is found out.
+  for (const code of ["setTimeout(() => {}, 1)", "new AbortController()", "Math.random()"]) {
+    const module = `data:text/javascript,export const x = ${encodeURIComponent(code)}`;
+    await expect(touching(module)).rejects.toThrow("was touched at import");
+  }
+});

@@ -1,0 +1,73 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import { read, tableUnder } from "../../../docs/markdown.ts";
+import { bench, rejection } from "../../../support/bench.ts";
+import { ADVICE } from "../../../support/refusal-advice.ts";
+
+/** What servers said, and which: written by `node test/backends/redis/faults/record-refusals.ts`. */
+const RECORDED: Record<string, Record<string, string[]>> = JSON.parse(
+  readFileSync(new URL("refusals.json", import.meta.url), "utf8"),
+);
+
+/** By Upstash's documentation, Redis' sources, and of clients that put something in front. */
+const OTHERS: Record<string, string[]> = {
+  "no right to scripts": [
+    "-NOPERM this user has no permissions to run the 'eval' command",
+    "Command failed: NOPERM this user has no permissions to run the 'evalsha' command or its subcommand",
+  ],
+  "no password": ["ERR Protocol error: unauthenticated multibulk length"],
+  "memory is full": ["-OOM command not allowed when used memory > 'maxmemory'."],
+  "a request is too large": [
+    "ERR max request size exceeded. Limit: 1048576 bytes, Actual: 1500373 bytes.",
+    "ERR max single record size exceeded",
+    "ERR max key size exceeded. Limit: 32768 bytes, Actual: 40000 bytes",
+    "HTTP 413: no answer of Upstash's",
+  ],
+  "a database is full": ["ERR DB capacity quota exceeded"],
+  "a quota is used up": ["ERR max requests limit exceeded. Limit: 500000, Usage: 500000."],
+  "too many clients": ["ERR max concurrent connections exceeded"],
+  "a server for its own machine alone": ["DENIED Redis is running in protected mode because protected mode is enabled"],
+  "a Cluster whose slot is elsewhere": ["ASK 5259 127.0.0.1:7001"],
+  "a server that is not ready": [
+    "LOADING Redis is loading the dataset in memory",
+    "LOADING Valkey is loading the dataset in memory",
+    "TRYAGAIN Multiple keys request during rehashing of slot",
+  ],
+};
+
+const troubleshooting = tableUnder(read("docs/troubleshooting.md"), "BACKEND").map(([, advice]) => advice);
+
+describe.each(Object.entries(ADVICE))("%s", (cause, { advice, passes }) => {
+  const words = [...Object.keys(RECORDED[cause] ?? {}), ...(OTHERS[cause] ?? [])];
+
+  test(`${passes ? "is waited out" : "ends the call at once"}, with advice that fits, in the words of every version`, async () => {
+    expect(words).not.toEqual([]);
+    expect(troubleshooting).toContain(`\`${advice}\``);
+    for (const text of words) {
+      const { clock, locks, network } = bench({ wait: "1h" });
+      network.treat = ({ nth }) => (passes && nth > 3 ? undefined : { refuses: new Error(text) });
+      const began = clock.monotonic();
+      if (passes) {
+        const lease = await clock.runUntilSettled(locks.acquire("x"));
+        expect(lease.held, text).toBe(true);
+        network.treat = () => ({ refuses: new Error(text) });
+      }
+      const error = await clock.runUntilSettled(rejection(locks.tryAcquire("y")));
+      expect(error, text).toMatchObject({ code: "BACKEND", message: expect.stringMatching(/ "y": /) });
+      expect((error as Error).message.endsWith(`. ${advice}.`), (error as Error).message).toBe(true);
+      if (!passes) {
+        expect(await rejection(locks.acquire("x"))).toMatchObject({ code: "BACKEND" });
+        expect(clock.monotonic(), text).toBe(began);
+      }
+    }
+  });
+});
+
+test("what surrounds the words is not repeated to the user", async () => {
+  for (const said of Object.values(RECORDED).flatMap((words) => Object.keys(words))) {
+    const { locks, network } = bench();
+    network.treat = () => ({ refuses: new Error(said) });
+    const { message } = (await rejection(locks.tryAcquire("x"))) as Error;
+    expect(message).not.toMatch(/@user_script|script: |call to f_|-[A-Z]{3}/);
+  }
+});

@@ -1,0 +1,140 @@
+import { Redis as UpstashRedis } from "@upstash/redis";
+import { afterAll, afterEach, beforeAll, describe, expect, inject, test, vi } from "vitest";
+import { upstash } from "../../../../adapters/upstash.ts";
+import { createLocks } from "../../../../src/index.ts";
+import { failsWith, noUnhandledRejections, outage, outcome, SLACK } from "../../../support/outcome.ts";
+import { type Caller, type RestBench, restBench } from "../../../support/rest-bench.ts";
+import { commandTimeout, DEFINITIVE, type Mishap, PASSING } from "../../../support/rest-mishaps.ts";
+
+const prefix = `${inject("redisPrefix")}faults:`;
+const CALLERS: [caller: Caller, fence: boolean][] = [
+  ["own", true],
+  ["own", false],
+  ["sdk", true],
+  ["bare sdk", false],
+];
+
+noUnhandledRejections();
+let rest: RestBench;
+beforeAll(async () => {
+  rest = await restBench(prefix, { redisUrl: inject("redisUrl") });
+});
+afterEach(() => vi.unstubAllGlobals());
+afterAll(() => rest.close());
+
+describe.concurrent.each(CALLERS)("%s, fence: %s", (caller, fence) => {
+  function stage(mishap: Mishap) {
+    const lock = rest.fresh();
+    const options = { fence, owner: "somebody", ttl: 30_000, wait: "1m", retry: { min: 10, max: 40 } } as const;
+    return {
+      lock,
+      locks: rest.locks({ ...options, commandTimeout: commandTimeout(mishap) }, caller),
+      hurt: (times = 1) => rest.server.faults.next(mishap.kind, { ...mishap.options, when: lock.about, times }),
+      sent: () => rest.server.requests.filter(({ command }) => lock.about(command)).length,
+    };
+  }
+
+  test.each(PASSING)(
+    "%s at each request of a lock's life: every answer is right, and nothing is left",
+    async (mishap) => {
+      const { lock, locks, hurt } = stage(mishap);
+      /** What is never answered is an outage when its time is over, and neither true nor false. */
+      async function hurtIn<T>(call: () => Promise<T>, answer: T): Promise<void> {
+        const { done } = hurt();
+        if (mishap.silent) await failsWith("BACKEND", call());
+        else expect(await call()).toEqual(answer);
+        // The client of Upstash has no limit of its own: what stalls goes on until the server closes.
+        if (!mishap.silent || caller === "own") await done;
+      }
+      hurt();
+      const lease = await locks.acquire(lock.name);
+      expect(await rest.holder(lock)).toBe(lease.token);
+      await hurtIn(() => lease.extend("60s"), expect.any(Number));
+      await hurtIn(() => lease.verify(), true);
+      await hurtIn(() => locks.query(lock.name), expect.objectContaining({ held: true }));
+      expect(lease.held).toBe(true);
+      // A release is DELEX, and where that does not say "deleted" a script: both are hurt.
+      hurt(2);
+      expect(await lease.release()).toBe(true);
+      await rest.expectNothingLeft(lock);
+    },
+  );
+
+  test.each(DEFINITIVE)("%s: each call is refused at once, in words that help", async (mishap, says, hint) => {
+    const { lock, locks, hurt, sent } = stage(mishap);
+    async function refused(call: () => Promise<unknown>, times = 1): Promise<void> {
+      const before = sent();
+      hurt(times);
+      const error = await outage(call(), says, hint);
+      expect(sent()).toBe(before + times);
+      // The client quotes the whole command, lock token included, in its errors.
+      const shown = [error.message, error.stack, String(error.cause), (error.cause as Error).stack].join();
+      expect(shown).not.toMatch(/\bt[\w-]{22}\b/);
+      expect(shown).not.toContain(rest.server.token);
+    }
+    await refused(() => locks.acquire(lock.name));
+    await rest.expectNothingLeft(lock);
+    const lease = await locks.acquire(lock.name);
+    for (const call of [() => lease.extend("60s"), () => lease.verify(), () => locks.query(lock.name)])
+      await refused(call);
+    expect(lease.held).toBe(true);
+    await refused(() => lease.release(), caller === "own" ? 2 : 1);
+    expect(await locks.forceRelease(lock.name)).toBe(true);
+  });
+});
+
+test("list goes on after a failed page, and throws when nothing answers", async () => {
+  const one = rest.fresh();
+  const locks = rest.locks({ prefix: `${prefix}list:` });
+  await using _held = await locks.acquire(one.name);
+  const scan = (command: string[]) => command.some((part) => part.includes("list:*"));
+  rest.server.faults.next("badGateway", { when: scan });
+  const names: string[] = [];
+  for await (const { name } of locks.list()) names.push(name);
+  expect(names).toEqual([one.name]);
+
+  rest.server.faults.always("dropRequest", { when: scan });
+  await expect(locks.list()[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: "BACKEND" });
+});
+
+test("a release whose reply was lost reports released, however many held the lock before it asked again", async () => {
+  const lock = rest.fresh();
+  const locks = rest.locks({ ttl: "30s" });
+  rest.server.faults.next("dropReply", { when: (command) => lock.about(command) && command[0] === "DELEX" });
+  const second = rest.server.faults.next("hold", { when: (command) => lock.about(command) && command[0] === "EVAL" });
+  const lease = await rest.locks({ ttl: "30s", fence: false }).acquire(lock.name);
+  const first = lease.release();
+  await second.hit;
+  // The record of a name remembers the last eight tokens.
+  for (let n = 0; n < 10; n++) await locks.request(lock.name, () => {});
+  second.release();
+  expect(await first).toBe(true);
+  await rest.expectNothingLeft(lock);
+});
+
+/** The network while a server restarts: the reply of the first request is lost, the next connection is refused. */
+function restarting(): typeof fetch {
+  const platforms = fetch;
+  const failed = (code: string) => new TypeError("fetch failed", { cause: Object.assign(new Error(code), { code }) });
+  let nth = 0;
+  return async (url, init) => {
+    nth++;
+    if (nth === 1) await (await platforms(url, init)).text();
+    if (nth === 1) throw failed("ECONNRESET");
+    if (nth === 2) throw failed("ECONNREFUSED");
+    return platforms(url, init);
+  };
+}
+
+// A client that asks again by itself reports the last failure; an earlier copy may have been executed.
+test.each([true, false])("a refused connection after a lost reply leaves no orphan (fence: %s)", async (fence) => {
+  const lock = rest.fresh();
+  const { url, token } = rest.server;
+  const client = new UpstashRedis({ url, token, retry: { retries: 1, backoff: () => 10 } });
+  const locks = createLocks(upstash(client), { prefix, ttl: "30s", fence });
+  vi.stubGlobal("fetch", restarting());
+  const { value: lease, error } = await outcome(locks.tryAcquire(lock.name));
+  if (lease) expect(await lease.release()).toBe(true);
+  else expect(error).toMatchObject({ code: "BACKEND" });
+  await rest.expectNothingLeft(lock, SLACK);
+});

@@ -1,0 +1,236 @@
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { command } from "../../../../adapters/command.ts";
+import { upstash } from "../../../../adapters/upstash.ts";
+import { createLocks, type Locks, type LocksOptions } from "../../../../src/index.ts";
+import { type KeyRing, keyRing } from "../../../support/key-ring.ts";
+import { failsWith, noUnhandledRejections, outage } from "../../../support/outcome.ts";
+import { freePort, until } from "../../../support/redis-process.ts";
+import { type RedisServer, startRedis } from "../../../support/redis-server.ts";
+import { decoded, type RespClient, respClient, text } from "../../../support/resp.ts";
+import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../../../support/tcp-clients.ts";
+
+noUnhandledRejections();
+
+describe("a server that refuses", () => {
+  let server: RedisServer;
+  let redis: RespClient;
+  let keys: KeyRing;
+  const clients: TcpClient[] = [];
+  beforeAll(async () => {
+    server = await startRedis();
+    redis = respClient(server.url);
+    keys = keyRing(redis, "lock:");
+  });
+  afterAll(async () => {
+    for (const client of clients) client.close();
+    redis.close();
+    await server.stop();
+  });
+
+  let count = 0;
+  /** Alternates between the clients: each passes on all errors of the server in the same way. */
+  async function locksAt(
+    url: string,
+    options?: LocksOptions,
+    kind = CLIENTS[count++ % 2] as ClientKind,
+  ): Promise<Locks> {
+    const client = await tcpClient(kind, url);
+    clients.push(client);
+    return createLocks(client.transport, options);
+  }
+  async function user(name: string, ...rules: string[]): Promise<string> {
+    const all = ["on", ">pass-of-user", "~*", "&*", "+@all"];
+    expect(text(await redis.send("ACL", "SETUSER", name, ...all, ...rules))).toBe("OK");
+    return `redis://${name}:pass-of-user@${server.host}:${server.port}`;
+  }
+
+  /** Expects a temporary refusal: a caller retries, and gets the lock once `end` has removed the cause. */
+  async function passes(locks: Locks, says: RegExp, hint: RegExp, end: () => Promise<unknown>): Promise<void> {
+    await outage(locks.acquire("x", { wait: "1m", maxAttempts: 2 }), says, hint);
+    const waiting = locks.acquire("x", { wait: "1m", retry: () => 50 });
+    await sleep(100);
+    await end();
+    expect(await (await waiting).release()).toBe(true);
+  }
+
+  test("a replica: READONLY, until it is promoted", async () => {
+    const replica = await startRedis({ args: ["--replicaof", server.host, String(server.port)] });
+    const admin = respClient(replica.url);
+    await passes(await locksAt(replica.url), /READONLY/, /master/, () => admin.send("REPLICAOF", "NO", "ONE"));
+    admin.close();
+    clients.pop()?.close();
+    await replica.stop();
+  });
+
+  test("too few replicas: NOREPLICAS, until there are enough", async () => {
+    const demand = (replicas: string) => redis.send("CONFIG", "SET", "min-replicas-to-write", replicas);
+    await demand("1");
+    await passes(await locksAt(server.url), /NOREPLICAS/, /Connect replicas/, () => demand("0")).finally(() =>
+      demand("0"),
+    );
+  });
+
+  test("a disk that takes nothing: MISCONF, until the server does without", async () => {
+    const dir = mkdtempSync(join(tmpdir(), "disk-"));
+    // Only a server that saves by itself refuses.
+    const saving = await startRedis({ dir, args: ["--save", "3600 1000000", "--dbfilename", "x.rdb"] });
+    // A folder cannot be written like a file.
+    mkdirSync(join(dir, "x.rdb"));
+    const admin = respClient(saving.url);
+    const locks = await locksAt(saving.url);
+    const save = (rule: string) => admin.send("CONFIG", "SET", "save", rule);
+    try {
+      await admin.send("BGSAVE");
+      const failed = async () => text(await admin.send("INFO", "persistence")).includes("rdb_last_bgsave_status:err");
+      await until(failed, "the save did not fail", 20_000);
+      await passes(locks, /MISCONF/, /Check its disk/, () => save(""));
+    } finally {
+      await save("");
+      clients.pop()?.close();
+      admin.close();
+      await saving.stop();
+      rmSync(dir, { recursive: true });
+    }
+  });
+
+  test.each([true, false])("out of memory: OOM at once, and what is held is extended and released", async (fence) => {
+    const [held, lock] = [keys.fresh(), keys.fresh()];
+    const locks = await locksAt(server.url, { fence });
+    const lease = await locks.acquire(held.name);
+    await redis.send("CONFIG", "SET", "maxmemory-policy", "noeviction");
+    await redis.send("CONFIG", "SET", "maxmemory", "1");
+    try {
+      await outage(locks.acquire(lock.name), /OOM/, /maxmemory/);
+      await lease.extend("1m");
+      expect(await lease.verify()).toBe(true);
+      expect((await locks.query(held.name)).held).toBe(true);
+      expect(await lease.release()).toBe(true);
+    } finally {
+      await redis.send("CONFIG", "SET", "maxmemory", "0");
+    }
+    for (const each of [held, lock]) await keys.expectNothingLeft(each);
+  });
+
+  test.each([
+    ["no scripts", ["-eval", "-evalsha"]],
+    ["other keys only", ["resetkeys", "~other:*"]],
+    ["lock keys only", ["resetkeys", "~lock:*"]],
+    ["no time in scripts", ["-time"]],
+    ["no set in scripts", ["-set"]],
+  ])("a user who is allowed %s: refused at once, with what to allow, and no orphan", async (what, rules) => {
+    const lock = keys.fresh();
+    const locks = await locksAt(await user(`user-${what.replaceAll(" ", "-")}`, ...rules), { wait: "1h" });
+    const error = await outage(locks.acquire(lock.name), /NOPERM|can't run this command/, /Allow.* eval evalsha/);
+    expect(error.message).not.toContain("pass-of-user");
+    await locks.close();
+    await keys.expectNothingLeft(lock);
+  });
+
+  test.each(CLIENTS)("a wrong password (%s): an outage that says so, without the password", async (kind) => {
+    await redis.send("ACL", "SETUSER", "default", "resetpass", ">the-right-password");
+    const admin = respClient(`redis://:the-right-password@${server.host}:${server.port}`);
+    try {
+      const locks = await locksAt(`redis://:wrong-password@${server.host}:${server.port}`, {}, kind);
+      // ioredis passes on the error of Redis; node-redis keeps trying to connect.
+      const ends = kind === "ioredis" ? { wait: "1m", maxAttempts: 2 } : { wait: 500 };
+      const error = await failsWith("BACKEND", locks.acquire("x", ends));
+      expect(error.message + error.stack + (error.cause as Error).stack).not.toContain("wrong-password");
+      if (kind === "ioredis") expect(error.message).toMatch(/(NOAUTH|WRONGPASS).*password/);
+    } finally {
+      await admin.send("ACL", "SETUSER", "default", "nopass");
+      admin.close();
+    }
+  });
+
+  test("something else at the key, or at its record's: WRONGTYPE at once, left as it is, and no orphan", async () => {
+    const lock = keys.fresh();
+    const locks = await locksAt(server.url);
+    for (const key of [lock.key, `fence.7t5:${lock.key}`]) {
+      await redis.send("LPUSH", key, "somebody's list");
+      await outage(locks.acquire(lock.name, { wait: "1h" }), /WRONGTYPE/, /another name or prefix/);
+      expect(await redis.send("LLEN", key)).toBe(1);
+      await redis.send("DEL", key);
+      expect(await keys.holder(lock)).toBeNull();
+    }
+  });
+});
+
+describe.each(CLIENTS)("%s", (kind) => {
+  test("down from the start: an outage within the wait, and it works once Redis is up", async () => {
+    const port = await freePort();
+    const client = await tcpClient(kind, `redis://127.0.0.1:${port}`);
+    const locks = createLocks(client.transport, { commandTimeout: 300 });
+    const error = await failsWith("BACKEND", locks.acquire("x", { wait: 300 }));
+    expect(error.message).toMatch(/(no answer within|ECONNREFUSED|connection).*Redis is up.* address/i);
+    await failsWith("BACKEND", locks.query("x"));
+
+    const server = await startRedis({ port });
+    expect(await locks.request("x", { wait: "1m", commandTimeout: "5s" }, () => "served")).toBe("served");
+    await locks.close();
+    client.close();
+    await server.stop();
+  });
+
+  test("restarted without data: the lease is gone, and fences are still larger", async () => {
+    let server = await startRedis();
+    const client = await tcpClient(kind, server.url);
+    const locks = createLocks(client.transport, { ttl: "30s", wait: "1m" });
+    const lease = await locks.acquire("x");
+    await server.kill("SIGKILL");
+    await server.stop();
+    server = await startRedis({ port: server.port });
+    // The client reconnects in its own time.
+    let held: boolean | undefined;
+    while (held === undefined) held = await lease.verify().catch(() => undefined);
+    expect(held).toBe(false);
+    expect(lease.signal.reason).toMatchObject({ code: "LOST", reason: "deleted" });
+    expect((await locks.acquire("x")).fence).toBeGreaterThan(lease.fence);
+    client.close();
+    await server.stop();
+  });
+});
+
+test("REST, down from the start: the refused connection is named, with what to check", async () => {
+  const transport = upstash({ url: `http://127.0.0.1:${await freePort()}`, token: "secret-token" });
+  const call = createLocks(transport).acquire("x", { wait: "1m", maxAttempts: 1 });
+  const error = await outage(call, /ECONNREFUSED/, /Redis is up.* address/);
+  expect(error.message).not.toContain("secret-token");
+});
+
+test("a server that loads its data: LOADING is waited out, or said", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "holdfast-loading-"));
+  const port = await freePort();
+  const redisOf = () => respClient(`redis://127.0.0.1:${port}`);
+  const filled = await startRedis({ port, dir });
+  const filler = redisOf();
+  await filler.send("EVAL", "for i = 1, 20000 do redis.call('SET', 'k' .. i, string.rep('x', 100)) end", "0");
+  await filler.send("SAVE");
+  filler.close();
+  await filled.stop();
+
+  // Loading takes two seconds at least, unless the test ends the delay. The server replies every few keys.
+  const slow = ["--key-load-delay", "100", "--loading-process-events-interval-bytes", "2048"];
+  const starting = startRedis({ port, dir, args: slow });
+  const redis = redisOf();
+  const locks = createLocks(command(async (args) => decoded(await redis.send(...args))));
+  for (;;) {
+    const error = await failsWith("BACKEND", locks.tryAcquire("x"));
+    if (error.message.includes("LOADING")) {
+      expect(error.message).toMatch(/Try again later/);
+      break;
+    }
+    expect(error.message).toContain("ECONNREFUSED");
+    await sleep(5);
+  }
+  const waiting = locks.request("x", { wait: "1m" }, () => "served");
+  await sleep(100);
+  await redis.send("CONFIG", "SET", "key-load-delay", "0");
+  expect(await waiting).toBe("served");
+  redis.close();
+  await (await starting).stop();
+  rmSync(dir, { recursive: true });
+});

@@ -1,0 +1,84 @@
+import { GlideClient, Logger } from "@valkey/valkey-glide";
+import { Cluster, Redis } from "ioredis";
+import { Redis as Redis5 } from "ioredis5";
+import { createClient, createClientPool, createCluster, createSentinel } from "redis";
+import { createClient as createClient4, createCluster as createCluster4 } from "redis4";
+import { createClient as createClient5, createSentinel as createSentinel5 } from "redis5";
+import { expect, inject, test } from "vitest";
+import { command } from "../../../../adapters/command.ts";
+import { ioredis } from "../../../../adapters/ioredis.ts";
+import { nodeRedis } from "../../../../adapters/node-redis.ts";
+import { createLocks, type Transport } from "../../../../src/index.ts";
+import { outage } from "../../../support/outcome.ts";
+
+const url = inject("redisUrl");
+const { hostname: host, port } = new URL(url);
+const rootNodes = [{ url }];
+const sentinel = { name: "it", sentinelRootNodes: [{ host, port: Number(port) }] };
+const NOT_CONNECTED = [/not connected/, /Call its connect\(\)/] as const;
+const SUBSCRIBED = [/subscribed/, /with a client of its own/] as const;
+
+Logger.init("off");
+
+/** It refuses at once: the wait would end long after the test. */
+async function refuses(transport: Transport, [says, hint]: readonly [RegExp, RegExp]): Promise<void> {
+  const locks = createLocks(transport, { wait: Infinity });
+  const error = await outage(
+    locks.request("it", () => {}),
+    says,
+    hint,
+  );
+  expect(error.message).not.toMatch(/Redis is up/);
+  await outage(locks.query("it"), says, hint);
+}
+
+test.each([
+  ["redis 4", () => createClient4({ url })],
+  ["redis 5", () => createClient5({ url })],
+  ["redis 6", () => createClient({ url })],
+  ["a pool of redis 6", () => createClientPool({ url })],
+  ["a cluster of redis 4", () => createCluster4({ rootNodes })],
+  ["a cluster of redis 6", () => createCluster({ rootNodes })],
+  ["a sentinel of redis 5", () => createSentinel5(sentinel)],
+  ["a sentinel of redis 6", () => createSentinel(sentinel)],
+])("a client that was never connected is refused at once, with what to do: %s", async (_, make) => {
+  await refuses(nodeRedis(make()), NOT_CONNECTED);
+});
+
+test("so is one that was closed", async () => {
+  const node4 = await createClient4({ url }).connect();
+  const node6 = await createClient({ url }).connect();
+  await node4.disconnect();
+  await node6.close();
+  for (const client of [node4, node6]) await refuses(nodeRedis(client), NOT_CONNECTED);
+  for (const client of [new Redis5(url), new Redis(url)]) {
+    await client.quit();
+    await expect.poll(() => client.status).toBe("end");
+    await refuses(ioredis(client), NOT_CONNECTED);
+  }
+  const cluster = new Cluster([{ host, port: Number(port) }], { lazyConnect: true });
+  cluster.disconnect();
+  await expect.poll(() => cluster.status).toBe("end");
+  await refuses(ioredis(cluster), NOT_CONNECTED);
+  const glide = await GlideClient.createClient({ addresses: [{ host, port: Number(port) }] });
+  glide.close();
+  await refuses(
+    command((args) => glide.customCommand(args)),
+    NOT_CONNECTED,
+  );
+});
+
+test("so is one that is subscribed to messages, where it can do nothing else then", async () => {
+  for (const client of [new Redis5(url), new Redis(url, { protocol: 2 })]) {
+    await client.subscribe("news");
+    await refuses(ioredis(client), SUBSCRIBED);
+    client.disconnect();
+  }
+  const node4 = await createClient4({ url }).connect();
+  const node6 = await createClient({ url, RESP: 2 }).connect();
+  for (const client of [node4, node6]) {
+    await client.subscribe("news", () => {});
+    await refuses(nodeRedis(client), SUBSCRIBED);
+    await client.disconnect();
+  }
+});

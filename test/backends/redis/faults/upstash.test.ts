@@ -1,0 +1,203 @@
+import { inspect } from "node:util";
+import { afterAll, afterEach, beforeAll, expect, inject, test, vi } from "vitest";
+import { type UpstashOptions, upstash } from "../../../../adapters/upstash.ts";
+import { type AcquireOptions, createLocks } from "../../../../src/index.ts";
+import { failsWith, noUnhandledRejections, outcome } from "../../../support/outcome.ts";
+import { type RestBench, restBench } from "../../../support/rest-bench.ts";
+
+const url = "https://eu1-calm-cod-1234.upstash.io";
+const token = "AXsdASQgM2Y-secret";
+const FLAG = "#!lua flags=allow-key-locking\n";
+
+noUnhandledRejections();
+const prefix = `${inject("redisPrefix")}upstash:`;
+let rest: RestBench;
+let stock: RestBench;
+let older: RestBench;
+beforeAll(async () => {
+  const redisUrl = inject("redisUrl");
+  rest = await restBench(prefix, { redisUrl, token });
+  stock = await restBench(prefix, { redisUrl, keyLocking: "refuse", delex: false });
+  older = await restBench(prefix, { redisUrl, keyLocking: "refuse as 6.2", delex: false });
+});
+afterEach(() => vi.unstubAllGlobals());
+afterAll(() => Promise.all([rest, stock, older].map((each) => each.close())));
+
+test("an address that cannot be right is refused", () => {
+  const host = url.slice("https://".length);
+  for (const wrong of [undefined, "", host, `redis://default:pw@${host}:6379`, `https://user@${host}`, `ftp://${host}`])
+    expect(() => upstash({ url: wrong as string, token }), wrong).toThrow(/url .*UPSTASH_REDIS_REST_URL/);
+});
+
+test("a token or a time limit that cannot be right is refused, and not shown", () => {
+  for (const wrong of [undefined, "", "two words", '"quoted"', "'quoted'", "line\n", "tab\t", "umläut"]) {
+    const make = () => upstash({ url, token: wrong as string });
+    expect(make, wrong).toThrow(/token .*UPSTASH_REDIS_REST_TOKEN/);
+    if (wrong) expect(make).not.toThrow(wrong);
+  }
+  for (const wrong of [0, -1, Number.NaN, "5s"])
+    expect(() => upstash({ url, token, timeout: wrong as number }), `${wrong}`).toThrow(/timeout .*milliseconds/);
+});
+
+test("no token goes over plain http to another host, unless that is allowed", () => {
+  for (const far of ["example.com", "10.0.0.5:8079", "localhost.example.com", "127.0.0.1.example.com"]) {
+    expect(() => upstash({ url: `http://${far}`, token }), far).toThrow(/http:.*https:.*allowHttp/);
+    upstash({ url: `http://${far}`, token, allowHttp: true });
+  }
+  for (const near of ["localhost:8079", "127.0.0.1:8079", "[::1]:8079"]) upstash({ url: `http://${near}`, token });
+});
+
+test.each([undefined, null, "https://example.com", 7, () => {}, {}])("%s is no options", (wrong) => {
+  expect(() => upstash(wrong as unknown as UpstashOptions)).toThrow(TypeError);
+});
+
+test.each([
+  ["Upstash's", ["UPSTASH_REDIS_REST_URL", "UPSTASH_REDIS_REST_TOKEN"]],
+  ["Vercel's", ["KV_REST_API_URL", "KV_REST_API_TOKEN"]],
+])("fromEnv reads %s two variables, and names the one that is missing", async (_, [address = "", secret = ""]) => {
+  const env = { [address]: rest.server.url, [secret]: token };
+  expect(await createLocks(upstash.fromEnv(env), { prefix }).request(rest.fresh().name, () => "done")).toBe("done");
+  for (const name of Object.keys(env)) {
+    for (const missing of [undefined, ""]) expect(() => upstash.fromEnv({ ...env, [name]: missing })).toThrow(name);
+  }
+  expect(() => upstash.fromEnv(undefined as never)).toThrow(/pass a Worker's env/);
+});
+
+test("neither the REST token nor a lock's token is in any error", async () => {
+  const wrong = createLocks(upstash({ url: rest.server.url, token: "another-secret" }));
+  const unauthorized = await failsWith("BACKEND", wrong.acquire("x"));
+  expect(unauthorized.message).toMatch(/401.*token/);
+  expect(inspect(unauthorized, { depth: 9, showHidden: true })).not.toContain("another-secret");
+
+  const echo: typeof fetch = async (_url, init) => {
+    throw new TypeError("fetch failed", { cause: new Error(inspect(init, { depth: 9 })) });
+  };
+  const leaky = createLocks(rest.transport("own", { fetch: echo }), { wait: 50, commandTimeout: 100 });
+  const { error } = await outcome(leaky.acquire("x", { owner: "me" }));
+  const shown = inspect(error, { depth: 9, showHidden: true });
+  expect(shown).not.toContain(token);
+  expect(shown).not.toMatch(/\bt[\w-]{22}\b/);
+  await leaky.close();
+});
+
+/** A whole life of a lock, with everything that can be asked about it. */
+async function lifeOf({ locks, fresh }: RestBench, fence: boolean) {
+  const { name } = fresh();
+  const all = locks({ fence, owner: "life" });
+  const lease = await all.acquire(name);
+  expect(await all.tryAcquire(name)).toBeNull();
+  await lease.extend("1m");
+  expect(await lease.verify()).toBe(true);
+  expect((await all.query(name)).held).toBe(true);
+  expect(await lease.release()).toBe(true);
+  expect(await all.forceRelease(name)).toBe(false);
+}
+
+test("every argument of every command is a string, in one POST to the root", async () => {
+  const sent: RequestInit[] = [];
+  const spy: typeof fetch = (address, init) => {
+    expect(new URL(String(address)).href).toBe(`${rest.server.url}/`);
+    sent.push(init as RequestInit);
+    return fetch(address, init);
+  };
+  const locks = createLocks(rest.transport("own", { fetch: spy }), { prefix });
+  for (const fence of [true, false]) await locks.request(rest.fresh().name, { fence }, (lease) => lease.extend("1m"));
+  expect(sent.length).toBeGreaterThan(5);
+  for (const { method, body, redirect } of sent) {
+    const command: unknown[] = JSON.parse(body as string);
+    expect(command.filter((part) => typeof part !== "string")).toEqual([]);
+    expect({ method, redirect }).toEqual({ method: "POST", redirect: "manual" });
+  }
+});
+
+test.each([true, false])("scripts ask for key locking, and deleting is one command (fence: %s)", async (fence) => {
+  const from = rest.server.requests.length;
+  await lifeOf(rest, fence);
+  const commands = rest.server.requests.slice(from).map(({ command }) => command);
+  const scripts = commands.filter(([name]) => name === "EVAL");
+  expect(scripts.length).toBeGreaterThan(3);
+  for (const [, script] of scripts) expect(script?.startsWith(FLAG)).toBe(true);
+  expect(commands.filter(([name]) => name === "DELEX")).toHaveLength(1);
+});
+
+test.each([
+  ["Redis 7", () => stock],
+  ["Redis 6.2", () => older],
+])("the flag and DELEX are tried once where the server does not know them: %s", async (_, behind) => {
+  const stock = behind();
+  const locks = createLocks(stock.transport(), { prefix });
+  const lock = stock.fresh();
+  for (let round = 0; round < 3; round++) await locks.request(lock.name, () => {});
+  const commands = stock.server.requests.map(({ command }) => command);
+  expect(commands.filter(([, script]) => script?.startsWith(FLAG))).toHaveLength(1);
+  expect(commands.filter(([name]) => name === "DELEX")).toHaveLength(1);
+  // Each round is an acquire and a release.
+  expect(commands).toHaveLength(3 * 2 + 2);
+  await stock.expectNothingLeft(lock);
+  for (const fence of [true, false]) await lifeOf(stock, fence);
+});
+
+test.each(["stall", "stallBody"] as const)("its own timeout ends the request: %s", async (kind) => {
+  const lock = rest.fresh();
+  const fault = rest.server.faults.next(kind, { when: lock.about });
+  const { error } = await outcome(rest.transport("own", { timeout: 150 }).set(lock.key, "x", { nx: true, px: 500 }));
+  expect((error as Error).message).toBe("no answer within 150 ms");
+  // It may have been executed.
+  expect(error).not.toMatchObject({ definitive: true });
+  // The server sees the connection go: nothing is left open.
+  await fault.done;
+});
+
+test("cache: no-store goes only where requests know it", async () => {
+  let cache: unknown;
+  const platforms = fetch;
+  const spy: typeof fetch = (address, init) => {
+    cache = (init as RequestInit).cache;
+    return platforms(address, init);
+  };
+  vi.stubGlobal("fetch", spy);
+  /** Of the last request: a connection that ends at the wrong moment costs one more. */
+  async function asked(): Promise<unknown> {
+    await rest.locks().query("x");
+    return cache;
+  }
+  expect(await asked()).toBe("no-store");
+  // Workers of before November 2024 throw on the option.
+  vi.stubGlobal("Request", class {});
+  expect(await asked()).toBeUndefined();
+  // Jest's jsdom has no such global.
+  vi.stubGlobal("Request", undefined);
+  expect(await asked()).toBeUndefined();
+});
+
+/** In scripts: `SET … NX GET` answers nothing where the key exists, as Upstash's page on SET says of failed conditions. */
+const AS_DOCUMENTED = `
+local redis = (function(real)
+  local function ask(how)
+    return function(...)
+      local reply, words = real[how](...), ' ' .. table.concat({ ... }, ' ') .. ' '
+      if (...) == 'SET' and words:find(' NX ') and words:find(' GET ') and type(reply) == 'string' then return false end
+      return reply
+    end
+  end
+  return setmetatable({ call = ask('call'), pcall = ask('pcall') }, { __index = real })
+end)(redis)
+`;
+
+// Each kind of caller has a script of its own.
+test.each<AcquireOptions>([{}, { fair: true }, { mode: "shared" }])(
+  "one holder, whatever the service answers to SET with NX and GET: %o",
+  async (options) => {
+    const fetch: UpstashOptions["fetch"] = (address, init) => {
+      const command = JSON.parse(`${init.body}`);
+      if (command[0] === "EVAL")
+        command[1] = command[1].replace("\n", AS_DOCUMENTED.replaceAll("\n", " ").concat("\n"));
+      return globalThis.fetch(address, { ...init, body: JSON.stringify(command) });
+    };
+    const [one, two] = [1, 2].map(() => createLocks(upstash({ url: rest.server.url, token, fetch }), { prefix }));
+    const { name } = rest.fresh();
+    const lease = await one?.tryAcquire(name);
+    expect(await two?.tryAcquire(name, options)).toBe(null);
+    expect(await lease?.release()).toBe(true);
+  },
+);

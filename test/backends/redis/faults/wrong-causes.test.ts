@@ -1,0 +1,110 @@
+/** Faults whose errors could send their reader to the wrong place. */
+import { Redis } from "ioredis";
+import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
+import { command, type Send } from "../../../../adapters/command.ts";
+import { ioredis } from "../../../../adapters/ioredis.ts";
+import { memory } from "../../../../adapters/memory.ts";
+import { subscriptionError } from "../../../../adapters/support/subscription-errors.ts";
+import { createLocks, type Locks, type Transport } from "../../../../src/index.ts";
+import { quorum } from "../../../../src/quorum.ts";
+import { singleFlight } from "../../../../src/single-flight.ts";
+import { rejection } from "../../../support/bench.ts";
+
+const prefix = `${inject("redisPrefix")}causes:`;
+const redis = new Redis(inject("redisUrl"));
+afterAll(() => redis.disconnect());
+
+function open(transport: Parameters<typeof createLocks>[0], options = {}): Locks {
+  const locks = createLocks(transport, { prefix, wait: "1m", maxAttempts: 2, retry: () => 5, ...options });
+  onTestFinished(() => locks.close());
+  return locks;
+}
+const messageOf = async (call: Promise<unknown>) => ((await rejection(call)) as Error).message;
+
+const WAITS: Record<string, (locks: Locks, name: string) => Promise<unknown>> = {
+  "in line": (locks, name) => locks.request(name, () => {}),
+  "by polling": (locks, name) => locks.request(name, { fair: false }, () => {}),
+  "with a limit": (locks, name) => locks.request(name, { limit: 2 }, () => {}),
+  "for a flight": (locks, name) => singleFlight(locks, name, { keep: "1m" }, () => {}),
+  "at a quorum": (_, name) => open(quorum([ioredis(redis)], { maxTtl: 0, timeout: "1m" })).request(name, () => {}),
+};
+
+test.each(Object.entries(WAITS))("a wait %s says if the key has no expiry, and only then", async (name, wait) => {
+  const locks = open(ioredis(redis));
+  onTestFinished(async () => void (await redis.del(prefix + name)));
+  await redis.set(prefix + name, "Ann");
+  expect(await messageOf(wait(locks, name))).toContain("has no expiry: perhaps data of your application");
+  expect(await redis.get(prefix + name)).toBe("Ann");
+  await redis.pexpire(prefix + name, 60_000);
+  expect(await messageOf(wait(locks, name))).not.toContain("expiry");
+});
+
+test.each(Object.entries(WAITS))("the timeout of a wait %s has its caller's frame", async (name, wait) => {
+  await open(ioredis(redis)).acquire(name);
+  async function theCaller(options: object): Promise<void> {
+    await wait(open(ioredis(redis), options), name);
+  }
+  for (const options of [{}, { waitUntil: () => {} }])
+    expect(await rejection(theCaller(options))).toMatchObject({
+      code: "TIMEOUT",
+      stack: expect.stringContaining("theCaller"),
+    });
+});
+
+test.each<[string, Send]>([
+  ["passes the list as the command's name", (args) => redis.call(`${args}`)],
+  ["drops the arguments", ([name = ""]) => redis.call(name)],
+  ["has lost its client", (args) => Object(redis).client.send(args)],
+  ["returns nothing", async () => {}],
+  ["gives Bun's client one list", () => Promise.reject(new Error("Arguments must be an array"))],
+])("a send function that %s is named as the cause", async (_, send) => {
+  expect(await messageOf(open(command(send), { commandTimeout: "1s" }).query("x"))).toContain(
+    "Check the function that command() got",
+  );
+});
+
+test.each([6000, 60_000])("fake timers that jump by %i ms over memory() are named as the cause", async (ms) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const message = messageOf(createLocks(memory()).tryAcquire("x"));
+  vi.advanceTimersByTime(ms);
+  expect(await message).toContain("move fake timers by their functions that end in Async");
+});
+
+test("a server that refuses TIME in scripts says so at once, and its callers have turns with fence: false", async () => {
+  const real = ioredis(redis);
+  // Redis refuses ROLE in scripts, in the same words.
+  const transport: Transport = {
+    ...real,
+    eval: (script, ...rest) => real.eval(script.replaceAll("'TIME'", "'ROLE'"), ...rest),
+  };
+  const locks = open(transport, { maxAttempts: Infinity, wait: "1h" });
+  expect(await messageOf(locks.acquire("time"))).toMatch(/refuse TIME in scripts.*fence: false/);
+  const unfenced = open(transport, { maxAttempts: Infinity, fence: false });
+  expect(await Promise.all([1, 2, 3].map((turn) => unfenced.request("time", () => turn)))).toEqual([1, 2, 3]);
+});
+
+test("a list of clients, as redlock takes it, is sent to their adapter", () => {
+  expect(() => createLocks([redis] as never)).toThrow(/ioredis\(client\).*holdfast\/quorum/);
+});
+
+test.each(["unsupported command 'subscribe'", "ERR unknown command 'subscribe'", "the connection was closed"])(
+  "a proxy without SUBSCRIBE is named as the cause: %s",
+  (words) => expect(Object(subscriptionError(new Error(words))).hint).toMatch(/proxy.*SUBSCRIBE.*wakeups: false/),
+);
+
+test("the connection for messages sends no CLIENT command, which would hide the error of a full server", async () => {
+  const duplicate = vi.spyOn(redis, "duplicate");
+  onTestFinished(() => duplicate.mockRestore());
+  (await ioredis(redis).wakeups?.listen("holdfast:causes", () => {}))?.();
+  expect(duplicate.mock.results[0]?.value.options).toMatchObject({
+    disableClientInfo: true,
+    maintNotifications: "disabled",
+  });
+});
+
+test("Valkey 9.1 adds a line of the script to its error, which the message leaves out", async () => {
+  const words = "WRONGTYPE Operation against a key holding the wrong kind of value";
+  const locks = open(command(() => Promise.reject(new Error(`${words} script: on @user_script:15.`))));
+  expect(await messageOf(locks.query("x"))).toContain(`${words}. Something else`);
+});

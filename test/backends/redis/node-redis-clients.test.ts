@@ -1,0 +1,119 @@
+import * as redis from "redis";
+import { createClient, createClientPool, createCluster, createSentinel, RESP_TYPES } from "redis";
+import { createClient as createClient4 } from "redis4";
+import { createClient as createClient5, createSentinel as createSentinel5, RESP_TYPES as RESP_TYPES5 } from "redis5";
+import { describe, expect, inject, test } from "vitest";
+import { nodeRedis } from "../../../adapters/node-redis.ts";
+import { createLocks, type Transport } from "../../../src/index.ts";
+import { startRedis } from "../../support/redis-server.ts";
+import { startSentinel } from "../../support/sentinel.ts";
+
+const url = inject("redisUrl");
+const prefix = `${inject("redisPrefix")}node-redis:`;
+
+let names = 0;
+
+/** A whole life of a lock, with somebody who waits for it. */
+async function works(transport: Transport): Promise<void> {
+  const locks = createLocks(transport, { prefix, fair: true, owner: "it" });
+  const name = `it:${names++}`;
+  const lease = await locks.acquire(name, { ttl: "1m" });
+  expect(await locks.tryAcquire(name)).toBeNull();
+  const next = locks.acquire(name, { wait: "1m" });
+  await lease.extend("2m");
+  expect(await locks.query(name)).toMatchObject({ held: true, holders: [{ owner: "it" }] });
+  expect(await lease.release()).toBe(true);
+  expect(await (await next).release()).toBe(true);
+  await locks.close();
+}
+
+test("a client that maps replies to Buffers for its own callers", async () => {
+  const six = {
+    url,
+    commandOptions: { typeMapping: { [RESP_TYPES.BLOB_STRING]: Buffer, [RESP_TYPES.NUMBER]: String } },
+  };
+  const five = { url, commandOptions: { typeMapping: { [RESP_TYPES5.BLOB_STRING]: Buffer } } };
+  const pool = createClientPool(six);
+  const plain = createClient({ url });
+  const clients = [createClient(six), createClient5(five), pool, plain];
+  for (const client of clients) await client.connect();
+  const mapped = plain.withTypeMapping(six.commandOptions.typeMapping);
+  for (const client of [...clients, mapped]) await works(nodeRedis(client));
+  for (const client of clients) client.destroy();
+});
+
+const SENTINELS = { "redis 5": createSentinel5 as unknown as typeof createSentinel, "redis 6": createSentinel };
+
+test.each(Object.entries(SENTINELS))(
+  "a client of Redis Sentinel, by %s; who waits is woken by a message",
+  async (_, create) => {
+    const master = await startRedis();
+    const sentinel = await startSentinel(master);
+    const sentinelRootNodes = [{ host: sentinel.host, port: sentinel.port }];
+    const client = await create({ name: "it", sentinelRootNodes })
+      .on("error", () => {})
+      .connect();
+    try {
+      const transport = nodeRedis(client);
+      await works(transport);
+      const heard: string[] = [];
+      const stop = await transport.wakeups?.listen("news", (message) => heard.push(message));
+      await client.publish("news", "first");
+      await expect.poll(() => heard).toEqual(["first"]);
+      stop?.(true);
+      const again = await transport.wakeups?.listen("news", (message) => heard.push(message));
+      await client.publish("news", "again");
+      await expect.poll(() => heard).toEqual(["first", "again"]);
+      again?.();
+      await client.publish("news", "second");
+      await works(transport);
+      expect(heard).toEqual(["first", "again"]);
+    } finally {
+      await client.close();
+      await Promise.all([master.stop(), sentinel.stop()]);
+    }
+  },
+);
+
+describe("what cannot work is refused when the adapter is made, with what to do:", () => {
+  const sentinel = { name: "it", sentinelRootNodes: [{ host: "127.0.0.1", port: 1 }] };
+  const keyPrefix = "staging:";
+  const method = () => {};
+
+  test.each([
+    ["legacyMode of redis 4", () => createClient4({ url, legacyMode: true })],
+    ["legacy() of redis 5", () => createClient5({ url }).legacy()],
+    ["legacy() of redis 6", () => createClient({ url }).legacy()],
+    ["one like redis 3's", () => ({ sendCommand: method, send_command: method, multi: method })],
+  ])("callbacks, by %s", (_, make) => {
+    expect(() => nodeRedis(make() as never)).toThrow(/callbacks.* redis 4 or later, without legacyMode/);
+  });
+
+  test("its client of promises is taken", async () => {
+    const client = createClient4({ url, legacyMode: true });
+    await client.connect();
+    await works(nodeRedis(client.v4 as never));
+    await client.disconnect();
+  });
+
+  test.each([
+    ["client", () => createClient({ url, keyPrefix })],
+    ["pool", () => createClientPool({ url, keyPrefix })],
+    ["cluster", () => createCluster({ rootNodes: [{ url }], keyPrefix })],
+    ["sentinel", () => createSentinel({ ...sentinel, keyPrefix })],
+  ])("the keyPrefix of a %s, which would not be before the keys of a lock", (_, make) => {
+    expect(() => nodeRedis(make() as never)).toThrow(/has a keyPrefix.* option prefix/);
+  });
+
+  test.each([
+    ["createMultiDbClient", { url }],
+    ["createMultiDbClientPool", { url }],
+    ["createMultiDbCluster", { rootNodes: [{ url }] }],
+    ["createMultiDbSentinel", sentinel],
+  ])("%s: two independent servers would grant the same lock", (name, options) => {
+    // Their types are more than the compiler can take.
+    const makers = redis as unknown as Record<string, (options: object) => { client: never }>;
+    const made = makers[name]?.({ databases: [{ weight: 1, options }] });
+    expect(() => nodeRedis(made?.client as never)).toThrow(/two callers could hold one.* quorum\(\)/);
+  });
+});

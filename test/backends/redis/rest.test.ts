@@ -1,0 +1,14 @@
+import { describe } from "vitest";
+import { REST } from "../../support/clients.ts";
+import { conforms } from "../../support/conformance.ts";
+import { SHORT_SUITE } from "../../support/short-suite.ts";
+import { overRest } from "./over-rest.ts";
+
+for (const [name, speak] of Object.entries(REST))
+  describe.concurrent(name, () => conforms(overRest(speak), name === "REST" ? {} : { only: SHORT_SUITE }));
+
+// A server of the same protocol that is not Upstash's: no DELEX, no flag that lets scripts run side by side.
+describe.concurrent("REST, another server", () =>
+  conforms(overRest(REST.REST, { delex: false, keyLocking: "refuse" }), {
+    only: /^(port|basics|release|replays|keys):/,
+  }));

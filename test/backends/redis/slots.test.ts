@@ -1,0 +1,25 @@
+import { afterAll, expect, inject, test } from "vitest";
+import { slotOf } from "../../../adapters/support/slot.ts";
+import { respClient } from "../../support/resp.ts";
+import { virtualClock } from "../../support/virtual-clock.ts";
+
+const AUXILIARY = ["fence.7t5:", "queue.b0v5:", "result.qdb:", "shared.nla:"];
+const PARTS = ["{", "}", "{}", "{a}", "a", "lock:", "}{", "é", "🔒", " ", "\n", "\0", ":", "user", "*", "0"];
+
+const [node] = inject("clusterNodes");
+const cluster = respClient(`redis://${node?.host}:${node?.port}`);
+afterAll(() => cluster.close());
+
+const keySlots = (keys: string[]) => cluster.sendAll(keys.map((key) => ["CLUSTER", "KEYSLOT", key]));
+
+test("the keys beside a lock are in the slot of its own, whatever its braces", async () => {
+  const { random } = virtualClock();
+  const part = () => PARTS[Math.floor(random() * PARTS.length)];
+  const keys = Array.from({ length: 1000 }, () => Array.from({ length: 1 + Math.floor(random() * 8) }, part).join(""));
+  const alone = await keySlots(keys);
+  expect(keys.map(slotOf)).toEqual(alone);
+  for (const prefix of AUXILIARY) expect(await keySlots(keys.map((key) => prefix + key)), prefix).toEqual(alone);
+  // The check can fail: a hash tag around the key changes the slot of many of them.
+  const tagged = await keySlots(keys.map((key) => `{${key}}:fence`));
+  expect(alone.filter((slot, index) => slot !== tagged[index]).length).toBeGreaterThan(250);
+});

@@ -1,0 +1,14 @@
+import { expect, test } from "vitest";
+import { databaseSuite } from "../../../bench/database/suite.ts";
+
+test("each work over a database runs at both distances, with fsync, and nobody fails", async () => {
+  const titles: string[] = [];
+  const stage = { progress() {}, scale: 1, only: "", quick: true, peers: false };
+  for await (const { title, notes, rows } of databaseSuite.run(stage)) {
+    titles.push(title);
+    expect(notes.join("\n")).toContain("fsync on");
+    expect(notes.join("\n")).not.toContain("failed");
+    for (const [name, time = ""] of rows) expect(Number.parseFloat(time), `${title}: ${name}`).toBeGreaterThan(0);
+  }
+  expect(titles).toHaveLength(6);
+});

@@ -1,0 +1,104 @@
+import { describe, expect, test } from "vitest";
+import { passageOf, type Take } from "../../../bench/crowd/takes.ts";
+import { FENCED, nameOf, ONE_ROUND, REFERENCE, TWO_ROUNDS, UNFENCED } from "../../../bench/quorum/names.ts";
+import { SCENARIOS } from "../../../bench/quorum/scenario.ts";
+import { sectionOf } from "../../../bench/quorum/section.ts";
+import { interleave, known, type Played, series } from "../../../bench/support/interleave.ts";
+import { drawTargets, drawVerdict } from "../../../bench/support/report.ts";
+import {
+  differences,
+  median,
+  medianDeviation,
+  quantile,
+  ratios,
+  whenFulfilled,
+} from "../../../bench/support/statistics.ts";
+import type { Section } from "../../../bench/support/suite.ts";
+
+describe("the figures of many turns", () => {
+  test("median, quantile and deviation; one turn that took for ever moves none of them", () => {
+    expect([median([5, 1, 3]), median([4, 1, 3, 2]), median([1, 2, Number.POSITIVE_INFINITY])]).toEqual([3, 2.5, 2]);
+    expect([quantile([10, 20, 30, 40, 50], 0.25), quantile([10, 20], 0.25)]).toEqual([20, 12.5]);
+    expect(medianDeviation([1, 2, 3, 4, 1e9])).toBe(1);
+    expect(median([])).toBeNaN();
+  });
+
+  test("two are compared round by round, without those in which either failed", () => {
+    expect(ratios([2, 9, 8], [1, 3, 4])).toEqual([2, 3, 2]);
+    expect(differences([2, 9, 8], [1, 3, 4])).toEqual([1, 6, 4]);
+    expect(ratios([2, undefined, 8], [1, 3])).toEqual([2]);
+  });
+
+  test("the majority's slowest reply is the k-th good one, whoever sends it", async () => {
+    const bad = () => Promise.reject(new Error("no"));
+    expect(await whenFulfilled([bad(), Promise.resolve(), Promise.resolve(), new Promise(() => {})], 2, () => 5)).toBe(
+      5,
+    );
+    await expect(whenFulfilled([bad(), bad(), new Promise(() => {})], 2)).rejects.toThrow("no");
+  });
+});
+
+test("everyone has one turn in every round; the warm-up and turns that fail have no figure", async () => {
+  const order: string[] = [];
+  const contestant = (name: string, fails = 0) => ({
+    name,
+    async turn() {
+      if (order.push(name) && order.filter((one) => one === name).length === fails) throw new Error("not now");
+      return { ms: 1 };
+    },
+  });
+  const played = await interleave([contestant("a"), contestant("b"), contestant("unlucky", 5)], {
+    rounds: 20,
+    warmUp: 3,
+  });
+  const rounds = Array.from({ length: 23 }, (_, round) => order.slice(round * 3, round * 3 + 3));
+  for (const round of rounds) expect([...round].sort()).toEqual(["a", "b", "unlucky"]);
+  expect(new Set(rounds.map(String)).size).toBe(6);
+  expect(known(series(played.get("a"), "ms"))).toHaveLength(20);
+  expect(known(series(played.get("unlucky"), "ms"))).toHaveLength(19);
+  expect(played.get("unlucky")).toMatchObject({ failures: 1, firstFailure: "not now" });
+});
+
+test("a crowd is judged by the time of all over the time in which the lock was held, and by who held at once", () => {
+  // Three who all asked at 100, and then had the lock for 10 ms each, 2 and 4 ms apart.
+  const takes: Take[] = [
+    [100, 126, 136],
+    [100, 100, 110],
+    [100, 112, 122],
+  ];
+  const times = { hold: 10, gap: 3, median: 12, longest: 26 };
+  expect(passageOf(takes)).toEqual({
+    acquisitions: 3,
+    stretch: 36 / 30,
+    ...times,
+    passed: 2,
+    overlaps: 0,
+  });
+  expect(passageOf([...takes, [100, 101, 130]]).overlaps).toBe(3);
+});
+
+test("a quorum is compared with its replies, with the same requests sent raw, and with itself while one hangs", () => {
+  const always = (ms: number, slowest = 0): Played => ({
+    rounds: Array.from({ length: 4 }, () => ({ acquire: ms, release: 1, ...(slowest && { slowest }) })),
+    failures: 0,
+  });
+  const played = new Map([
+    [REFERENCE, always(10)],
+    [ONE_ROUND, always(20)],
+    [TWO_ROUNDS, always(40)],
+    [UNFENCED, always(22, 20)],
+    [nameOf(UNFENCED, true), always(22)],
+    [FENCED, always(50, 40)],
+    [nameOf(FENCED, true), always(60)],
+  ]);
+  const names = [REFERENCE, ONE_ROUND, TWO_ROUNDS, UNFENCED, FENCED];
+  const { targets } = sectionOf(SCENARIOS[0]!, names, [1, 2, 3], played, new Map());
+  expect(targets.map(({ measured }) => measured)).toEqual([1.1, 1.25, 1.1, 1.25, 1, 1.2]);
+});
+
+test("a target without a figure is not met", () => {
+  const targets = [1.1, 1.3, Number.NaN].map((measured) => ({ what: "total", limit: 1.2, measured }));
+  const suites = [{ suite: "quorum", sections: [{ title: "3 servers", targets } as unknown as Section] }];
+  expect(drawVerdict(suites)).toBe("1 of 3 targets met, 1 not measured");
+  expect(drawTargets(suites).match(/ met | MISSED | not measured /g)).toEqual([" met ", " MISSED ", " not measured "]);
+});

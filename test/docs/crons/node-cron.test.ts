@@ -1,0 +1,50 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { startRedis } from "../../support/redis-server.ts";
+import { NODE, start } from "../examples/support/run.ts";
+import { blocksOf, read, root } from "../markdown.ts";
+import { NODE_CRON } from "../type-check.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "holdfast-node-cron-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const from = (file: string) => JSON.stringify(pathToFileURL(join(root, file)).href);
+const PRELUDE = `
+import { Redis } from ${JSON.stringify(import.meta.resolve("ioredis"))};
+import { createLocks } from ${from("src/index.ts")};
+import { ioredis } from ${from("adapters/ioredis.ts")};
+
+const locks = createLocks(ioredis(new Redis(process.env.REDIS_URL)));
+const sendReport = ({ date }) => console.log("ran", date.toISOString());
+process.on("SIGTERM", () => process.exit());
+`;
+
+test("by the page's run coordinator three instances of node-cron run each tick once", { timeout: 60_000 }, async () => {
+  const blocks = blocksOf({ path: "", text: read("docs/crons.md") });
+  const recipe = blocks.find(({ code }) => code.includes("setRunCoordinator"))?.code ?? "";
+  expect(recipe).toContain('"* * * * *"');
+  const program = PRELUDE + recipe.replace('"node-cron"', JSON.stringify(pathToFileURL(NODE_CRON).href));
+  // Each second instead of each minute, and each instance says which ticks it has left to others.
+  writeFileSync(
+    join(folder, "instance.mts"),
+    `${program.replace('cron.schedule("* * * * *"', 'const task = cron.schedule("* * * * * *"')}
+task.on("execution:skipped", ({ date, reason }) => console.log(reason, date.toISOString()));`,
+  );
+  const redis = await startRedis();
+  onTestFinished(() => redis.stop());
+  const fleet = [1, 2, 3].map(() => start(folder, [NODE, "instance.mts"], { REDIS_URL: redis.url }));
+  /** What became of each tick that all three have had, by its time. */
+  const ticks = () => {
+    const by = new Map<string, string[]>();
+    for (const [, how = "", tick = ""] of fleet.flatMap((one) => [...one.printed().matchAll(/^(\S+) (\S+Z)$/gm)]))
+      by.set(tick, [...(by.get(tick) ?? []), how].sort());
+    return [...by.values()].filter((all) => all.length === fleet.length);
+  };
+  await expect.poll(() => ticks().length, { timeout: 50_000 }).toBeGreaterThan(2);
+  expect(new Set(ticks().map(String))).toEqual(new Set(["not-elected,not-elected,ran"]));
+  for (const one of fleet) one.kill("SIGTERM");
+  await Promise.all(fleet.map(({ ended }) => ended));
+});

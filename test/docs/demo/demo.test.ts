@@ -1,0 +1,89 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { fileURLToPath } from "node:url";
+import { expect, inject, onTestFinished, test } from "vitest";
+import { judge } from "../../../demo/history.ts";
+import { startRedis } from "../../support/redis-server.ts";
+import { respClient, text } from "../../support/resp.ts";
+import { startRestServer } from "../../support/rest-server.ts";
+
+const MAIN = fileURLToPath(new URL("../../../demo/main.ts", import.meta.url));
+
+/** As `npm run demo` does it. Variables of whoever runs the tests do not reach it. */
+function start(args: string[], env: Record<string, string> = {}) {
+  const clean = Object.entries(process.env).filter(([key]) => !/REDIS|NODE_OPTIONS|VITEST|COLOR/.test(key));
+  const child = spawn(process.execPath, [MAIN, ...args], { env: { ...Object.fromEntries(clean), ...env } });
+  const ended = Promise.all([once(child, "close"), child.stdout.toArray(), child.stderr.toArray()]);
+  const run = ended.then(([[code], out, err]) => ({ code, out: out.join(""), err: err.join("") }));
+  return { child, run };
+}
+
+/** What every run has to show, whatever the wire: one dies, one is stopped, and nobody holds what another holds. */
+function expectTheStory({ code, out, err }: Awaited<ReturnType<typeof start>["run"]>): void {
+  expect({ code, err }).toEqual({ code: 0, err: "" });
+  const lines = out.trimEnd().split("\n");
+  const [, grants, refused] =
+    /^(\d+) times granted, never to two at once; (\d+) late writes? refused\.$/.exec(lines.at(-1) ?? "") ?? [];
+  // Four finish, one crashes, one loses its first lease.
+  expect(Number(grants)).toBeGreaterThanOrEqual(6);
+  expect(Number(refused)).toBeGreaterThanOrEqual(1);
+  const row = (pattern: RegExp) => lines.filter((line) => pattern.test(line));
+  expect(row(/^\w+ .*#\d█*✗▒*$/)).toHaveLength(1);
+  expect(row(/^\w+ .*⏸▒+.*⊘/)).toHaveLength(1);
+  const fences = [...out.matchAll(/^#\d+ {2}(\d{16}) {2}\w+$/gm)].map(([, fence]) => Number(fence));
+  expect(fences).toHaveLength(Number(grants));
+  expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+}
+
+test.each(["memory", "TCP", "REST"])("in %s: one crashes, one freezes, nothing overlaps", async (wire) => {
+  if (wire === "memory") return expectTheStory(await start([]).run);
+  const name = `--name=${inject("redisPrefix")}demo-${wire}`;
+  if (wire === "TCP") return expectTheStory(await start(["--redis", inject("redisUrl"), name]).run);
+  const rest = await startRestServer({ redisUrl: inject("redisUrl") });
+  onTestFinished(() => rest.close());
+  const env = { UPSTASH_REDIS_REST_URL: rest.url, UPSTASH_REDIS_REST_TOKEN: rest.token };
+  expectTheStory(await start(["--upstash", name], env).run);
+  const refused = await start(["--upstash"], { ...env, UPSTASH_REDIS_REST_TOKEN: "secret" }).run;
+  expect(refused).toMatchObject({ code: 1, out: "", err: expect.stringMatching(/^Upstash at \S+ .*HTTP 401/) });
+  expect(refused.err).not.toContain("secret");
+});
+
+test("who is let in before the deadline of another is counted as an overlap", () => {
+  const granted = (at: number, who: string, fence: number) =>
+    ({ type: "granted", at, who, fence, until: at + 300 }) as const;
+  const after = (at: number) =>
+    judge([granted(0, "ada", 10), { type: "killed", at: 100, who: "ada" }, granted(at, "ben", 11)]);
+  expect([after(290).overlaps, after(310).overlaps]).toEqual([1, 0]);
+  expect(judge([granted(0, "ada", 11), granted(400, "ben", 10)]).ordered).toBe(false);
+});
+
+test("an interrupted demo takes its processes with it", async () => {
+  const redis = await startRedis();
+  const client = respClient(redis.url);
+  const connections = async () => text(await client.send("CLIENT", "LIST")).match(/^id=/gm)?.length;
+  try {
+    const { child, run } = start(["--redis", redis.url]);
+    await expect.poll(connections, { timeout: 90_000 }).toBeGreaterThan(5);
+    child.kill("SIGTERM");
+    expect(await run).toMatchObject({ code: 143, err: "" });
+    await expect.poll(connections, { timeout: 90_000 }).toBe(1);
+  } finally {
+    client.close();
+    await redis.stop();
+  }
+});
+
+test("what cannot run says why", async () => {
+  const [away, unknown] = await Promise.all([
+    start(["--redis"], { REDIS_URL: "redis://:secret@127.0.0.1:1" }).run,
+    start(["--bogus"]).run,
+  ]);
+  const refused = "Redis at 127.0.0.1:1 does not answer: connect ECONNREFUSED 127.0.0.1:1\n";
+  expect(away).toEqual({ code: 1, out: "", err: refused });
+  expect(unknown).toMatchObject({
+    code: 2,
+    out: "",
+    err: expect.stringMatching(/^There is no option --bogus\.\n[\s\S]*\nusage: /),
+  });
+});

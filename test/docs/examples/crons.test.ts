@@ -1,0 +1,201 @@
+// Crons in every instance: each tick is run once, whoever is late, killed, or called twice.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Redis } from "ioredis";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { type RespClient, text } from "../../support/resp.ts";
+import { countCommands } from "../../support/rest-server.ts";
+import { deployed } from "./support/deployed.ts";
+import { outside } from "./support/outside.ts";
+import { BUN, CLOCK_AHEAD, NODE, start } from "./support/run.ts";
+import { stated } from "./support/stated.ts";
+import { startWorker } from "./support/worker.ts";
+
+/** What is left of each key becomes less by so many milliseconds: to a Redis the passing of time is nothing else. */
+async function later(redis: RespClient, ms: number): Promise<void> {
+  const script = `
+    for _, key in ipairs(redis.call('KEYS', '*')) do
+      local left = redis.call('PTTL', key)
+      if left >= 0 then redis.call('PEXPIRE', key, left - ARGV[1]) end
+    end`;
+  const reply = await redis.send("EVAL", script, "0", String(ms));
+  if (reply instanceof Error) throw reply;
+}
+
+const SECOND = 1000;
+const MINUTE = 60 * SECOND;
+const HOUR = 60 * MINUTE;
+
+describe("bun-cron", () => {
+  const app = deployed("bun-cron");
+  const TAKEN = { code: 0, printed: "another host has this tick\n" };
+  const tick = (job: string, chat: string) =>
+    start(app.folder, [BUN, "run", "cron.ts"], { REDIS_URL: app.redisUrl, CHAT_WEBHOOK_URL: chat, JOB: job });
+
+  test("of the hosts that tick in one minute one does the work; the next minute is another's", async () => {
+    const chat = await outside(() => ({ body: "" }));
+    await app.redis.send("SET", "visits:digest", "42");
+    const ends = await Promise.all([1, 2, 3].map(() => tick("digest", chat.url).ended));
+    const said = ends.map(({ printed }) => printed).sort();
+    expect(said).toEqual([TAKEN.printed, TAKEN.printed, "sent the digest of 42 visits\n"]);
+
+    await later(app.redis, 30 * SECOND);
+    const late = await countCommands(app.redis, () => tick("digest", chat.url).ended);
+    expect(late).toMatchObject({ result: TAKEN, commands: stated("bun-cron", "a host that finds the tick taken") });
+    await later(app.redis, 30 * SECOND);
+    const next = await countCommands(app.redis, () => tick("digest", chat.url).ended);
+    expect(next).toMatchObject({
+      result: { code: 0, printed: "sent the digest of 0 visits\n" },
+      commands: stated("bun-cron", "the host that does the work"),
+    });
+    expect(chat.calls).toHaveLength(2);
+  });
+
+  test("a job that fails, is killed or is stopped keeps its tick: the next host does not send it again", async () => {
+    const chat = await outside(({ body }) => (chat.calls.length === 1 ? { status: 500, body } : new Promise(() => {})));
+    expect(await tick("fails", chat.url).ended).toMatchObject({ code: 1 });
+    expect(await tick("fails", chat.url).ended).toMatchObject(TAKEN);
+    for (const signal of ["SIGKILL", "SIGTERM"] as const) {
+      const before = chat.calls.length;
+      const running = tick(signal, chat.url);
+      await chat.called(before + 1);
+      running.kill(signal);
+      expect(await running.ended).toMatchObject(signal === "SIGTERM" ? { code: 1 } : { signal });
+      expect(await tick(signal, chat.url).ended).toMatchObject(TAKEN);
+    }
+  });
+});
+
+/** Who asked for a lock, as its Redis sees it. */
+interface Asked {
+  /** The process ids at the end of the labels, by the name that they asked for, in the order of the first question. */
+  by: Map<string, Set<number>>;
+  /** Resolves when a command has been run whose first words are these; to all of its words. */
+  runs(...words: (string | RegExp)[]): Promise<string[]>;
+}
+
+/** Watches who asks for names with this prefix. Nothing is asked before it resolves. */
+async function asked(url: string, prefix: string): Promise<Asked> {
+  const client = new Redis(url);
+  const monitor = await client.monitor();
+  onTestFinished(() => {
+    monitor.disconnect();
+    client.disconnect();
+  });
+  const by = new Map<string, Set<number>>();
+  monitor.on("monitor", (_time: string, [command = "", , count, key = "", ...more]: string[]) => {
+    if (!/^eval/i.test(command) || !key.startsWith(prefix)) return;
+    const name = key.slice(prefix.length);
+    const pids = by.get(name) ?? new Set();
+    const token = more[Number(count) - 1] ?? "";
+    by.set(name, pids.add(Number(/:(\d+)$/.exec(token)?.[1])));
+  });
+  return {
+    by,
+    runs: (...words) =>
+      new Promise((resolve) => {
+        const look = (_time: string, args: string[]) => {
+          if (!words.every((word, at) => new RegExp(word, "i").test(args[at] ?? ""))) return;
+          monitor.off("monitor", look);
+          resolve(args);
+        };
+        monitor.on("monitor", look);
+      }),
+  };
+}
+
+describe("node-scheduler", () => {
+  const app = deployed("node-scheduler");
+  const EVERY = 2500;
+
+  test("instances whose clocks are apart make the report of each tick once, though one is killed at it", async () => {
+    const { by, runs } = await asked(app.redisUrl, "lock:cron:report:");
+    // Apart by less than half of the time between two ticks, as the README has it.
+    const fleet = [900, -300, -900].map((ahead) =>
+      start(app.folder, [NODE, "--import", CLOCK_AHEAD, "main.ts"], {
+        REDIS_URL: app.redisUrl,
+        EVERY_MS: String(EVERY),
+        CLOCK_AHEAD_MS: String(ahead),
+      }),
+    );
+    /** The ticks that all of these have asked for, each by its own clock. */
+    const ticksOf = (all: typeof fleet, after = 0) =>
+      [...by]
+        .filter(([name, pids]) => Date.parse(name) > after && all.every(({ pid }) => pids.has(pid)))
+        .map(([name]) => Date.parse(name));
+    await vi.waitUntil(() => ticksOf(fleet).length > 0, { timeout: 50_000 });
+    const [, report = ""] = await runs("incr", /^report:/);
+    const tick = report.slice("report:".length);
+    const holder = text(await app.redis.send("GET", `lock:cron:report:${tick}`));
+    const killed = fleet.find(({ pid }) => holder.endsWith(`:${pid}`));
+    killed?.kill("SIGKILL");
+    expect(await killed?.ended).toMatchObject({ signal: "SIGKILL" });
+
+    const others = fleet.filter((each) => each !== killed);
+    await vi.waitUntil(() => ticksOf(others, Date.parse(tick)).length >= 2, { timeout: 50_000 });
+    const ticks = [Date.parse(tick), ...ticksOf(others, Date.parse(tick))];
+    for (const each of others) each.kill("SIGTERM");
+    for (const each of others) expect(await each.ended).toMatchObject({ code: 0, signal: null });
+    const made = (at: number) => app.redis.send("GET", `report:${new Date(at).toISOString()}`).then(text);
+    expect(await Promise.all(ticks.map(made))).toEqual(ticks.map(() => "1"));
+  });
+});
+
+describe("cloudflare-cron", () => {
+  const app = deployed("cloudflare-cron");
+  const at = (minute: number) => new Date(Date.UTC(2026, 10, 1, 0, minute));
+
+  test("deliveries of a tick come again for an hour, those of later ticks between them: each is run once", async () => {
+    const chat = await outside(({ body }) => ({ status: body.includes(at(90).toISOString()) ? 500 : 200, body: "" }));
+    const env = { ...app.upstash, CHAT_WEBHOOK_URL: chat.url };
+    const entry = join(app.folder, "src/index.ts");
+    const workers = await Promise.all([startWorker(entry, env), startWorker(entry, env)]);
+    const deliver = (to: number, minute: number) => workers[to]?.scheduled(at(minute));
+
+    expect(await Promise.all([deliver(0, 0), deliver(1, 0), deliver(0, 0)])).toEqual(["ok", "ok", "ok"]);
+    for (const minute of [20, 40]) {
+      const first = await app.rest.countBilled(async () => deliver(0, minute));
+      expect(first.billed).toBe(stated("cloudflare-cron", "the delivery that does the work"));
+      const again = await app.rest.countBilled(async () => deliver(1, minute));
+      expect(again.billed).toBe(stated("cloudflare-cron", "another delivery of the tick"));
+      expect(await deliver(1, 0)).toBe("ok");
+      await later(app.redis, 20 * MINUTE);
+    }
+    expect([await deliver(0, 90), await deliver(0, 90), await deliver(1, 90)]).toEqual(["exception", "ok", "ok"]);
+    const sent = [0, 20, 40, 90].map((minute) => JSON.stringify({ text: `The digest of ${at(minute).toISOString()}` }));
+    expect(chat.calls.map(({ body }) => body)).toEqual(sent);
+  });
+});
+
+describe("vercel-cron", () => {
+  const app = deployed("vercel-cron");
+  const SENT = [200, "Sent\n"];
+  const HAS_BEEN = [200, "This tick has been run\n"];
+
+  test("calls of a tick come together, or half a day apart: one sends, and the next day's sends again", async () => {
+    const { crons } = JSON.parse(readFileSync(join(app.folder, "vercel.json"), "utf8"));
+    expect(crons).toEqual([{ path: "/api/digest", schedule: "0 8 * * *" }]);
+    // As Vercel does it: with a Request, in a process of its own.
+    const url = "https://x.vercel.app/api/digest";
+    writeFileSync(
+      join(app.folder, "call.ts"),
+      `import { GET } from "./api/digest.ts";
+const answer = await GET(new Request("${url}", { headers: { authorization: process.argv[2] } }));
+console.log(JSON.stringify([answer.status, await answer.text()]));`,
+    );
+    const chat = await outside(() => ({ body: "" }));
+    const env = { ...app.upstash, CRON_SECRET: "secret", CHAT_WEBHOOK_URL: chat.url };
+    const call = async (secret = "secret") =>
+      JSON.parse((await start(app.folder, [NODE, "call.ts", `Bearer ${secret}`], env).ended).printed);
+
+    expect(await call("guess")).toEqual([401, "Unauthorized\n"]);
+    expect((await Promise.all([call(), call()])).sort()).toEqual([SENT, HAS_BEEN]);
+    await later(app.redis, 11 * HOUR);
+    const again = await app.rest.countBilled(() => call());
+    expect(again).toEqual({ result: HAS_BEEN, billed: stated("vercel-cron", "another call of the tick") });
+    await later(app.redis, 13 * HOUR);
+    const next = await app.rest.countBilled(() => call());
+    expect(next).toEqual({ result: SENT, billed: stated("vercel-cron", "the call that does the work") });
+    expect(chat.calls).toHaveLength(2);
+  });
+});

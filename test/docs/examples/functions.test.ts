@@ -1,0 +1,159 @@
+// What runs at the edge: a Worker that charges an order once, and a route of Next.js that has a summary written once.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { build } from "esbuild";
+import { describe, expect, test, vi } from "vitest";
+import { latch } from "../../support/fault-plan.ts";
+import { deployed } from "./support/deployed.ts";
+import { outside } from "./support/outside.ts";
+import { NODE, start } from "./support/run.ts";
+import { stated } from "./support/stated.ts";
+import { startSite } from "./support/worker.ts";
+
+describe("cloudflare-worker", () => {
+  const app = deployed("cloudflare-worker");
+
+  /** The Worker before a payment provider that knows idempotency keys. */
+  async function started(answer: () => Promise<void> = async () => {}) {
+    const provider = await outside(async ({ headers }) => {
+      await answer();
+      return { body: JSON.stringify({ receipt: `receipt of ${headers["idempotency-key"]}` }) };
+    });
+    const { url } = await startSite({ ...app.upstash, PAYMENTS_URL: provider.url });
+    const charge = async (order: string, signal?: AbortSignal) => {
+      const response = await fetch(new URL(`/orders/${order}/charge`, url), { method: "POST", signal });
+      return { status: response.status, ...((await response.json()) as { receipt?: string }) };
+    };
+    return { charge, provider };
+  }
+
+  test("clients that charge one order at once move the money once; Redis out of reach moves none", async () => {
+    const { charge, provider } = await started();
+    const paid = { status: 200, receipt: "receipt of order-crowd" };
+    const answers = await Promise.all(Array.from({ length: 5 }, () => charge("crowd")));
+    expect(answers).toContainEqual(paid);
+    // Whoever is not served in time is told to come back.
+    for (const answer of answers) if (answer.status !== 409) expect(answer).toEqual(paid);
+    expect(provider.calls).toHaveLength(1);
+
+    const first = await app.rest.countBilled(() => charge("counted"));
+    expect(first.billed).toBe(stated("cloudflare-worker", "an order charged for the first time"));
+    const again = await app.rest.countBilled(() => charge("counted"));
+    expect(again).toEqual({ result: first.result, billed: 0 });
+
+    app.rest.faults.next("unauthorized");
+    expect((await charge("outage")).status).toBe(503);
+    expect(provider.calls).toHaveLength(2);
+  });
+
+  test("a client that goes away does not cut its charge in two; who lost the lock does not overwrite the next one's", async () => {
+    const { opened, open: letGo } = latch();
+    const { charge, provider } = await started(() => opened);
+    const leaving = new AbortController();
+    const gone = charge("left", leaving.signal).catch(({ name }: Error) => name);
+    const first = charge("lost");
+    await provider.called(2);
+    leaving.abort();
+    expect(await gone).toBe("AbortError");
+    // As a failover does that loses the key.
+    await app.redis.send("DEL", "lock:order:lost");
+    const second = charge("lost");
+    await provider.called(3);
+    letGo();
+    expect((await first).status).toBeGreaterThanOrEqual(409);
+    expect(await second).toEqual({ status: 200, receipt: "receipt of order-lost" });
+    await vi.waitUntil(async () => (await app.redis.send("EXISTS", "lock:order:left")) === 0, { timeout: 30_000 });
+    expect(await charge("left")).toMatchObject({ status: 200 });
+    expect(provider.calls).toHaveLength(3);
+  });
+
+  test("a wait in vain costs at most as many commands as the README says", async () => {
+    const { charge } = await started();
+    await app.redis.send("SET", "lock:order:busy", "somebody else", "PX", "60000");
+    const busy = await app.rest.countBilled(async () => {
+      const answer = await charge("busy");
+      // In the background the token of the wait is given back: by DELEX, and by the script when that found nothing.
+      await vi.waitUntil(
+        () => {
+          const sent = app.rest.requests.filter(({ command }) => command.includes("lock:order:busy"));
+          const from = sent.findIndex(({ command }) => command[0] === "DELEX");
+          return from >= 0 && sent.slice(from).filter(({ executed }) => executed).length === 2;
+        },
+        { timeout: 30_000 },
+      );
+      return answer;
+    });
+    expect(busy.result.status).toBe(409);
+    const readme = readFileSync(join(app.folder, "README.md"), "utf8");
+    expect(busy.billed).toBeLessThanOrEqual(
+      Number(/^\| an order that another holds.* at most (\d+) \|$/m.exec(readme)?.[1]),
+    );
+  });
+
+  test("with nothing configured its locks are Durable Objects, and money moves once, too", async () => {
+    const provider = await outside(({ headers }) => ({
+      body: JSON.stringify({ receipt: `receipt of ${headers["idempotency-key"]}` }),
+    }));
+    const { url } = await startSite({ PAYMENTS_URL: provider.url });
+    const charge = () =>
+      fetch(new URL("/orders/7/charge", url), { method: "POST" }).then((response) => response.json());
+    const answers = await Promise.all([charge(), charge(), charge()]);
+    for (const answer of answers) expect(answer).toEqual({ receipt: "receipt of order-7" });
+    expect(provider.calls).toHaveLength(1);
+  });
+});
+
+describe("vercel-edge-next", () => {
+  const app = deployed("vercel-edge-next");
+
+  test("requests at once, to instances apart, have the summary written once, at the stated cost", async () => {
+    const summarizer = await outside(({ path }) => ({ body: `summary of ${path}` }));
+    // Next.js itself builds and serves the example in next.long.test.ts.
+    writeFileSync(join(app.folder, "after.js"), "export const after = () => {};");
+    await build({
+      entryPoints: [join(app.folder, "app/api/articles/[id]/summary/route.ts")],
+      alias: { "next/server": join(app.folder, "after.js") },
+      outfile: join(app.folder, "route.mjs"),
+      bundle: true,
+      format: "esm",
+      platform: "node",
+    });
+    writeFileSync(
+      join(app.folder, "call.mjs"),
+      `import { POST } from "./route.mjs";
+const answer = await POST(undefined, { params: Promise.resolve({ id: process.argv[2] }) });
+console.log(JSON.stringify(await answer.json()));`,
+    );
+    const env = { ...app.upstash, SUMMARIZER_URL: summarizer.url };
+    const call = async (id: string) => JSON.parse((await start(app.folder, [NODE, "call.mjs", id], env).ended).printed);
+
+    const answers = await Promise.all([call("1"), call("1"), call("1")]);
+    expect(answers.map(({ made }) => made).sort()).toEqual([false, false, true]);
+    for (const { summary } of answers) expect(summary).toBe("summary of /1");
+    expect(summarizer.calls).toHaveLength(1);
+    const cost = (label: string) => stated("vercel-edge-next", label);
+    const cold = await app.rest.countBilled(() => call("2"));
+    expect(cold).toMatchObject({ result: { made: true }, billed: cost("a request that writes the summary") });
+    const warm = await app.rest.countBilled(() => call("2"));
+    expect(warm).toMatchObject({ result: { made: false }, billed: cost("a request that finds it written") });
+
+    // Who finds the lock taken, and the summary written when it gets it.
+    await app.redis.send("SET", "lock:summary:3", "another's", "PX", "60000");
+    const polls = () =>
+      app.rest.requests.filter(({ command: [name, , , key] }) => name === "EVAL" && key === "lock:summary:3").length;
+    const waited = await app.rest.countBilled(async () => {
+      const answer = call("3");
+      await vi.waitUntil(() => polls() >= 2, { timeout: 30_000 });
+      await app.redis.send("SET", "summary:3", "written");
+      await app.redis.send("DEL", "lock:summary:3");
+      return answer;
+    });
+    expect(waited.result).toEqual({ summary: "written", made: false });
+    expect(waited.billed - ["SET", "DEL"].length).toBe(
+      cost("the first poll of a request that waits") +
+        (polls() - 2) * cost("each other poll") +
+        cost("its turn, when it finds the summary written") +
+        cost("a request that finds it written"),
+    );
+  });
+});

@@ -1,0 +1,66 @@
+// Replicas over one PostgreSQL: one of them migrates, and an invoice is paid once.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Client } from "pg";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { type PostgresServer, startPostgres } from "../../support/postgres.ts";
+import { install } from "./support/deployed.ts";
+import { NODE, type Service, serve } from "./support/run.ts";
+
+const PATIENT = { timeout: 60_000 };
+
+let folder: string;
+let server: PostgresServer;
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), "holdfast-replicas-"));
+  install("postgres-migrations", folder);
+  server = await startPostgres();
+});
+afterAll(async () => {
+  await server?.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+const replica = (ttl = "30s") => serve(folder, [NODE, "main.ts"], { DATABASE_URL: server.url, LOCK_TTL: ttl });
+
+async function pay({ url }: Service, invoice: number): Promise<string> {
+  const response = await fetch(`${url}/invoices/${invoice}/pay`, { method: "POST" });
+  return `${response.status} ${(await response.text()).trim()}`;
+}
+
+async function connect(): Promise<(statement: string) => Promise<unknown[]>> {
+  const client = new Client(server.url);
+  await client.connect();
+  onTestFinished(() => client.end());
+  return async (statement) => (await client.query(statement)).rows;
+}
+
+test("of three replicas on an empty database one migrates, and six requests pay an invoice once", async () => {
+  const replicas = await Promise.all([replica(), replica(), replica()]);
+  expect(replicas.map(({ printed }) => /applied (\d+)/.exec(printed())?.[1]).sort()).toEqual(["0", "0", "3"]);
+  const replies = await Promise.all([...replicas, ...replicas].map((each) => pay(each, 42)));
+  expect(replies.sort()).toEqual([...Array(5).fill("200 already paid"), "200 paid"]);
+  const query = await connect();
+  expect(await query("SELECT cents FROM payments WHERE invoice = 42")).toEqual([{ cents: 1999 }]);
+  expect(await pay(replicas[0], 7)).toBe("404 no such invoice");
+  for (const { kill } of replicas) kill("SIGTERM");
+  for (const { ended } of replicas) expect(await ended).toMatchObject({ code: 0, signal: null });
+});
+
+test("a replica freezes in its transaction: another pays, and the first does not pay again", async () => {
+  const [frozen, other] = await Promise.all([replica("2s"), replica()]);
+  const query = await connect();
+  // Holds the replica up after it has read that the invoice is unpaid.
+  await query("BEGIN; LOCK payments");
+  const late = pay(frozen, 43);
+  const blocked = () => query("SELECT FROM pg_locks WHERE relation = 'payments'::regclass AND NOT granted");
+  await expect.poll(blocked, PATIENT).toHaveLength(1);
+  frozen.kill("SIGSTOP");
+  await query("COMMIT");
+  expect(await pay(other, 43)).toBe("200 paid");
+  frozen.kill("SIGCONT");
+  expect(await late).toBe("503 try again");
+  expect(await pay(frozen, 43)).toBe("200 already paid");
+  expect(await query("SELECT cents FROM payments WHERE invoice = 43")).toEqual([{ cents: 500 }]);
+});

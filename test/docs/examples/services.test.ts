@@ -1,0 +1,185 @@
+// Services in several instances: the lock's work is done once, and SIGTERM cuts none of it in two.
+import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { latch } from "../../support/fault-plan.ts";
+import { text } from "../../support/resp.ts";
+import { countCommands } from "../../support/rest-server.ts";
+import { deployed } from "./support/deployed.ts";
+import { outside } from "./support/outside.ts";
+import { DENO, NODE, type Service, serve } from "./support/run.ts";
+import { stated } from "./support/stated.ts";
+
+async function post(service: Service | undefined, path: string, body = ""): Promise<string> {
+  const response = await fetch(`${service?.url}${path}`, { method: "POST", body });
+  return `${response.status} ${(await response.text()).trim()}`;
+}
+
+async function stop(services: Service[]): Promise<void> {
+  for (const service of services) service.kill("SIGTERM");
+  for (const { ended } of services) expect(await ended).toMatchObject({ code: 0, signal: null });
+}
+
+/** A warehouse that answers once it is let go. */
+async function heldWarehouse() {
+  const { opened, open: letGo } = latch();
+  const warehouse = await outside(() => opened.then(() => ({ body: "100" })));
+  return { warehouse, letGo };
+}
+
+describe("deno-server", () => {
+  const app = deployed("deno-server");
+  const deliver = (service: Service | undefined, id: string) =>
+    post(service, "/", JSON.stringify({ id, order: `order of ${id}` }));
+  /** As the example starts itself, without leave to download anything. */
+  const started = (url: string) => {
+    const [, run = "", ...rest] = JSON.parse(readFileSync(join(app.folder, "deno.json"), "utf8")).tasks.start.split(
+      " ",
+    );
+    return serve(app.folder, [DENO, run, "--cached-only", ...rest], { REDIS_URL: app.redisUrl, WAREHOUSE_URL: url });
+  };
+
+  test("an event that comes again and again, to two instances, ships one parcel, also when the first try failed", async () => {
+    const warehouse = await outside(() => ({ status: warehouse.calls.length === 1 ? 500 : 200, body: "" }));
+    const services = await Promise.all([started(warehouse.url), started(warehouse.url)]);
+    expect(await deliver(services[0], "e1")).toBe("503 come again");
+    const copies = await Promise.all([...services, ...services].map((service) => deliver(service, "e1")));
+    expect(copies.sort()).toEqual([...Array(3).fill("200 already shipped"), "200 shipped"]);
+    expect(warehouse.calls).toHaveLength(2);
+    const [first, second] = warehouse.calls.map(({ headers }) => Number(headers["x-fence"]));
+    expect(second).toBeGreaterThan(first as number);
+
+    const fresh = await countCommands(app.redis, () => deliver(services[0], "e2"));
+    expect(fresh).toEqual({ result: "200 shipped", commands: stated("deno-server", "a new event") });
+    const copy = await countCommands(app.redis, () => deliver(services[1], "e2"));
+    expect(copy).toEqual({ result: "200 already shipped", commands: stated("deno-server", "a copy of it, later") });
+    await stop(services);
+  });
+
+  test("SIGTERM lets the parcel under way be sent and recorded, and releases the lock", async () => {
+    const { warehouse, letGo } = await heldWarehouse();
+    const service = await started(warehouse.url);
+    const delivery = deliver(service, "e3");
+    await warehouse.called(1);
+    service.kill("SIGTERM");
+    const open = () => fetch(service.url).then(...[true, false].map((is) => () => is));
+    await expect.poll(open, { timeout: 30_000 }).toBe(false);
+    expect(await app.redis.send("EXISTS", "lock:webhook:e3", "shipped:e3")).toBe(1);
+    letGo();
+    expect(await delivery).toBe("200 shipped");
+    expect(await service.ended).toMatchObject({ code: 0, signal: null });
+    expect(await app.redis.send("EXISTS", "lock:webhook:e3")).toBe(0);
+  });
+});
+
+describe("node-service", () => {
+  const app = deployed("node-service");
+  const started = (url: string, grace = "20s") =>
+    serve(app.folder, [NODE, "main.ts"], { REDIS_URL: app.redisUrl, WAREHOUSE_URL: url, GRACE: grace });
+
+  test("one instance exports, the others say that it runs; SIGTERM lets it end, and then the next one may", async () => {
+    const { warehouse, letGo } = await heldWarehouse();
+    const [first, second] = (await Promise.all([started(warehouse.url), started(warehouse.url)])) as [Service, Service];
+    const running = post(first, "/exports/1");
+    await warehouse.called(1);
+    const busy = await countCommands(app.redis, () => post(second, "/exports/1"));
+    expect(busy.result).toMatch(/^409 /);
+    expect(busy.commands).toBe(stated("node-service", "a request that finds it running"));
+    first.kill("SIGTERM");
+    await first.prints(/draining/);
+    expect(await post(second, "/exports/1")).toMatch(/^409 /);
+    letGo();
+    expect(await running).toBe("200 1000 rows");
+    expect(await first.ended).toMatchObject({ code: 0, signal: null });
+    const next = await countCommands(app.redis, () => post(second, "/exports/1"));
+    expect(next).toEqual({ result: "200 1000 rows", commands: stated("node-service", "an export") });
+    await stop([second]);
+  });
+
+  test("after the grace the export is stopped, and its lock is free for the next instance", async () => {
+    const { warehouse } = await heldWarehouse();
+    const service = await started(warehouse.url, "300ms");
+    const running = post(service, "/exports/2");
+    await warehouse.called(1);
+    service.kill("SIGTERM");
+    expect(await running).toBe("503 not exported");
+    expect(await service.ended).toMatchObject({ code: 0, printed: expect.stringMatching(/^LOST: /m) });
+    expect(await app.redis.send("EXISTS", "lock:export:2")).toBe(0);
+  });
+});
+
+describe("oauth-refresh", () => {
+  const app = deployed("oauth-refresh");
+
+  /** An authorization server that refuses a refresh token used twice, and the API behind it. */
+  async function startProvider(name: string, held?: Promise<void>) {
+    let [refresh, access, refreshes] = [randomUUID(), "", 0];
+    const { url, called } = await outside(async ({ path, body, headers }) => {
+      if (path === "/me")
+        return headers.authorization === `Bearer ${access}` ? { body: "hello" } : { status: 401, body };
+      // The provider that holds its first answer back accepts an old token once more.
+      if (!held && new URLSearchParams(body).get("refresh_token") !== refresh)
+        return { status: 400, body: "invalid_grant" };
+      const issued = { access_token: randomUUID(), refresh_token: randomUUID(), expires_in: 3600 };
+      [refresh, access] = [issued.refresh_token, issued.access_token];
+      if (++refreshes === 1) await held;
+      return { body: JSON.stringify(issued) };
+    });
+    await app.redis.send("HSET", `tokens:${name}`, "refresh", refresh);
+    const env = { REDIS_URL: app.redisUrl, PROVIDER: name, TOKEN_URL: `${url}/token`, API_URL: `${url}/me` };
+    return {
+      called,
+      refreshes: () => refreshes,
+      expire: () => app.redis.send("DEL", `result.qdb:lock:oauth:${name}`),
+      revoke: () => {
+        access = "";
+      },
+      instance: () => serve(app.folder, [NODE, "main.ts"], { ...env, LOCK_TTL: held ? "1s" : "30s" }),
+    };
+  }
+
+  test("two instances with eight requests at once refresh once, each time the token expires", async () => {
+    const provider = await startProvider("acme");
+    const services = await Promise.all([provider.instance(), provider.instance()]);
+    for (const expiry of [1, 2]) {
+      const answers = await Promise.all([1, 2, 3, 4].flatMap(() => services.map((service) => post(service, "/"))));
+      expect(answers).toEqual(Array(8).fill("200 hello"));
+      expect(provider.refreshes()).toBe(expiry);
+      await provider.expire();
+    }
+    const refreshed = await countCommands(app.redis, () => post(services[0], "/"));
+    expect(refreshed).toEqual({ result: "200 hello", commands: stated("oauth-refresh", "a request that refreshes") });
+    const other = await countCommands(app.redis, () => post(services[0], "/"));
+    expect(other).toEqual({ result: "200 hello", commands: stated("oauth-refresh", "a request with a fresh token") });
+    await stop(services);
+  });
+
+  test("a token that the provider revoked before its time is refreshed once, and every visitor is served", async () => {
+    const provider = await startProvider("revoking");
+    const services = await Promise.all([provider.instance(), provider.instance()]);
+    const visit = () => Promise.all([1, 2, 3, 4].flatMap(() => services.map((service) => post(service, "/"))));
+    for (const refreshes of [1, 2]) {
+      expect(await visit()).toEqual(Array(8).fill("200 hello"));
+      expect(provider.refreshes()).toBe(refreshes);
+      provider.revoke();
+    }
+    await stop(services);
+  });
+
+  test("an instance that was paused past its ttl does not overwrite the newer token, and goes on with that one", async () => {
+    const { opened: held, open: letGo } = latch();
+    const provider = await startProvider("paused", held);
+    const [slow, fast] = (await Promise.all([provider.instance(), provider.instance()])) as [Service, Service];
+    const late = post(slow, "/");
+    await provider.called(1);
+    slow.kill("SIGSTOP");
+    letGo();
+    expect(await post(fast, "/")).toBe("200 hello");
+    const newer = text(await app.redis.send("HGET", "tokens:paused", "refresh"));
+    slow.kill("SIGCONT");
+    expect(await late).toBe("200 hello");
+    expect(text(await app.redis.send("HGET", "tokens:paused", "refresh"))).toBe(newer);
+    await stop([slow, fast]);
+  });
+});

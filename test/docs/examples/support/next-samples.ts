@@ -1,0 +1,30 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { blocksOf, read } from "../../markdown.ts";
+
+/** The samples' work, as requests to `SHOP_URL`. */
+const SHOP = `// app/shop.ts
+const work = (path: string) => async ({ signal }: { signal: AbortSignal }) =>
+  (await fetch(process.env.SHOP_URL + path, { method: "POST", signal })).text();
+export const syncShop = work("/sync");
+export const buildReport = work("/report");`;
+
+/** Next.js drops an action that no page uses. */
+const FORM = `// app/form/page.tsx
+"use client";
+import { useActionState } from "react";
+import { sync } from "../actions";
+export default function Page() {
+  const [text, action] = useActionState(sync, "");
+  return <form action={action}>{text}</form>;
+}`;
+
+/** Writes the samples of docs/nextjs.md unchanged into a project. The first line of each names its file. */
+export function addSamples(folder: string): void {
+  const samples = blocksOf({ path: "", text: read("docs/nextjs.md") }).map(({ code }) => code);
+  for (const code of [...samples, SHOP, FORM]) {
+    const file = join(folder, code.slice("// ".length, code.indexOf("\n")));
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, code);
+  }
+}

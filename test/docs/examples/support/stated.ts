@@ -1,0 +1,10 @@
+import { readFileSync } from "node:fs";
+
+/** The last number in the row of that label, in the table of costs of an example's README. */
+export function stated(example: string, label: string): number {
+  const readme = readFileSync(new URL(`../../../../examples/${example}/README.md`, import.meta.url), "utf8");
+  const row = readme.split("\n").find((line) => line.startsWith(`| ${label} |`));
+  const number = /(\d+) \|$/.exec(row ?? "")?.[1];
+  if (number === undefined) throw new Error(`examples/${example}/README.md has no row "${label}" with a number`);
+  return Number(number);
+}

@@ -1,0 +1,48 @@
+import { once } from "node:events";
+import { DelayedError, Queue, Worker } from "bullmq";
+import { Redis } from "ioredis";
+import { expect, onTestFinished, test } from "vitest";
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { createLocks } from "../../../src/index.ts";
+import { startRedis } from "../../support/redis-server.ts";
+import { blocksOf, read } from "../markdown.ts";
+import { AsyncFunction } from "../programs.ts";
+
+test("the worker of docs/recipes.md does twenty jobs, one at a time for each of two customers", async () => {
+  const server = await startRedis();
+  onTestFinished(() => server.stop());
+  const connection = new Redis(server.url, { maxRetriesPerRequest: null });
+  const queue = new Queue("invoices", { connection });
+  const jobs = Array.from({ length: 20 }, (_, invoice) => ({
+    name: "charge",
+    data: { invoice, customer: invoice % 2 },
+  }));
+  await queue.addBulk(jobs);
+
+  const charged: number[] = [];
+  const running = [0, 0];
+  async function charge({ invoice }: { invoice: number }): Promise<void> {
+    const customer = invoice % 2;
+    expect(++(running[customer] as number)).toBe(1);
+    await new Promise((resolve) => setTimeout(resolve, 20));
+    running[customer] = 0;
+    charged.push(invoice);
+  }
+  const sample = blocksOf({ path: "", text: read("docs/recipes.md") }).find(({ code }) => code.includes('"bullmq"'));
+  const program = (sample?.code ?? "")
+    .replace(/^import .*\n/gm, "")
+    .replace(/new Redis\(.*\)/, "connected")
+    .replace("1000", "50")
+    .replace("export const worker =", "return");
+  const surroundings = { DelayedError, Worker, connected: connection, createLocks, ioredis, charge };
+  const made = new AsyncFunction(...Object.keys(surroundings), program)(...Object.values(surroundings));
+  const worker: Worker = await made;
+  const failures: unknown[] = [];
+  worker.on("failed", (_, error) => failures.push(error));
+  while (charged.length < jobs.length && failures.length === 0) await once(worker, "completed");
+  expect(failures).toEqual([]);
+  expect(charged.sort((a, b) => a - b)).toEqual(jobs.map(({ data }) => data.invoice));
+  await worker.close();
+  await queue.close();
+  connection.disconnect();
+});

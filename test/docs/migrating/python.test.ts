@@ -1,0 +1,26 @@
+import { Redis } from "ioredis";
+import { expect, inject, onTestFinished, test } from "vitest";
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { createLocks, type Locks } from "../../../src/index.ts";
+import { blocksOf, read } from "../markdown.ts";
+import { AsyncFunction } from "../programs.ts";
+
+test("a release wakes a waiter of python-redis-lock, by what the page adds", async () => {
+  const [redis, waiter] = [new Redis(inject("redisUrl")), new Redis(inject("redisUrl"))];
+  onTestFinished(() => {
+    redis.disconnect();
+    waiter.disconnect();
+  });
+  const sample = blocksOf({ path: "", text: read("docs/migrating.md") }).find(({ code }) =>
+    code.includes("lock-signal:"),
+  );
+  const program = sample?.code.replace(/^import .*\n/gm, "").replace("new Redis()", "client") ?? "";
+  const made = new AsyncFunction("client", "createLocks", "ioredis", `${program}return locks;`);
+  const locks: Locks = await made(redis, createLocks, ioredis);
+
+  const name = `${inject("redisPrefix")}python`;
+  const lease = await locks.acquire(name);
+  const woken = waiter.blpop(`lock-signal:${name}`, 60);
+  await lease.release();
+  expect(await woken).toEqual([`lock-signal:${name}`, "1"]);
+});

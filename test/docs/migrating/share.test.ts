@@ -1,0 +1,48 @@
+import { expect, test } from "vitest";
+import { createLocks } from "../../../src/index.ts";
+import { bench } from "../../support/bench.ts";
+import { read } from "../markdown.ts";
+
+/** How long each library pauses between two attempts, from a random number: its own default. */
+const PAUSES = { redlock: (random: number) => 100 + 200 * random, "redis-semaphore": () => 10 };
+
+test.each(Object.entries(PAUSES))(
+  "with the `retry` of the page callers get their share beside %s",
+  async (library, pauseOf) => {
+    const [, min, max] = new RegExp(`[Bb]eside ${library} (?:set )?\`retry: { min: (\\d+), max: (\\d+) }\``).exec(
+      read("docs/migrating.md"),
+    ) as RegExpExecArray;
+    const retry = { min: Number(min), max: Number(max) };
+    const { clock, store, network } = bench();
+    network.treat = () => ({ arrives: 0.2 + clock.random(), answers: 0.2 + clock.random() });
+    const polling = { set: network.set, eval: network.eval };
+    const ours = createLocks(polling, { clock, retry, wait: Infinity });
+    const theirs = createLocks(polling, { clock, fence: false });
+    const pause = (ms: number) => new Promise<void>((resolve) => void clock.timer(ms, resolve));
+    const turns = { ours: 0, theirs: 0 };
+
+    async function holdfast(): Promise<void> {
+      while (clock.monotonic() < 30_000) {
+        await ours.request("x", () => pause(100));
+        turns.ours++;
+        await pause(100);
+      }
+    }
+    async function other(): Promise<void> {
+      while (clock.monotonic() < 30_000) {
+        const lease = await theirs.tryAcquire("x");
+        if (lease) {
+          await pause(100);
+          await lease.release();
+          turns.theirs++;
+        }
+        await pause(lease ? 100 : pauseOf(clock.random()));
+      }
+    }
+    await clock.runUntilSettled(Promise.all([holdfast(), holdfast(), other(), other()]));
+    expect(store.entries().filter(({ key }) => key === "lock:x")).toEqual([]);
+    const share = turns.ours / (turns.ours + turns.theirs);
+    expect(share).toBeGreaterThan(0.4);
+    expect(share).toBeLessThan(0.6);
+  },
+);

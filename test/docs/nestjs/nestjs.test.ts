@@ -1,0 +1,40 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import ts from "typescript";
+import { expect, test } from "vitest";
+import { blocksOf, read, root } from "../markdown.ts";
+
+const INSTALLED = {
+  "@nestjs": "test/docs/nestjs/node_modules/@nestjs",
+  ioredis: "node_modules/ioredis",
+  holdfast: ".",
+};
+
+test("the sample of docs/recipes.md runs as Nest compiles it, with the locks in memory as the page says", () => {
+  const text = read("docs/recipes.md");
+  const sample = blocksOf({ path: "docs/recipes.md", text }).find(({ code }) => code.includes("@nestjs/"));
+  const { outputText } = ts.transpileModule(sample?.code ?? "", {
+    compilerOptions: {
+      target: ts.ScriptTarget.ES2023,
+      module: ts.ModuleKind.ESNext,
+      experimentalDecorators: true,
+      emitDecoratorMetadata: true,
+    },
+  });
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-nestjs-"));
+  try {
+    mkdirSync(join(folder, "node_modules"));
+    for (const [name, from] of Object.entries(INSTALLED))
+      symlinkSync(join(root, from), join(folder, "node_modules", name), "junction");
+    writeFileSync(join(folder, "invoices.mjs"), outputText);
+    const program = join(import.meta.dirname, "over-memory.ts");
+    const printed = execFileSync(process.execPath, [program, join(folder, "invoices.mjs")], { encoding: "utf8" });
+    expect(printed).toBe("true settled 7\nnull\nsettled 8\nCLOSED\n");
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+  const { dependencies } = JSON.parse(read("test/docs/nestjs/package.json"));
+  expect(text).toContain(`NestJS ${dependencies["@nestjs/core"]} `);
+});

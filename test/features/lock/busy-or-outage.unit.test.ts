@@ -1,0 +1,117 @@
+import { describe, expect, test } from "vitest";
+import { LockBackendError, LockTimeoutError } from "../../../src/index.ts";
+import { bench, lockKeys, rejection } from "../../support/bench.ts";
+import { DOWN, LOADING } from "../../support/unit.ts";
+import { LOST_REPLY } from "../../support/wire.ts";
+
+describe("a wait that ends without the lock", () => {
+  test("is an outage when Redis never answered", async () => {
+    const { clock, locks, network } = bench();
+    network.treat = () => DOWN;
+    const error = await clock.runUntilSettled(rejection(locks.acquire("x")));
+    expect(error).toBeInstanceOf(LockBackendError);
+    expect(network.sent("acquire")).toBeGreaterThan(5);
+  });
+
+  test("is a timeout when Redis said once that another holds it, whether before the outage or after", async () => {
+    for (const answered of [1, 6]) {
+      const { clock, locks, rival, network } = bench();
+      await rival.acquire("x", { owner: "job 7" });
+      network.treat = ({ command, nth }) => (command === "acquire" && nth !== answered ? DOWN : undefined);
+      const began = clock.monotonic();
+      const error = await clock.runUntilSettled(rejection(locks.acquire("x")));
+      expect(error).toBeInstanceOf(LockTimeoutError);
+      expect(error).toMatchObject({
+        code: "TIMEOUT",
+        lockName: "x",
+        holder: "job 7",
+        attempts: network.sent("acquire"),
+        waited: Math.round(clock.monotonic() - began),
+      });
+    }
+  });
+});
+
+describe("a wait that is shorter than an answer of Redis'", () => {
+  const SLOW = { arrives: 300, answers: 300 };
+
+  test("is an outage, and says so", async () => {
+    const { clock, locks, rival, network } = bench();
+    await rival.acquire("x");
+    network.treat = () => SLOW;
+    const error = await clock.runUntilSettled(rejection(locks.acquire("x", { wait: 500 })));
+    expect(error).toMatchObject({ code: "BACKEND", message: expect.stringContaining("the wait was shorter") });
+  });
+
+  test("is a timeout once an earlier answer said that another has it", async () => {
+    const { clock, locks, rival, network } = bench();
+    await rival.acquire("x", { owner: "job 7" });
+    network.treat = ({ nth }) => (nth > 1 ? SLOW : undefined);
+    const error = await clock.runUntilSettled(rejection(locks.acquire("x", { wait: 500 })));
+    expect(error).toMatchObject({ code: "TIMEOUT", holder: "job 7", attempts: 2 });
+  });
+});
+
+describe("tryAcquire", () => {
+  test("is null after one request and no sleep when another holds the lock", async () => {
+    const { clock, locks, rival, network } = bench();
+    await rival.acquire("x");
+    const began = clock.monotonic();
+    expect(await locks.tryAcquire("x")).toBe(null);
+    expect(network.calls.map(({ command }) => command)).toEqual(["acquire"]);
+    expect(clock.monotonic()).toBe(began);
+    await clock.advance(0);
+    expect(network.calls).toHaveLength(1);
+    expect(clock.pending.referenced).toBe(0);
+  });
+
+  test.each([
+    ["the server is down", DOWN],
+    ["the server is not ready", LOADING],
+    ["the connection broke", { throws: new Error("socket hang up") }],
+    ["the answer is lost", LOST_REPLY],
+  ])("rejects when %s, and leaves nothing behind", async (what, treatment) => {
+    const { clock, locks, network, store } = bench();
+    network.treat = ({ command }) => (command === "acquire" ? treatment : undefined);
+    const error = await clock.runUntilSettled(rejection(locks.tryAcquire("x")));
+    expect(error).toBeInstanceOf(LockBackendError);
+    await clock.advance(0);
+    expect(network.sent("acquire")).toBe(1);
+    // A refused connection proves nothing: the client may have tried before, and lost the answer.
+    expect(network.sent("release")).toBe(what === "the server is not ready" ? 0 : 1);
+    expect(lockKeys(store)).toEqual([]);
+    expect(clock.pending.count).toBe(0);
+  });
+});
+
+test.each(["NOSCRIPT No matching script. Please use EVAL.", "READONLY You can't write against a read only replica."])(
+  "an error that passes is waited out: %s",
+  async (text) => {
+    const { clock, locks, network } = bench();
+    network.treat = ({ nth }) => (nth <= 3 ? { refuses: new Error(text) } : undefined);
+    expect((await clock.runUntilSettled(locks.acquire("x"))).held).toBe(true);
+    expect(network.calls).toHaveLength(4);
+  },
+);
+
+test.each([
+  ...["", "0", "-1", "1.5", "9007199254740993"].map((fence) => [["granted", 30_000, fence, "="]]),
+  ...["soon", null, 1.5, -1].map((left) => [["granted", left, "1", "="]]),
+])("a malformed reply is no grant: %j", async (says) => {
+  const { clock, locks, network, store } = bench();
+  network.treat = ({ command }) => (command === "acquire" ? { says } : undefined);
+  expect(await rejection(locks.tryAcquire("x"))).toMatchObject({ code: "BACKEND" });
+  await clock.advance(0);
+  expect(network.sent("release")).toBe(1);
+  expect(lockKeys(store)).toEqual([]);
+});
+
+test("a page of list() that is none is an outage, after it was asked for again", async () => {
+  for (const says of ["<html>502</html>", [], ["0", "=lock:x"], [["=0"]], null]) {
+    const { clock, locks, network } = bench();
+    network.treat = ({ command }) => (command === "scan" ? { says } : undefined);
+    const next = locks.list()[Symbol.asyncIterator]().next();
+    expect(await clock.runUntilSettled(rejection(next))).toMatchObject({ code: "BACKEND" });
+    expect(network.sent("scan")).toBeGreaterThan(1);
+  }
+});

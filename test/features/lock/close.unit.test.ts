@@ -1,0 +1,187 @@
+import { describe, expect, test } from "vitest";
+import { createLocks, type Lease, LockClosedError } from "../../../src/index.ts";
+import { bench, lockKeys, rejection } from "../../support/bench.ts";
+import { inOrder, line, WAYS } from "../../support/queue.ts";
+import { DOWN, sleep } from "../../support/unit.ts";
+import { virtualClock } from "../../support/virtual-clock.ts";
+import { BLACK_HOLE } from "../../support/wire.ts";
+
+describe("close", () => {
+  test("rejects waiting and later calls, and leaves nothing", async () => {
+    const { clock, locks, rival, store, network } = bench();
+    const held = await rival.acquire("x");
+    const waits = [rejection(locks.acquire("x")), rejection(locks.request("x", () => "never"))];
+    await clock.advance(1000);
+    const at = clock.monotonic();
+    await clock.runUntilSettled(locks.close());
+    expect(clock.monotonic()).toBe(at);
+    for (const error of await Promise.all(waits)) expect(error).toBeInstanceOf(LockClosedError);
+
+    const sent = network.calls.length;
+    const later = [
+      locks.acquire("y"),
+      locks.tryAcquire("y"),
+      locks.request("y", () => {}),
+      locks.query("y"),
+      locks.forceRelease("y"),
+      locks.withOptions({ ttl: "1m" }).acquire("y"),
+      locks.list()[Symbol.asyncIterator]().next(),
+    ];
+    for (const call of later) expect(await rejection(call)).toMatchObject({ code: "CLOSED" });
+    expect(() => locks.restore({ name: "y", token: `t${"a".repeat(22)}` })).toThrow(LockClosedError);
+    expect(network.calls).toHaveLength(sent);
+    await held.release();
+    expect(lockKeys(store)).toEqual([]);
+    expect(clock.pending.count).toBe(0);
+  });
+
+  test("fires the signal of held leases and releases them", async () => {
+    const { clock, locks, store, events } = bench();
+    const leases = [await locks.acquire("x", { renew: true }), await locks.acquire("y")];
+    const signals = leases.map(({ signal }) => signal);
+    await clock.runUntilSettled(locks.close());
+    expect(signals.map(({ reason }) => reason.reason)).toEqual(["closed", "closed"]);
+    expect(leases.map(({ held }) => held)).toEqual([false, false]);
+    expect(lockKeys(store)).toEqual([]);
+    expect(events.filter(({ type }) => type === "lost").map(({ reason }) => reason)).toEqual(["closed", "closed"]);
+    expect(clock.pending.count).toBe(0);
+  });
+
+  test("settles though nothing is answered, after the time of a few commands", async () => {
+    const promises: Promise<unknown>[] = [];
+    const waitUntil = (promise: Promise<unknown>) => void promises.push(promise);
+    const { clock, locks, network } = bench({ commandTimeout: "2s", waitUntil });
+    await locks.acquire("x", { ttl: "1h" });
+    network.treat = () => BLACK_HOLE;
+    const waiting = rejection(locks.acquire("y", { wait: "1h" }));
+    const forced = rejection(locks.forceRelease("z"));
+    await clock.advance(100);
+    const began = clock.monotonic();
+    await clock.runUntilSettled(locks.close());
+    expect(clock.monotonic() - began).toBeLessThanOrEqual(10_000);
+    expect(await waiting).toBeInstanceOf(LockClosedError);
+    await clock.runUntilSettled(Promise.all([forced, ...promises]));
+    expect(clock.pending.count).toBe(0);
+  });
+
+  test("ends a release that is under way, after the time of one command", async () => {
+    const { clock, locks, network } = bench({ commandTimeout: "1s" });
+    const lease = await locks.acquire("x", { ttl: "1h" });
+    network.treat = () => DOWN;
+    const released = rejection(lease.release());
+    await clock.advance(10);
+    const began = clock.monotonic();
+    await clock.runUntilSettled(locks.close());
+    expect(clock.monotonic() - began).toBe(1000);
+    expect(await released).toMatchObject({ code: "BACKEND" });
+    expect(clock.pending.count).toBe(0);
+  });
+
+  test("ends a clean-up between its two commands, where the transport compares and deletes in one", async () => {
+    const hang = () => new Promise<never>(() => {});
+    const clock = virtualClock();
+    const locks = createLocks({ set: hang, eval: hang, deleteIf: hang }, { clock, commandTimeout: "1s" });
+    const waiting = rejection(locks.acquire("x", { ttl: "10m", wait: "1s" }));
+    await clock.advance(500);
+    await clock.runUntilSettled(locks.close());
+    expect(await waiting).toMatchObject({ code: "CLOSED" });
+    expect(clock.pending.count).toBe(0);
+  });
+
+  test("leaves no timer of a renewal that was under way when its lease ended", async () => {
+    const { clock, locks, network } = bench();
+    await locks.acquire("x", { renew: true, ttl: "300ms", maxHold: 320 });
+    network.treat = () => BLACK_HOLE;
+    await clock.advance(290);
+    await clock.runUntilSettled(locks.close());
+    expect(clock.pending.count).toBe(0);
+  });
+
+  test("leaves no timer of a renewal that late timers kept under way beyond the release", async () => {
+    const { clock, network } = bench();
+    let lateness = 0;
+    const timer: typeof clock.timer = (ms, callback) => clock.timer(ms + lateness, callback);
+    const locks = createLocks(network, { clock: { ...clock, timer }, commandTimeout: "1s" });
+    const lease = await locks.acquire("x", { renew: true, ttl: "30s" });
+    network.treat = () => BLACK_HOLE;
+    lateness = 60_000;
+    await clock.advance(10_000);
+    lateness = 0;
+    network.treat = () => ({});
+    await clock.runUntilSettled(lease.release());
+    await clock.runUntilSettled(locks.close());
+    expect(clock.pending.count).toBe(0);
+  });
+
+  test.each(["before", "while"])(
+    "a restored lease that is verified %s it closes is not held and not renewed",
+    async (when) => {
+      const { clock, locks, rival, network } = bench();
+      const lease = locks.restore((await rival.acquire("x")).handOver(), { renew: true });
+      network.treat = () => ({ arrives: 100 });
+      const verified = when === "while" ? lease.verify() : undefined;
+      await clock.runUntilSettled(locks.close());
+      expect(await clock.runUntilSettled(verified ?? lease.verify())).toBe(false);
+      expect(lease.held).toBe(false);
+      expect(await clock.runUntilSettled(rejection(lease.extend()))).toMatchObject({ code: "LOST", reason: "closed" });
+      expect(clock.pending.count).toBe(0);
+    },
+  );
+});
+
+describe("however much is under way", () => {
+  test.each([70, 200])("%i leases are all ended and released, those that were renewed often too", async (count) => {
+    const { clock, locks, store } = bench({ renew: true });
+    const leases: Lease[] = [];
+    for (let n = 0; n < count; n++) {
+      leases.push(await locks.acquire(`${n}`));
+      if (n % 40 === 39) await clock.advance(31_000);
+    }
+    expect(leases.every(({ held }) => held)).toBe(true);
+    await clock.runUntilSettled(locks.close());
+    expect(leases.filter(({ signal }) => signal.reason?.reason !== "closed")).toEqual([]);
+    expect(lockKeys(store)).toEqual([]);
+    expect(clock.pending.count).toBe(0);
+  });
+
+  test("with grace it waits for every job, however old its lease is", async () => {
+    const { clock, locks, store } = bench();
+    const old = Array.from({ length: 60 }, (_, n) => locks.request(`old ${n}`, () => sleep(clock, 120_000)));
+    await clock.advance(40_000);
+    const young = Array.from({ length: 10 }, (_, n) => locks.request(`young ${n}`, () => sleep(clock, 1000)));
+    await clock.advance(5000);
+    const began = clock.monotonic();
+    await clock.runUntilSettled(locks.close({ grace: "5m" }));
+    expect(clock.monotonic() - began).toBe(75_000);
+    await Promise.all([...old, ...young]);
+    expect([lockKeys(store), clock.pending.count]).toEqual([[], 0]);
+  });
+
+  test("a lease that was handed over is not its own any more: it stays for whoever restores it", async () => {
+    const { clock, locks, rival, store } = bench();
+    const handedOver = (await locks.acquire("x", { renew: true })).handOver();
+    await clock.runUntilSettled(locks.close());
+    expect(lockKeys(store)).toEqual(["lock:x"]);
+    const lease = rival.restore(handedOver);
+    expect([await lease.verify(), await lease.release()]).toEqual([true, true]);
+  });
+});
+
+describe.each(WAYS)("%s: whenever it closes, and its client ends right after it", (way) => {
+  test("no name stays locked by a caller who was handed the lock meanwhile", async () => {
+    for (let closes = 0; closes <= 60; closes += 3) {
+      const all = await line(way, { fair: undefined, renew: true });
+      const one = all.process();
+      one.network.treat = () => ({ arrives: 5, answers: 5 });
+      const calls = await inOrder(
+        all.clock,
+        [1, 2, 3].map(() => () => one.locks.request("x", () => sleep(all.clock, 13))),
+      );
+      await all.clock.advance(closes);
+      await all.clock.runUntilSettled(one.locks.close());
+      one.die();
+      await all.clock.runUntilSettled(Promise.allSettled(calls));
+      expect([closes, all.lock()]).toEqual([closes, undefined]);
+    }
+  });
+});

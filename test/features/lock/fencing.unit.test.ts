@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks } from "../../../src/index.ts";
+import { virtualClock } from "../../support/virtual-clock.ts";
+
+test("fences grow although the server's clock goes back", async () => {
+  const clock = virtualClock();
+  let ahead = 0;
+  const locks = createLocks(memory({ clock: { now: () => clock.now() + ahead } }), { clock });
+  let last = 0;
+  for (ahead of [0, 60_000, 0, -60_000, -3_600_000, 0]) {
+    const fence = await locks.request("x", (lease) => lease.fence);
+    expect(fence, `${ahead} ms ahead`).toBeGreaterThan(last);
+    last = fence;
+  }
+});

@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import { singleFlight } from "../../../src/single-flight.ts";
+import { bench, lockKeys } from "../../support/bench.ts";
+import { line } from "../../support/queue.ts";
+import { DOWN } from "../../support/unit.ts";
+import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
+
+test("a result that Redis refuses to take does not keep the lock", async () => {
+  const { locks, network, store, events } = bench();
+  const refuses = Object.assign(new Error("ERR max request size exceeded"), { definitive: true });
+  network.treat = ({ command }) => (command === "land" ? { refuses } : undefined);
+  expect(await singleFlight(locks, "x", { keep: "1m" }, () => "made")).toBe("made");
+  expect(lockKeys(store)).toEqual([]);
+  expect(events.map(({ type }) => type)).toEqual(["acquired", "failed", "released"]);
+  expect(events[1]?.error?.message).toMatch(/^Redis did not store the result of "x": ERR max request size exceeded/);
+});
+
+test("a release without a fence, where messages are heard, is true when its answer was lost and asked for again", async () => {
+  const { clock, process } = await line("listening together", { fair: undefined, fence: false });
+  const { locks, network } = process();
+  const lease = await locks.acquire("x");
+  network.treat = ({ command, nth }) => (command === "line-release" && nth === 1 ? LOST_REPLY : undefined);
+  expect(await clock.runUntilSettled(lease.release())).toBe(true);
+  expect(network.sent("line-release")).toBe(2);
+});
+
+test.each([
+  ["30s", "hangs", BLACK_HOLE],
+  ["30s", "refuses", DOWN],
+  ["24h", "hangs", BLACK_HOLE],
+  ["24h", "refuses", DOWN],
+])(
+  "with a ttl of %s the result is there after one commandTimeout when Redis %s at the release",
+  async (ttl, _, away) => {
+    const { clock, locks, store, network } = bench({ commandTimeout: "2s" });
+    let returned = 0;
+    const call = locks.request("x", { ttl }, async () => {
+      network.treat = () => away;
+      returned = clock.monotonic();
+      return "receipt";
+    });
+    expect(await clock.runUntilSettled(call)).toBe("receipt");
+    expect(clock.monotonic() - returned).toBe(2000);
+
+    // The release goes on, and keeps no process alive.
+    await clock.advance(10_000);
+    expect([lockKeys(store), clock.pending.referenced]).toEqual([["lock:x"], 0]);
+    network.treat = () => undefined;
+    await clock.advance(10_000);
+    expect([lockKeys(store), clock.pending.count]).toEqual([[], 0]);
+  },
+);

@@ -1,0 +1,170 @@
+import { describe, expect, test } from "vitest";
+import { isLockError, type Lease, LockLostError } from "../../../src/index.ts";
+import { type Bench, bench, lockKeys, rejection } from "../../support/bench.ts";
+import { aborts } from "../../support/unit.ts";
+import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
+
+const HOUR = 3_600_000;
+
+/** Frees the lock behind its holder's back, as if its key had been lost. */
+async function lose({ rival }: Bench, lease: Lease): Promise<void> {
+  expect(await rival.restore({ name: lease.name, token: lease.token }).release()).toBe(true);
+}
+
+describe("on the next line, before any await, a lease is over", () => {
+  test.each([[true], [false]])("after an event loop that was blocked past its deadline (renew: %s)", async (renew) => {
+    const { clock, locks } = bench();
+    const lease = await locks.acquire("x", { renew });
+    clock.block(29_690);
+    expect([lease.held, lease.remaining() > 0]).toEqual([true, true]);
+    clock.block(10);
+    expect([lease.held, lease.remaining(), lease.signal.aborted]).toEqual([false, 0, true]);
+    expect(lease.signal.reason).toMatchObject({ code: "LOST", reason: "expired" });
+  });
+
+  test("after the wall clock jumped forward, and it stays over when that jumps back", async () => {
+    const { clock, locks } = bench();
+    const lease = await locks.acquire("x");
+    clock.jumpWall(HOUR);
+    expect([lease.held, lease.remaining()]).toEqual([false, 0]);
+    clock.jumpWall(-HOUR);
+    expect([lease.held, lease.remaining(), lease.signal.aborted]).toEqual([false, 0, true]);
+    expect(await lease.verify()).toBe(false);
+    expect(await rejection(lease.extend())).toBeInstanceOf(LockLostError);
+  });
+
+  test("by the monotonic clock when the wall clock jumped back", async () => {
+    const { clock, locks } = bench();
+    const lease = await locks.acquire("x");
+    const at = aborts({ clock }, lease);
+    clock.jumpWall(-HOUR);
+    await clock.advance(29_600);
+    expect(lease.held).toBe(true);
+    await clock.advance(100);
+    expect([lease.held, at.length]).toEqual([false, 1]);
+  });
+});
+
+describe("the signal", () => {
+  test.each([20, 100, 250, 1000, 30_000, 86_400_000])(
+    "of an unrenewed lease of %d ms fires once, min(ttl / 10, 25) ms before the drift-adjusted deadline",
+    async (ttl) => {
+      const { clock, locks, rival } = bench();
+      const began = clock.monotonic();
+      const lease = await locks.acquire("x", { ttl: `${ttl}ms` });
+      const at: number[] = [];
+      let freeThen: unknown;
+      lease.signal.addEventListener("abort", () => {
+        at.push(clock.monotonic() - began);
+        freeThen = rival.tryAcquire("x");
+      });
+      await clock.advance(ttl * 2);
+      expect(at).toHaveLength(1);
+      expect(at[0]).toBeCloseTo(Math.max(1, ttl - ttl / 100 - 2 - Math.min(ttl / 10, 25)), 5);
+      expect(await freeThen).toBe(null);
+      expect(lease.signal.reason).toMatchObject({ reason: "expired", lockName: "x" });
+    },
+  );
+
+  test("has fired already when it is first read after the loss", async () => {
+    const { clock, locks } = bench();
+    const lease = await locks.acquire("x");
+    await clock.advance(31_000);
+    expect(lease.signal.aborted).toBe(true);
+    expect(isLockError(lease.signal.reason, "LOST")).toBe(true);
+  });
+});
+
+describe("the reason is", () => {
+  test.each(["verify", "extend"])("known at once to %s", async (how) => {
+    const all = bench();
+    const lease = await all.locks.acquire("x");
+    await all.rival.forceRelease("x");
+    if (how === "verify") expect(await lease.verify()).toBe(false);
+    else expect(await rejection(lease.extend())).toMatchObject({ reason: "taken" });
+    expect(lease.signal.reason).toMatchObject({ reason: "taken" });
+  });
+
+  test("max-hold when the automatic renewal ends; the key is left to its ttl", async () => {
+    const all = bench();
+    const began = all.clock.monotonic();
+    const lease = await all.locks.acquire("x", { ttl: "9s", maxHold: "60s", renew: true });
+    const at = aborts(all, lease);
+    await all.clock.advance(60_000);
+    expect(at).toEqual([began + 60_000]);
+    expect(lease.signal.reason).toMatchObject({ reason: "max-hold" });
+    expect(lease.held).toBe(false);
+    expect(lockKeys(all.store)).toEqual(["lock:x"]);
+    expect(all.clock.pending.count).toBe(0);
+  });
+
+  test("not max-hold where nothing renews, nor before an explicit extend has run out", async () => {
+    const all = bench();
+    const manual = await all.locks.acquire("x", { ttl: "30s", maxHold: "30s" });
+    for (let turn = 0; turn < 10; turn++) {
+      await all.clock.advance(20_000);
+      await manual.extend();
+    }
+    expect(manual.held).toBe(true);
+
+    const lease = await all.locks.acquire("y", { ttl: "9s", maxHold: "30s", renew: true });
+    await all.clock.advance(25_000);
+    await lease.extend("60s");
+    await all.clock.advance(59_000);
+    expect(lease.held).toBe(true);
+    await all.clock.advance(2_000);
+    expect(lease.signal.reason).toMatchObject({ reason: "max-hold" });
+  });
+});
+
+describe("release", () => {
+  test("of an expired lock is false, no error, and never frees the next owner's", async () => {
+    const { clock, locks, rival } = bench();
+    const lease = await locks.acquire("x");
+    await clock.advance(31_000);
+    const next = await rival.acquire("x");
+    expect(await lease.release()).toBe(false);
+    expect(await lease.release()).toBe(false);
+    expect(await next.verify()).toBe(true);
+  });
+
+  test("is true when its answer was lost and asked for again, or when it was sent twice", async () => {
+    for (const treatment of [LOST_REPLY, { twice: true }]) {
+      const { clock, locks, network, store } = bench();
+      network.treat = ({ command, nth }) => (command === "release" && nth === 1 ? treatment : undefined);
+      const lease = await locks.acquire("x");
+      expect(await clock.runUntilSettled(lease.release())).toBe(true);
+      expect(lockKeys(store)).toEqual([]);
+    }
+  });
+
+  test("of a lease without a fence, whose fence cannot be read", async () => {
+    const { locks, store } = bench();
+    const lease = await locks.acquire("x", { fence: false });
+    expect(() => lease.fence).toThrow(/fence: false/);
+    expect(await lease.release()).toBe(true);
+    expect(store.entries()).toEqual([]);
+  });
+});
+
+test("a deletion that nothing has noticed looks to a release like an earlier copy of itself", async () => {
+  const all = bench();
+  const lease = await all.locks.acquire("x");
+  await lose(all, lease);
+  expect(await lease.release()).toBe(true);
+  const noticed = await all.locks.acquire("x");
+  await lose(all, noticed);
+  expect(await noticed.verify()).toBe(false);
+  expect(await noticed.release()).toBe(false);
+});
+
+test("verify() takes one commandTimeout at most, although it sends two commands for a lock that was deleted", async () => {
+  const { clock, locks, network, rival } = bench({ ttl: "1m", commandTimeout: "5s" });
+  const lease = await locks.acquire("a", { fence: false });
+  await rival.forceRelease("a");
+  network.treat = ({ nth }) => (nth === 1 ? { answers: 4000 } : BLACK_HOLE);
+  const began = clock.monotonic();
+  // The first reply says that the lock is gone, the second would say why.
+  expect(await clock.runUntilSettled(lease.verify())).toBe(false);
+  expect(clock.monotonic() - began).toBeLessThanOrEqual(5000);
+});

@@ -1,0 +1,57 @@
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks } from "../../../src/index.ts";
+import { virtualClock } from "../../support/virtual-clock.ts";
+
+/** Counts the members of sets and maps that a call iterates over. */
+async function looks(call: () => Promise<unknown>): Promise<number> {
+  let count = 0;
+  const iterators = [new Set().values(), new Map().values()].map((iterator) => Object.getPrototypeOf(iterator));
+  const originals = iterators.map(({ next }) => next);
+  for (const [index, iterator] of iterators.entries())
+    iterator.next = function () {
+      count++;
+      return originals[index].call(this);
+    };
+  try {
+    await call();
+  } finally {
+    for (const [index, iterator] of iterators.entries()) iterator.next = originals[index];
+  }
+  return count;
+}
+
+test("one more lock costs the same beside 10,000 others, whatever their exact number", async () => {
+  const clock = virtualClock();
+  const timer = clock.timer.bind(clock);
+  let timers = 0;
+  clock.timer = (...args) => {
+    timers++;
+    return timer(...args);
+  };
+  const costs = new Set<string>();
+  for (const [others, more] of [
+    [2, 1],
+    [10_000, 64],
+  ] as const) {
+    const locks = createLocks(memory({ clock }), { clock });
+    for (let n = 0; n < others; n++) await locks.acquire(`${n}`);
+    for (let n = 0; n < more; n++) {
+      timers = 0;
+      costs.add(`looks: ${await looks(() => locks.request("one more", () => {}))}, timers: ${timers}`);
+      await locks.acquire(`more ${n}`);
+    }
+  }
+  expect([...costs]).toHaveLength(1);
+});
+
+test("a loop that never lets the event loop turn keeps nothing", async () => {
+  const child = fileURLToPath(new URL("many-child.ts", import.meta.url));
+  const { stdout } = await promisify(execFile)(process.execPath, [child]);
+  const retained = Object.entries(JSON.parse(stdout));
+  expect(retained).toHaveLength(6);
+  for (const [use, count] of retained) expect(count, use).toBeLessThan(5);
+});

@@ -1,0 +1,108 @@
+import { expect, test } from "vitest";
+import type { Locks } from "../../../src/index.ts";
+import { bench, rejection } from "../../support/bench.ts";
+
+/** What JavaScript lets through, or a cast. */
+type Anything = Record<keyof Locks, (...args: unknown[]) => Promise<unknown>>;
+
+const { signal } = new AbortController();
+const ran = () => expect.unreachable("it was called without a lock");
+
+test.each<[string, (locks: Anything) => unknown, RegExp]>([
+  [
+    "options behind the callback",
+    (locks) => locks.request("x", ran, { ttl: "1m" }),
+    /request\(name, options, callback\)/,
+  ],
+  ["no callback", (locks) => locks.request("x"), /callback is undefined: expected a function/],
+  ["no callback, but options", (locks) => locks.request("x", { ttl: "1m" }), /callback is undefined: expected/],
+  ["a callback for acquire", (locks) => locks.acquire("x", ran), /type Function: .* last argument of request/],
+  ["a callback for tryAcquire", (locks) => locks.tryAcquire("x", ran), /type Function: .* last argument of request/],
+  ["a signal as the options", (locks) => locks.acquire("x", signal), /options is of type AbortSignal/],
+  ["a Map as the options", (locks) => locks.acquire("x", new Map([["ttl", "1m"]])), /options is of type Map/],
+  [
+    "another library's id for restore",
+    (locks) => locks.restore({ name: "x", token: "kW3bBzG8uO0v1q7cY5dRr2Zt" }),
+    /^The token is not one of holdfast/,
+  ],
+  [
+    "no token for restore",
+    (locks) => locks.restore({ name: "x" }),
+    /^token is undefined: expected the token of a lease/,
+  ],
+  ["a callback for restore", (locks) => locks.restore({ name: "x", token: "t" }, ran), /options is of type Function/],
+  ["no name", (locks) => locks.query(), /^The name is undefined: expected text .*"invoice:42"/],
+  [
+    "an empty name",
+    (locks) => locks.request("", ran),
+    /^The name is "": expected text of 1 to 1024 bytes.*"invoice:42"/,
+  ],
+  ["half a character in the name", (locks) => locks.acquire("\ud83d"), /^The name is .*: expected well-formed text/],
+  [
+    "a controller for its signal",
+    (locks) => locks.acquire("x", { signal: new AbortController() }),
+    /AbortController: expected an AbortSignal/,
+  ],
+  [
+    "a signal that is false",
+    (locks) => locks.acquire("x", { signal: false }),
+    /signal is false: expected an AbortSignal/,
+  ],
+  [
+    "another event target as the signal",
+    (locks) => locks.acquire("x", { signal: new EventTarget() }),
+    /EventTarget: expected an AbortSignal/,
+  ],
+  ["nothing to wrap", (locks) => locks.wrap({ name: "x" }, ran), /wrap is to call is an object: expected a function/],
+  ["wrap without a name", (locks) => locks.wrap(ran), /^The name is undefined/],
+])("%s: refused with what to do, and nothing is sent", async (_, call, message) => {
+  const { locks, network } = bench();
+  const made = (async () => call(locks as unknown as Anything))();
+  expect(await rejection(made)).toMatchObject({ code: "OPTIONS", message: expect.stringMatching(message) });
+  expect(network.calls).toEqual([]);
+});
+
+test("a timeout says that this process holds the lock, and that a call inside its callback waits for itself", async () => {
+  const { clock, locks, rival } = bench({ wait: "1s" });
+  const itself = {
+    code: "TIMEOUT",
+    message: expect.stringMatching(/This process holds it: inside its callback a call waits for itself/),
+  };
+  const nested = locks.request("x", () => rejection(locks.acquire("x")));
+  expect(await clock.runUntilSettled(nested)).toMatchObject(itself);
+  await rival.acquire("x");
+  await locks.acquire("y");
+  const other = await clock.runUntilSettled(rejection(locks.acquire("x")));
+  expect(other).toMatchObject({ code: "TIMEOUT", message: expect.not.stringMatching(/itself/) });
+});
+
+test("the reason of a signal passes through a nested wait as it is", async () => {
+  const { clock, locks } = bench();
+  const controller = new AbortController();
+  const reason = await clock.runUntilSettled(
+    locks.request("x", () => rejection(locks.acquire("x", { wait: "100ms" }))),
+  );
+  const nested = locks.request("x", () => rejection(locks.acquire("x", { signal: controller.signal })));
+  await clock.advance(100);
+  controller.abort(reason);
+  expect(await clock.runUntilSettled(nested)).toBe(reason);
+});
+
+test("a method that was taken from its object is refused as waitUntil, what works alone is not called before", async () => {
+  class Context {
+    readonly #promises: unknown[] = [];
+    waitUntil(promise: unknown): void {
+      this.#promises.push(promise);
+    }
+  }
+  const context = new Context();
+  const { locks } = bench();
+  expect(() => locks.withOptions({ waitUntil: context.waitUntil })).toThrow(
+    /without its object: pass that, waitUntil: ctx/,
+  );
+  let calls = 0;
+  const waitUntil = () => void calls++;
+  for (const right of [context, context.waitUntil.bind(context), waitUntil])
+    await (await locks.withOptions({ waitUntil: right }).acquire("x")).release();
+  expect(calls).toBe(0);
+});

@@ -1,0 +1,137 @@
+import { describe, expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, type LocksOptions } from "../../../src/index.ts";
+import { bench, rejection } from "../../support/bench.ts";
+import { virtualClock } from "../../support/virtual-clock.ts";
+
+const DURATIONS = ["ttl", "wait", "commandTimeout", "maxHold", "minHold"];
+const OF_A_CALL = [...DURATIONS, "maxAttempts", "retry", "renew", "fair", "fence", "owner", "signal", "waitUntil"];
+const INFINITE = Number.POSITIVE_INFINITY;
+
+const accepted = (options: object) => expect(() => createLocks(memory(), options as LocksOptions)).not.toThrow();
+
+/** What `createLocks` says of options that TypeScript would not let through. */
+function refusal(options: object): string {
+  try {
+    createLocks(memory(), options as LocksOptions);
+  } catch (error) {
+    expect(error).toMatchObject({ name: "LockOptionsError", code: "OPTIONS" });
+    return (error as Error).message;
+  }
+  throw new Error(`accepted: ${Object.keys(options)} = ${Object.values(options).map(String)}`);
+}
+
+test.each(DURATIONS)("%s that is no duration is refused with its name, its value and what is allowed", (name) => {
+  const texts = ["", "s", "30 sec", "-5s", "1e3ms", " 30s", "30s ", "30  s", "30S", "0x10ms", "NaN", "Infinity", "1d"];
+  const numbers = [-1, -0.5, 1500.5, Number.NaN, -INFINITE, 1e18, Number.MAX_VALUE, true, 30n];
+  for (const value of [...texts, ...numbers, {}, []]) {
+    const message = refusal({ [name]: value });
+    expect(message).toMatch(new RegExp(`^${name} is .*: expected whole milliseconds, or "250ms".* from \\d+ to `));
+    if (typeof value !== "object")
+      expect(message).toContain(typeof value === "string" ? JSON.stringify(value) : String(value));
+  }
+  for (const value of [1_800_000, "1800000ms", "1800s", "1800 s", "30m", "0.5h", "32.1s", "20.35m"])
+    accepted({ ttl: "20ms", [name]: value });
+});
+
+test.each([
+  ["ttl", [0, "19ms", "0s", "24.1h", 86_400_001, INFINITE], ["20ms", 1000, "24h", 86_400_000]],
+  ["wait", [-1, "-1ms"], [0, "0ms", 1, "1ms", 365 * 86_400_000, INFINITE]],
+  ["commandTimeout", [0, "0ms", "24.1h", INFINITE], [1, "1ms", "24h"]],
+  ["maxHold", [0, "0s", 29_999], ["30s", "1h", INFINITE]],
+  ["minHold", ["24.1h", INFINITE], [0, 1, "24h"]],
+  ["maxAttempts", [0, -1, 1.5, Number.NaN, "5", true], [1, 50, INFINITE]],
+])("the range of %s", (name, outside, inside) => {
+  for (const value of outside) expect(refusal({ [name]: value })).toContain(`${name} is `);
+  for (const value of inside) accepted({ [name]: value });
+});
+
+test.each([1, 30, 250, 999])("a bare ttl of %d is refused with a hint to say seconds or milliseconds", (value) => {
+  const message = refusal({ ttl: value });
+  for (const part of [`ttl is ${value}:`, `"${value}s"`, `"${value}ms"`]) expect(message).toContain(part);
+});
+
+test("the numbers of retry are refused with their name and the range", () => {
+  const wrong = [-1, Number.NaN, INFINITE, 1e18, "5"].map((value) => ({ min: value, max: value, factor: value }));
+  for (const retry of [...wrong, { jitter: -1 }, { jitter: 1.1 }, { factor: 0.5 }])
+    for (const [part, value] of Object.entries(retry))
+      expect(refusal({ retry: { [part]: value } })).toMatch(
+        new RegExp(`^retry\\.${part} is .*: expected a (whole )?number`),
+      );
+});
+
+test.each([
+  ["retry", [5, "fast", true], "expected "],
+  ["renew", ["yes", 1, 0, {}], "a boolean"],
+  ["fence", ["no", 1, 0], "a boolean"],
+  ["owner", [5, {}, true, "x".repeat(257), "é".repeat(129), "\ud800"], "expected "],
+  ["prefix", [5, {}, "\udc00"], "expected "],
+  ["signal", [{}, "x", true, () => {}], "an AbortSignal"],
+  ["waitUntil", [5, "x", {}, { waitUntil: 5 }, true], "a function, or an object"],
+  ["onEvent", [5, "x", {}], "a function"],
+])("%s of another type is refused, with what it should be", async (name, values, expected) => {
+  for (const value of values) {
+    const call = (async () => createLocks(memory(), { [name]: value }).tryAcquire("x"))();
+    const error = (await rejection(call)) as Error;
+    expect(error, `${name}: ${String(value)}`).toMatchObject({ code: "OPTIONS" });
+    for (const part of [name, expected]) expect(error.message).toContain(part);
+  }
+});
+
+test.each(OF_A_CALL)("%s: undefined was not given, and does not hide a default of createLocks", async (name) => {
+  const { clock, locks, store } = bench({ ttl: "7s", [name]: name === "ttl" ? "7s" : undefined });
+  await locks.acquire("x", { [name]: undefined });
+  expect(store.entries().find(({ key }) => key === "lock:x")?.pttl).toBe(7000);
+  expect(clock.pending.referenced).toBe(0);
+});
+
+describe("an option that does not exist", () => {
+  test("is refused, and the message lists those that do", () => {
+    const message = refusal({ timeout: 5 });
+    for (const known of ["timeout", ...OF_A_CALL, "prefix", "clock", "onEvent"])
+      expect(message).toMatch(new RegExp(`\\b${known}\\b`));
+    expect(refusal({ retry: { base: 5 } })).toMatch(/"base".*min.*max.*factor.*jitter/);
+    expect(refusal({ ifAvailable: true })).toContain('"ifAvailable"');
+  });
+
+  test("in a call is also what belongs to createLocks, or to request", async () => {
+    const { locks, network } = bench();
+    const own: object[] = [{ prefix: "x:" }, { clock: virtualClock() }, { onEvent: () => {} }];
+    for (const options of own) {
+      const [name = ""] = Object.keys(options);
+      const calls = [
+        locks.acquire("x", options),
+        locks.tryAcquire("x", options),
+        locks.request("x", options, () => {}),
+      ];
+      for (const error of await Promise.all(calls.map(rejection)))
+        expect(error).toMatchObject({ code: "OPTIONS", message: expect.stringContaining(name) });
+      expect(() => locks.withOptions(options)).toThrow(`"${name}"`);
+      expect(() => locks.wrap(() => {}, { name: "x", ...options })).toThrow(`"${name}"`);
+    }
+    expect(await rejection(locks.acquire("x", { ifAvailable: true } as object))).toMatchObject({ code: "OPTIONS" });
+    for (const options of [5, "30s", null])
+      expect(await rejection(locks.acquire("x", options as never))).toMatchObject({ code: "OPTIONS" });
+    expect(network.calls).toEqual([]);
+  });
+});
+
+test("one holder, or several: not both", () => {
+  accepted({ mode: "exclusive", steal: false, fair: false });
+  accepted({ mode: "shared", limit: 5 });
+  accepted({ limit: Infinity });
+  accepted({ limit: 1, steal: true });
+  for (const limit of [0, 1.5, "5", -1]) expect(refusal({ limit } as never)).toMatch(/limit/);
+  expect(refusal({ mode: "both" } as never)).toMatch(/mode/);
+  expect(refusal({ mode: "exclusive", limit: 2 })).toMatch(/mode: "exclusive" allows one holder only/);
+  expect(refusal({ steal: true, mode: "shared" })).toMatch(/steal: true allows one holder only/);
+});
+
+test("values are judged together: those of a call with those of createLocks", async () => {
+  expect(refusal({ ttl: "1m", maxHold: "30s" })).toMatch(/maxHold is ("30s"|30000):.*from 60000/);
+  const { locks, network } = bench({ maxHold: "1m" });
+  expect(await rejection(locks.acquire("x", { ttl: "2m" }))).toMatchObject({ code: "OPTIONS" });
+  expect(network.calls).toEqual([]);
+  // One above 15 minutes raises the default of maxHold.
+  accepted({ ttl: "20m" });
+});

@@ -1,0 +1,62 @@
+import { expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import type { Timer } from "../../../src/index.ts";
+import { createLocks } from "../../../src/index.ts";
+import { outcome } from "../../support/outcome.ts";
+import { virtualClock } from "../../support/virtual-clock.ts";
+import { wire } from "../../support/wire.ts";
+
+test("what the requests of a Worker took with them is forgotten, twice as fast as others begin", async () => {
+  const clock = virtualClock();
+  const timers: Timer[] = [];
+  const timer: typeof clock.timer = (ms, callback) => {
+    const started = clock.timer(ms, callback);
+    timers.push(started);
+    return started;
+  };
+  const network = wire(memory({ clock }), clock);
+  const locks = createLocks(network, { clock: { ...clock, timer }, ttl: "1s", commandTimeout: "1s" });
+  const take = async (count: number, what: string) => {
+    for (let nth = 0; nth < count; nth++) await locks.acquire(`${what}${nth}`);
+  };
+  await take(60, "old");
+  for (const each of timers) each.cancel();
+  await clock.advance(62_000);
+  await take(40, "new");
+  await clock.runUntilSettled(locks.close());
+  // Only what it still knew is given back.
+  expect(network.sent("release")).toBe(40);
+});
+
+test("close ends a wait that should have been over, had its timers not been late", async () => {
+  const clock = virtualClock();
+  const store = memory({ clock });
+  await createLocks(store, { clock }).acquire("x", { ttl: "1m" });
+  const late: typeof clock.timer = (ms, callback) => clock.timer(ms + 5000, callback);
+  const locks = createLocks(store, { clock: { ...clock, timer: late } });
+  const wait = outcome(locks.acquire("x", { wait: 100 }));
+  await clock.advance(1000);
+  await (await locks.acquire("y")).release();
+  const began = clock.monotonic();
+  await clock.runUntilSettled(locks.close());
+  expect((await wait).error).toMatchObject({ code: "CLOSED" });
+  expect(clock.monotonic()).toBe(began);
+});
+
+test("close waits for a release that begins after it", async () => {
+  const clock = virtualClock();
+  const store = memory({ clock });
+  const network = wire(store, clock);
+  const locks = createLocks(network, { clock, commandTimeout: "5s" });
+  const others = createLocks(store, { clock });
+  const [one, other] = [await others.acquire("x"), await others.acquire("y")].map((lease) =>
+    locks.restore(lease.handOver()),
+  );
+  network.treat = () => ({ answers: 500 });
+  const first = one?.release();
+  const closed = locks.close();
+  await clock.advance(200);
+  const second = other?.release();
+  await clock.runUntilSettled(closed);
+  expect(await Promise.all([first, second])).toEqual([true, true]);
+});

@@ -1,0 +1,79 @@
+import { describe, expect, test } from "vitest";
+import type { Lease } from "../../../src/index.ts";
+import { bench, rejection } from "../../support/bench.ts";
+import { DOWN, sleep } from "../../support/unit.ts";
+
+describe("what the callback does passes through", () => {
+  test("though the release fails: that is reported to onEvent only", async () => {
+    const all = bench();
+    all.network.treat = ({ command }) =>
+      command === "release" ? { refuses: new Error("NOAUTH Authentication required.") } : undefined;
+    expect(await all.locks.request("x", () => "result")).toBe("result");
+    const error = new Error("mine");
+    expect(await rejection(all.locks.request("y", () => Promise.reject(error)))).toBe(error);
+    const failed = all.events.flatMap(({ type, name, during }) => (type === "failed" ? [[name, during]] : []));
+    expect(failed.join()).toBe("x,release,y,release");
+  });
+
+  test("when the callback released by itself", async () => {
+    const all = bench();
+    expect(await all.locks.request("x", async (lease) => [await lease.release(), lease.held])).toEqual([true, false]);
+    expect(all.network.sent("release")).toBe(1);
+  });
+});
+
+test("a callback that throws the signal's reason rejects with that reason itself", async () => {
+  const { clock, locks } = bench();
+  let reason: unknown;
+  const running = locks.request("x", { renew: false }, async ({ signal }) => {
+    await sleep(clock, 60_000);
+    reason = signal.reason;
+    signal.throwIfAborted();
+  });
+  expect(await clock.runUntilSettled(rejection(running))).toBe(reason);
+  expect(reason).toMatchObject({ code: "LOST", reason: "expired" });
+});
+
+test("ifAvailable never takes an outage for a busy lock, and the callback is not called", async () => {
+  const all = bench();
+  all.network.treat = () => DOWN;
+  const running = all.locks.request("x", { ifAvailable: true }, () => expect.unreachable());
+  expect(await rejection(running)).toMatchObject({ code: "BACKEND" });
+});
+
+test("a wrapped function with ifAvailable does not run while another holds the lock", async () => {
+  const all = bench();
+  const tick = all.locks.wrap((at: number) => at, { name: "tick", ifAvailable: true });
+  const held = await all.rival.acquire("tick");
+  expect(await tick(1)).toBeUndefined();
+  await held.release();
+  expect(await tick(2)).toBe(2);
+  all.network.treat = () => DOWN;
+  expect(await rejection(tick(3))).toMatchObject({ code: "BACKEND" });
+});
+
+test("nothing fires after it: no request, no timer, and the lease is over", async () => {
+  const all = bench();
+  let leaked: Lease | undefined;
+  await all.clock.runUntilSettled(
+    all.locks.request("x", async (lease) => {
+      leaked = lease;
+      await sleep(all.clock, 95_000);
+    }),
+  );
+  const sent = all.network.calls.length;
+  expect(all.clock.pending.count).toBe(0);
+  await all.clock.advance(3_600_000);
+  expect(all.network.calls).toHaveLength(sent);
+  expect([leaked?.held, leaked?.signal.aborted]).toEqual([false, false]);
+});
+
+test("a lock is not re-entrant, and a wait for oneself says that this process has the lock", async () => {
+  const all = bench({ owner: "worker 7" });
+  const running = all.locks.request("x", () => all.locks.request("x", { wait: "1s" }, () => "never"));
+  expect(await all.clock.runUntilSettled(rejection(running))).toMatchObject({
+    code: "TIMEOUT",
+    holder: "worker 7",
+    message: expect.stringMatching(/held by "worker 7" .* This process holds it/),
+  });
+});

@@ -1,0 +1,64 @@
+import { expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { type Clock, createLocks, type Timer } from "../../../src/index.ts";
+import { bench, rejection } from "../../support/bench.ts";
+import { virtualClock } from "../../support/virtual-clock.ts";
+import { BLACK_HOLE } from "../../support/wire.ts";
+
+test("a wait's sleep and its command in flight keep the process alive", async () => {
+  const { clock, locks, rival, network } = bench();
+  await rival.acquire("x");
+  const waiting = locks.acquire("x", { retry: () => 1000 });
+  await clock.advance(500);
+  expect(clock.pending.referenced).toBe(1);
+  network.treat = () => BLACK_HOLE;
+  await clock.advance(1000);
+  expect(clock.pending.referenced).toBe(1);
+  network.treat = () => undefined;
+  await clock.runUntilSettled(rejection(waiting));
+  await clock.advance(0);
+  expect(clock.pending.referenced).toBe(0);
+});
+
+test("a release that the caller waits for keeps the process alive, a clean-up in the background does not", async () => {
+  const { clock, locks, network } = bench();
+  const lease = await locks.acquire("x");
+  network.treat = () => BLACK_HOLE;
+  const released = rejection(lease.release());
+  await clock.advance(0);
+  expect(clock.pending.referenced).toBe(1);
+  await clock.runUntilSettled(released);
+  expect(clock.pending.count).toBe(0);
+
+  expect(await clock.runUntilSettled(rejection(locks.tryAcquire("y")))).toMatchObject({ code: "BACKEND" });
+  await clock.advance(0);
+  expect(clock.pending.referenced).toBe(0);
+});
+
+test("a clock may be a class with private fields", async () => {
+  class Delegate implements Clock {
+    readonly #clock = virtualClock();
+    now = () => this.#clock.now();
+    monotonic(): number {
+      return this.#clock.monotonic();
+    }
+    timer(ms: number, callback: () => void): Timer {
+      return this.#clock.timer(ms, callback);
+    }
+    random(): number {
+      return this.#clock.random();
+    }
+    randomBytes(length: number): Uint8Array {
+      return this.#clock.randomBytes(length);
+    }
+    settled<T>(promise: Promise<T>): Promise<T> {
+      return this.#clock.runUntilSettled(promise);
+    }
+  }
+  const clock = new Delegate();
+  const locks = createLocks(memory({ clock }), { clock });
+  await locks.acquire("x", { renew: true, ttl: "1h" });
+  const error = await clock.settled(rejection(locks.acquire("x", { wait: "1s" })));
+  expect(error).toMatchObject({ code: "TIMEOUT" });
+  await clock.settled(locks.close());
+});

@@ -1,0 +1,182 @@
+import { describe, expect, test } from "vitest";
+import { type AcquireOptions, LockTimeoutError } from "../../../src/index.ts";
+import { type Bench, bench, lockKeys, rejection } from "../../support/bench.ts";
+import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
+
+/** How a failing acquire ended, after how long, and when each of its attempts was sent. */
+async function fail({ clock, locks, network }: Bench, options: AcquireOptions) {
+  const began = clock.monotonic();
+  const error = await clock.runUntilSettled(rejection(locks.acquire("x", options)));
+  const took = clock.monotonic() - began;
+  const attempts = network.calls.filter(({ command }) => command === "acquire").map(({ at }) => at - began);
+  return { error, took, attempts };
+}
+
+async function heldByRival(options: AcquireOptions = {}, seed = 1): Promise<Bench> {
+  const all = bench({}, seed);
+  await all.rival.acquire("x", options);
+  return all;
+}
+
+describe("a wait is bounded", () => {
+  test.each([
+    ["nothing arrives", BLACK_HOLE],
+    ["every answer is lost", LOST_REPLY],
+    ["every answer takes 700 ms", { answers: 700, says: ["busy", -1, "", "="] }],
+  ])("in time, while %s", async (_, treatment) => {
+    const all = bench();
+    all.network.treat = () => treatment;
+    const { took, attempts } = await fail(all, { wait: "3s", commandTimeout: "1s" });
+    expect(took).toBeGreaterThan(2000);
+    expect(took).toBeLessThanOrEqual(3000);
+    expect(attempts.length).toBeGreaterThan(1);
+  });
+
+  test("by the limit of one command when wait is 0", async () => {
+    const all = bench();
+    all.network.treat = () => BLACK_HOLE;
+    expect(await fail(all, { wait: 0, commandTimeout: "2s" })).toMatchObject({ took: 2000, attempts: [0] });
+  });
+
+  test("in requests, however long it may last", async () => {
+    const hung = bench();
+    hung.network.treat = () => BLACK_HOLE;
+    const { took, attempts } = await fail(hung, {
+      wait: Number.POSITIVE_INFINITY,
+      maxAttempts: 3,
+      commandTimeout: "1s",
+    });
+    expect(attempts).toHaveLength(3);
+    expect(took - (attempts[2] as number)).toBe(1000);
+
+    const busy = await fail(await heldByRival(), { maxAttempts: 3 });
+    expect(busy.attempts).toHaveLength(3);
+    expect(busy.error).toMatchObject({ code: "TIMEOUT", attempts: 3 });
+  });
+});
+
+test.each<[AcquireOptions, string]>([
+  [{ wait: "1s" }, '"x" was held for all of 990 ms. Raise wait, or try again later.'],
+  [{ maxAttempts: 2, retry: () => 50 }, '"x" was held. maxAttempts: 2 ended the wait. Raise it, or try again later.'],
+  [{ wait: 0 }, '"x" was held. Raise wait, or try again later.'],
+  [{ wait: 5 }, '"x" was held. Raise wait, or try again later. Numbers are milliseconds: for seconds write "5s".'],
+])("a timeout says what ended the wait: %o", async (options, message) => {
+  expect(await fail(await heldByRival(), options)).toMatchObject({ error: { code: "TIMEOUT", message } });
+});
+
+describe("between attempts", () => {
+  test("nobody sleeps past the moment at which the holder's lock expires", async () => {
+    const { clock, locks } = await heldByRival({ ttl: "2s" });
+    const began = clock.monotonic();
+    await clock.runUntilSettled(locks.acquire("x", { wait: "1h", retry: () => 3_600_000 }));
+    expect(clock.monotonic() - began).toBeGreaterThanOrEqual(2000);
+    expect(clock.monotonic() - began).toBeLessThan(2020);
+  });
+
+  test("and learns of a holder who extended", async () => {
+    const all = bench();
+    const held = await all.rival.acquire("x", { ttl: "2s" });
+    const began = all.clock.monotonic();
+    const waiting = all.locks.acquire("x", { wait: "1h", retry: () => 3_600_000 });
+    await all.clock.advance(1500);
+    await held.extend("5s");
+    await all.clock.runUntilSettled(waiting);
+    expect(all.clock.monotonic() - began).toBeGreaterThanOrEqual(6500);
+    expect(all.clock.monotonic() - began).toBeLessThan(6540);
+  });
+
+  test.each([
+    [{ wait: "1s" }],
+    [{ wait: "10s" }],
+    [{ maxAttempts: 3 }],
+    [{ wait: 0 }],
+    [{ wait: 1 }],
+    [{ wait: "1s", retry: () => 700 }],
+  ])("%o: no sleep follows the last one", async (options) => {
+    for (let seed = 1; seed <= 5; seed++) {
+      const { took, attempts, error } = await fail(await heldByRival({}, seed), options);
+      expect(error).toBeInstanceOf(LockTimeoutError);
+      expect(took).toBe(attempts.at(-1));
+    }
+  });
+
+  test("the last one is sent when the wait is nearly over", async () => {
+    const { took } = await fail(await heldByRival({ ttl: "1h" }), { wait: "10s", retry: () => 60_000 });
+    expect(took).toBeGreaterThan(9900);
+  });
+
+  test("the defaults send about 25 requests in 10 s, and never as many as 35", async () => {
+    const counts: number[] = [];
+    for (let seed = 1; seed <= 30; seed++) {
+      counts.push((await fail(await heldByRival({}, seed), {})).attempts.length);
+    }
+    const mean = counts.reduce((sum, count) => sum + count) / counts.length;
+    expect(mean).toBeGreaterThan(22);
+    expect(mean).toBeLessThan(27);
+    expect(Math.max(...counts)).toBeLessThan(35);
+  });
+
+  test("a retry function is told the number of the attempt that failed", async () => {
+    const told: number[] = [];
+    await fail(await heldByRival(), { maxAttempts: 4, retry: (attempt) => told.push(attempt) });
+    expect(told).toEqual([1, 2, 3]);
+  });
+
+  test.each([
+    ["busy", { intercepted: ["busy", -1, "", "="] }],
+    ["unknown", LOST_REPLY],
+  ])(
+    "a retry function that throws (after an answer that was %s) ends the wait, and nothing is left",
+    async (_, treatment) => {
+      const all = bench();
+      all.network.treat = ({ command }) => (command === "acquire" ? treatment : undefined);
+      const mistake = new Error("in the caller's code");
+      const retry = () => {
+        throw mistake;
+      };
+      expect((await fail(all, { retry })).error).toBe(mistake);
+      await all.clock.advance(1000);
+      expect(lockKeys(all.store)).toEqual([]);
+      expect(all.clock.pending.count).toBe(0);
+    },
+  );
+});
+
+test("an expiry that passes while an answer is on its way is not slept past", async () => {
+  const { clock, locks, network } = await heldByRival({ ttl: "1s" });
+  network.treat = ({ command, nth }) => (command === "acquire" && nth === 2 ? { answers: 50 } : undefined);
+  const began = clock.monotonic();
+  const retry = (attempt: number) => (attempt === 1 ? 990 : 3_600_000);
+  await clock.runUntilSettled(locks.acquire("x", { wait: "2h", retry }));
+  expect(clock.monotonic() - began).toBeLessThan(1_100);
+});
+
+describe("a first answer that was slow", () => {
+  test.each([
+    [400, 1000, 600],
+    [400, 1000, 950],
+    [1000, 2000, 1200],
+    [2000, 5000, 2500],
+    [3500, 10_000, 9500],
+  ])(
+    "(%i ms) takes nothing from a wait of %i ms: a lock that is freed after %i ms is had",
+    async (slow, wait, freed) => {
+      const { clock, locks, rival, network } = bench();
+      const holder = await rival.acquire("x", { ttl: "1m" });
+      network.treat = ({ nth }) =>
+        nth === 1 ? { arrives: slow / 2, answers: slow / 2 } : { arrives: 10, answers: 10 };
+      clock.timer(freed, () => void holder.release());
+      expect(await clock.runUntilSettled(locks.request("x", { wait }, () => "served"))).toBe("served");
+    },
+  );
+
+  test("nor does an event loop that was busy while it came", async () => {
+    const { clock, locks, rival, network } = bench();
+    const holder = await rival.acquire("x", { ttl: "1m" });
+    network.treat = () => ({ arrives: 1 });
+    clock.timer(250, () => void holder.release());
+    const call = locks.request("x", { wait: 400 }, () => "served");
+    clock.block(150);
+    expect(await clock.runUntilSettled(call)).toBe("served");
+  });
+});

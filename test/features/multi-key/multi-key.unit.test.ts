@@ -1,0 +1,294 @@
+import { expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { platformClock } from "../../../src/api/clock.ts";
+import { createLocks, type Transport } from "../../../src/index.ts";
+import { JOIN } from "../../../src/protocol/lock-scripts.ts";
+import { quorum } from "../../../src/quorum.ts";
+import { bench, lockKeys, rejection } from "../../support/bench.ts";
+import { line } from "../../support/queue.ts";
+import { sleep } from "../../support/unit.ts";
+import { BLACK_HOLE } from "../../support/wire.ts";
+
+test("all or none, in one order for everybody, and each name once", async () => {
+  const { locks, store, clock } = bench({ wait: "1s" });
+  const lease = await locks.acquire(["b", "a", "b"]);
+  expect([lease.name, lease.names]).toEqual(["b", ["b", "a"]]);
+  expect(lockKeys(store).sort()).toEqual(["lock:a", "lock:b"]);
+  expect(await locks.tryAcquire(["c", "a"])).toBe(null);
+  expect(await rejection(clock.runUntilSettled(locks.acquire(["a0", "b"])))).toMatchObject({
+    code: "TIMEOUT",
+    lockName: "b",
+  });
+  expect(lockKeys(store).sort()).toEqual(["lock:a", "lock:b"]);
+  await lease.release();
+  expect(lockKeys(store)).toEqual([]);
+});
+
+test("two who want the same names in another order do not block each other", async () => {
+  const { locks, clock } = bench();
+  const turns: string[] = [];
+  const callers = [
+    ["a", "b", "c"],
+    ["c", "b", "a"],
+    ["b", "c"],
+  ].map((names) =>
+    locks.request(names, async ({ names: held = [] }) => {
+      turns.push(held.join(""));
+      await sleep(clock, 100);
+    }),
+  );
+  await clock.runUntilSettled(Promise.all(callers));
+  expect(turns.sort()).toEqual(["abc", "bc", "cba"]);
+  expect(clock.pending.referenced).toBe(0);
+});
+
+test("one fence, larger than any before it and smaller than any later one, on each of the names", async () => {
+  const { locks, rival, store } = bench();
+  // The clock of its node was ahead once.
+  const ahead = 4_102_444_800_000_000;
+  const first = await locks.acquire("b");
+  await store.eval(
+    (await import("../../../src/protocol/lock-scripts.ts")).JOIN,
+    ["lock:b", "fence.7t5:lock:b"],
+    [first.token, "30000", "60000", `${ahead}`],
+  );
+  await first.release();
+  const both = await locks.acquire(["a", "b"]);
+  expect(both.fence).toBeGreaterThan(ahead);
+  await both.release();
+  for (const name of ["a", "b"]) expect((await rival.acquire(name)).fence).toBeGreaterThan(both.fence);
+});
+
+test("it is lost if one of them is", async () => {
+  const { locks, rival, clock, store } = bench();
+  const lease = await locks.acquire(["a", "b"], { renew: true });
+  const { signal } = lease;
+  await rival.forceRelease("b");
+  await clock.advance(10_000);
+  expect([lease.held, signal.reason]).toMatchObject([false, { code: "LOST", lockName: "b" }]);
+  expect(await lease.release()).toBe(false);
+  expect(lockKeys(store)).toEqual([]);
+  const work = locks.request(["a", "b"], async () => {
+    await rival.forceRelease("a");
+    return "done";
+  });
+  expect(await rejection(work)).toMatchObject({ code: "LOST", reason: "taken", result: "done" });
+});
+
+test("what is held already is kept while another is waited for, and the lease begins when all are held", async () => {
+  const { locks, rival, clock, events } = bench({ wait: "5m" });
+  const other = await rival.acquire("b", { ttl: "2m" });
+  const wait = locks.acquire(["a", "b"], { ttl: "10s" });
+  await clock.advance(60_000);
+  expect(await rival.tryAcquire("a")).toBe(null);
+  await other.release();
+  const lease = await clock.runUntilSettled(wait);
+  expect(lease.remaining()).toBeGreaterThan(9800);
+  await clock.advance(9000);
+  expect(lease.held).toBe(true);
+  await clock.advance(1000);
+  // It was not asked to renew.
+  expect(lease.held).toBe(false);
+  expect(events.filter(({ type }) => type === "acquired")).toHaveLength(2);
+});
+
+test("a call ends with its wait or its signal, although the store does not reply to the release of what it has", async () => {
+  const { locks, rival, clock, network } = bench();
+  await rival.acquire("b", { ttl: "1m" });
+  const abort = new AbortController();
+  const calls = [{ wait: "2s" }, { wait: "30s", signal: abort.signal }].map(async (options) => {
+    const began = clock.monotonic();
+    const { code, message } = Object(await rejection(locks.acquire(["a", "b"], options)));
+    return [code ?? message, Math.round((clock.monotonic() - began) / 100)];
+  });
+  await clock.advance(1000);
+  network.treat = () => BLACK_HOLE;
+  await clock.advance(2000);
+  abort.abort(new Error("enough"));
+  expect(await clock.runUntilSettled(Promise.all(calls))).toEqual([
+    ["TIMEOUT", 20],
+    ["enough", 30],
+  ]);
+});
+
+test("maxHold ends no name that is kept while another is waited for", async () => {
+  const { locks, rival, clock, events } = bench({ wait: "1m" });
+  const other = await rival.acquire("b", { ttl: "1m" });
+  const wait = locks.acquire(["a", "b"], { ttl: "2s", maxHold: "5s" });
+  await clock.advance(20_000);
+  expect(await rival.tryAcquire("a")).toBe(null);
+  await other.release();
+  await (await clock.runUntilSettled(wait)).release();
+  expect(events.filter(({ type }) => type === "lost")).toEqual([]);
+});
+
+test("minHold keeps no name of a call that did not get all", async () => {
+  const { locks, rival, clock, store } = bench({ minHold: "50s" });
+  await rival.acquire("b", { ttl: "1m" });
+  expect(await locks.tryAcquire(["a", "b"])).toBe(null);
+  expect(lockKeys(store)).toEqual(["lock:b"]);
+  expect(await rejection(clock.runUntilSettled(locks.acquire(["a", "b"])))).toMatchObject({ code: "TIMEOUT" });
+  expect(lockKeys(store)).toEqual(["lock:b"]);
+  // Of a call that did, it keeps each.
+  await (await locks.acquire(["c", "d"])).release();
+  expect(lockKeys(store).sort()).toEqual(["lock:b", "lock:c", "lock:d"]);
+});
+
+test("what cannot be is refused with the reason", async () => {
+  const { locks, network } = bench();
+  expect(await rejection(locks.acquire([]))).toMatchObject({ code: "OPTIONS", message: /names is empty/ });
+  expect(await rejection(locks.acquire(["a", ""]))).toMatchObject({ code: "OPTIONS" });
+  expect(await rejection(locks.acquire(["a", "b"], { limit: 2 }))).toMatchObject({ message: /one name only/ });
+  const many = createLocks(quorum([memory(), memory(), memory()]));
+  expect(await rejection(many.acquire(["a", "b"]))).toMatchObject({ code: "OPTIONS", message: /quorum/ });
+  expect(network.calls).toEqual([]);
+  const lease = await locks.acquire(["a", "b"]);
+  expect(() => lease.handOver()).toThrow(/several names/);
+  await lease.release();
+});
+
+test.each(["close", "abort"])("a wait that ends by %s gives back what it holds already", async (how) => {
+  const { locks, rival, clock, store } = bench();
+  const other = await rival.acquire("b", { ttl: "1m" });
+  const controller = new AbortController();
+  const wait = rejection(locks.acquire(["a", "b"], { signal: controller.signal }));
+  await clock.advance(500);
+  expect(lockKeys(store).sort()).toEqual(["lock:a", "lock:b"]);
+  if (how === "close") await clock.runUntilSettled(locks.close());
+  else controller.abort("enough");
+  expect(await clock.runUntilSettled(wait)).toEqual(
+    how === "close" ? expect.objectContaining({ code: "CLOSED" }) : "enough",
+  );
+  expect(lockKeys(store)).toEqual(["lock:b"]);
+  await other.release();
+  expect(clock.pending.referenced).toBe(0);
+});
+
+test("what is lost while another is waited for is taken again, within the same wait", async () => {
+  const { locks, rival, clock } = bench({ wait: "1m" });
+  const other = await rival.acquire("b", { ttl: "2m" });
+  const wait = locks.acquire(["a", "b"]);
+  await clock.advance(1000);
+  await rival.forceRelease("a");
+  const thief = await rival.acquire("a", { ttl: "30s" });
+  await clock.advance(15_000);
+  await other.release();
+  await clock.advance(1000);
+  await thief.release();
+  const lease = await clock.runUntilSettled(wait);
+  expect(lease.fence).toBeGreaterThan(thief.fence);
+  expect(await lease.release()).toBe(true);
+});
+
+test("a name that a message handed over counts at once: nobody gives it back and stands in line anew", async () => {
+  const all = await line("listening together", { fair: undefined });
+  const [holder, caller] = [all.process(), all.process()];
+  const held = await holder.locks.acquire("x");
+  const both = caller.locks.acquire(["a", "x"]);
+  await all.clock.advance(500);
+  await held.release();
+  const lease = await all.clock.runUntilSettled(both);
+  expect([caller.network.sent("join"), caller.network.sent("line-release")]).toEqual([2, 0]);
+  expect(await lease.release()).toBe(true);
+  await all.nothingLeft();
+});
+
+test("a lease that is lost locks its other names for a ttl at most", async () => {
+  const { locks, rival, clock } = bench();
+  const lease = await locks.acquire(["a", "b"], { renew: true, maxHold: Infinity });
+  await rival.forceRelease("a");
+  await clock.advance(15_000);
+  expect(lease.held).toBe(false);
+  await clock.advance(30_000);
+  expect((await rival.query("b")).held).toBe(false);
+});
+
+test("a late copy of the request that joined the names cuts no extend short", async () => {
+  const { rival, clock, store } = bench();
+  const sent: Parameters<typeof store.eval>[] = [];
+  const remember: typeof store.eval = (...request) => {
+    sent.push(request);
+    return store.eval(...request);
+  };
+  const ours = createLocks({ ...store, eval: remember }, { clock });
+  const lease = await ours.acquire(["a", "b"]);
+  const copies = sent.slice(-2);
+  await lease.extend("10m");
+  for (const copy of copies) await store.eval(...copy);
+  await clock.advance(60_000);
+  expect(lease.held).toBe(true);
+  for (const name of ["a", "b"]) expect(await rival.tryAcquire(name)).toBe(null);
+});
+
+test("extend() rejects if one lock expired while the reply for another was on its way", async () => {
+  const { locks, network, clock } = bench();
+  const lease = await locks.acquire(["a", "b"], { renew: true });
+  network.treat = ({ token }) => (token === lease.token ? { refuses: new Error("LOADING") } : undefined);
+  await clock.advance(26_000);
+  network.treat = ({ token }) => (token === lease.token ? undefined : { answers: 4500 });
+  const extending = rejection(lease.extend(4000));
+  await clock.advance(4200);
+  // The reason stays the first one.
+  const released = lease.release();
+  expect(await clock.runUntilSettled(extending)).toMatchObject({ lockName: "a", reason: "unreachable" });
+  await clock.runUntilSettled(released);
+});
+
+test("no lease of several names begins when it is nearly over", async () => {
+  const { locks, network, clock } = bench({ ttl: 1000 });
+  network.treat = ({ command, nth }) =>
+    command === "extend" ? BLACK_HOLE : command === "join" && nth <= 2 ? { answers: 955 } : undefined;
+  const call = locks.acquire(["a", "b"]);
+  await clock.advance(950);
+  clock.block(25);
+  const lease = await clock.runUntilSettled(call);
+  expect(lease.held).toBe(true);
+  expect(lease.remaining()).toBeGreaterThan(900);
+  await lease.release();
+});
+
+test("close() leaves no timer of the requests that make several locks one", async () => {
+  const { locks, network, clock } = bench();
+  network.treat = ({ command, nth }) =>
+    command === "join" ? (nth === 1 ? { refuses: new Error("LOADING") } : BLACK_HOLE) : undefined;
+  const call = rejection(locks.acquire(["a", "b"]));
+  await clock.advance(1);
+  expect(network.sent("join")).toBe(2);
+  await locks.close();
+  expect(await call).toMatchObject({ code: "CLOSED" });
+  expect(clock.pending.referenced).toBe(0);
+});
+
+test("close() ends a call whose locks are becoming one", async () => {
+  const store = memory();
+  let pauses = 0;
+  let joins = () => {};
+  const joining = new Promise<void>((resolve) => {
+    joins = resolve;
+  });
+  const transport: Transport = {
+    ...store,
+    eval(script, keys, args) {
+      if (script !== JOIN) return store.eval(script, keys, args);
+      joins();
+      return new Promise(() => {});
+    },
+  };
+  const locks = createLocks(transport, {
+    commandTimeout: "1s",
+    clock: {
+      ...platformClock,
+      random() {
+        pauses++;
+        return Math.random();
+      },
+    },
+  });
+  const call = rejection(locks.acquire(["a", "b"]));
+  await joining;
+  const closed = locks.close();
+  expect(await call).toMatchObject({ code: "CLOSED" });
+  await closed;
+  // Each retry draws its pause. Retries that reject at once would keep the event loop from going on.
+  expect(pauses).toBe(0);
+});

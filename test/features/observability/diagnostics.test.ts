@@ -1,0 +1,123 @@
+import { channel, subscribe, unsubscribe } from "node:diagnostics_channel";
+import { transformSync } from "esbuild";
+import { afterEach, expect, test, vi } from "vitest";
+import { diagnostics } from "../../../src/diagnostics.ts";
+import type { LockEvent } from "../../../src/index.ts";
+import { blocksOf, read } from "../../docs/markdown.ts";
+import { bench } from "../../support/bench.ts";
+
+type Listener = (event: LockEvent) => void;
+
+const page = read("docs/observability.md");
+
+const TYPES = ["waiting", "acquired", "renewed", "released", "lost", "failed"] as const;
+
+/** Makes one event of each type. */
+async function everyEvent(onEvent: (event: LockEvent) => void): Promise<LockEvent[]> {
+  const events: LockEvent[] = [];
+  const both = (event: LockEvent) => {
+    onEvent(event);
+    events.push(event);
+  };
+  const { locks, rival, clock, network } = bench({ onEvent: both });
+  const held = await rival.acquire("x");
+  await locks.tryAcquire("x");
+  await held.release();
+  const lease = await locks.acquire("x", { renew: true });
+  await clock.advance(10_000);
+  await lease.release();
+  const lost = await locks.acquire("x");
+  await clock.advance(60_000);
+  expect(lost.held).toBe(false);
+  network.treat = () => ({ refuses: new Error("NOAUTH") });
+  await locks.tryAcquire("x").catch(() => {});
+  expect(new Set(events.map(({ type }) => type))).toEqual(new Set(TYPES));
+  return events;
+}
+
+afterEach(() => vi.restoreAllMocks());
+
+test("each event is published to the channel of its type, as it is", async () => {
+  const published: [string | symbol, unknown][] = [];
+  const listener = (message: unknown, name: string | symbol) => void published.push([name, message]);
+  for (const type of TYPES) subscribe(`holdfast:${type}`, listener);
+  const events = await everyEvent(diagnostics());
+  for (const type of TYPES) unsubscribe(`holdfast:${type}`, listener);
+  expect(published).toEqual(events.map((event) => [`holdfast:${event.type}`, event]));
+  for (const [index, [, message]] of published.entries()) expect(message).toBe(events[index]);
+});
+
+test("nothing is published to a channel without subscribers", async () => {
+  const listener = () => {};
+  subscribe("holdfast:lost", listener);
+  const publish = vi.spyOn(Object.getPrototypeOf(channel("holdfast:acquired")), "publish");
+  const toLost = vi.spyOn(channel("holdfast:lost"), "publish");
+  await everyEvent(diagnostics());
+  unsubscribe("holdfast:lost", listener);
+  expect(toLost).toHaveBeenCalledTimes(1);
+  expect(publish.mock.contexts).not.toContain(channel("holdfast:acquired"));
+});
+
+test("where there is no such module nothing happens, and it is looked for once", async () => {
+  const lookUp = vi.spyOn(process, "getBuiltinModule").mockReturnValue(undefined);
+  const publish = diagnostics();
+  expect(lookUp).not.toHaveBeenCalled();
+  await everyEvent(publish);
+  expect(lookUp.mock.calls).toEqual([["node:diagnostics_channel"]]);
+});
+
+test("a module that does not say so can be given, as the page gives it", async () => {
+  vi.spyOn(process, "getBuiltinModule").mockReturnValue(undefined);
+  const published: unknown[] = [];
+  const listener = (message: unknown) => void published.push(message);
+  subscribe("holdfast:lost", listener);
+  const events = await everyEvent(diagnostics(await import("node:diagnostics_channel")));
+  unsubscribe("holdfast:lost", listener);
+  expect(published).toEqual(events.filter(({ type }) => type === "lost"));
+  expect(page).toContain('`diagnostics(await import("node:diagnostics_channel"))`');
+});
+
+const samples = blocksOf({ path: "docs/observability.md", text: page });
+
+/** Runs a sample of the page unchanged. `sees`: the sample's globals. */
+function fromPage<T>(pattern: RegExp, sees: Record<string, unknown> = {}): T {
+  const [found, ...more] = samples.flatMap(({ code }) => pattern.exec(code)?.[1] ?? []);
+  expect([typeof found, more]).toEqual(["string", []]);
+  const plain = transformSync(`made = ${found}`, { loader: "ts" }).code;
+  return new Function(...Object.keys(sees), `let made; ${plain}; return made;`)(...Object.values(sees));
+}
+
+const LEVELS = {
+  waiting: "debug",
+  acquired: "debug",
+  renewed: "debug",
+  released: "debug",
+  lost: "error",
+  failed: "warn",
+};
+
+test("the logger's recipe: levels by type, every field, the error where loggers look for it", async () => {
+  const logTo = fromPage<(logger: object) => Listener>(/^(function logTo[\s\S]*?^})/m);
+  const lines: unknown[] = [];
+  const at = (level: string) => (fields: object, text: string) => void lines.push([level, text, fields]);
+  const logger = { debug: at("debug"), warn: at("warn"), error: at("error") };
+  const events = await everyEvent(logTo(logger));
+  const expected = events.map(({ type, error: err, ...fields }) => [LEVELS[type], `lock ${type}`, { ...fields, err }]);
+  expect(lines).toEqual(expected);
+});
+
+test("the console's recipe: only what should not happen, with the reason and the error", async () => {
+  const said: string[] = [];
+  const console = { error: (line: string) => void said.push(line) };
+  const { onEvent } = fromPage<{ onEvent: Listener }>(/createLocks\(memory\(\), (\{\n {2}onEvent[\s\S]*?\n\})\);/, {
+    console,
+  });
+  const events = await everyEvent(onEvent);
+  const wrong = events.filter(({ type }) => type === "lost" || type === "failed");
+  expect(wrong.length).toBeGreaterThan(1);
+  expect(said).toEqual(
+    wrong.map(
+      ({ type, reason, during, error }) => `lock ${type} (${reason ?? during}): x, owner none: ${error?.message}`,
+    ),
+  );
+});

@@ -1,0 +1,164 @@
+import { metrics, trace } from "@opentelemetry/api";
+import { expect, test } from "vitest";
+import { createLocks } from "../../../src/index.ts";
+import { instrument } from "../../../src/otel.ts";
+import { read, tableUnder } from "../../docs/markdown.ts";
+import { rejection } from "../../support/bench.ts";
+import type { Point, Watched } from "./sdk.ts";
+import { watching, withOpenTelemetry } from "./watching.ts";
+
+withOpenTelemetry();
+
+const only = (points: Point[], name: string) =>
+  points.filter((point) => point.name === name).map(({ name: _, unit: __, kind: ___, ...rest }) => rest);
+
+/** Everything that can be measured, on one clock: a wait of 3 s, holds of 7 and 10 s, a renewal, losses, failures. */
+async function everything(all: Watched): Promise<void> {
+  const { traced, rival, clock, network } = all;
+  const held = await rival.acquire("a");
+  const waiting = traced.acquire("a", { ttl: "9s", renew: true, retry: () => 1000 });
+  await clock.advance(2500);
+  await held.release();
+  const lease = await clock.runUntilSettled(waiting);
+  await clock.advance(4000);
+  network.treat = ({ command }) => (command === "extend" ? { refuses: new Error("LOADING") } : undefined);
+  await clock.advance(2000);
+  network.treat = () => undefined;
+  await clock.advance(1000);
+  await lease.release();
+  await clock.runUntilSettled(
+    rejection(
+      traced.request("b", { maxHold: "10s", ttl: "10s" }, () => clock.timer(20_000, () => {}) && clock.advance(15_000)),
+    ),
+  );
+  await traced.acquire("still held", { ttl: "1h" });
+  await rejection(traced.acquire("still held", { wait: 0 }));
+}
+
+test("waits, holds, contention, renewals, losses and failures, in seconds and by outcome, without any name", async () => {
+  const all = watching();
+  await everything(all);
+  const points = await all.points();
+  expect(only(points, "holdfast.wait.duration")).toEqual([
+    { attributes: { "holdfast.outcome": "acquired" }, value: 3, count: 3 },
+    { attributes: { "holdfast.outcome": "timeout", "error.type": "LockTimeoutError" }, value: 0, count: 1 },
+  ]);
+  expect(only(points, "holdfast.hold.duration")).toStrictEqual([
+    { attributes: { "holdfast.outcome": "released" }, value: 7, count: 1 },
+    {
+      attributes: {
+        "holdfast.outcome": "lost",
+        "holdfast.lost.reason": "max-hold",
+        "error.type": "LockLostError",
+      },
+      value: expect.closeTo(10),
+      count: 1,
+    },
+  ]);
+  for (const name of ["holdfast.hold.active", "holdfast.active_holds"])
+    expect(only(points, name)).toEqual([{ attributes: {}, value: 1 }]);
+  expect(only(points, "holdfast.contentions")).toEqual([{ attributes: {}, value: 2 }]);
+  expect(only(points, "holdfast.losses")).toEqual([{ attributes: { "holdfast.lost.reason": "max-hold" }, value: 1 }]);
+  expect(only(points, "holdfast.failures")).toEqual([{ attributes: { "holdfast.operation": "renew" }, value: 1 }]);
+  const [renewals] = only(points, "holdfast.renewals");
+  expect(renewals?.attributes).toEqual({});
+  expect(renewals?.value).toBeGreaterThan(1);
+});
+
+test("metrics have a name only where they are told one, such as a group of names", async () => {
+  const { traced, points } = watching({}, { nameInMetrics: (name) => /^(\w+):/.exec(name)?.[1] });
+  await traced.request("invoice:42", () => {});
+  await traced.request("invoice:43", () => {});
+  await traced.request("other", () => {});
+  expect(only(await points(), "holdfast.wait.duration").map(({ attributes, count }) => [attributes, count])).toEqual([
+    [{ "holdfast.outcome": "acquired", "holdfast.lock.name": "invoice" }, 2],
+    [{ "holdfast.outcome": "acquired" }, 1],
+  ]);
+});
+
+test("the documented metrics are these, with these units, kinds and attributes", async () => {
+  const all = watching();
+  await everything(all);
+  const points = await all.points();
+  const made = [...new Set(points.map(({ name }) => name))].map((name) => {
+    const own = points.filter((point) => point.name === name);
+    const attributes = new Set(own.flatMap((point) => Object.keys(point.attributes)));
+    return [name, own[0]?.unit, own[0]?.kind, [...attributes].sort()];
+  });
+  const documented = tableUnder(read("docs/observability.md"), "Metrics").flatMap((row) => {
+    const [names = "", unit, kind, attributes = ""] = row.map((cell) => cell.replaceAll("`", ""));
+    const all = attributes.match(/(?:holdfast|error)\.[\w.]+/g) ?? [];
+    return (names.match(/holdfast\.[\w.]+/g) ?? []).map((name) => [name, unit, kind, all.sort()]);
+  });
+  expect(documented.sort()).toEqual(made.sort());
+});
+
+test("an error of the callback is on the duration of the hold as on its span", async () => {
+  const { traced, points, spans } = watching();
+  await rejection(traced.request("x", () => Promise.reject(new RangeError("mine"))));
+  const attributes = { "holdfast.outcome": "released", "error.type": "RangeError" };
+  expect(only(await points(), "holdfast.hold.duration")).toMatchObject([{ attributes, count: 1 }]);
+  expect(spans().at(-1)?.attributes).toMatchObject(attributes);
+});
+
+test("a nameInMetrics that throws costs the name alone, and no lock", async () => {
+  const nameInMetrics = () => {
+    throw new Error("its own");
+  };
+  const { traced, rival, points } = watching({}, { nameInMetrics });
+  const lease = await traced.acquire("x");
+  await lease.release();
+  expect(await rival.tryAcquire("x")).not.toBeNull();
+  expect(await traced.request("y", () => "done")).toBe("done");
+  for (const { attributes } of await points()) expect(attributes).not.toHaveProperty(["holdfast.lock.name"]);
+});
+
+test("metrics that were made before the SDK started stay without effect, spans do not", async () => {
+  const { store, providers, spans, points } = watching();
+  const instrumented = () => {
+    const { onEvent, traced } = instrument();
+    return traced(createLocks(store, { onEvent }));
+  };
+  const early = instrumented();
+  await early.request("before", () => {});
+  trace.setGlobalTracerProvider(providers.tracers);
+  metrics.setGlobalMeterProvider(providers.meters);
+  try {
+    await early.request("after", () => {});
+    expect(spans().map(({ name }) => name)).toEqual(["holdfast.wait", "holdfast.hold"]);
+    expect(await points()).toEqual([]);
+    await instrumented().request("after", () => {});
+    expect(await points()).not.toEqual([]);
+  } finally {
+    metrics.disable();
+    trace.disable();
+  }
+});
+
+test("the documented attributes and outcomes are those that spans have, each on the span that it says", async () => {
+  const { traced, rival, clock, network, spans } = watching({ owner: "me" });
+  await rival.acquire("x", { ttl: "5s" });
+  await traced.tryAcquire("x");
+  const call = traced.request("x", async (lease) => {
+    await clock.advance(15_000);
+    await rival.forceRelease("x");
+    await rejection(lease.extend());
+  });
+  await clock.runUntilSettled(rejection(call));
+  network.treat = () => ({ refuses: new Error("NOAUTH") });
+  await rejection(traced.acquire("x"));
+  const on = (name: string) =>
+    new Set(spans().flatMap((span) => (span.name === `holdfast.${name}` ? Object.keys(span.attributes) : [])));
+  const [waits, holds] = [on("wait"), on("hold")];
+  const made = [...new Set([...waits, ...holds])].map((attribute) => [
+    attribute,
+    !waits.has(attribute) ? "hold" : holds.has(attribute) ? "both" : "wait",
+  ]);
+  const [, attributeTable = ""] = read("docs/observability.md").split("| attribute | on | value |");
+  const rows = [...attributeTable.split("\n\n")[0]!.matchAll(/^\| `([\w.]+)` \| (\w+) \|/gm)];
+  expect(rows.map(([, attribute, where]) => [attribute, where]).sort()).toEqual(made.sort());
+
+  const ofWaits = ["acquired", "busy", "timeout", "aborted", "closed", "refused", "failed"];
+  for (const outcome of [...ofWaits, "released", "lost", "not released", "handed over"])
+    expect(attributeTable).toContain(`\`${outcome}\``);
+});

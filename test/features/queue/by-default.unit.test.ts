@@ -1,0 +1,187 @@
+import { describe, expect, test } from "vitest";
+import type { LocksOptions } from "../../../src/index.ts";
+import { inOrder, line, type Way } from "../../support/queue.ts";
+
+/** Callers who say nothing about `fair`. */
+const DEFAULT = { fair: undefined };
+const NOPERM = new Error("NOPERM User app has no permissions to access one of the keys used as arguments");
+
+/** Somebody holds the lock, and another has waited for it for so long. */
+async function waited(ms: number, way: Way, its: Way = way, options: LocksOptions = {}) {
+  const all = await line(way, DEFAULT);
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const waiter = all.process(options, its);
+  const wait = waiter.locks.acquire("x");
+  await all.clock.advance(ms);
+  /** How long it takes from the release until the other has it. */
+  async function served(): Promise<number> {
+    const began = all.clock.monotonic();
+    await holder.release();
+    const lease = await all.clock.runUntilSettled(wait);
+    const took = all.clock.monotonic() - began;
+    await lease.release();
+    await all.nothingLeft();
+    return took;
+  }
+  return { all, waiter, served };
+}
+
+describe("whoever finds the lock taken, where messages can wake it,", () => {
+  test("has it at the moment of its release", async () => {
+    const { all, served } = await waited(500, "listening together");
+    expect(all.standing()).toHaveLength(1);
+    expect(await served()).toBe(0);
+  });
+
+  test("goes on before who gave it back in the same process: what that one does next would delay it", async () => {
+    const all = await line("listening together", DEFAULT);
+    const { locks } = all.process({ renew: true });
+    const first = await locks.acquire("x");
+    const order: string[] = [];
+    const waits = [locks.request("x", () => order.push("next")), locks.acquire("x").then((lease) => lease.release())];
+    await all.clock.advance(500);
+    await first.release().then(() => order.push("first"));
+    await Promise.all(waits);
+    expect(order).toEqual(["next", "first"]);
+  });
+
+  test("polls if it says fair: false", async () => {
+    const { all, waiter, served } = await waited(500, "listening together", undefined, { fair: false });
+    expect(all.standing()).toEqual([]);
+    await served();
+    expect(waiter.network.sent("line-acquire")).toBe(0);
+  });
+
+  test("asks at once though the message is there before the answer that it stands in line", async () => {
+    const all = await line("listening together", DEFAULT);
+    const waiter = all.process({ renew: true });
+    const others = all.process();
+    // It goes on listening for a while after a first wait.
+    const first = await others.locks.acquire("x");
+    const [earlier] = await inOrder(all.clock, [() => waiter.locks.acquire("x")]);
+    await first.release();
+    await (await earlier)?.release();
+
+    const second = await others.locks.acquire("x");
+    waiter.network.treat = ({ command }) => (command === "line-acquire" ? { answers: 200 } : undefined);
+    const began = all.clock.monotonic();
+    const wait = waiter.locks.acquire("x");
+    await all.clock.advance(100);
+    await second.release();
+    const lease = await all.clock.runUntilSettled(wait);
+    // Two answers: that it stands in line, and the grant.
+    expect(all.clock.monotonic() - began).toBe(2 * 200);
+    await lease.release();
+    await all.nothingLeft();
+  });
+});
+
+test("who listens at another node of a cluster has its turn, although PUBLISH counts it nowhere", async () => {
+  const all = await line("listening together", DEFAULT);
+  const holder = await all.process().locks.acquire("x");
+  const far = all.process();
+  far.network.nodes = () => [far.network];
+  far.network.wakeups = { listen: async () => () => {} };
+  const waits = await inOrder(all.clock, [() => all.turn(far, "far"), () => all.turn(all.process(), "near")]);
+  await all.clock.advance(3000);
+  await holder.release();
+  await all.clock.runUntilSettled(Promise.all(waits));
+  expect(all.served).toEqual(["far", "near"]);
+});
+
+describe("a caller that polls", () => {
+  test("stands in line after a second, if the lock may go from holder to holder without being free", async () => {
+    const { all, waiter, served } = await waited(950, "listening together", "polling");
+    expect(waiter.network.sent("line-acquire")).toBe(0);
+    await all.clock.advance(2000);
+    expect(all.standing()).toHaveLength(1);
+    await served();
+  });
+
+  test.each([5, 50])("of %i in line all have the lock in order, within one pause and 25 ms each", async (count) => {
+    const all = await line("polling", { ...DEFAULT, wait: "10s" });
+    const holder = await all.process({}, "listening together").locks.acquire("x");
+    const turns = Array.from({ length: count }, (_, at) => all.turn(all.process(), `${at}`, 1));
+    await all.clock.advance(3000);
+    const standing = all.standing().map((token) => token.split(" ")[1]);
+    const began = all.clock.monotonic();
+    await holder.release();
+    await all.clock.runUntilSettled(Promise.all(turns));
+    expect(all.served).toEqual(standing);
+    expect(all.clock.monotonic() - began).toBeLessThan(1000 + 25 * count);
+  });
+
+  test("pauses for as long as retry says, and its place lasts until its next request", async () => {
+    const { all, waiter, served } = await waited(30_000, "listening together", "polling", { retry: () => 6000 });
+    await all.clock.advance(20_000);
+    const [before, last] = waiter.network.calls.slice(-2);
+    expect(last!.at - before!.at).toBe(6000);
+    expect(last?.args[4]).toBe("11000");
+    expect(await served()).toBeLessThanOrEqual(6000);
+  });
+
+  test("with fair: true sends fewer than six requests for a turn among ten", async () => {
+    const all = await line("polling");
+    const processes = Array.from({ length: 10 }, () => all.process());
+    const loops = processes.map(async (process) => {
+      process.network.treat = () => ({ arrives: 10, answers: 10 });
+      for (let turn = 0; turn < 5; turn++) await all.turn(process, "x", 50);
+    });
+    await all.clock.runUntilSettled(Promise.all(loops));
+    expect(processes.flatMap(({ network }) => network.calls).length / 50).toBeLessThan(6);
+  });
+
+  test("has its turn, although others take the lock whenever it is free", async () => {
+    const all = await line("listening together", DEFAULT);
+    const busy = all.process();
+    let over = false;
+    const pause = (ms: number) => new Promise<void>((resolve) => all.clock.timer(ms, resolve));
+    const others = [1, 2, 3].map(async () => {
+      while (!over) {
+        const lease = await busy.locks.tryAcquire("x");
+        await pause(lease ? 50 : 1);
+        await lease?.release();
+      }
+    });
+    const polling = [1, 2, 3].map(() => all.turn(all.process({}, "polling"), "polls", 1, { wait: "10s" }));
+    await all.clock.runUntilSettled(Promise.all(polling));
+    over = true;
+    await all.clock.runUntilSettled(Promise.all(others));
+    await all.nothingLeft();
+  });
+
+  test("stands in no line where all others poll", async () => {
+    const { waiter, served } = await waited(5000, "polling");
+    await served();
+    expect(waiter.network.sent("line-acquire")).toBe(0);
+  });
+});
+
+test("who may not use lines polls, and is refused once a second", async () => {
+  const all = await line("listening together", DEFAULT);
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const waiter = all.process();
+  waiter.network.treat = ({ command }) => (/^line-/.test(command) ? { refuses: NOPERM } : undefined);
+  const waits = await inOrder(
+    all.clock,
+    [1, 2, 3].map(() => () => all.turn(waiter, "x", 20)),
+  );
+  await all.clock.advance(900);
+  expect(waiter.network.sent("line-acquire") + waiter.network.sent("line-release")).toBe(1);
+  await holder.release();
+  await all.clock.runUntilSettled(Promise.all(waits));
+  await all.nothingLeft();
+});
+
+test.each([
+  [true, ["line-acquire", "acquire"]],
+  [false, ["set", "line-acquire", "acquire"]],
+])("with fence: %s a caller that Redis refuses the line sends one request more", async (fence, sent) => {
+  const all = await line("listening together", DEFAULT);
+  await all.process().locks.acquire("x", { ttl: "1m" });
+  const waiter = all.process();
+  waiter.network.treat = ({ command }) => (command === "line-acquire" ? { refuses: NOPERM } : undefined);
+  const wait = waiter.locks.acquire("x", { fence, maxAttempts: 2, wait: "10s" });
+  await expect(all.clock.runUntilSettled(wait)).rejects.toMatchObject({ code: "TIMEOUT" });
+  expect(waiter.network.calls.map(({ command }) => command).filter((command) => command !== "release")).toEqual(sent);
+});

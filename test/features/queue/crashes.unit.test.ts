@@ -1,0 +1,66 @@
+import { describe, expect, test } from "vitest";
+import type { Lease } from "../../../src/index.ts";
+import { inOrder, line, WAYS, type Way } from "../../support/queue.ts";
+import { BLACK_HOLE } from "../../support/wire.ts";
+
+/** For how long one who died may delay the others, in milliseconds. */
+const LONGEST: Record<Way, number> = { polling: 11_000, listening: 3000, "listening together": 3000 };
+/** The longest pause between two polls of who stands further back. */
+const POLL: Record<Way, number> = { polling: 5000, listening: 1000, "listening together": 1000 };
+
+describe.each(WAYS)("%s: those who die cost one lapse, and a crowd one poll more", (way) => {
+  test.each([
+    [1, 0],
+    [1, 500],
+    [1, 4000],
+    [1, 40_000],
+    [20, 30_000],
+  ])("%i of them, who have waited for %i ms", async (count, waited) => {
+    const all = await line(way, { renew: true });
+    const holder = await all.process().locks.acquire("x", { ttl: "10s" });
+    const processes = Array.from({ length: count + 1 }, () => all.process());
+    const calls = processes.map((each) => () => each.locks.acquire("x"));
+    const waits = await inOrder(all.clock, calls);
+    await all.clock.advance(waited);
+    for (const each of processes.slice(0, count)) each.die();
+    await holder.release();
+    const began = all.clock.monotonic();
+    expect((await all.clock.runUntilSettled(waits[count]!)).held).toBe(true);
+    expect(all.clock.monotonic() - began).toBeLessThanOrEqual(LONGEST[way] + (count > 1 ? POLL[way] : 0) + 50);
+  });
+});
+
+test.each([0, 1000, 2500, 4000])(
+  "a waiter that died %i ms before the release costs the rest of its 3 s",
+  async (ago) => {
+    const all = await line("listening together", { fair: undefined });
+    const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+    const dies = all.process();
+    const [, next] = await inOrder(all.clock, [() => dies.locks.acquire("x"), () => all.process().locks.acquire("x")]);
+    dies.die();
+    await all.clock.advance(ago);
+    await holder.release();
+    const began = all.clock.monotonic();
+    await all.clock.runUntilSettled(next as Promise<Lease>);
+    expect(all.clock.monotonic() - began).toBeLessThanOrEqual(Math.max(0, 3000 - ago));
+  },
+);
+
+test.each(WAYS)("%s: who stood still when it was handed the lock is next once it goes on", async (way) => {
+  const all = await line(way);
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const still = all.process({ commandTimeout: "500ms" });
+  const turns = await inOrder(all.clock, [
+    () => all.turn(still, "stood still"),
+    () => all.turn(all.process(), "second", 8000),
+    () => all.turn(all.process(), "third"),
+  ]);
+  await all.clock.advance(500);
+  still.network.treat = () => BLACK_HOLE;
+  await holder.release();
+  while (!all.served.length) await all.clock.advance(100);
+  still.network.treat = () => undefined;
+  await all.clock.runUntilSettled(Promise.all(turns));
+  expect(all.served).toEqual(["second", "stood still", "third"]);
+  await all.nothingLeft();
+});

@@ -1,0 +1,110 @@
+import { expect, test } from "vitest";
+import { inOrder, type Line, line, type Process } from "../../support/queue.ts";
+
+/** Redis forgets everything but the lock. */
+async function forgetLine(all: Line): Promise<void> {
+  const { value = "", pttl: px = 0 } = all.lock() ?? {};
+  all.flush();
+  await all.store.set("lock:x", value, { nx: true, px });
+}
+
+test.each<[string, (all: Line) => void]>([
+  ["their process stood still for 4 s", ({ clock }) => clock.block(4000)],
+  ["Redis forgot the line", (all) => all.flush()],
+])("those who waited before %s are served before a caller that comes 5 s later", async (_, happens) => {
+  const all = await line("listening together", { fair: undefined });
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const busy = all.process();
+  // The line is an old one: hundreds have had a place in it.
+  await inOrder(
+    all.clock,
+    Array.from({ length: 300 }, () => () => busy.locks.acquire("x", { wait: 200 })),
+  );
+  const early = [..."abcde"].map((who) => () => all.turn(busy, who));
+  await inOrder(all.clock, early);
+  await all.clock.advance(300);
+  happens(all);
+  await holder.release();
+
+  let over = false;
+  const crowd = Array.from({ length: 3 }, async () => {
+    while (!over) await all.turn(busy, "one of the crowd");
+  });
+  await all.clock.advance(5000);
+  await all.clock.runUntilSettled(all.turn(busy, "later"));
+  over = true;
+  expect(all.served.filter((who) => who !== "one of the crowd")).toEqual([..."abcde", "later"]);
+  await all.clock.runUntilSettled(Promise.all(crowd));
+  await all.nothingLeft();
+});
+
+test("Redis forgot the line and the first reply since then is lost: the order is back after 5 s", async () => {
+  const all = await line("listening together", { fair: undefined });
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const [early, late] = [all.process(), all.process()];
+  const turns = await inOrder(all.clock, [
+    () => all.turn(early, "first"),
+    () => all.turn(early, "second"),
+    () => all.turn(late, "third"),
+  ]);
+  await forgetLine(all);
+  let lost = false;
+  early.network.treat = ({ command }) => {
+    if (command !== "line-acquire" || lost) return undefined;
+    lost = true;
+    return { throws: new Error("ECONNRESET") };
+  };
+  await all.clock.advance(5000);
+  expect(lost).toBe(true);
+  await holder.release();
+  await all.clock.runUntilSettled(Promise.all(turns));
+  expect(all.served).toEqual(["first", "second", "third"]);
+  await all.nothingLeft();
+});
+
+test("somebody deletes the line, and the first waiter finds the lock free: the order stays", async () => {
+  const all = await line("listening together", { fair: undefined });
+  const early = all.process();
+  await all.process().locks.acquire("x", { ttl: "900ms" });
+  const turns = [all.turn(early, "first", 200)];
+  await all.clock.advance(300);
+  turns.push(all.turn(early, "second"));
+  await all.clock.advance(100);
+  await forgetLine(all);
+  while (!all.served.length) await all.clock.advance(1);
+  turns.push(all.turn(all.process(), "later"));
+  await all.clock.runUntilSettled(Promise.all(turns));
+  expect(all.served).toEqual(["first", "second", "later"]);
+  await all.nothingLeft();
+});
+
+test("Redis forgot the line, and a later caller of the process is next there: the order is back after 5 s", async () => {
+  const all = await line("listening together", { fair: undefined });
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const early = all.process();
+  const turns = await inOrder(all.clock, [() => all.turn(early, "first"), () => all.turn(early, "second")]);
+  await forgetLine(all);
+  turns.push(all.turn(early, "later"));
+  await all.clock.advance(5000);
+  await holder.release();
+  await all.clock.runUntilSettled(Promise.all(turns));
+  expect(all.served).toEqual(["first", "second", "later"]);
+  await all.nothingLeft();
+});
+
+test("a process keeps its places although another of its callers is first every time that one could ask", async () => {
+  const all = await line("listening together", { fair: undefined });
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const processes = [all.process(), all.process()];
+  const callers = Array.from({ length: 55 }, (_, at) => `${at}`);
+  const turns: Promise<void>[] = [];
+  for (const [at, who] of callers.entries()) {
+    turns.push(all.turn(processes[at % 2] as Process, who, 110));
+    await all.clock.advance(90);
+  }
+  await all.clock.advance(50);
+  await holder.release();
+  await all.clock.runUntilSettled(Promise.all(turns));
+  expect(all.served).toEqual(callers);
+  await all.nothingLeft();
+});

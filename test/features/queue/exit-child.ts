@@ -1,0 +1,47 @@
+/**
+ * A process that waited in line, was woken by a message, and has nothing more to do. Takes the package of a client, the
+ * address of Redis, a name, and perhaps the port of a sentinel.
+ */
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { nodeRedis } from "../../../adapters/node-redis.ts";
+import { createLocks } from "../../../src/index.ts";
+
+const [client = "", url = "", name = "", sentinel] = process.argv.slice(2);
+
+async function connect() {
+  if (client.startsWith("ioredis")) {
+    const { Redis } = (await import(client)) as typeof import("ioredis");
+    const sentinels = [{ host: "127.0.0.1", port: Number(sentinel) }];
+    const redis = sentinel ? new Redis({ sentinels, name: "it", failoverDetector: true }) : new Redis(url);
+    return { transport: ioredis(redis), close: () => redis.disconnect() };
+  }
+  const { createClient } = (await import(client)) as typeof import("redis");
+  // Its pings are a timer, which a connection for messages must not have.
+  const redis = await createClient({ url, pingInterval: 1000 }).connect();
+  return { transport: nodeRedis(redis), close: () => redis.disconnect() };
+}
+
+const { transport, close } = await connect();
+const { wakeups } = transport;
+let heard: (() => void) | undefined;
+if (wakeups) {
+  transport.wakeups = {
+    async listen(channel, onMessage) {
+      const stop = await wakeups.listen(channel, onMessage);
+      heard?.();
+      return stop;
+    },
+  };
+}
+const listening = new Promise<void>((resolve) => {
+  heard = resolve;
+});
+const locks = createLocks(transport, { fair: true, ttl: "1m", wait: "1m" });
+const lease = await locks.acquire(name);
+const next = locks.acquire(name);
+// Nothing but the wait keeps the process alive meanwhile.
+await listening;
+await lease.release();
+await (await next).release();
+process.stdout.write("done");
+await close();

@@ -1,0 +1,41 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { fileURLToPath } from "node:url";
+import { expect, inject, test, vi } from "vitest";
+import { startRedis } from "../../support/redis-server.ts";
+import { startSentinel } from "../../support/sentinel.ts";
+
+vi.setConfig({ testTimeout: 60_000 });
+
+const script = fileURLToPath(new URL("exit-child.ts", import.meta.url));
+
+/** How the process ends, after what it printed; it is killed if it stays, before what lingers for 30 s is over. */
+async function run(client: string, ...sentinel: string[]): Promise<unknown> {
+  const name = `${inject("redisPrefix")}exit:${client}`;
+  const child = spawn(process.execPath, [script, client, inject("redisUrl"), name, ...sentinel], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  let printed = "";
+  let limit: NodeJS.Timeout | undefined;
+  child.stdout.on("data", (chunk) => {
+    printed += chunk;
+    limit ??= setTimeout(() => child.kill("SIGKILL"), 20_000);
+  });
+  const [code, signal] = await once(child, "close");
+  clearTimeout(limit);
+  return { printed, ended: signal ?? code };
+}
+
+test.each(["ioredis5", "ioredis", "redis4", "redis5", "redis"])(
+  "a process over %s ends by itself while a subscription lingers that nobody needs any more",
+  async (client) => {
+    expect(await run(client)).toEqual({ printed: "done", ended: 0 });
+  },
+);
+
+test.each(["ioredis5", "ioredis"])("so does one over %s that asks a sentinel about failovers", async (client) => {
+  const master = await startRedis();
+  const sentinel = await startSentinel(master);
+  expect(await run(client, `${sentinel.port}`)).toEqual({ printed: "done", ended: 0 });
+  await Promise.all([sentinel.stop(), master.stop()]);
+});

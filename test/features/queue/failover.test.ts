@@ -1,0 +1,125 @@
+import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Cluster, Redis } from "ioredis";
+import { afterAll, describe, expect, inject, test, vi } from "vitest";
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { createLocks, type Locks, type Transport } from "../../../src/index.ts";
+import { type Connect, LISTENERS } from "../../support/clients.ts";
+import { noUnhandledRejections } from "../../support/outcome.ts";
+import { until } from "../../support/redis-process.ts";
+import { startRedis } from "../../support/redis-server.ts";
+import { askOnce } from "../../support/resp.ts";
+import { startTcpProxy } from "../../support/tcp-proxy.ts";
+
+vi.setConfig({ testTimeout: 60_000 });
+noUnhandledRejections();
+
+const url = inject("redisUrl");
+
+const cleanUps: (() => unknown)[] = [];
+afterAll(async () => {
+  for (const cleanUp of cleanUps.reverse()) await cleanUp();
+});
+
+function locksOver(transport: Transport): Locks {
+  const locks = createLocks(transport, { prefix: inject("redisPrefix"), wait: "40s" });
+  cleanUps.push(() => locks.close());
+  return locks;
+}
+
+/** Callers compete until each has held the lock five times and `enough` is true. Returns the most holders at once. */
+async function takeTurns(name: string, all: Locks[], enough = async () => true): Promise<number> {
+  const turns = all.map(() => 0);
+  let inside = 0;
+  let most = 0;
+  let over = false;
+  const work = async (locks: Locks, index: number) => {
+    while (!over) {
+      await locks.request(name, async () => {
+        most = Math.max(most, ++inside);
+        await sleep(20);
+        inside--;
+        turns[index]!++;
+      });
+      over ||= turns.every((count) => count >= 5) && (await enough());
+    }
+  };
+  await Promise.all(all.map(work));
+  return most;
+}
+
+describe.concurrent("one holder at a time, and everybody has turns, where PUBLISH does not count who listens:", () => {
+  test("after a planned failover behind one address, which leaves subscriptions at the old master", async ({
+    task,
+  }) => {
+    const old = await startRedis({ args: ["--repl-diskless-sync-delay", "0"] });
+    cleanUps.push(() => old.stop());
+    const master = await startRedis({ args: ["--replicaof", old.host, `${old.port}`] });
+    cleanUps.push(() => master.stop());
+    const says = (line: string) => async () => (await askOnce(master.url, "INFO", "replication")).includes(line);
+    await until(says("master_link_status:up"), "the replica is not ready");
+    const address = await startTcpProxy(old.port);
+    cleanUps.push(() => address.close());
+    const reconnectOnError = ({ message }: Error) => (message.startsWith("READONLY") ? 2 : false);
+    const all = Array.from({ length: 5 }, () => {
+      const client = new Redis(address.url, { reconnectOnError }).on("error", () => {});
+      cleanUps.push(() => client.disconnect());
+      return locksOver(ioredis(client));
+    });
+    expect(await takeTurns(task.id, all)).toBe(1);
+
+    address.point(master.port);
+    await askOnce(old.url, "FAILOVER", "TO", master.host, `${master.port}`);
+    await until(says("role:master"), "the replica was not promoted");
+    expect(await takeTurns(task.id, all)).toBe(1);
+  });
+
+  test("on a Cluster, over an adapter without nodes()", async ({ task }) => {
+    const all = Array.from({ length: 5 }, () => {
+      const client = new Cluster(inject("clusterNodes")).on("error", () => {});
+      cleanUps.push(() => client.disconnect());
+      const { nodes: _, ...transport } = ioredis(client);
+      return locksOver(transport);
+    });
+    expect(await takeTurns(task.id, all)).toBe(1);
+  });
+});
+
+describe.concurrent.each(["ioredis 6", "node-redis 6"])("%s: a process has turns, and subscribes again,", (kind) => {
+  async function connected(address: string): Promise<Transport> {
+    const { transport, close } = await (LISTENERS[kind] as Connect)(address);
+    cleanUps.push(async () => void (await close()));
+    return transport;
+  }
+
+  test("when the network dropped its subscription and told nobody", async ({ task }) => {
+    const { hostname, port } = new URL(url);
+    const way = await startTcpProxy(Number(port), hostname);
+    cleanUps.push(() => way.close());
+    const { wakeups } = await connected(way.url);
+    const all = [locksOver(await connected(url)), locksOver({ ...(await connected(url)), wakeups: wakeups! })];
+    await takeTurns(task.id, all);
+    way.forget();
+    const before = way.accepted;
+    await takeTurns(task.id, all, async () => way.accepted > before);
+  });
+
+  test("when its user may not subscribe for a while", async ({ task }) => {
+    const user = `turns-${randomBytes(6).toString("hex")}`;
+    const permit = (...rules: string[]) => askOnce(url, "ACL", "SETUSER", user, ...rules);
+    await permit("on", ">secret", "~*", "&*", "+@all");
+    cleanUps.push(async () => void (await askOnce(url, "ACL", "DELUSER", user)));
+    const all = [locksOver(await connected(url)), locksOver(await connected(url.replace("//", `//${user}:secret@`)))];
+    const subscribed = async () =>
+      (await askOnce(url, "CLIENT", "LIST"))
+        .split("\n")
+        .some((line) => / sub=1 .* user=/.test(line) && line.includes(user));
+    await takeTurns(task.id, all, subscribed);
+    // The server closes the user's subscribed connections.
+    await permit("resetchannels");
+    expect(await subscribed()).toBe(false);
+    await takeTurns(task.id, all);
+    await permit("&*");
+    await takeTurns(task.id, all, subscribed);
+  });
+});

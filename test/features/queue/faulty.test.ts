@@ -1,0 +1,78 @@
+import { describe, expect, test } from "vitest";
+import type { Transport, Wakeups } from "../../../src/index.ts";
+import { faulty } from "../../../src/testing.ts";
+
+describe("messages through faulty()", () => {
+  function stage() {
+    const listeners = new Set<(message: string) => void>();
+    const wakeups: Wakeups = {
+      async listen(_channel, onMessage) {
+        listeners.add(onMessage);
+        return () => void listeners.delete(onMessage);
+      },
+    };
+    const transport: Transport = { set: async () => "OK", eval: async () => null, wakeups };
+    const network = faulty(transport);
+    const heard: string[] = [];
+    return {
+      network,
+      heard,
+      listeners,
+      listen: () => (network.wakeups as Wakeups).listen("a", (message) => void heard.push(message)),
+      publish(message: string) {
+        for (const onMessage of listeners) onMessage(message);
+      },
+    };
+  }
+
+  test("messages pass, and without wakeups behind it there are none", async () => {
+    const { listen, publish, heard } = stage();
+    const stop = await listen();
+    publish("1");
+    stop();
+    publish("2");
+    expect(heard).toEqual(["1"]);
+    expect(faulty({ set: async () => "OK", eval: async () => null }).wakeups).toBeUndefined();
+  });
+
+  test("lose: the message never arrives; delay: it arrives at clear(), unless nobody listens any more", async () => {
+    const { network, listen, publish, heard } = stage();
+    const stop = await listen();
+    network.next("lose", { on: "message" });
+    network.next("delay");
+    for (const message of ["lost", "late", "in time"]) publish(message);
+    expect(heard).toEqual(["in time"]);
+    network.clear();
+    expect(heard).toEqual(["in time", "late"]);
+
+    network.next("delay", { times: Infinity });
+    publish("too late");
+    stop();
+    network.clear();
+    expect(heard).toEqual(["in time", "late"]);
+  });
+
+  test("listen fails, hangs or loses its reply, and leaves no listener; other requests do not meet that, nor the reverse", async () => {
+    const { network, listen, listeners } = stage();
+    network.next("fail");
+    (await listen())();
+    await expect(network.eval("", [], [])).rejects.toThrow("connection refused");
+
+    network.next("fail", { on: "listen" });
+    expect(await network.eval("", [], [])).toBeNull();
+    await expect(listen()).rejects.toThrow("connection refused");
+    network.next("loseReply", { on: "listen" });
+    await expect(listen()).rejects.toThrow("connection lost before the reply");
+    network.next("hang", { on: "listen" });
+    void listen();
+    expect(listeners.size).toBe(0);
+  });
+
+  test.each([
+    ["fail", { on: "message" }],
+    ["lose", { on: "acquire" }],
+    ["delay", { on: "listen" }],
+  ] as const)("%s with %j is refused", (fault, options) => {
+    expect(() => stage().network.next(fault, options)).toThrow("lose and delay work on messages only");
+  });
+});

@@ -1,0 +1,79 @@
+import { describe, expect, test } from "vitest";
+import type { AcquireOptions, Lease } from "../../../src/index.ts";
+import { inOrder, type Line, line, type Process, WAYS } from "../../support/queue.ts";
+
+const ENOUGH = new Error("not wanted any more");
+
+/** Three who stand in line behind a holder; the middle one gives up. */
+async function three(all: Line, middle: AcquireOptions) {
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const leaver = all.process();
+  const calls = [
+    () => all.process().locks.acquire("x"),
+    () => leaver.locks.acquire("x", middle),
+    () => all.process().locks.acquire("x"),
+  ];
+  const waits = (await inOrder(all.clock, calls)) as [Promise<Lease>, Promise<Lease>, Promise<Lease>];
+  return { holder, leaver, waits };
+}
+
+/** Why one gives up: its options, what its wait rejects with, and what happens to it. */
+const REASONS: [string, AcquireOptions, object, ((leaver: Process) => Promise<void>)?][] = [
+  ["when its time is over", { wait: "3s" }, { code: "TIMEOUT", lockName: "x" }],
+  ["when its time is over, without a fence", { wait: "3s", fence: false }, { code: "TIMEOUT" }],
+  ["when its attempts are used up", { maxAttempts: 1 }, { code: "TIMEOUT", attempts: 1 }],
+  ["when its locks are closed", {}, { code: "CLOSED" }, ({ locks }) => locks.close()],
+];
+
+describe.each(WAYS)("%s: who gives up leaves the line", (way) => {
+  test.each(REASONS)("%s", async (_, options, reason, happens) => {
+    const all = await line(way);
+    const { holder, leaver, waits } = await three(all, options);
+    const happened = happens?.(leaver);
+    await expect(all.clock.runUntilSettled(waits[1])).rejects.toMatchObject(reason);
+    await all.clock.runUntilSettled(Promise.resolve(happened));
+    await all.clock.advance(100);
+    const standing = all.standing();
+    await holder.release();
+    for (const wait of [waits[0], waits[2]]) {
+      const lease = await all.clock.runUntilSettled(wait);
+      expect(standing.shift()).toBe(lease.token);
+      await lease.release();
+    }
+    expect(standing).toEqual([]);
+    await all.nothingLeft();
+    expect(all.clock.pending.count).toBe(0);
+  });
+
+  test("when its retry function throws", async () => {
+    const all = await line(way);
+    await all.process().locks.acquire("x", { ttl: "1h" });
+    const mistake = () => {
+      throw ENOUGH;
+    };
+    await expect(all.clock.runUntilSettled(all.process().locks.acquire("x", { retry: mistake }))).rejects.toBe(ENOUGH);
+    await all.clock.advance(100);
+    expect(all.standing()).toEqual([]);
+  });
+
+  test("by an abort, and hands on what it was handed while it left", async () => {
+    const all = await line(way, { renew: true });
+    const controller = new AbortController();
+    const { holder, leaver, waits } = await three(all, { signal: controller.signal });
+    await holder.release();
+    const first = await all.clock.runUntilSettled(waits[0]);
+    // What it is told, and what it asks, is late.
+    leaver.hear = () => {};
+    leaver.network.treat = ({ command }) => (command === "line-acquire" ? { arrives: 5000 } : undefined);
+    await first.release();
+    controller.abort(ENOUGH);
+    const began = all.clock.monotonic();
+    await expect(waits[1]).rejects.toBe(ENOUGH);
+    const third = await all.clock.runUntilSettled(waits[2]);
+    expect(all.clock.monotonic() - began).toBeLessThanOrEqual(1001);
+    await all.clock.advance(10_000);
+    expect(third.held).toBe(true);
+    await third.release();
+    await all.nothingLeft();
+  });
+});

@@ -1,0 +1,30 @@
+import { expect, onTestFinished, test } from "vitest";
+import { createLocks } from "../../../src/index.ts";
+import { LISTENERS } from "../../support/clients.ts";
+import { startRedis } from "../../support/redis-server.ts";
+import { respClient, text } from "../../support/resp.ts";
+
+test("a release looks at few of 5,000 waiters that died, and the first who can have the lock gets it", async () => {
+  // Its commands are counted.
+  const server = await startRedis();
+  onTestFinished(() => server.stop());
+  const { transport, close } = await LISTENERS["ioredis 6"](server.url);
+  onTestFinished(async () => void (await close()));
+  const redis = respClient(server.url);
+  onTestFinished(() => redis.close());
+  const [ours, others] = [createLocks(transport), createLocks(transport, { wait: "1m" })];
+
+  const holder = await ours.acquire("x", { ttl: "1m" });
+  const lapses = Date.now();
+  const places = Array.from({ length: 5000 }, (_, index) => {
+    const id = `t${`${index}`.padStart(22, "A")}`;
+    return [`${index + 1}`, `${id} ${id}:`, `${lapses}`, id];
+  });
+  await redis.send("ZADD", "queue.b0v5:lock:x", ...places.flat());
+
+  await redis.send("CONFIG", "RESETSTAT");
+  await holder.release();
+  const counts = text(await redis.send("INFO", "commandstats")).matchAll(/calls=(\d+)/g);
+  expect(await (await others.acquire("x", { fair: true })).release()).toBe(true);
+  expect([...counts].reduce((all, [, calls]) => all + Number(calls), 0)).toBeLessThan(1000);
+});

@@ -1,0 +1,180 @@
+import { expect, test } from "vitest";
+import type { LockEvent, Wakeups } from "../../../src/index.ts";
+import { inOrder, line, type Process } from "../../support/queue.ts";
+
+const NOPERM = new Error("NOPERM User app has no permissions to access one of the keys used as arguments");
+
+/** The subscriptions of a process, as its server and the network treat them. */
+function subscriptionsOf({ network }: Process) {
+  const { listen } = network.wakeups as Wakeups;
+  const open = new Set<{ end(): void; deaf: boolean }>();
+  const its = {
+    refused: false,
+    /** The server closes them, and counts them no more. */
+    cut() {
+      for (const each of open) each.end();
+    },
+    /** The network drops them. The server does not know, and counts them. */
+    drop() {
+      for (const each of open) each.deaf = true;
+    },
+  };
+  network.wakeups = {
+    async listen(channel, onMessage) {
+      if (its.refused) throw new Error("no subscription: the server has no connection left");
+      const one = { end: () => {}, deaf: false };
+      one.end = await listen(channel, (message) => one.deaf || onMessage(message));
+      open.add(one);
+      return () => one.end();
+    },
+  };
+  return its;
+}
+
+type Fault = (its: ReturnType<typeof subscriptionsOf>, process: Process) => void;
+
+test.each<[string, "at first" | "later", Fault]>([
+  ["its subscriptions fail for 20 s", "at first", (its) => Object.assign(its, { refused: true })],
+  ["its subscription is cut", "later", (its) => its.cut()],
+  ["its subscription is cut and new ones fail for 20 s", "later", (its) => Object.assign(its, { refused: true }).cut()],
+  ["the network drops its subscription silently", "later", (its) => its.drop()],
+  [
+    "Redis refuses it the line for 20 s",
+    "later",
+    (_, { network }) => {
+      network.treat = ({ command }) => (/^line-/.test(command) ? { refuses: NOPERM } : undefined);
+    },
+  ],
+])("a process keeps having turns, and soon hears of them by messages again, when %s", async (_, when, fault) => {
+  const all = await line("listening together", { fair: undefined });
+  const processes = [all.process(), all.process(), all.process()] as const;
+  const [deaf] = processes;
+  const its = subscriptionsOf(deaf);
+  /** How many turns each of the three processes has in so many seconds: 20 a second are to be had. */
+  async function turns(seconds: number): Promise<number[]> {
+    all.served.length = 0;
+    await all.clock.advance(seconds * 1000);
+    return processes.map((_, index) => all.served.filter((who) => who === `${index}`).length);
+  }
+
+  if (when === "at first") fault(its, deaf);
+  let over = false;
+  const loops = [0, 1, 2, 0, 1, 2].map(async (index) => {
+    while (!over) await all.turn(processes[index] as Process, `${index}`, 50);
+  });
+  await turns(1);
+  if (when === "later") fault(its, deaf);
+  expect((await turns(20))[0]).toBeGreaterThan(100);
+
+  its.refused = false;
+  deaf.network.treat = () => undefined;
+  await turns(20);
+  deaf.messages.length = 0;
+  expect(Math.min(...(await turns(5)))).toBeGreaterThan(20);
+  expect(deaf.messages.length).toBeGreaterThan(0);
+  over = true;
+  await all.clock.runUntilSettled(Promise.all(loops));
+  await all.nothingLeft();
+});
+
+test("a waiter that gets the lock without a message loses a second at most, and its process subscribes anew", async () => {
+  const all = await line("listening together", { fair: undefined });
+  const waiter = all.process();
+  const its = subscriptionsOf(waiter);
+  const delays: number[] = [];
+  for (const happens of [its.cut, () => {}]) {
+    const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+    const turn = all.turn(waiter, "waiter", 0);
+    await all.clock.advance(100);
+    happens();
+    await holder.release();
+    const began = all.clock.monotonic();
+    await all.clock.runUntilSettled(turn);
+    delays.push(all.clock.monotonic() - began);
+  }
+  expect(delays).toEqual([900, 0]);
+  await all.nothingLeft();
+});
+
+test("a process whose messages Redis does not count hands the lock to its own waiter first", async () => {
+  const all = await line("listening together", { fair: undefined });
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const uncounted = all.process();
+  let say = (_: string) => {};
+  uncounted.network.wakeups = {
+    async listen(_, onMessage) {
+      say = onMessage;
+      return () => {};
+    },
+  };
+  const turns = await inOrder(all.clock, [
+    () => all.turn(uncounted, "first", 200),
+    () => all.turn(uncounted, "second"),
+  ]);
+  await holder.release();
+  say(`${all.standing()[0]?.slice(0, 23)} 1`);
+  await all.clock.advance(100);
+  turns.push(all.turn(all.process(), "another's"));
+  await all.clock.runUntilSettled(Promise.all(turns));
+  expect(all.served).toEqual(["first", "second", "another's"]);
+  await all.nothingLeft();
+});
+
+test("one refusal of the line delays a caller by a few seconds at most", async () => {
+  const all = await line("listening together", { fair: undefined });
+  const others = [all.process(), all.process()];
+  const refused = all.process();
+  let over = false;
+  const loops = [...others, ...others].map(async (other) => {
+    while (!over) await all.turn(other, "other", 5);
+  });
+  await all.clock.advance(100);
+  refused.network.treat = ({ command }) => {
+    refused.network.treat = () => undefined;
+    return command === "line-acquire" ? { refuses: NOPERM } : undefined;
+  };
+  loops.push(all.turn(refused, "refused"));
+  await all.clock.advance(5000);
+  expect(all.served).toContain("refused");
+  over = true;
+  await all.clock.runUntilSettled(Promise.all(loops));
+  await all.nothingLeft();
+});
+
+test("onEvent learns once, during acquire, why a process cannot subscribe, with advice that helps", async () => {
+  const all = await line("listening together", { fair: undefined });
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const failed: LockEvent[] = [];
+  const deaf = all.process({ onEvent: (event) => event.type === "failed" && failed.push(event) });
+  const cause = new Error("NOPERM this user has no permissions to access one of the channels used as arguments");
+  deaf.network.server = "The server of this test";
+  deaf.network.wakeups = { listen: () => Promise.reject(cause) };
+  const turns = [all.turn(deaf, "a"), all.turn(deaf, "b")];
+  await all.clock.advance(30_000);
+  await holder.release();
+  await all.clock.runUntilSettled(Promise.all(turns));
+  expect(failed).toMatchObject([{ during: "acquire", name: "x" }]);
+  const message = failed[0]?.error?.message;
+  expect(message?.match(/NOPERM/g)).toHaveLength(1);
+  expect(message).not.toMatch(/address/);
+  expect(message).toMatch(/^The server of this test did not wake /);
+});
+
+test("a reader that misses its message, after its reply was overtaken, delays a writer by 3 s and has its turn in 5 s", async () => {
+  const all = await line("listening together");
+  const [holder, deaf] = [all.process(), all.process()];
+  deaf.hear = () => {};
+  // The writer gets its reply before the reader, so the writer sends the heartbeats.
+  deaf.network.treat = ({ command, nth }) => (command === "shared-acquire" && nth === 1 ? { answers: 10 } : undefined);
+  await inOrder(all.clock, [
+    () => all.turn(holder, "holder", 100),
+    () => all.turn(holder, "first reader", 20, { mode: "shared" }),
+    () => all.turn(deaf, "reader", 20, { mode: "shared" }),
+    () => all.turn(deaf, "writer"),
+  ]);
+  await all.clock.advance(3100);
+  expect(all.served).toContain("writer");
+  await all.clock.advance(2000);
+  expect(all.served).toContain("reader");
+  await all.nothingLeft();
+});

@@ -1,0 +1,247 @@
+import { describe, expect, test } from "vitest";
+import type { Lease } from "../../../src/index.ts";
+import { covered, inOrder, type Line, line, type Process } from "../../support/queue.ts";
+import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
+
+const LISTENING = ["listening", "listening together"] as const;
+
+interface Pair {
+  all: Line;
+  holder: Lease;
+  waiter: Process;
+  wait: Promise<Lease>;
+}
+
+/** A waiter that hears of its turn 600 ms after a poll. */
+async function pair(way: (typeof LISTENING)[number], options: object = {}): Promise<Pair> {
+  const all = await line(way, { renew: true, ...options });
+  const holder = await all.process().locks.acquire("x", { ttl: "1m", renew: false });
+  const waiter = all.process();
+  const [wait] = await inOrder(all.clock, [() => waiter.locks.acquire("x")]);
+  await all.clock.advance(5600);
+  return { all, holder, waiter, wait: wait as Promise<Lease> };
+}
+
+describe.each(LISTENING)("%s", (way) => {
+  test.each([true, false])(
+    "a message makes its waiter ask once, and Redis grants the whole ttl (renew: %s)",
+    async (renew) => {
+      const { all, holder, waiter, wait } = await pair(way, { renew });
+      const asked = waiter.network.calls.length;
+      await holder.release();
+      const lease = await wait;
+      expect(waiter.network.calls.length - asked).toBe(1);
+      expect(all.lock()?.value).toBe(lease.token);
+      expect(lease.remaining()).toBeGreaterThan(29_000);
+      expect(covered(all, lease)).toBe(true);
+      expect((await all.process().locks.query("x")).holders[0]?.fence).toBe(lease.fence);
+    },
+  );
+
+  test.each([
+    ["the request", BLACK_HOLE],
+    ["the reply", LOST_REPLY],
+  ])(
+    "%s that follows a message is lost: the waiter asks again, and nobody else has the lock first",
+    async (_, lost) => {
+      const { all, holder, waiter, wait } = await pair(way, { commandTimeout: "1s" });
+      const next = all.turn(all.process(), "next");
+      await all.clock.advance(1);
+      let count = 0;
+      waiter.network.treat = ({ command }) => (command === "line-acquire" && !count++ ? lost : undefined);
+      await holder.release();
+      const lease = await all.clock.runUntilSettled(wait);
+      expect(all.served).toEqual([]);
+      expect(covered(all, lease)).toBe(true);
+      await lease.release();
+      await all.clock.runUntilSettled(next);
+      await all.nothingLeft();
+    },
+  );
+
+  test("a message that comes twice, for another, of an earlier grant, or is garbage, makes nobody a holder", async () => {
+    const { all, holder, waiter, wait } = await pair(way);
+    const [token = ""] = all.standing();
+    const sent = waiter.network.sent("line-acquire");
+    let granted = false;
+    void wait.then(() => {
+      granted = true;
+    });
+    const others = ["", " ", "1", "{}", "null", ` ${token} 5`, `t${"a".repeat(22)} 9007199254740991`];
+    const fences = ["", "0", "-1", "1e30", "0x7fffffffffffff", "NaN", "5 5", holder.fence, holder.fence - 1];
+    for (const message of [...others, token, ...fences.map((fence) => `${token} ${fence}`)]) {
+      waiter.say(message);
+      await all.clock.advance(1);
+    }
+    expect(all.standing()).toEqual([token]);
+    await all.clock.advance(300);
+    expect(granted).toBe(false);
+    expect(holder.held).toBe(true);
+    // Those of an earlier grant made it ask, and no more.
+    expect(waiter.network.sent("line-acquire") - sent).toBeLessThanOrEqual(3);
+
+    waiter.hear = (message, deliver) => {
+      deliver(message);
+      deliver(message);
+    };
+    await holder.release();
+    const lease = await wait;
+    expect(lease.token).toBe(token);
+    waiter.say(`${token} ${lease.fence}`);
+    waiter.say(`${token} ${lease.fence + 1}`);
+    expect(await lease.release()).toBe(true);
+    await all.nothingLeft();
+    expect(all.clock.pending.count).toBe(0);
+  });
+
+  test("what was said before listening had begun is asked for then", async () => {
+    const all = await line(way, { renew: true });
+    const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+    const waiter = all.process();
+    const { wakeups } = waiter.network;
+    waiter.network.wakeups = {
+      async listen(channel, onMessage) {
+        await new Promise<void>((resolve) => all.clock.timer(300, resolve));
+        return wakeups?.listen(channel, onMessage) ?? (() => {});
+      },
+    };
+    const wait = waiter.locks.acquire("x", { retry: () => 1000 });
+    await all.clock.advance(250);
+    const asked = waiter.network.calls.at(-1)?.at ?? 0;
+    await all.clock.advance(49);
+    await holder.release();
+    const began = all.clock.monotonic();
+    await all.clock.runUntilSettled(wait);
+    expect(all.clock.monotonic() - began).toBeLessThanOrEqual(10);
+    expect(waiter.messages).toEqual([]);
+    expect(asked).toBeGreaterThan(0);
+  });
+});
+
+describe("several of one process", () => {
+  test("a message is lost: the reply to the next request wakes the caller that was handed the lock", async () => {
+    const { all, holder, waiter, wait } = await pair("listening together");
+    waiter.hear = () => {};
+    const other = all.turn(all.process(), "of another process");
+    await all.clock.advance(1);
+    await holder.release();
+    const began = all.clock.monotonic();
+    const next = all.turn(waiter, "next");
+    const lease = await all.clock.runUntilSettled(wait);
+    expect(all.clock.monotonic() - began).toBeLessThanOrEqual(10);
+    await lease.release();
+    await all.clock.runUntilSettled(Promise.all([other, next]));
+    await all.nothingLeft();
+  });
+
+  test("listen on when nobody waits any more, for half a minute, but not beyond close", async () => {
+    const all = await line("listening together", { renew: true });
+    let refused = 1;
+    const listening = new Set<string>();
+    function ear(): Process {
+      const one = all.process();
+      const { wakeups } = one.network;
+      one.network.wakeups = {
+        async listen(channel, onMessage) {
+          if (refused-- > 0) throw new Error("too many connections");
+          const end = await wakeups?.listen(channel, onMessage);
+          const session = `${channel} ${refused}`;
+          listening.add(session);
+          return () => {
+            listening.delete(session);
+            end?.();
+          };
+        },
+      };
+      return one;
+    }
+    async function both(one: Process, hold = 9): Promise<void> {
+      const turns = await inOrder(all.clock, [() => all.turn(one, "a", hold), () => all.turn(one, "b", 9)]);
+      await all.clock.runUntilSettled(Promise.all(turns));
+    }
+
+    const one = ear();
+    await both(one);
+    expect(listening.size).toBe(0);
+    // Who could not listen tries again.
+    await both(one);
+    await all.clock.advance(200);
+    const [session] = listening;
+    expect(session).toBeDefined();
+    const long = both(one, 40_000);
+    await all.clock.advance(39_000);
+    expect([...listening]).toEqual([session]);
+    await long;
+    await all.clock.advance(200);
+    await all.clock.advance(29_000);
+    expect(listening.size).toBe(1);
+    await all.clock.advance(1000);
+    expect(listening.size).toBe(0);
+
+    await both(one);
+    expect(listening.size).toBe(1);
+    await one.locks.close();
+    expect(listening.size).toBe(0);
+
+    const other = ear();
+    const turns = await inOrder(
+      all.clock,
+      ["c", "d"].map((who) => () => all.turn(other, who, 9)),
+    );
+    expect(listening.size).toBe(1);
+    const began = all.clock.monotonic();
+    await all.clock.runUntilSettled(Promise.allSettled([...turns, other.locks.close({ grace: "1s" })]));
+    expect(all.clock.monotonic() - began).toBeLessThan(50);
+    expect(listening.size).toBe(0);
+  });
+});
+
+/** A lock that was handed to a waiter who died before it asked, a lease of that waiter's token, and the next in line. */
+async function handedOver() {
+  const all = await line("listening", { renew: true });
+  const holder = await all.process().locks.acquire("x", { ttl: "1m" });
+  const dies = all.process();
+  await inOrder(all.clock, [() => dies.locks.acquire("x", { owner: "second" })]);
+  const next = all.process().locks.acquire("x");
+  await all.clock.advance(500);
+  const [handed = "", token] = all.standing();
+  dies.die();
+  await holder.release();
+  expect(all.lock()?.value).toBe(`?${handed}`);
+  const lease = all.process({ fair: false }).locks.restore({ name: "x", token: handed }, { renew: true });
+  return { all, lease, next, token };
+}
+
+describe("a lock that was handed over and not yet confirmed", () => {
+  test.each([true, false])("is nobody else's, and who waits in vain is told whose it is (fair: %s)", async (fair) => {
+    const { all } = await handedOver();
+    const { locks } = all.process({ fair });
+    expect(await locks.tryAcquire("x")).toBe(null);
+    const wait = locks.acquire("x", { wait: "100ms" });
+    await expect(all.clock.runUntilSettled(wait)).rejects.toMatchObject({ code: "TIMEOUT", holder: "second" });
+  });
+
+  test("taken by force goes to the next in line", async () => {
+    const { all, lease, next, token } = await handedOver();
+    expect(await all.process({ fair: false }).locks.forceRelease("x")).toBe(true);
+    expect((await all.clock.runUntilSettled(next)).token).toBe(token);
+    expect(await lease.verify()).toBe(false);
+  });
+
+  // A process of ab04b0e begins to work with such a lock, and confirms it by its first renewal.
+  test.each(["verify", "extend"] as const)("is confirmed by %s", async (how) => {
+    const { all, lease } = await handedOver();
+    await lease[how]();
+    expect(await lease.verify()).toBe(true);
+    expect(all.lock()?.value).toBe(lease.token);
+    expect(lease.remaining()).toBeLessThanOrEqual(all.lock()?.pttl ?? 0);
+    await all.clock.advance(60_000);
+    expect(lease.held).toBe(true);
+  });
+
+  test("is handed on when it is released", async () => {
+    const { lease, next, token } = await handedOver();
+    expect(await lease.release()).toBe(true);
+    expect((await next).token).toBe(token);
+  });
+});

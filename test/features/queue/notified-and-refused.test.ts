@@ -1,0 +1,71 @@
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { QUEUE_ACQUIRE } from "../../../src/protocol/queue-scripts.ts";
+import { until } from "../../support/redis-process.ts";
+import { type RedisServer, startRedis } from "../../support/redis-server.ts";
+import { type RespClient, RespError, respClient } from "../../support/resp.ts";
+
+let server: RedisServer;
+let redis: RespClient;
+beforeAll(async () => {
+  server = await startRedis();
+  redis = respClient(server.url);
+});
+afterAll(async () => {
+  redis.close();
+  await server.stop();
+});
+
+const tokenOf = (letter: string) => `t${letter.repeat(22)}`;
+
+/** Takes the lock or a place, as the process that listens to a channel. */
+function ask(letter: string, number = ""): Promise<unknown> {
+  const keys = ["lock:x", "fence.7t5:lock:x", "queue.b0v5:lock:x"];
+  const args = [tokenOf(letter), "60000", "60000", `holdfast:${letter}`, "10000", number, "1", "0"];
+  return redis.send("EVAL", QUEUE_ACQUIRE, "3", ...keys, ...args);
+}
+
+/** How a server refuses to write, and how that ends. */
+const TROUBLES: [what: string, option: string, on: string, off: string][] = [
+  ["refuses nothing", "maxmemory", "0", "0"],
+  ["is full", "maxmemory", "1", "0"],
+  ["has too few replicas", "min-replicas-to-write", "1", "0"],
+];
+
+test.each(TROUBLES)(
+  "the first in line is handed a free lock, and hears of it, where Redis %s",
+  async (_, option, on, off) => {
+    await redis.send("FLUSHALL");
+    const { messages, stop } = await listen("holdfast:b");
+    await redis.send("SET", "lock:x", tokenOf("a"), "PX", "60000");
+    await ask("b");
+    await ask("c");
+    await redis.send("PEXPIRE", "lock:x", "1");
+    await until(async () => (await redis.send("EXISTS", "lock:x")) === 0, "it did not expire");
+    await redis.send("CONFIG", "SET", option, on);
+    const answer = await ask("c", "2");
+    await redis.send("CONFIG", "SET", option, off);
+    const holder = String(await redis.send("GET", "lock:x"));
+    const heard = await messages();
+    expect({ heard: heard.length, holder }).toEqual(
+      answer instanceof RespError ? { heard: 0, holder: "null" } : { heard: 1, holder: `?${tokenOf("b")}` },
+    );
+    stop();
+  },
+);
+
+/** What is said on a channel, up to a message of our own. */
+async function listen(channel: string): Promise<{ messages(): Promise<string[]>; stop(): void }> {
+  const { Redis } = await import("ioredis");
+  const client = new Redis(server.url);
+  const heard: string[] = [];
+  client.on("message", (_, message) => heard.push(message));
+  await client.subscribe(channel);
+  return {
+    async messages() {
+      await redis.send("PUBLISH", channel, "end");
+      await until(async () => heard.at(-1) === "end", "no message comes");
+      return heard.slice(0, -1);
+    },
+    stop: () => client.disconnect(),
+  };
+}

@@ -1,0 +1,158 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { createLocks, type Locks } from "../../../src/index.ts";
+import { CLIENTS, type Connected } from "../../support/clients.ts";
+import { noUnhandledRejections } from "../../support/outcome.ts";
+import { until } from "../../support/redis-process.ts";
+import { type RespClient, respClient } from "../../support/resp.ts";
+import { type RestServer, startRestServer } from "../../support/rest-server.ts";
+import type { Order, Said } from "./waiter.ts";
+
+/** Longer than anything here takes on a busy machine. */
+const PATIENCE = 45_000;
+const KINDS = ["ioredis 6", "node-redis 6", "REST"];
+const script = fileURLToPath(new URL("./waiter.ts", import.meta.url));
+const prefix = `${inject("redisPrefix")}fair:`;
+
+interface Waiter {
+  said: Said[];
+  send(order: Order): void;
+  kill(signal: NodeJS.Signals): void;
+  /** Ends it, and resolves when it has. */
+  killed(): Promise<void>;
+}
+
+noUnhandledRejections();
+const children: ChildProcess[] = [];
+let redis: RespClient;
+let rest: RestServer;
+let client: Connected;
+let locks: Locks;
+let waiters: Waiter[];
+beforeAll(async () => {
+  redis = respClient(inject("redisUrl"));
+  rest = await startRestServer({ redisUrl: inject("redisUrl") });
+  client = await CLIENTS["ioredis 6"](inject("redisUrl"));
+  locks = createLocks(client.transport, { prefix, fair: true, ttl: "1m" });
+  waiters = await Promise.all(KINDS.map(start));
+});
+afterAll(async () => {
+  for (const child of children) child.kill("SIGKILL");
+  await locks.close();
+  client.close();
+  redis.close();
+  await rest.close();
+});
+
+async function start(kind: string): Promise<Waiter> {
+  const address = kind === "REST" ? [rest.url, rest.token] : [inject("redisUrl"), ""];
+  const child = spawn(process.execPath, [script, kind, ...address, prefix], { stdio: ["pipe", "pipe", "inherit"] });
+  children.push(child);
+  const exited = once(child, "exit");
+  const said: Said[] = [];
+  createInterface({ input: child.stdout }).on("line", (line) => said.push(JSON.parse(line)));
+  await until(async () => said.length > 0, "a process did not start", PATIENCE);
+  return {
+    said,
+    send: (order) => void child.stdin.write(`${JSON.stringify(order)}\n`),
+    kill: (signal) => void child.kill(signal),
+    async killed() {
+      child.kill("SIGKILL");
+      await exited;
+    },
+  };
+}
+
+const standing = async (name: string) => Number(await redis.send("ZCOUNT", `queue.b0v5:${prefix}${name}`, "0", "1e12"));
+
+/** Sends an order, and waits until it stands in line behind those before. */
+async function stands(waiter: Waiter, order: Order): Promise<void> {
+  const before = await standing(order.name);
+  waiter.send(order);
+  await until(async () => (await standing(order.name)) > before, `${order.id} does not stand in line`, PATIENCE);
+}
+
+async function heard(from: Waiter[], id: string, event: Said["event"]): Promise<Said> {
+  const all = () => from.flatMap(({ said }) => said);
+  const found = () => all().find((each) => each.id === id && each.event === event);
+  await until(async () => !!found(), `${id} was not ${event}`, PATIENCE);
+  expect(all().filter((each) => each.event === "failed")).toEqual([]);
+  return found() as Said;
+}
+
+/** Who held the lock, in order; fails if two did at a time, or a later one had a smaller fence. */
+function turns(from: Waiter[], name: string): string[] {
+  const said = from.flatMap((waiter) => waiter.said).filter(({ id }) => id.startsWith(`${name}-`));
+  const granted = said.filter(({ event }) => event === "granted").sort((a, b) => (a.fence ?? 0) - (b.fence ?? 0));
+  let end = 0;
+  for (const { id, at } of granted) {
+    expect(at, id).toBeGreaterThanOrEqual(end);
+    end = said.find((each) => each.id === id && each.event === "released")?.at ?? end;
+  }
+  return granted.map(({ id }) => id);
+}
+
+describe.concurrent("across processes and clients", { timeout: 3 * PATIENCE }, () => {
+  test("first come, first served, one at a time", async () => {
+    const name = "order";
+    const holder = await locks.acquire(name);
+    const ids = [..."abcdefghi"].map((letter) => `${name}-${letter}`);
+    for (const [index, id] of ids.entries())
+      await stands(waiters[index % 3] as Waiter, { id, name, hold: 20, options: { renew: index % 2 === 0 } });
+    await holder.release();
+    for (const id of ids) await heard(waiters, id, "released");
+    expect(turns(waiters, name)).toEqual(ids);
+  });
+
+  test("a holder that is killed: its ttl and not less, and then the first in line", async () => {
+    const name = "holder";
+    const doomed = await start("ioredis 6");
+    doomed.send({ id: "doomed", name, hold: 60_000, options: { ttl: "2s" } });
+    await heard([doomed], "doomed", "granted");
+    const ids = [0, 1, 2].map((index) => `${name}-${index}`);
+    for (const [index, id] of ids.entries()) await stands(waiters[index] as Waiter, { id, name, hold: 5 });
+    await doomed.killed();
+    const before = Date.now();
+    const left = Number(await redis.send("PTTL", prefix + name));
+    const { at } = await heard(waiters, ids[0] as string, "granted");
+    // Redis expires a key at most a few milliseconds late, and never early.
+    expect(at).toBeGreaterThanOrEqual(before + left - 1);
+    await heard(waiters, ids[2] as string, "released");
+    expect(turns(waiters, name)).toEqual(ids);
+  });
+
+  test.each(["ioredis 6", "REST"])(
+    "one that is stopped when it is handed the lock (%s), and then killed",
+    async (kind) => {
+      const name = `handed ${kind}`;
+      const doomed = await start(kind);
+      const holder = await locks.acquire(name);
+      await stands(doomed, { id: "doomed", name, hold: 60_000 });
+      await stands(waiters[0] as Waiter, { id: `${name}-next`, name, hold: 5 });
+      doomed.kill("SIGSTOP");
+      await holder.release();
+      expect((await locks.query(name)).holders).toMatchObject([{ owner: "doomed" }]);
+      await doomed.killed();
+      await heard(waiters, `${name}-next`, "released");
+      expect(doomed.said.filter(({ event }) => event === "granted")).toEqual([]);
+    },
+  );
+
+  test("one that is stopped for longer than its place lasts waits again when it goes on", async () => {
+    const name = "stopped";
+    const stopped = await start("node-redis 6");
+    const holder = await locks.acquire(name);
+    await stands(stopped, { id: `${name}-first`, name, hold: 5 });
+    await stands(waiters[0] as Waiter, { id: `${name}-next`, name, hold: 500 });
+    stopped.kill("SIGSTOP");
+    // It is handed the lock, and does not know until its time is over.
+    await holder.release();
+    await heard(waiters, `${name}-next`, "granted");
+    stopped.kill("SIGCONT");
+    await heard([stopped], `${name}-first`, "released");
+    expect(turns([...waiters, stopped], name)).toEqual([`${name}-next`, `${name}-first`]);
+  });
+});

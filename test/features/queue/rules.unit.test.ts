@@ -1,0 +1,69 @@
+/** Without these rules a heartbeat would still bring each waiter its turn, so the tests measure time and requests. */
+import { expect, test, vi } from "vitest";
+import type { AcquireOptions, Wakeups } from "../../../src/index.ts";
+import { inOrder, type Line, line, type Way } from "../../support/queue.ts";
+
+async function held(options: AcquireOptions = {}, way?: Way) {
+  const all = await line("listening together", { fair: undefined });
+  const process = all.process({}, way);
+  return { all, process, holder: await process.locks.acquire("x", { ttl: "1m", ...options }) };
+}
+
+async function timeUntil({ clock }: Line, wait: Promise<unknown> | undefined): Promise<number> {
+  const began = clock.monotonic();
+  await clock.runUntilSettled(wait!);
+  return clock.monotonic() - began;
+}
+
+test("the reply to a release grants the lock to a waiter of its process, which sends nothing more", async () => {
+  const { all, process, holder } = await held();
+  const [wait] = await inOrder(all.clock, [() => process.locks.acquire("x")]);
+  const listen = vi.spyOn(process.network.wakeups as Wakeups, "listen");
+  process.network.calls.length = 0;
+  await holder.release();
+  expect(await timeUntil(all, wait)).toBe(0);
+  expect(process.network.calls.map(({ command }) => command)).toEqual(["line-release"]);
+  expect(listen).not.toHaveBeenCalled();
+});
+
+test("a caller that releases and requests again does not pass a slower waiter", async () => {
+  const { all, process, holder } = await held();
+  const slow = all.process();
+  const turns = await inOrder(all.clock, [() => all.turn(slow, "waiter")]);
+  slow.network.treat = () => ({ arrives: 50 });
+  await holder.release();
+  await all.clock.runUntilSettled(Promise.all([...turns, all.turn(process, "again")]));
+  expect(all.served).toEqual(["waiter", "again"]);
+});
+
+test("the first waiter has the lock when minHold ends", async () => {
+  const { all, holder } = await held({ minHold: 200 });
+  const [wait] = await inOrder(all.clock, [() => all.process().locks.acquire("x")]);
+  await holder.release();
+  expect(await timeUntil(all, wait)).toBeLessThan(210);
+});
+
+test("the first waiter gives up: the next one has the lock when it expires", async () => {
+  const { all } = await held({ ttl: "400ms" });
+  const [, next] = await inOrder(all.clock, [
+    () => all.process().locks.acquire("x", { wait: 100 }),
+    () => all.process().locks.acquire("x"),
+  ]);
+  expect(await timeUntil(all, next)).toBeLessThan(410);
+});
+
+test("the first waiter polls behind a holder that will publish no message", async () => {
+  const { all, holder } = await held({}, "polling");
+  const [wait] = await inOrder(all.clock, [() => all.process().locks.acquire("x")]);
+  await holder.release();
+  expect(await timeUntil(all, wait)).toBeLessThan(50);
+});
+
+test("a waiter that finds the lock free leaves it to the first waiter", async () => {
+  const { all } = await held({ ttl: "900ms" });
+  const slow = all.process();
+  const turns = await inOrder(all.clock, [() => all.turn(slow, "first"), () => all.turn(all.process(), "second")]);
+  slow.network.treat = () => ({ arrives: 500 });
+  await all.clock.runUntilSettled(Promise.all(turns));
+  expect(all.served).toEqual(["first", "second"]);
+});

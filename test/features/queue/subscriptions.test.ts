@@ -1,0 +1,535 @@
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { inspect } from "node:util";
+import { Redis } from "ioredis";
+import { createClient } from "redis";
+import { createClient as createClient4 } from "redis4";
+import { afterAll, beforeAll, describe, expect, inject, onTestFinished, type TestContext, test, vi } from "vitest";
+import { command } from "../../../adapters/command.ts";
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { type NodeRedisClient, nodeRedis } from "../../../adapters/node-redis.ts";
+import { subscriptions } from "../../../adapters/support/subscriptions.ts";
+import { createLocks, type Transport, type Wakeups } from "../../../src/index.ts";
+import { read, tableUnder } from "../../docs/markdown.ts";
+import { type Connect, LISTENERS } from "../../support/clients.ts";
+import { noUnhandledRejections } from "../../support/outcome.ts";
+import { until } from "../../support/redis-process.ts";
+import { startRedis } from "../../support/redis-server.ts";
+import { type RespClient, respClient, text } from "../../support/resp.ts";
+import { startTcpProxy } from "../../support/tcp-proxy.ts";
+import { ear } from "./listener.ts";
+
+vi.setConfig({ testTimeout: 60_000 });
+noUnhandledRejections();
+
+// The subscribing connection must not inherit options that a program sets for its commands.
+const BRITTLE = { enableOfflineQueue: false, maxRetriesPerRequest: 0, commandTimeout: 1000, socketTimeout: 1000 };
+const CLIENTS: Record<string, Connect> = {
+  ...LISTENERS,
+  "ioredis 6, with options that suit commands": async (address, connectionName) => {
+    const options = { ...BRITTLE, connectionName, lazyConnect: true, autoResubscribe: false };
+    const client = new Redis(address, options).on("error", () => {});
+    // On a busy machine the handshake may take longer than a command may, and is tried again.
+    client.connect().catch(() => {});
+    await until(async () => client.status === "ready", "it does not connect");
+    return { transport: ioredis(client), close: () => client.disconnect() };
+  },
+  "node-redis 6, with options that suit commands": async (address, name) => {
+    const { hostname: host, port, username, password } = new URL(address);
+    const options = { socket: { host, port: Number(port) }, username, password, name, disableOfflineQueue: true };
+    const client = await createClient(options)
+      .on("error", () => {})
+      .connect();
+    return { transport: nodeRedis(client), close: () => client.destroy() };
+  },
+};
+
+const url = inject("redisUrl");
+let redis: RespClient;
+beforeAll(async () => {
+  redis = respClient(url);
+  // Load every client first: loading blocks the event loop, and could make another client's `listen` time out.
+  for (const connect of Object.values(CLIENTS)) (await connect(url)).close();
+});
+afterAll(() => redis.close());
+
+/** Waits for a first reply. A command may time out while other tests block the event loop. */
+const connected = (transport: Transport) =>
+  until(
+    () =>
+      transport.eval("return 1", [], []).then(
+        () => true,
+        () => false,
+      ),
+    "the client did not connect",
+  );
+
+/** A client with named connections, functions to inspect them, and two channels of its own. */
+async function stage(connect: Connect, through = url) {
+  const name = `wakeups-${randomBytes(6).toString("hex")}`;
+  const { transport, again = () => transport, close } = await connect(through, name);
+  const ids = async (filter = /./) => {
+    const lines = text(await redis.send("CLIENT", "LIST")).split("\n");
+    return lines
+      .filter((line) => line.includes(` name=${name} `) && filter.test(line))
+      .map((line) => line.split(" ")[0]);
+  };
+  const { listen: listenOnce } = transport.wakeups as Wakeups;
+  return {
+    listenOnce,
+    // On a busy machine a subscription may take longer than one listen waits.
+    listen: async (...what: Parameters<Wakeups["listen"]>) => {
+      const again = (error: Error) => {
+        if (!error.message.includes("no answer within")) throw error;
+        return listenOnce(...what);
+      };
+      return listenOnce(...what)
+        .catch(again)
+        .catch(again);
+    },
+    transport,
+    again,
+    close,
+    connections: ids,
+    listening: () => ids(/ sub=[1-9]/),
+    kill: (id: string | undefined) => redis.send("CLIENT", "KILL", "ID", (id as string).slice(3)),
+    publish: (channel: string, message: string) => redis.send("PUBLISH", channel, message),
+    subscribers: async (channel: string) => ((await redis.send("PUBSUB", "NUMSUB", channel)) as unknown[])[1],
+    channels: [`${name}:{1}`, `${name}:2`] as const,
+  };
+}
+
+// One client after another: making a connection blocks the event loop, which counts against the limit of every `listen`.
+describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
+  test.concurrent("a message that is published after listen has resolved arrives; after stop none does", async () => {
+    const { listen, publish, subscribers, channels, close } = await stage(connect);
+    const [one, two] = [ear(), ear()];
+    const [stop, stopTwo] = await Promise.all([listen(channels[0], one.onMessage), listen(channels[0], two.onMessage)]);
+    expect(await publish(channels[0], "1")).toBe(1);
+    await Promise.all([one.hears("1"), two.hears("1")]);
+
+    stop();
+    stop();
+    await publish(channels[0], "2");
+    await two.hears("2");
+    expect(one.heard).toEqual(["1"]);
+
+    stopTwo();
+    await until(async () => (await subscribers(channels[0])) === 0, "the channel is still subscribed");
+    const stopThree = await listen(channels[0], one.onMessage);
+    await publish(channels[0], "3");
+    await one.hears("3");
+    expect(two.heard).toEqual(["1", "2"]);
+    stopThree();
+    // Listen again right after each stop.
+    for (const message of ["4", "5", "6"]) {
+      const stopAgain = await listen(channels[0], one.onMessage);
+      await publish(channels[0], message);
+      await one.hears(message);
+      stopAgain();
+    }
+    await close();
+  });
+
+  test.concurrent("who listens again before the client knows that it was unsubscribed hears what is published", async () => {
+    const { hostname, port } = new URL(url);
+    const proxy = await startTcpProxy(Number(port), hostname);
+    const { listen, publish, subscribers, channels, close } = await stage(connect, proxy.url);
+    const { onMessage, hears } = ear();
+    const stop = await listen(channels[0], onMessage);
+    proxy.delay(100);
+    stop();
+    await until(async () => (await subscribers(channels[0])) === 0, "it is still subscribed");
+    const stopAgain = await listen(channels[0], onMessage);
+    await publish(channels[0], "again");
+    await hears("again");
+    stopAgain();
+    await close();
+    await proxy.close();
+  });
+
+  test.concurrent("one connection for all channels, made on first need, closed with the last", async () => {
+    const { listen, connections, listening, subscribers, publish, channels, close } = await stage(connect);
+    // A pool may open more for its commands, at any time.
+    const closed = async (id: string | undefined) =>
+      until(async () => !(await connections()).includes(id), "the connection was not closed");
+    expect(await listening()).toEqual([]);
+    await until(async () => (await connections()).length > 0, "the client did not connect");
+    const before = (await connections()).length;
+    const [first, second] = [ear(), ear()];
+    const stops = await Promise.all([listen(channels[0], first.onMessage), listen(channels[1], second.onMessage)]);
+    const [id, ...others] = await listening();
+    expect(others).toEqual([]);
+    await publish(channels[1], "to the second");
+    await publish(channels[0], "to the first");
+    await Promise.all([second.hears("to the second"), first.hears("to the first")]);
+    expect([first.heard, second.heard]).toEqual([["to the first"], ["to the second"]]);
+
+    stops[0]?.();
+    await until(async () => (await subscribers(channels[0])) === 0, "the channel is still subscribed");
+    expect(await listening()).toEqual([id]);
+    stops[1]?.();
+    await closed(id);
+
+    const later = await listen(channels[0], first.onMessage);
+    await publish(channels[0], "later");
+    await first.hears("later");
+    const [another] = await listening();
+    later();
+    await closed(another);
+    await until(async () => (await connections()).length <= before, "another connection is left", 10_000);
+    await close();
+  });
+
+  test.concurrent("transports over the same client share the connection, as when each request makes its own", async () => {
+    const { again, listening, publish, subscribers, channels, close } = await stage(connect);
+    const ears = Array.from({ length: 5 }, () => ear());
+    const stops = await Promise.all(
+      ears.map(({ onMessage }, n) => (again().wakeups as Wakeups).listen(`${channels[0]}${n}`, onMessage)),
+    );
+    expect(await listening()).toHaveLength(1);
+    for (const [n, { hears }] of ears.entries()) {
+      await publish(`${channels[0]}${n}`, `${n}`);
+      await hears(`${n}`);
+    }
+    stops.pop()?.();
+    await until(async () => (await subscribers(`${channels[0]}4`)) === 0, "it is still subscribed");
+    expect(await listening()).toHaveLength(1);
+    for (const stop of stops) stop();
+    await close();
+  });
+
+  test.concurrent("a connection over which a message did not come is replaced once, with every subscription", async () => {
+    const { listen, connections, listening, subscribers, publish, channels, close } = await stage(connect);
+    const [first, second, third] = [ear(), ear(), ear()];
+    const stops = [await listen(channels[0], first.onMessage), await listen(channels[1], second.onMessage)];
+    const stopThird = await listen(channels[1], third.onMessage);
+    const [broken] = await listening();
+    stops[0]?.(true);
+    await until(async () => !(await connections()).includes(broken), "the connection was not closed");
+    const stopAgain = await listen(channels[0], first.onMessage);
+    await until(async () => (await subscribers(channels[1])) === 1, "the other channel was not subscribed again");
+    const [replaced] = await listening();
+    // This listener missed its message on the first connection, so the new connection stays.
+    stops[1]?.(true);
+    await publish(channels[0], "to the first");
+    await publish(channels[1], "to the third");
+    await Promise.all([first.hears("to the first"), third.hears("to the third")]);
+    expect(second.heard).toEqual([]);
+    expect(await listening()).toEqual([replaced]);
+    stopThird();
+    // The connection closes with its last listener.
+    stopAgain(true);
+    await until(async () => !(await connections()).includes(replaced), "the new connection was not closed");
+    await close();
+  });
+
+  test.concurrent("a connection that was killed is made again, with every subscription", async () => {
+    const { listen, kill, connections, listening, subscribers, publish, channels, close } = await stage(connect);
+    const [first, second] = [ear(), ear()];
+    const stops = [await listen(channels[0], first.onMessage), await listen(channels[1], second.onMessage)];
+    const all = (await connections()).length;
+    const [id] = await listening();
+    await kill(id);
+    for (const channel of channels) {
+      await until(async () => (await subscribers(channel)) === 1, "it was not subscribed again");
+    }
+    expect(await listening()).not.toEqual([id]);
+    for (const channel of channels) await publish(channel, "still there");
+    await Promise.all([first.hears("still there"), second.hears("still there")]);
+    for (const stop of stops) stop();
+    await until(async () => (await connections()).length < all, "the connection was not closed");
+    await close();
+  });
+});
+
+// Each of these tests waits for the limit of 5 s, so all clients run at once.
+describe.concurrent.each(Object.entries(CLIENTS))("%s", (_, connect) => {
+  test("the server is away: listen rejects after a time, or resolves when the server is back", async () => {
+    const { hostname, port } = new URL(url);
+    const proxy = await startTcpProxy(Number(port), hostname);
+    const { listen, listenOnce, publish, channels, close } = await stage(connect, proxy.url);
+    const first = ear();
+    const stopFirst = await listen(channels[1], first.onMessage);
+    proxy.retarget(1);
+    await expect(listenOnce(channels[0], () => {})).rejects.toThrow(/^no answer within 5000 ms.*: no messages come/);
+
+    const second = ear();
+    let resolved = false;
+    const listening = listen(channels[1], second.onMessage).finally(() => {
+      resolved = true;
+    });
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    expect(resolved).toBe(false);
+    proxy.retarget(Number(port));
+    const stopSecond = await listening;
+    await publish(channels[1], "back");
+    await Promise.all([first.hears("back"), second.hears("back")]);
+    stopFirst();
+    stopSecond();
+    await until(async () => proxy.connections <= 2, "the connection was not closed");
+    await close();
+    await proxy.close();
+  });
+
+  test("the server hangs: listen rejects after a time, and leaves nothing", async () => {
+    const { hostname, port } = new URL(url);
+    const proxy = await startTcpProxy(Number(port), hostname);
+    const { listenOnce, transport, channels, close } = await stage(connect, proxy.url);
+    await connected(transport);
+    const before = proxy.connections;
+    proxy.blackhole(true);
+    await expect(listenOnce(channels[0], () => {})).rejects.toThrow(/^no answer within 5000 ms.*: no messages come/);
+    await until(async () => proxy.connections <= before, "the connection was not closed");
+    await close();
+    await proxy.close();
+  });
+});
+
+test("a confirmation that came while the event loop was blocked counts, though the time for it is over", async () => {
+  // Shortens the limit from 5 s to 50 ms.
+  const { setTimeout: original } = globalThis;
+  const timers = vi
+    .spyOn(globalThis, "setTimeout")
+    .mockImplementation((run, ms) => original(run, ms === 5000 ? 50 : ms));
+  onTestFinished(() => timers.mockRestore());
+  const { port1, port2 } = new MessageChannel();
+  let onSubscribe = () => {};
+  const { listen } = subscriptions(() => ({
+    opened: Promise.resolve(),
+    subscribe() {
+      onSubscribe();
+      return once(port1, "message");
+    },
+    unsubscribe: async () => {},
+    close: () => port1.close(),
+  }));
+  // After this phase the event loop runs timers before it reads messages.
+  await new Promise((resolve) => setImmediate(resolve));
+  const listening = listen("channel", () => {});
+  await new Promise<void>((resolve) => {
+    onSubscribe = resolve;
+  });
+  expect(timers).toHaveBeenCalledWith(expect.any(Function), 5000);
+  port2.postMessage("confirmed");
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150);
+  (await listening)();
+});
+
+test("a connection that broke is not made again when nobody listens any more", async () => {
+  let made = 0;
+  let breaks = () => {};
+  const { listen } = subscriptions(({ ended }) => {
+    made++;
+    breaks = ended;
+    return { opened: Promise.resolve(), subscribe: async () => {}, unsubscribe: async () => {}, close() {} };
+  });
+  const stop = await listen("channel", () => {});
+  breaks();
+  stop();
+  // With a listener left, the adapter would reconnect within 50 ms.
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  expect(made).toBe(1);
+});
+
+test("the connection closes at once when its last listener stops", async () => {
+  let open = 0;
+  const { listen } = subscriptions(() => {
+    open++;
+    return { opened: Promise.resolve(), subscribe: async () => {}, unsubscribe: async () => {}, close: () => open-- };
+  });
+  const stops = [await listen("a", () => {}), await listen("b", () => {})];
+  stops[0]?.();
+  expect(open).toBe(1);
+  stops[1]?.();
+  expect(open).toBe(0);
+});
+
+test("without wakeups, and over a client that cannot be duplicated, there are none", async () => {
+  const client = { call: async () => "OK", duplicate: () => client };
+  expect(ioredis(client).wakeups).toBeDefined();
+  expect(ioredis(client, { wakeups: false }).wakeups).toBeUndefined();
+  expect(ioredis({ call: client.call }).wakeups).toBeUndefined();
+  const other = { sendCommand: async () => "OK", duplicate: () => other };
+  expect(nodeRedis(other).wakeups).toBeDefined();
+  expect(nodeRedis(other, { wakeups: false }).wakeups).toBeUndefined();
+  expect(nodeRedis({ sendCommand: other.sendCommand }).wakeups).toBeUndefined();
+  const listen = async () => () => {};
+  expect(command(client.call).wakeups).toBeUndefined();
+  expect(command(client.call, { listen }).wakeups?.listen).toBe(listen);
+});
+
+/** A server for one test, and `set` for the rules of its user "it". */
+async function ownServer({ onTestFinished }: TestContext) {
+  const server = await startRedis();
+  const admin = respClient(server.url);
+  onTestFinished(async () => {
+    admin.close();
+    await server.stop();
+  });
+  const set = (...rules: string[]) => admin.send("ACL", "SETUSER", "it", "on", "~*", "+@all", ...rules);
+  return { server, admin, set };
+}
+type Own = Awaited<ReturnType<typeof ownServer>>;
+
+describe("a listener that cannot subscribe learns why, and what to do; the next one tries again:", () => {
+  const password = "Redis no longer accepts this client's password";
+  const explained = tableUnder(read("docs/troubleshooting.md"), "Messages do not come").flatMap(([messages = ""]) =>
+    [...messages.matchAll(/`(.+?)(?: …)?`/g)].map(([, words]) => words as string),
+  );
+  const causes = {
+    "a password that was replaced": {
+      before: ({ set }: Own) => set("&*", "resetpass", ">secret"),
+      breaks: ({ set }: Own) => set("resetpass", ">another"),
+      message: /^WRONGPASS .*: no messages come, so waiting callers poll$/,
+      hint: password,
+    },
+    "a user that was disabled": {
+      before: ({ set }: Own) => set("&*", "resetpass", ">secret"),
+      breaks: ({ set }: Own) => set("off"),
+      message: /^WRONGPASS /,
+      hint: password,
+    },
+    "a password that the server has got": {
+      before: ({ admin }: Own) => admin.send("CONFIG", "SET", "requirepass", ""),
+      breaks: ({ admin }: Own) => admin.send("CONFIG", "SET", "requirepass", "secret"),
+      anonymous: true,
+      message: /^NOAUTH /,
+      hint: password,
+    },
+    "a user without channels": {
+      before: ({ set }: Own) => set("resetpass", ">secret", "resetchannels"),
+      breaks: async () => {},
+      message: /^NOPERM .*channel/,
+      hint: "Allow this user +publish +subscribe +unsubscribe &holdfast:*",
+    },
+    "a server that is full": {
+      before: ({ set }: Own) => set("&*", "resetpass", ">secret"),
+      breaks: ({ admin }: Own) => admin.send("CONFIG", "SET", "maxclients", "1"),
+      // A client that still writes when the server closes the connection may never read why.
+      message: /^(ERR max number of clients reached|no answer within 5000 ms, .+): no messages come/,
+      hint: "maxclients",
+    },
+  };
+
+  test.concurrent.for(Object.entries(causes))("%s", async ([, { before, breaks, message, hint, ...rest }], context) => {
+    const own = await ownServer(context);
+    const { server, admin, set } = own;
+    const user = "anonymous" in rest ? "" : "it:secret@";
+    for (const [name, connect] of Object.entries(CLIENTS)) {
+      await before(own);
+      const { transport, close } = await connect(`redis://${user}127.0.0.1:${server.port}`);
+      await connected(transport);
+      await breaks(own);
+      const { listen } = transport.wakeups as Wakeups;
+      const error = await listen("holdfast:it", () => {}).catch((thrown) => thrown);
+      expect(error, name).toMatchObject({ message: expect.stringMatching(message) });
+      expect(error.hint).toContain(hint);
+      // ioredis 6 may not read the error of a full server.
+      const isOfRedis = /^[A-Z]+ /.test(error.message);
+      expect(isOfRedis && !explained.some((words) => error.message.startsWith(words)), error.message).toBe(false);
+      expect(inspect(error, { depth: null, showHidden: true })).not.toContain("secret");
+
+      await admin.send("CONFIG", "SET", "maxclients", "1000");
+      await admin.send("CONFIG", "SET", "requirepass", "");
+      await set("allchannels", "resetpass", ">secret");
+      (await listen("holdfast:it", () => {}))();
+      await close();
+    }
+  });
+
+  test("rights that were taken away for a while", async (context) => {
+    const { server, admin, set } = await ownServer(context);
+    await set("allchannels", "resetpass", ">secret");
+    const lives = Object.values(CLIENTS).map(async (connect) => {
+      const { transport, close } = await connect(`redis://it:secret@127.0.0.1:${server.port}`);
+      const { listen } = transport.wakeups as Wakeups;
+      const { onMessage, hears } = ear();
+      return { listen, hears, close, stop: await listen("holdfast:it", onMessage) };
+    });
+    const all = await Promise.all(lives);
+    // Redis closes the connections that are subscribed.
+    await set("resetchannels");
+    for (const { listen } of all) {
+      // Until the client notices, its subscription seems to stand.
+      const error = () =>
+        listen("holdfast:it", () => {}).then(
+          (stop) => stop(),
+          ({ message }) => message,
+        );
+      await until(async () => /^NOPERM/.test(`${await error()}`), "it is still subscribed");
+    }
+    await set("allchannels");
+    const subscribed = async () => ((await admin.send("PUBSUB", "NUMSUB", "holdfast:it")) as unknown[])[1];
+    await until(async () => (await subscribed()) === all.length, "not all are subscribed again");
+    await admin.send("PUBLISH", "holdfast:it", "again");
+    for (const { hears, stop, close } of all) {
+      await hears("again");
+      stop();
+      await close();
+    }
+  });
+
+  test("an address that refuses connections", async (context) => {
+    const { server, set } = await ownServer(context);
+    await set("allchannels", "resetpass", ">secret");
+    const failures = Object.entries(CLIENTS).map(async ([name, connect]) => {
+      const proxy = await startTcpProxy(server.port);
+      const { transport, close } = await connect(`redis://it:secret@127.0.0.1:${proxy.port}`);
+      await connected(transport);
+      await proxy.close();
+      const error = await transport.wakeups?.listen("holdfast:it", () => {}).catch((thrown) => thrown);
+      expect(error.message, name).toContain(`ECONNREFUSED 127.0.0.1:${proxy.port}: no messages come`);
+      expect(error.hint).toContain("Check that Redis accepts another connection");
+      await close();
+    });
+    await Promise.all(failures);
+  });
+});
+
+test("the connection asks for nothing but messages, whatever the client is set to", async () => {
+  const { hostname, port } = new URL(url);
+  let sent = "";
+  const proxy = await startTcpProxy(Number(port), hostname, (bytes, direction) => {
+    if (direction === "requests") sent += bytes;
+  });
+  const options = { url: proxy.url, isolationPoolOptions: { min: 2 }, emitInvalidate: true };
+  for (const client of [createClient4(options), createClient(options)]) {
+    await client.on("error", () => {}).connect();
+    // Lets a pool of version 4 open its minimum of connections.
+    await client.ping();
+    const before = proxy.accepted;
+    sent = "";
+    const stop = await nodeRedis(client as NodeRedisClient).wakeups?.listen("holdfast:it", () => {});
+    expect(sent).toMatch(/subscribe/i);
+    expect(sent).not.toMatch(/TRACKING|MAINT_NOTIFICATIONS/);
+    expect(proxy.accepted - before).toBe(1);
+    stop?.();
+    await client.disconnect();
+  }
+  await proxy.close();
+});
+
+test("waits that end before the subscription stands do not each open a connection", async () => {
+  const { hostname, port } = new URL(url);
+  const proxy = await startTcpProxy(Number(port), hostname);
+  const { transport, close } = await LISTENERS["ioredis 6"](proxy.url);
+  const { listen } = transport.wakeups as Wakeups;
+  const slowly: Wakeups["listen"] = async (...what) => {
+    const stop = await listen(...what);
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    return stop;
+  };
+  const locks = createLocks({ ...transport, wakeups: { listen: slowly } }, { prefix: inject("redisPrefix") });
+  await locks.query("short");
+  const before = proxy.accepted;
+  for (let turn = 0; turn < 5; turn++) {
+    await Promise.all([1, 2].map(() => locks.request("short", () => {})));
+    // Long enough for a connection without a subscription to be closed.
+    await new Promise((resolve) => setTimeout(resolve, 200));
+  }
+  expect(proxy.accepted - before).toBe(1);
+  await locks.close();
+  await close();
+  await proxy.close();
+});

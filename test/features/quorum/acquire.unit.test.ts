@@ -1,0 +1,200 @@
+import { describe, expect, test } from "vitest";
+import type { LockBackendError } from "../../../src/index.ts";
+import { rejection } from "../../support/bench.ts";
+import { holdersOf, only, type QuorumBench, quorumBench, treat } from "../../support/quorum-bench.ts";
+import { DOWN, LOADING } from "../../support/unit.ts";
+import { BLACK_HOLE, type Treatment } from "../../support/wire.ts";
+
+/** Somebody else has the lock in these stores. */
+async function taken({ members }: QuorumBench, ...stores: number[]): Promise<void> {
+  for (const store of stores)
+    await members[store]?.set("lock:x", `t${"a".repeat(22)} worker 7`, { nx: true, px: 600_000 });
+}
+
+const isTaken = expect.stringMatching(/worker 7$/);
+
+describe("a majority grants", () => {
+  test("as soon as it has, without waiting for the slow rest", async () => {
+    const all = quorumBench({ stores: 5 });
+    treat(all, { answers: 10 }, BLACK_HOLE, { answers: 20 }, { answers: 900 }, { answers: 15 });
+    const began = all.clock.monotonic();
+    const lease = await all.clock.runUntilSettled(all.locks.acquire("x"));
+    // The slowest of the quickest three, once for the votes and once for the fence.
+    expect(all.clock.monotonic() - began).toBe(40);
+    expect(lease.held).toBe(true);
+    expect(await all.rival.tryAcquire("x")).toBe(null);
+  });
+
+  test.each([
+    ["hangs", BLACK_HOLE],
+    ["refuses", DOWN],
+    ["answers something else", { says: "OK" }],
+    ["grants without a fence", only("quorum-acquire", { says: ["granted", 30_000, "", "="] })],
+    ["throws at once, and not by a promise", undefined],
+  ])("although a minority %s", async (how, treatment) => {
+    const all = quorumBench();
+    treat(all, treatment);
+    if (how.startsWith("throws"))
+      all.wires[0]!.eval = () => {
+        throw new Error("not connected");
+      };
+    const lease = await all.locks.acquire("x");
+    expect(holdersOf(all).slice(1)).toEqual([lease.token, lease.token]);
+    await all.clock.advance(5000);
+    expect(await lease.release()).toBe(true);
+  });
+
+  test("until what a majority of them has left, counted from before the last round", async () => {
+    const all = quorumBench({ ttl: "10s" });
+    treat(all, { arrives: 100, answers: 100 }, { arrives: 100, answers: 100 }, BLACK_HOLE);
+    const lease = await all.clock.runUntilSettled(all.locks.acquire("x"));
+    // Granted at 100 ms; the fence was sent off at 200 and read what was left at 300; its answer came at 400.
+    expect(lease.remaining()).toBeCloseTo((10_000 - 200) * 0.99 - 2 - 200, 0);
+  });
+
+  test("but not a grant that is over before all of it is known", async () => {
+    const all = quorumBench({ ttl: "1s", over: { timeout: "1s" } });
+    treat(all, { answers: 490 }, { answers: 490 }, BLACK_HOLE);
+    const error = await all.clock.runUntilSettled(rejection(all.locks.tryAcquire("x")));
+    expect(error).toMatchObject({ code: "BACKEND" });
+    await all.clock.advance(5000);
+    expect(holdersOf(all)).toEqual(["", "", ""]);
+  });
+});
+
+describe("refused as soon as there can be no majority", () => {
+  test("though a store hangs", async () => {
+    const all = quorumBench();
+    await all.rival.acquire("x");
+    treat(all, undefined, BLACK_HOLE, undefined);
+    const began = all.clock.monotonic();
+    expect(await all.locks.tryAcquire("x")).toBe(null);
+    expect(all.clock.monotonic()).toBe(began);
+  });
+
+  test.each([
+    ["refuses", DOWN],
+    ["hangs", BLACK_HOLE],
+  ])("as busy where a minority %s and another holds what would be needed", async (_, treatment) => {
+    const all = quorumBench();
+    await taken(all, 1);
+    treat(all, treatment);
+    const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s" })));
+    expect(error).toMatchObject({ code: "TIMEOUT", holder: "worker 7" });
+    await all.clock.advance(0);
+    expect(holdersOf(all)).toEqual(["", isTaken, ""]);
+  });
+
+  test("as busy where a store that had granted is lost before the fence is agreed on, and another is taken", async () => {
+    const all = quorumBench();
+    await taken(all, 0);
+    treat(all, undefined, undefined, only("quorum-raise", DOWN));
+    expect(await all.locks.tryAcquire("x")).toBe(null);
+    await all.clock.advance(0);
+    expect(holdersOf(all)).toEqual([isTaken, "", ""]);
+  });
+
+  test("as an outage where too many are lost before it is, with what each said", async () => {
+    const all = quorumBench();
+    treat(all, only("quorum-raise", DOWN), DOWN, undefined);
+    const error = await rejection(all.locks.tryAcquire("x"));
+    expect(error).toMatchObject({ code: "BACKEND", errors: [{ position: 0 }, { position: 1 }] });
+    await all.clock.advance(3000);
+    expect(holdersOf(all)).toEqual(["", "", ""]);
+  });
+
+  test.each([
+    ["the second of three", [1, 2, 3], 2001],
+    ["the first of two", [1, 5, 0], 1001],
+  ])("and tried again at the moment at which enough of them are free: %s", async (_, seconds, after) => {
+    const all = quorumBench({ retry: () => 60_000 });
+    for (const [index, member] of all.members.entries())
+      if (seconds[index]) await member.set("lock:x", "foreign", { nx: true, px: seconds[index] * 1000 });
+    const began = all.clock.monotonic();
+    await all.clock.runUntilSettled(all.locks.acquire("x", { wait: "10s" }));
+    expect(all.clock.monotonic() - began).toBe(after);
+  });
+
+  test.each([
+    [0, 1],
+    [0, 4],
+    [2, 3],
+    [3, 4],
+  ])("of five, %i and %i taken and three failing: an outage if those fail first, else busy", async (...stores) => {
+    const all = quorumBench({ stores: 5, ttl: "10s" });
+    await taken(all, ...stores);
+    const late = [10, 20, 30, 40, 50].map((arrives) => ({ arrives }));
+    treat(all, ...late.map((each, index) => (stores.includes(index) ? each : { ...each, ...LOADING })));
+    const outcome = await all.clock.runUntilSettled(all.locks.tryAcquire("x").then(String, ({ code }) => code));
+    expect(outcome).toBe(stores[0] === 3 ? "BACKEND" : "null");
+  });
+});
+
+test.each([
+  [1, 1, {}],
+  [2, 2, {}],
+  [3, 3, { quorum: 3 }],
+  [4, 3, {}],
+  [5, 3, {}],
+])("of %i stores %i have to grant: %o", async (stores, enough, over) => {
+  const all = quorumBench({ stores, over });
+  const fail = (count: number) => treat(all, ...Array<Treatment>(count).fill(DOWN), undefined);
+  fail(stores - enough);
+  const lease = await all.locks.acquire("x");
+  expect(await all.rival.tryAcquire("x")).toBe(null);
+  expect(await lease.release()).toBe(true);
+  fail(stores - enough + 1);
+  expect(await rejection(all.locks.tryAcquire("x"))).toMatchObject({ code: "BACKEND" });
+  await all.clock.advance(0);
+  expect(await all.rival.tryAcquire("x")).not.toBe(null);
+});
+
+test("a verdict comes before a short wait cuts the command: each store's error has its position", async () => {
+  const all = quorumBench();
+  treat(all, BLACK_HOLE, DOWN);
+  const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s" })));
+  expect((error as LockBackendError).errors).toMatchObject([
+    { position: 0, message: expect.stringMatching(/^no answer within 990 ms/) },
+    { position: 1, message: expect.stringMatching(/^connect ECONNREFUSED/) },
+  ]);
+  await all.clock.advance(0);
+  expect(holdersOf(all)).toEqual(["", "", ""]);
+});
+
+test.each([
+  ["", 0],
+  [", and the event loop was blocked", 3000],
+])("a token that is being given back is not used again, though its time ends meanwhile%s", async (_, blocked) => {
+  const all = quorumBench({ ttl: "10s", over: { timeout: "800ms" }, commandTimeout: "1s", retry: () => 5 });
+  // One grants, whose give-back is slow; one is taken, which is said late; one hangs.
+  await taken(all, 1);
+  treat(all, only("quorum-release", { arrives: 900 }), { arrives: 700 }, BLACK_HOLE);
+  const waiting = rejection(all.locks.acquire("x", { wait: "8s" }));
+  await all.clock.advance(100);
+  all.clock.block(blocked);
+  await all.clock.runUntilSettled(waiting);
+  const votes = all.wires[0]?.calls.filter(({ command }) => command === "quorum-acquire") ?? [];
+  expect(votes.length).toBeGreaterThan(1);
+  expect(new Set(votes.map(({ token }) => token)).size).toBe(votes.length);
+  await all.clock.advance(10_000);
+  expect(holdersOf(all)).toEqual(["", isTaken, ""]);
+});
+
+test("an event says which server is away, once until it is back", async () => {
+  const all = quorumBench();
+  const failures = async () => {
+    all.events.length = 0;
+    for (const name of ["x", "y"]) await all.clock.runUntilSettled(all.locks.request(name, () => {}));
+    return all.events.filter(({ type, during }) => type === "failed" && during === "acquire");
+  };
+  treat(all, undefined, DOWN);
+  const message = expect.stringMatching(/^Redis did not vote on "x": server \[1\] of the quorum failed: .*\. Check/);
+  expect(await failures()).toEqual([
+    expect.objectContaining({ name: "x", error: expect.objectContaining({ message }) }),
+  ]);
+  expect(await failures()).toEqual([]);
+  treat(all);
+  expect(await failures()).toEqual([]);
+  treat(all, undefined, DOWN);
+  expect(await failures()).toHaveLength(1);
+});

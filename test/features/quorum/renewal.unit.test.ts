@@ -1,0 +1,132 @@
+import { describe, expect, test } from "vitest";
+import { rejection } from "../../support/bench.ts";
+import { holdersOf, only, type QuorumBench, quorumBench, treat } from "../../support/quorum-bench.ts";
+import { DOWN, LOADING } from "../../support/unit.ts";
+import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
+
+/** Somebody deletes the lock in these stores, and somebody else takes it there. */
+async function take({ members }: QuorumBench, ...stores: number[]): Promise<void> {
+  for (const store of stores) {
+    await members[store]?.remove("x");
+    await members[store]?.set("lock:x", "another", { nx: true, px: 60_000 });
+  }
+}
+
+describe("a lease is renewed", () => {
+  test("for what a majority has left, counted from before the first was asked", async () => {
+    const all = quorumBench({ ttl: "3s", over: { timeout: "2s" } });
+    const lease = await all.locks.acquire("x");
+    treat(all, undefined, DOWN, only("quorum-extend", { arrives: 1000 }));
+    await all.clock.advance(1000);
+    await all.clock.runUntilSettled(lease.extend("10s"));
+    expect(lease.remaining()).toBeCloseTo(10_000 * 0.99 - 2 - 1000, 0);
+  });
+
+  test("exactly by a majority, though another holds the rest", async () => {
+    const all = quorumBench({ ttl: "3s", renew: true });
+    const lease = await all.locks.acquire("x");
+    await take(all, 1);
+    await all.clock.advance(9000);
+    expect(lease.held).toBe(true);
+    expect(holdersOf(all)).toEqual([lease.token, "another", lease.token]);
+    expect(all.wires[1]?.sent("quorum-repair")).toBe(0);
+    expect(await lease.release()).toBe(true);
+    expect(holdersOf(all)).toEqual(["", "another", ""]);
+  });
+});
+
+describe("a lease is lost", () => {
+  test.each<[string, (all: QuorumBench) => unknown, string]>([
+    ["taken by force in one, and gone in another", ({ members }) => members[0]?.force("x", 60_000), "taken"],
+    ["another's in one, and gone in another", (all) => take(all, 0), "taken"],
+    ["gone in two", ({ members }) => members[0]?.remove("x"), "deleted"],
+  ])("with the reason: %s", async (_, happens, reason) => {
+    const all = quorumBench({ ttl: "3s", renew: true });
+    const lease = await all.locks.acquire("x");
+    await happens(all);
+    await all.members[1]?.remove("x");
+    await all.clock.advance(1000);
+    expect(lease.signal.reason).toMatchObject({ code: "LOST", reason });
+  });
+
+  test("as soon as a majority cannot have it, though the rest hangs", async () => {
+    const all = quorumBench({ ttl: "3s", renew: true, stores: 5 });
+    const lease = await all.locks.acquire("x");
+    await take(all, 0, 1, 2);
+    treat(all, undefined, undefined, undefined, BLACK_HOLE, BLACK_HOLE);
+    await all.clock.advance(1000);
+    expect(lease.signal.reason).toMatchObject({ reason: "taken" });
+  });
+
+  test("at its deadline, while a majority is away, and no sooner; each failed renewal says which", async () => {
+    const all = quorumBench({ ttl: "3s", renew: true });
+    const lease = await all.locks.acquire("x");
+    treat(all, DOWN, BLACK_HOLE);
+    await all.clock.advance(2942);
+    expect(lease.held).toBe(true);
+    await all.clock.advance(1);
+    expect(lease.signal.reason).toMatchObject({ reason: "unreachable" });
+    const failed = all.events.filter(({ type }) => type === "failed");
+    expect(failed.length).toBeGreaterThanOrEqual(2);
+    for (const { error } of failed) expect(error).toMatchObject({ errors: [{ position: 0 }, { position: 1 }] });
+  });
+
+  test("and not renewed by one store that has it for longer", async () => {
+    const all = quorumBench({ ttl: "3s" });
+    const lease = await all.locks.acquire("x");
+    treat(all, undefined, DOWN, DOWN);
+    const failed = rejection(lease.extend("1m"));
+    await all.clock.advance(2970);
+    expect(lease.held).toBe(false);
+    expect(await all.rival.tryAcquire("x")).toBe(null);
+    await all.clock.advance(32);
+    expect(await failed).toMatchObject({ code: "BACKEND" });
+    expect(await all.rival.tryAcquire("x")).not.toBe(null);
+  });
+});
+
+describe("a release", () => {
+  test("is retried where a majority did not answer, and true when it did in the end", async () => {
+    const all = quorumBench({ ttl: "10s" });
+    const lease = await all.locks.acquire("x");
+    treat(all, DOWN, LOST_REPLY, undefined);
+    const released = lease.release();
+    await all.clock.advance(2000);
+    treat(all);
+    expect(await all.clock.runUntilSettled(released)).toBe(true);
+    expect(holdersOf(all)).toEqual(["", "", ""]);
+    expect(await lease.release()).toBe(true);
+  });
+
+  test("is false when a majority had been taken by force, true when a minority had", async () => {
+    const all = quorumBench();
+    for (const forced of [1, 2]) {
+      const lease = await all.locks.acquire("x");
+      for (const member of all.members.slice(0, forced)) await member.force("x", 1000);
+      expect(await lease.release()).toBe(forced === 1);
+      await all.clock.advance(1001);
+    }
+  });
+
+  test("is an outage that says which, when nobody answers until the deadline", async () => {
+    const all = quorumBench({ ttl: "3s" });
+    const lease = await all.locks.acquire("x");
+    treat(all, BLACK_HOLE, DOWN, BLACK_HOLE);
+    const error = await all.clock.runUntilSettled(rejection(lease.release()));
+    expect(error).toMatchObject({ code: "BACKEND", errors: [{ position: 0 }, { position: 1 }, { position: 2 }] });
+    await all.clock.advance(10_000);
+    expect(all.clock.pending.count).toBe(0);
+  });
+});
+
+test("a store that has to be asked again to release keeps the name for minHold like the others", async () => {
+  const all = quorumBench({ minHold: "60s" });
+  const lease = await all.locks.acquire("x");
+  treat(all, ({ command, nth }) => (command === "quorum-release" && nth === 1 ? LOADING : undefined));
+  expect(await lease.release()).toBe(true);
+  await all.clock.advance(5000);
+  expect(all.wires[0]?.sent("quorum-release")).toBeGreaterThan(1);
+  expect(holdersOf(all)).toEqual(Array(3).fill(`.${lease.token}`));
+  await all.clock.advance(56_000);
+  expect(holdersOf(all)).toEqual(["", "", ""]);
+});

@@ -1,0 +1,113 @@
+import { expect, test } from "vitest";
+import type { AcquireOptions, LocksOptions } from "../../../src/index.ts";
+import { rejection } from "../../support/bench.ts";
+import { inOrder, line } from "../../support/queue.ts";
+
+/** Callers who say nothing about `fair`. */
+const DEFAULT: LocksOptions = { fair: undefined };
+
+test("minHold keeps the place of who left", async () => {
+  const all = await line("polling", DEFAULT);
+  const { locks } = all.process();
+  await (await locks.acquire("x", { limit: 2, minHold: "10s" })).release();
+  expect(await locks.query("x")).toMatchObject({ held: false, kept: true, holders: [] });
+  const second = await locks.acquire("x", { limit: 2 });
+  expect(await locks.tryAcquire("x", { limit: 2 })).toBe(null);
+  await second.release();
+  await all.nothingLeft();
+});
+
+test("whoever steals has the lock at once, and all who held it learn of it", async () => {
+  const all = await line("listening together", DEFAULT);
+  const [old, thief, waiting] = [all.process(), all.process(), all.process()];
+  const leases = [
+    await old.locks.acquire("x", { mode: "shared", renew: true, owner: "first" }),
+    await old.locks.acquire("x", { mode: "shared", owner: "second" }),
+  ];
+  expect(leases.map(({ mode }) => mode)).toEqual(["shared", "shared"]);
+  expect((await thief.locks.query("x")).holders.map(({ owner }) => owner)).toEqual(["first", "second"]);
+  const turn = waiting.locks.acquire("x");
+  await all.clock.advance(100);
+  const began = all.clock.monotonic();
+  const stolen = await thief.locks.acquire("x", { steal: true });
+  expect(all.clock.monotonic()).toBe(began);
+  expect(stolen.fence).toBeGreaterThan(leases[0]!.fence);
+  await all.clock.advance(10_000);
+  expect(leases.map(({ signal }) => signal.reason?.code)).toEqual(["LOST", undefined]);
+  expect(await leases[1]?.verify()).toBe(false);
+  await stolen.release();
+  await (await turn).release();
+  await all.nothingLeft();
+});
+
+test("a caller that polls in line is let in with others, not alone", async () => {
+  const all = await line("polling", DEFAULT);
+  const { locks } = all.process();
+  for (const held of [3000, 3250, 3500, 3750]) {
+    const writer = await locks.acquire("x");
+    const turn = locks.acquire("x", { limit: 2 });
+    await all.clock.advance(held);
+    await writer.release();
+    const first = await all.clock.runUntilSettled(turn);
+    const second = await locks.tryAcquire("x", { limit: 2 });
+    expect(second?.fence).toBe(first.fence);
+    expect(await first.verify()).toBe(true);
+    await Promise.all([first.release(), second?.release()]);
+  }
+  await all.nothingLeft();
+});
+
+test.each<[string, AcquireOptions, number]>([
+  ["gives up", { wait: 500 }, 10],
+  ["dies", {}, 3000],
+])(
+  "a writer in line that %s holds up those who share for so long at most: %o, %i ms",
+  async (how, options, longest) => {
+    for (const later of [100, 250, 400]) {
+      const all = await line("listening together", DEFAULT);
+      await all.process().locks.acquire("x", { mode: "shared", ttl: "1m" });
+      const writer = all.process();
+      const gaveUp = writer.locks.acquire("x", options).catch(() => {});
+      await all.clock.advance(later);
+      const reader = all.process().locks.acquire("x", { mode: "shared" });
+      if (how === "dies") writer.die();
+      else await all.clock.runUntilSettled(gaveUp);
+      const began = all.clock.monotonic();
+      await all.clock.runUntilSettled(reader);
+      expect(all.clock.monotonic() - began).toBeLessThanOrEqual(longest);
+    }
+  },
+);
+
+test("a waiter that is first in Redis but not in its process, and misses its message, enters within 5 s", async () => {
+  const all = await line("listening together", DEFAULT);
+  const [holder, writer, process] = [all.process(), all.process(), all.process()];
+  await holder.locks.acquire("x", { limit: 2, ttl: "10m" });
+  const controller = new AbortController();
+  const calls = [
+    () => writer.locks.acquire("x", { signal: controller.signal }),
+    () => process.locks.acquire("x", { limit: 2 }),
+    () => process.locks.acquire("x"),
+  ];
+  process.network.treat = ({ nth, command }) =>
+    command === "shared-acquire" && nth === 1 ? { answers: 500 } : undefined;
+  // No message wakes it.
+  process.hear = () => {};
+  const [left, first] = await inOrder<unknown>(all.clock, calls);
+  await all.clock.advance(1000);
+  controller.abort("enough");
+  expect(await rejection(left as Promise<unknown>)).toBe("enough");
+  const began = all.clock.monotonic();
+  await all.clock.runUntilSettled(first as Promise<unknown>);
+  expect(all.clock.monotonic() - began).toBeLessThanOrEqual(5000);
+});
+
+test("the first waiter of a process sends a request each second, and each other waiter every 5 s", async () => {
+  const all = await line("listening together");
+  const { locks, network } = all.process();
+  await locks.acquire("x", { ttl: "10m" });
+  await inOrder(all.clock, [() => locks.acquire("x"), () => locks.acquire("x")]);
+  network.calls.length = 0;
+  await all.clock.advance(10_000);
+  expect(all.standing().map((each) => network.calls.filter(({ token }) => token === each).length)).toEqual([10, 2]);
+});

@@ -1,0 +1,139 @@
+import { expect, test, vi } from "vitest";
+import { singleFlight } from "../../../src/single-flight.ts";
+import { bench, rejection } from "../../support/bench.ts";
+import { fleet, KEEP, resultOf, sleep, together } from "./support.ts";
+
+test("who comes within keep has the result without computing; who comes after it computes", async () => {
+  const { clock, store } = bench();
+  const [one, two] = fleet(2, store, clock) as [never, never];
+  let count = 0;
+  const flight = (locks: never) => singleFlight(locks, "rates", KEEP, () => ++count);
+  expect(await flight(one)).toBe(1);
+  expect(resultOf(store, "rates")).toMatchObject({ value: expect.stringMatching(/^\d{16} =1$/), pttl: 60_000 });
+  await clock.advance(59_999);
+  expect(await flight(two)).toBe(1);
+  await clock.advance(2);
+  expect(await flight(two)).toBe(2);
+});
+
+test("keep may come from what was computed, and 0 keeps nothing", async () => {
+  const { locks, store } = bench();
+  const token = { access: "t", expires_in: 90 };
+  await singleFlight(locks, "token", { keep: ({ expires_in }) => (expires_in - 30) * 1000 }, () => token);
+  expect(resultOf(store, "token")?.pttl).toBe(60_000);
+  await singleFlight(locks, "other", { keep: () => 0 }, () => token);
+  await singleFlight(locks, "other", { keep: 0 }, () => token);
+  expect(resultOf(store, "other")).toBeUndefined();
+});
+
+test.each([
+  ["a fraction of a millisecond", 3_539_123.4, 3_539_123],
+  ["more than 30 days", 60 * 86_400_000, 30 * 86_400_000],
+])("a function may say %s: the result was computed, and must not be lost by that", async (_, life, pttl) => {
+  const { locks, store } = bench();
+  expect(await singleFlight(locks, "token", { keep: () => life }, () => "t")).toBe("t");
+  expect(resultOf(store, "token")?.pttl).toBe(pttl);
+});
+
+test.each([
+  ["for 40 ms", { keep: "40ms", retry: { min: 1000 } }],
+  ["for 2 s, as a function says", { keep: () => 2000, retry: { min: 6000, max: 6000, jitter: 0 }, wait: "1m" }],
+])("nobody who waits sleeps through the time in which the result is there: %s", async (_, options) => {
+  const world = bench();
+  const compute = vi.fn(() => sleep(world.clock, 7000));
+  await together(6, world, options, compute);
+  expect(compute).toHaveBeenCalledTimes(1);
+});
+
+test("the computation has the lease: its fence, a signal, renewal", async () => {
+  const { clock, locks, rival } = bench();
+  const seen = clock.runUntilSettled(
+    singleFlight(locks, "long", { keep: "1m", ttl: "2s" }, async (lease) => {
+      await sleep(clock, 20_000);
+      return [lease.fence, lease.held, lease.signal.aborted];
+    }),
+  );
+  const [fence, held, aborted] = await seen;
+  expect([held, aborted]).toEqual([true, false]);
+  expect((await rival.acquire("long")).fence).toBeGreaterThan(fence as number);
+});
+
+test("the winner's result passes through encode and decode like everyone else's", async () => {
+  const { clock, store } = bench();
+  const [one, two] = fleet(2, store, clock) as [never, never];
+  const made = { at: new Date(0), list: [1] };
+  const flight = (locks: never) => singleFlight(locks, "made", KEEP, () => made);
+  const first = await flight(one);
+  expect(first).toEqual({ at: "1970-01-01T00:00:00.000Z", list: [1] });
+  expect(first).not.toBe(made);
+  expect(await flight(two)).toEqual(first);
+
+  const options = {
+    keep: "1m",
+    encode: async (date: Date) => `at ${date.getTime()}`,
+    decode: async (text: string) => new Date(Number(text.slice(3))),
+  };
+  const dated = (locks: never) => singleFlight(locks, "date", options, () => new Date(5));
+  expect(await dated(one)).toEqual(new Date(5));
+  expect(await dated(two)).toEqual(new Date(5));
+  expect(resultOf(store, "date")?.value).toMatch(/ =at 5$/);
+});
+
+test.each([
+  ["nothing", undefined],
+  ["null", null],
+  ["a text", 'line\n"1" =! é 🔒 \0'],
+  ["an empty text", ""],
+  ["a number", 0],
+  ["a list", [1, [], {}]],
+])("%s is a result", async (_, value) => {
+  const { clock, store } = bench();
+  for (const locks of fleet(2, store, clock)) {
+    expect(await singleFlight(locks, "value", KEEP, () => value)).toEqual(value);
+  }
+});
+
+test.each<[string, object, object]>([
+  ["cannot be decoded", { decode: () => JSON.parse("{") }, { name: "SyntaxError" }],
+  [
+    "is no text",
+    { encode: () => 5 },
+    { code: "OPTIONS", message: expect.stringContaining("The result of encode is of type Number") },
+  ],
+  [
+    "has half a character, which the error does not show",
+    { encode: () => "hush\ud800" },
+    { code: "OPTIONS", message: expect.not.stringContaining("hush") },
+  ],
+  [
+    "is kept for no known time",
+    { keep: () => Number.NaN },
+    { code: "OPTIONS", message: expect.stringContaining("keep") },
+  ],
+])("what %s is kept for nobody", async (_, options, error) => {
+  const { locks, store } = bench();
+  expect(await rejection(singleFlight(locks, "bad", { ...KEEP, ...options }, () => 1))).toMatchObject(error);
+  expect(store.entries().map(({ key }) => key)).toEqual(["fence.7t5:lock:bad"]);
+});
+
+test("a lock of the same name excludes the flight, and is excluded", async () => {
+  const { clock, locks, rival } = bench();
+  const lease = await rival.acquire("name");
+  expect(await rejection(singleFlight(locks, "name", { keep: "1m", wait: 0 }, () => 1))).toMatchObject({
+    code: "TIMEOUT",
+  });
+  await lease.release();
+  const busy = clock.runUntilSettled(singleFlight(locks, "name", KEEP, () => rival.tryAcquire("name")));
+  expect(await busy).toBeNull();
+});
+
+test("locks that are fair by default: a flight goes before the line, and the line goes on after it", async () => {
+  const { clock, locks } = bench({ fair: true });
+  const lease = await locks.acquire("name", { ttl: "1s" });
+  const waiting = locks.acquire("name");
+  await clock.advance(1001);
+  const flight = singleFlight(locks, "name", KEEP, () => sleep(clock, 500).then(() => "made"));
+  expect(await clock.runUntilSettled(flight)).toBe("made");
+  expect((await clock.runUntilSettled(waiting)).held).toBe(true);
+  expect(lease.held).toBe(false);
+});

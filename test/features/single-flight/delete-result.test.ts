@@ -1,0 +1,105 @@
+/**
+ * What can go wrong when somebody changes the data behind a kept result:
+ *
+ * - a computation that has read the old data is under way, and stores its result after the old one was dropped
+ * - callers that share a wait with the deletion take it for a computation, and get nothing as the result
+ */
+import { expect, test, vi } from "vitest";
+import type { Locks } from "../../../src/index.ts";
+import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
+import { bench, rejection } from "../../support/bench.ts";
+import { fleet, KEEP, resultOf, sleep } from "./support.ts";
+
+test("after it everybody computes anew; where nothing is kept it changes nothing", async () => {
+  const { clock, locks, rival, store, network } = bench();
+  await deleteResult(locks, "x");
+  expect(await singleFlight(rival, "x", { ...KEEP, encode: () => "not JSON", decode: String }, () => 1)).toBe(
+    "not JSON",
+  );
+  await deleteResult(locks, "x");
+  await clock.advance(2);
+  expect(resultOf(store, "x")).toBeUndefined();
+  expect(network.calls.map(({ command }) => command)).toEqual(["flight-acquire", "land", "flight-acquire", "land"]);
+  expect(await singleFlight(rival, "x", KEEP, () => 2)).toBe(2);
+});
+
+test("a computation that read the old data keeps no result either", async () => {
+  const { clock, store } = bench();
+  const [one, two, three] = fleet(3, store, clock) as [Locks, Locks, Locks];
+  let data = "old";
+  const compute = vi.fn(async () => {
+    const read = data;
+    await sleep(clock, 2000);
+    return read;
+  });
+  const under = singleFlight(one, "x", KEEP, compute);
+  await clock.advance(100);
+  data = "new";
+  await clock.runUntilSettled(deleteResult(two, "x"));
+  expect(await under).toBe("old");
+  await clock.advance(2);
+  expect(await clock.runUntilSettled(singleFlight(three, "x", KEEP, compute))).toBe("new");
+});
+
+test("a newer result stays", async () => {
+  const { clock, store } = bench();
+  const [one, two, three] = fleet(3, store, clock) as [Locks, Locks, Locks];
+  const compute = vi.fn(() => sleep(clock, 1000).then(() => compute.mock.calls.length));
+  const options = { ...KEEP, fresh: true, retry: { min: 1, max: 1 } } as const;
+  const first = singleFlight(one, "x", options, compute);
+  await clock.advance(100);
+  const deleting = deleteResult(two, "x", { retry: { min: 800, max: 800, jitter: 0 } });
+  const second = singleFlight(three, "x", options, compute);
+  await clock.runUntilSettled(Promise.all([first, second, deleting]));
+  expect(await singleFlight(one, "x", KEEP, vi.fn())).toBe(2);
+});
+
+test("nobody who shares a wait in this process is served by it", async () => {
+  const { clock, locks, rival } = bench();
+  const lease = await rival.acquire("x");
+  const deleting = deleteResult(locks, "x");
+  const flights = [true, false].map((fresh) => singleFlight(locks, "x", { ...KEEP, fresh, share: true }, () => "made"));
+  await clock.advance(100);
+  await lease.release();
+  expect(await clock.runUntilSettled(Promise.all([...flights, deleting]))).toEqual(["made", "made", undefined]);
+});
+
+test("it waits as long as it is told, and says when the result may be there still", async () => {
+  const { clock, locks, rival } = bench();
+  await rival.acquire("x");
+  const error = await clock.runUntilSettled(rejection(deleteResult(locks, "x", { wait: "1s" })));
+  expect(error).toMatchObject({ code: "TIMEOUT" });
+  expect(await rejection(deleteResult({} as never, "x"))).toMatchObject({ code: "OPTIONS" });
+});
+
+test.each(["deleteResult", "a fresh run"])("a call after %s does not join a read that was sent before", async (how) => {
+  const { clock, locks, rival, network } = bench();
+  const read = () => singleFlight(locks, "x", { ...KEEP, share: true }, () => "new");
+  await singleFlight(rival, "x", KEEP, () => "old");
+  network.treat = () => ({ answers: 100 });
+  const before = read();
+  // The clock stands still, as in a Worker: only the order of the calls tells them apart.
+  await clock.advance(0);
+  if (how === "deleteResult") await deleteResult(rival, "x");
+  else await singleFlight(rival, "x", { ...KEEP, fresh: true }, () => "new");
+  expect(await clock.runUntilSettled(Promise.all([before, read()]))).toEqual(["old", "new"]);
+});
+
+test("it rejects if Redis does not confirm the deletion", async () => {
+  const { clock, locks, rival, network } = bench();
+  await singleFlight(rival, "x", KEEP, () => "old");
+  network.treat = ({ command }) => (command === "land" ? { arrives: Infinity } : undefined);
+  await expect(clock.runUntilSettled(deleteResult(locks, "x"))).rejects.toMatchObject({
+    code: "BACKEND",
+    message: expect.stringContaining("Call deleteResult again"),
+  });
+});
+
+test("a fresh run whose result is too large deletes the older one", async () => {
+  const { locks, network } = bench();
+  await singleFlight(locks, "x", KEEP, () => "old");
+  const refuses = new Error("ERR max request size exceeded");
+  network.treat = ({ args }) => (args.at(-1)?.includes("large") ? { refuses } : undefined);
+  await singleFlight(locks, "x", { ...KEEP, fresh: true }, () => "large");
+  expect(await singleFlight(locks, "x", KEEP, () => "new")).toBe("new");
+});

@@ -1,0 +1,195 @@
+import { expect, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, type LockBackendError, type LockEvent, type Locks, type Transport } from "../../../src/index.ts";
+import { quorum } from "../../../src/quorum.ts";
+import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
+import { rejection } from "../../support/bench.ts";
+import { virtualClock } from "../../support/virtual-clock.ts";
+import { KEEP, settle, sleep } from "./support.ts";
+
+/** Three stores, each of which can be out of reach, and callers that know nothing of one another. */
+function world() {
+  const clock = virtualClock();
+  const stores = [1, 2, 3].map(() => memory({ clock }));
+  const down = new Set<number>();
+  const silent = new Set<number>();
+  const reach = (index: number): Transport => {
+    /** Looks the store up each time: a test may put an empty one in its place. */
+    const through = async <T>(send: (store: Transport) => Promise<T>): Promise<T> => {
+      if (down.has(index)) throw new Error("connection refused");
+      return silent.has(index) ? new Promise<T>(() => {}) : send(stores[index] as Transport);
+    };
+    return {
+      set: (...args) => through((store) => store.set(...args)),
+      eval: (...args) => through((store) => store.eval(...args)),
+    };
+  };
+  const locks: Locks[] = Array.from({ length: 4 }, () =>
+    createLocks(quorum([reach(0), reach(1), reach(2)]), { clock }),
+  );
+  const results = () => stores.map((store) => store.entries().find(({ key }) => key === "result.qdb:lock:x")?.value);
+  return { clock, stores, down, silent, locks: locks as [Locks, Locks, Locks, Locks], results };
+}
+
+test.each(["up", "down", "silent"] as const)(
+  "one computes, a majority keeps its result, and everyone has it: one of three is %s",
+  async (how) => {
+    const all = world();
+    const { clock, locks, results } = all;
+    if (how !== "up") all[how].add(1);
+    const compute = vi.fn(() => sleep(clock, 2000).then(() => "made"));
+    const ends = await settle(
+      clock,
+      locks.map((each) => singleFlight(each, "x", KEEP, compute)),
+    );
+    expect(ends.map((end) => end.status === "fulfilled" && end.value)).toEqual(Array(4).fill("made"));
+    expect(compute).toHaveBeenCalledTimes(1);
+    const made = expect.stringMatching(/^\d{16} ="made"$/);
+    expect(results()).toEqual([made, how === "up" ? made : undefined, made]);
+  },
+);
+
+test("with two of three down it is an outage, and nothing is computed", async () => {
+  const { clock, locks, down } = world();
+  down.add(0).add(2);
+  const compute = vi.fn();
+  const error = await clock.runUntilSettled(rejection(singleFlight(locks[0], "x", KEEP, compute)));
+  expect(error).toMatchObject({ code: "BACKEND", errors: [{}, {}] });
+  expect(compute).not.toHaveBeenCalled();
+});
+
+test("what a minority has does not count: it is computed again, and the later result stands", async () => {
+  const { clock, locks, down, stores, results } = world();
+  await clock.runUntilSettled(singleFlight(locks[0], "x", KEEP, () => "first"));
+  // A store lost its data, and another is away: only one has it still.
+  const [a] = results();
+  stores[1] = memory({ clock });
+  down.add(2);
+  const again = await clock.runUntilSettled(singleFlight(locks[1], "x", KEEP, () => "second"));
+  expect(again).toBe("second");
+  expect(Number.parseInt(results()[0] as string, 10)).toBeGreaterThan(Number.parseInt(a as string, 10));
+  down.clear();
+  // Two have the second, one the first.
+  expect(await clock.runUntilSettled(singleFlight(locks[2], "x", KEEP, vi.fn()))).toBe("second");
+});
+
+test("a lease that its majority has lost leaves nothing that counts", async () => {
+  const { clock, locks, down, results } = world();
+  const flight = singleFlight(locks[0], "x", KEEP, async () => {
+    down.add(2);
+    await clock.runUntilSettled(locks[1].forceRelease("x"));
+    down.clear();
+    return "forced";
+  });
+  expect(await clock.runUntilSettled(rejection(flight))).toMatchObject({ code: "LOST", result: "forced" });
+  expect(results().filter(Boolean).length).toBeLessThanOrEqual(1);
+  const compute = vi.fn(() => "mine");
+  expect(await clock.runUntilSettled(singleFlight(locks[2], "x", KEEP, compute))).toBe("mine");
+  expect(compute).toHaveBeenCalledTimes(1);
+});
+
+test("a result is there before the lock is free anywhere: who is granted it looks once more", async () => {
+  const { clock, locks, stores } = world();
+  const compute = vi.fn(() => sleep(clock, 50).then(() => "made"));
+  // The second caller looks before the first has left anything, and asks for the lock after that.
+  const first = singleFlight(locks[0], "x", KEEP, compute);
+  await clock.advance(0);
+  const slow = stores.map((store) => ({ store, send: store.eval }));
+  for (const { store, send } of slow) {
+    store.eval = async (...args) => {
+      if (!args[0].includes("run_id")) return send(...args);
+      await sleep(clock, 90);
+      return send(...args);
+    };
+  }
+  const second = singleFlight(locks[1], "x", { ...KEEP, ttl: "30s" }, compute);
+  expect(await clock.runUntilSettled(Promise.all([first, second]))).toEqual(["made", "made"]);
+  expect(compute).toHaveBeenCalledTimes(1);
+  for (const { store, send } of slow) store.eval = send;
+  await clock.advance(1000);
+  expect((await clock.runUntilSettled(locks[2].query("x"))).held).toBe(false);
+});
+
+test("the lock is released when a majority has the result, and not before", async () => {
+  const { clock, locks, stores, results } = world();
+  for (const store of stores.slice(1)) {
+    const send = store.eval;
+    store.eval = async (...args) => {
+      // The result, on its way to two of three: what is sent later may be there first.
+      if (args[2][3]?.includes('="made"')) await sleep(clock, 50);
+      return send(...args);
+    };
+  }
+  expect(await clock.runUntilSettled(singleFlight(locks[0], "x", KEEP, () => "made"))).toBe("made");
+  await clock.advance(1000);
+  expect(results().filter(Boolean).length).toBeGreaterThanOrEqual(2);
+});
+
+test.each(["up", "down", "silent"] as const)(
+  "fresh: each caller has a run that began after its call, and one serves all that came meanwhile: one of three is %s",
+  async (how) => {
+    const all = world();
+    const { clock, locks } = all;
+    if (how !== "up") all[how].add(1);
+    await clock.runUntilSettled(singleFlight(locks[0], "x", KEEP, () => 0));
+    const compute = vi.fn(() => sleep(clock, 2000).then(() => compute.mock.calls.length));
+    const fresh = { ...KEEP, fresh: true, wait: "1m" } as const;
+    const under = singleFlight(locks[0], "x", fresh, compute);
+    await clock.advance(1000);
+    const later = locks.slice(1).map((each) => singleFlight(each, "x", fresh, compute));
+    await clock.advance(500);
+    expect(await clock.runUntilSettled(singleFlight(locks[0], "x", KEEP, compute))).toBe(0);
+    expect(await clock.runUntilSettled(Promise.all([under, ...later]))).toEqual([1, 2, 2, 2]);
+  },
+);
+
+test("accept: a refused result is computed again once, and deleteResult drops what a majority has", async () => {
+  const { clock, locks } = world();
+  await clock.runUntilSettled(singleFlight(locks[0], "x", KEEP, () => "revoked"));
+  const refresh = vi.fn(() => sleep(clock, 300).then(() => "new"));
+  const options = { ...KEEP, accept: (kept: string) => kept !== "revoked" } as const;
+  const calls = locks.map((each) => singleFlight(each, "x", options, refresh));
+  expect(await clock.runUntilSettled(Promise.all(calls))).toEqual(Array(4).fill("new"));
+  expect(refresh).toHaveBeenCalledTimes(1);
+  await clock.runUntilSettled(deleteResult(locks[1], "x"));
+  await clock.advance(2);
+  expect(await clock.runUntilSettled(singleFlight(locks[2], "x", KEEP, () => "newest"))).toBe("newest");
+});
+
+test("a caller that could not look for failures when it came is not told of an old one", async () => {
+  const { clock, locks, down } = world();
+  const flight = (each: Locks, compute: () => Promise<string>) =>
+    singleFlight(each, "x", { ...KEEP, onFailure: "fail" }, compute);
+  await clock.runUntilSettled(rejection(flight(locks[0], () => Promise.reject(new Error("broken")))));
+  const computing = flight(locks[1], () => sleep(clock, 2000).then(() => "made"));
+  await clock.advance(100);
+  down.add(0).add(2);
+  const later = vi.fn();
+  const waiting = flight(locks[2], later);
+  await clock.advance(100);
+  down.clear();
+  const ends = await settle(clock, [computing, waiting]);
+  expect(ends).toEqual(Array(2).fill({ status: "fulfilled", value: "made" }));
+  expect(later).not.toHaveBeenCalled();
+});
+
+test("events carry no result, though every store's client repeats what it was sent", async () => {
+  const { clock, stores } = world();
+  const events: LockEvent[] = [];
+  const says = stores.map(
+    (store): Transport => ({
+      set: store.set,
+      async eval(script, keys, args) {
+        if (args.some((arg) => arg.includes('="hush"'))) throw new Error(`NOAUTH: ${args.join(" ")}`);
+        return store.eval(script, keys, args);
+      },
+    }),
+  );
+  const locks = createLocks(quorum(says), { clock, onEvent: (event) => void events.push(event) });
+  expect(await clock.runUntilSettled(singleFlight(locks, "x", KEEP, () => "hush"))).toBe("hush");
+  const shown = JSON.stringify(
+    events.map(({ error }) => [error?.message, (error as LockBackendError)?.errors?.map(String)]),
+  );
+  expect(shown).toContain("NOAUTH");
+  expect(shown).not.toContain("hush");
+});

@@ -1,0 +1,144 @@
+// What can go wrong between a flight that ends and the callers that wait for it, where messages come. One test each.
+import { expect, test, vi } from "vitest";
+import { createLocks, type Locks, type Transport, type Wakeups } from "../../../src/index.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import { type Bench, bench, lockKeys } from "../../support/bench.ts";
+import { fleet, KEEP, sleep } from "./support.ts";
+
+/** A transport that hears messages. Each request and each reply takes `ms`. */
+function away({ store, network }: Bench, ms: number, wakeups: Partial<Wakeups> = {}): Transport {
+  network.treat = () => ({ arrives: ms, answers: ms });
+  return { ...network, wakeups: { ...(store.wakeups as Wakeups), ...wakeups } };
+}
+
+/** Another process computes for `ms`. The result is the time of its landing. */
+function computeElsewhere({ store, clock }: Bench, ms: number): Promise<number> {
+  const compute = () => sleep(clock, ms).then(() => clock.monotonic());
+  return singleFlight(createLocks(store, { clock }), "x", { ...KEEP, fresh: true }, compute);
+}
+
+/** How long after the next landing a caller has the result, in milliseconds. */
+async function delayOf(world: Bench, locks: Locks, ms: number): Promise<number> {
+  const { clock } = world;
+  const began = clock.monotonic();
+  void computeElsewhere(world, ms);
+  const call = singleFlight(locks, "x", { ...KEEP, accept: (landed: number) => landed > began }, () => 0);
+  const landed = await clock.runUntilSettled(call);
+  return clock.monotonic() - landed;
+}
+
+test("a hundred callers have the result one round trip after it lands, and send one request a second", async () => {
+  const world = bench();
+  const { clock, network, store } = world;
+  const landed = computeElsewhere(world, 3000);
+  const calls = fleet(100, away(world, 25), clock).map((locks) => singleFlight(locks, "x", KEEP, () => 0));
+  expect(new Set(await clock.runUntilSettled(Promise.all(calls)))).toEqual(new Set([await landed]));
+  expect(clock.monotonic() - (await landed)).toBe(50);
+  // The first request, one once subscribed, two heartbeats, and one for the result.
+  expect(network.calls.map(({ command }) => command)).toEqual(Array(500).fill("flight-acquire"));
+  expect(lockKeys(store)).toEqual([]);
+});
+
+test("whenever the flight lands, its name is free once the callers have ended", async () => {
+  for (let ms = 1; ms < 80; ms += 3) {
+    const world = bench();
+    expect(await delayOf(world, createLocks(away(world, 10), { clock: world.clock }), ms)).toBeLessThanOrEqual(30);
+    expect(lockKeys(world.store)).toEqual([]);
+  }
+});
+
+test("a cache under steady load is computed once for each expiry", async () => {
+  const world = bench();
+  const { clock } = world;
+  const compute = vi.fn(() => sleep(clock, 25));
+  const until = clock.monotonic() + 10_000;
+  const readers = fleet(4, away(world, 10), clock).map(async (locks) => {
+    while (clock.monotonic() < until) {
+      await singleFlight(locks, "x", { keep: "1s" }, compute);
+      await sleep(clock, 40 * clock.random());
+    }
+  });
+  await clock.runUntilSettled(Promise.all(readers));
+  expect(compute).toHaveBeenCalledTimes(10);
+});
+
+test("of many triggers with fresh each ends after two runs at most", async () => {
+  const world = bench();
+  const { clock } = world;
+  const triggers = fleet(3, { ...away(world, 1), sharesProcess: true }, clock).flatMap((locks) =>
+    Array.from({ length: 100 }, async () => {
+      await sleep(clock, 1000 * clock.random());
+      const began = clock.monotonic();
+      await singleFlight(locks, "x", { ...KEEP, fresh: true }, () => sleep(clock, 50));
+      return clock.monotonic() - began;
+    }),
+  );
+  expect(Math.max(...(await clock.runUntilSettled(Promise.all(triggers))))).toBeLessThan(2 * 50 + 15);
+  expect(lockKeys(world.store)).toEqual([]);
+});
+
+test("a message that overtakes the reply still wakes its caller", async () => {
+  const world = bench();
+  const { clock, network } = world;
+  const locks = createLocks({ ...away(world, 0), sharesProcess: true }, { clock });
+  await delayOf(world, locks, 500);
+  // The first reply has the old result. The second says that a flight is under way, which lands meanwhile.
+  network.treat = () => ({ answers: 20 });
+  expect(await delayOf(world, locks, 30)).toBe(30);
+});
+
+test("a deaf subscription costs one heartbeat, once", async () => {
+  const world = bench();
+  const { clock, store } = world;
+  const listen = vi.fn((store.wakeups as Wakeups).listen);
+  const unsubscribe = vi.fn();
+  listen.mockResolvedValueOnce(unsubscribe);
+  const locks = createLocks({ ...away(world, 0, { listen }), sharesProcess: true }, { clock });
+  expect([await delayOf(world, locks, 300), await delayOf(world, locks, 300)]).toEqual([700, 0]);
+  expect(unsubscribe.mock.calls).toEqual([[true]]);
+});
+
+test.each(["throws", "releases its lease", "loses its lock by force", "is granted after its caller gave up"])(
+  "if the computation %s, the next caller computes without waiting for a heartbeat",
+  async (how) => {
+    const world = bench();
+    const { clock, store, network, rival } = world;
+    const transport = away(world, 0, { interval: 30_000 });
+    const controller = new AbortController();
+    const began = clock.monotonic();
+    if (how.endsWith("gave up")) network.treat = ({ nth }) => ({ answers: nth === 1 ? 5000 : 0 });
+    clock.timer(2000, () => controller.abort());
+    const options = { ...KEEP, signal: controller.signal };
+    const first = singleFlight(createLocks(transport, { clock }), "x", options, async (lease) => {
+      await sleep(clock, 2000);
+      if (how === "throws") throw new Error("broken");
+      await (how.endsWith("force") ? rival.forceRelease("x") : lease.release());
+    }).catch(() => {});
+    const next = singleFlight(createLocks(transport, { clock }), "x", KEEP, () => clock.monotonic() - began);
+    expect(await clock.runUntilSettled(next)).toBeLessThan(2200);
+    await clock.runUntilSettled(first);
+    expect(lockKeys(store)).toEqual([]);
+  },
+);
+
+test("behind a plain lock, whose release publishes nothing for it, the caller polls", async () => {
+  const world = bench();
+  const { clock, store } = world;
+  const freed = clock.monotonic() + 5000;
+  void createLocks(store, { clock }).request("x", () => sleep(clock, 5000));
+  const locks = createLocks(away(world, 0, { interval: 30_000 }), { clock });
+  const began = await clock.runUntilSettled(singleFlight(locks, "x", KEEP, () => clock.monotonic()));
+  expect(began - freed).toBeLessThanOrEqual(1000);
+});
+
+test.each(["30 s", "close()"])("a subscription that callers share ends after %s", async (how) => {
+  const world = bench();
+  const unsubscribe = vi.fn();
+  const listen: Wakeups["listen"] = (...args) =>
+    (world.store.wakeups as Wakeups).listen(...args).then(() => unsubscribe);
+  const locks = createLocks({ ...away(world, 0, { listen }), sharesProcess: true }, { clock: world.clock });
+  await delayOf(world, locks, 100);
+  expect(unsubscribe).not.toHaveBeenCalled();
+  await (how === "30 s" ? world.clock.advance(30_000) : locks.close());
+  expect(unsubscribe).toHaveBeenCalledOnce();
+});

@@ -1,0 +1,165 @@
+import { expect, test, vi } from "vitest";
+import { isLockError, type Locks } from "../../../src/index.ts";
+import { SingleFlightError, singleFlight } from "../../../src/single-flight.ts";
+import { bench, rejection } from "../../support/bench.ts";
+import { fleet, KEEP, resultOf, settle, sleep, together } from "./support.ts";
+
+const BROKEN = new Error("the source is down");
+
+/** Fails the first times that it is called. */
+function failing(clock: Parameters<typeof sleep>[0], times: number) {
+  let count = 0;
+  return vi.fn(async () => {
+    const mine = ++count;
+    await sleep(clock, 500);
+    if (mine <= times) throw BROKEN;
+    return mine;
+  });
+}
+
+test("a failed computation is its caller's error, untouched, and is not kept: the next in turn computes", async () => {
+  const world = bench();
+  const compute = failing(world.clock, 2);
+  const ends = await together(6, world, KEEP, compute);
+  expect(compute).toHaveBeenCalledTimes(3);
+  const failed = ends.filter((end) => end.status === "rejected");
+  expect(failed.map(({ reason }) => reason === BROKEN)).toEqual([true, true]);
+  expect(ends.filter((end) => end.status === "fulfilled").map(({ value }) => value)).toEqual([3, 3, 3, 3]);
+});
+
+test('onFailure: "fail": those who waited fail with it, without computing', async () => {
+  const world = bench();
+  const compute = failing(world.clock, 1);
+  const ends = await together(6, world, { keep: "1m", onFailure: "fail" }, compute);
+  expect(compute).toHaveBeenCalledTimes(1);
+  const reasons = ends.map((end) => (end.status === "rejected" ? end.reason : undefined));
+  expect(reasons.filter((reason) => reason === BROKEN)).toHaveLength(1);
+  const told = reasons.filter((reason) => reason instanceof SingleFlightError);
+  expect(told).toHaveLength(5);
+  expect(told[0]).toMatchObject({ name: "SingleFlightError", code: "FAILED", lockName: "x" });
+  expect(isLockError(told[0])).toBe(false);
+  expect(resultOf(world.store, "x")?.value).toMatch(/^\d{16} !$/);
+});
+
+test("and a failure is for those who waited: who comes later computes, and what is left of the failure goes", async () => {
+  const { clock, store } = bench();
+  const [one, two, three] = fleet(3, store, clock) as [never, never, never];
+  const compute = failing(clock, 1);
+  const flight = (locks: never) => singleFlight(locks, "x", { keep: "1m", onFailure: "fail" }, compute);
+  expect(await clock.runUntilSettled(rejection(flight(one)))).toBe(BROKEN);
+  const ends = await settle(clock, [flight(two), flight(three)]);
+  expect(ends).toEqual(Array(2).fill({ status: "fulfilled", value: 2 }));
+});
+
+test.each(["kept", "taken"])("nor for who comes later and finds the name %s", async (how) => {
+  const { clock, store } = bench();
+  const [one, two, three, four] = fleet(4, store, clock) as [Locks, Locks, Locks, Locks];
+  const compute = failing(clock, 1);
+  const options = { keep: "1m", onFailure: "fail", minHold: how === "kept" ? "3s" : 0 } as const;
+  const flight = (locks: Locks) => singleFlight(locks, "x", options, compute);
+  const first = rejection(flight(one));
+  await clock.advance(100);
+  const waited = rejection(flight(two));
+  await clock.advance(400);
+  if (how === "taken") void four.acquire("x", { ttl: "3s" });
+  await clock.advance(500);
+  const later = flight(three);
+  expect(await clock.runUntilSettled(Promise.all([first, waited, later]))).toEqual([
+    BROKEN,
+    expect.any(SingleFlightError),
+    2,
+  ]);
+});
+
+test.each([
+  [{ keep: 30 }, /keep is 30: expected "30s" or "30ms"/],
+  [{ keep: "31 days" }, /keep is "31 days"/],
+  [{}, /keep is undefined/],
+  [{ keep: "1m", encode: 1 }, /encode is 1: expected a function/],
+  [{ keep: "1m", onFailure: "throw" }, /onFailure is "throw": expected "retry" or "fail"/],
+  [{ keep: "1m", share: 1 }, /share is 1: expected a boolean/],
+  [{ keep: "1m", keeps: 1 }, /A name in options is "keeps".*keep, encode/],
+  [{ keep: "1m", fence: false }, /always needs a fence/],
+  [{ keep: "1m", fair: true }, /has no line/],
+])("options that cannot be right are refused: %j", async (options, message) => {
+  const { locks, network } = bench();
+  const call = singleFlight(locks, "x", options as never, () => 1);
+  expect(await rejection(call)).toMatchObject({ code: "OPTIONS", message: expect.stringMatching(message) });
+  expect(network.calls).toEqual([]);
+});
+
+test("a name, a computation or locks that cannot be right are refused", async () => {
+  const { locks } = bench();
+  const code = "OPTIONS";
+  expect(await rejection(singleFlight(locks, "", KEEP, () => 1))).toMatchObject({ code });
+  expect(await rejection(singleFlight(locks, "x", KEEP, 1 as never))).toMatchObject({ code });
+  const message = expect.stringContaining("the same copy of holdfast");
+  for (const other of [undefined, {}, { request() {} }])
+    expect(await rejection(singleFlight(other as never, "x", KEEP, () => 1))).toMatchObject({ code, message });
+});
+
+/** A flight of somebody else, that takes so long. */
+function elsewhere({ clock, rival }: ReturnType<typeof bench>, ms: number): Promise<string> {
+  return singleFlight(rival, "x", KEEP, async () => {
+    await sleep(clock, ms);
+    return "theirs";
+  });
+}
+
+test("wait bounds it: TIMEOUT, and nothing is computed or left", async () => {
+  const world = bench();
+  const { clock, locks, network } = world;
+  const theirs = elsewhere(world, 20_000);
+  await clock.advance(0);
+  const compute = vi.fn();
+  const error = await clock.runUntilSettled(rejection(singleFlight(locks, "x", { ...KEEP, wait: "3s" }, compute)));
+  expect(error).toMatchObject({ code: "TIMEOUT", lockName: "x", waited: expect.any(Number) });
+  expect((error as { waited: number }).waited).toBeLessThanOrEqual(3000);
+  expect(compute).not.toHaveBeenCalled();
+  await clock.runUntilSettled(theirs);
+  expect(network.sent("release")).toBe(1);
+});
+
+test("a signal abandons the wait, with its reason, and the clean-up goes to waitUntil", async () => {
+  const world = bench();
+  const { clock, locks } = world;
+  void elsewhere(world, 20_000);
+  await clock.advance(0);
+  const controller = new AbortController();
+  const waitUntil = vi.fn();
+  const call = rejection(singleFlight(locks, "x", { ...KEEP, signal: controller.signal, waitUntil }, vi.fn()));
+  await clock.advance(500);
+  controller.abort("enough");
+  expect(await call).toBe("enough");
+  // The call, and its clean-up.
+  expect(waitUntil).toHaveBeenCalledTimes(2);
+  await clock.runUntilSettled(Promise.all(waitUntil.mock.calls.flat()));
+});
+
+test("it polls as a wait for the lock does: the same pauses, the same number of requests", async () => {
+  const sent: number[][] = [];
+  for (const waiting of ["acquire", "singleFlight"] as const) {
+    const world = bench();
+    const { clock, locks, network } = world;
+    await world.rival.acquire("x", { ttl: "1h" });
+    const call =
+      waiting === "acquire" ? locks.acquire("x") : singleFlight(locks, "x", { ...KEEP, keep: "1h" }, () => 1);
+    await clock.runUntilSettled(rejection(call));
+    sent.push(network.calls.filter(({ command }) => command !== "release").map(({ at }) => at));
+  }
+  expect(sent[0]?.length).toBeGreaterThan(10);
+  expect(sent[1]).toEqual(sent[0]);
+});
+
+test("events: who computes has acquired the lock, who is served has only waited", async () => {
+  const world = bench();
+  const { clock, locks, events } = world;
+  const theirs = elsewhere(world, 1000);
+  await clock.advance(0);
+  const mine = singleFlight(locks, "x", KEEP, vi.fn());
+  expect(await clock.runUntilSettled(mine)).toBe("theirs");
+  expect(events.map(({ type }) => type)).toEqual(["waiting"]);
+  await theirs;
+  await singleFlight(locks, "y", KEEP, () => 1);
+  expect(events.map(({ type }) => type)).toEqual(["waiting", "acquired", "released"]);
+});

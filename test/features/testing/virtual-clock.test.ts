@@ -1,0 +1,166 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { afterEach, expect, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing.ts";
+import { rejection } from "../../support/bench.ts";
+
+afterEach(() => void vi.useRealTimers());
+
+/** What a wait for a lock that is held does, at random: its token, and when it asks. */
+async function wait(seed?: number): Promise<unknown[]> {
+  const clock = virtualClock(seed);
+  const store = memory({ clock });
+  const held = await createLocks(store, { clock }).acquire("x", { ttl: "1h" });
+  const asked: number[] = [];
+  const network = {
+    ...store,
+    eval: (...args: Parameters<typeof store.eval>) => {
+      asked.push(clock.monotonic());
+      return store.eval(...args);
+    },
+  };
+  await clock.runUntilSettled(rejection(createLocks(network, { clock }).acquire("x", { fair: false })));
+  return [held.token, asked];
+}
+
+test("the same seed gives the same jitter and the same tokens", async () => {
+  expect(await wait(7)).toEqual(await wait(7));
+  expect(await wait()).toEqual(await wait(1));
+  const [[token, asked], [otherToken, otherAsked]] = [await wait(7), await wait(8)];
+  expect(otherToken).not.toBe(token);
+  expect(otherAsked).not.toEqual(asked);
+});
+
+test("it moves only what was given it: a memory without it keeps its own time, and so does another clock", async () => {
+  const clock = virtualClock();
+  const fired = vi.fn();
+  virtualClock().timer(1, fired);
+  const store = memory();
+  const locks = createLocks(store, { clock });
+  const lease = await locks.acquire("x", { ttl: "1h" });
+  await clock.advance(7_200_000);
+  expect(lease.held).toBe(false);
+  expect(await locks.tryAcquire("x")).toBeNull();
+  expect(fired).not.toHaveBeenCalled();
+});
+
+test("one that is made after fake timers stands still, because a fake setImmediate never calls back", async () => {
+  const turn = setImmediate;
+  vi.useFakeTimers();
+  const settled = vi.fn();
+  void virtualClock().advance(10).then(settled);
+  for (let turns = 0; turns < 10; turns++) await new Promise((resolve) => turn(() => resolve(undefined)));
+  expect(settled).not.toHaveBeenCalled();
+});
+
+test("timers run in order, each at its own time, and promise chains settle between them", async () => {
+  const clock = virtualClock();
+  const start = clock.monotonic();
+  const seen: string[] = [];
+  const note = (what: string) => void seen.push(`${what}@${clock.monotonic() - start}`);
+  clock.timer(20, () => note("b"));
+  clock.timer(10, () => {
+    note("a");
+    void Promise.resolve()
+      .then(() => {})
+      .then(() => clock.timer(5, () => note("from a promise")));
+  });
+  clock.timer(20, () => note("c"));
+  clock.timer(31, () => note("too late"));
+  await clock.advance(30);
+  expect(seen).toEqual(["a@10", "from a promise@15", "b@20", "c@20"]);
+  expect(clock.monotonic() - start).toBe(30);
+  expect(clock.pending).toEqual({ count: 1, referenced: 1, unreferenced: 0 });
+});
+
+test("a cancelled timer does not run, an unreferenced one does", async () => {
+  const clock = virtualClock();
+  let ran = 0;
+  clock.timer(10, () => ran++).cancel();
+  clock.timer(10, () => ran++).unref();
+  expect(clock.pending).toEqual({ count: 1, referenced: 0, unreferenced: 1 });
+  await clock.advance(10);
+  expect(ran).toBe(1);
+});
+
+test("while the event loop is blocked time passes and nothing runs; the wall clock jumps alone", async () => {
+  const clock = virtualClock();
+  const start = { mono: clock.monotonic(), wall: clock.now() };
+  let at = 0;
+  clock.timer(10, () => {
+    at = clock.monotonic();
+  });
+  clock.block(50);
+  clock.jumpWall(-3_600_000);
+  expect([clock.monotonic() - start.mono, clock.now() - start.wall, at]).toEqual([50, 50 - 3_600_000, 0]);
+  await clock.advance(0);
+  expect(at - start.mono).toBe(50);
+});
+
+test("it runs until a promise has settled, and says so when none of its timers can do that", async () => {
+  const clock = virtualClock();
+  const start = clock.monotonic();
+  const slept = new Promise<string>((resolve) => clock.timer(12_345, () => resolve("slept")));
+  expect(await clock.runUntilSettled(slept)).toBe("slept");
+  expect(clock.monotonic() - start).toBe(12_345);
+  const { acquire } = createLocks(memory({ clock })); // without the clock, as one forgets it
+  const lease = await acquire("x");
+  const waiting = acquire("x");
+  await expect(clock.runUntilSettled(waiting)).rejects.toThrow(/no timer left.* Pass the clock to createLocks/);
+  await lease.release();
+  await waiting;
+  await expect(clock.runUntilSettled(Promise.reject(new Error("as it did")))).rejects.toThrow("as it did");
+});
+
+test("as in Redis, a name is free 1 ms after its ttl or minHold", async () => {
+  const clock = virtualClock();
+  const locks = createLocks(memory({ clock }), { clock });
+  await locks.acquire("ttl", { ttl: "30s" });
+  await (await locks.acquire("minHold", { minHold: "30s" })).release();
+  const free = () => Promise.all(["ttl", "minHold"].map(async (name) => (await locks.query(name)).remaining === 0));
+  const taken = () => Promise.all(["ttl", "minHold"].map((name) => locks.tryAcquire(name)));
+  await clock.advance(30_000);
+  expect(await taken()).toEqual([null, null]);
+  await clock.advance(1);
+  expect(await free()).toEqual([true, true]);
+  expect(await taken()).not.toContain(null);
+});
+
+test("what a timer calls runs in the context of who moves the clock", async () => {
+  const clock = virtualClock();
+  const storage = new AsyncLocalStorage<string>();
+  let seen: string | undefined;
+  storage.run("who started it", () =>
+    clock.timer(10, () => {
+      seen = storage.getStore();
+    }),
+  );
+  await storage.run("who moves it", () => clock.advance(10));
+  expect(seen).toBe("who moves it");
+});
+
+test("fake timers that are put in later do not stop it", async () => {
+  const clock = virtualClock();
+  vi.useFakeTimers();
+  try {
+    let ran = 0;
+    clock.timer(10, () => ran++);
+    await clock.advance(10);
+    expect(ran).toBe(1);
+  } finally {
+    vi.useRealTimers();
+  }
+});
+
+test("entries() of a memory shows what is stored, and another memory knows nothing of it", async () => {
+  const clock = virtualClock();
+  const [store, another] = [memory({ clock }), memory({ clock })];
+  const lease = await createLocks(store, { clock }).acquire("x", { ttl: "30s" });
+  await clock.advance(10_000);
+  expect(store.entries()).toContainEqual({ key: "lock:x", value: lease.token, pttl: 20_000 });
+  expect(await createLocks(store, { clock }).tryAcquire("x")).toBeNull();
+  expect(await createLocks(another, { clock }).tryAcquire("x")).not.toBeNull();
+  await clock.advance(20_001);
+  expect(store.entries().map(({ key }) => key)).not.toContain("lock:x");
+});

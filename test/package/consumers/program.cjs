@@ -1,8 +1,0 @@
-// Requires what is named in the arguments. What locks do there is shown by test/runtimes.
-const assert = require("node:assert/strict");
-
-const exported = {};
-for (const specifier of process.argv.slice(2)) exported[specifier] = Object.keys(require(specifier)).sort();
-assert.equal(require("holdfast/package.json").name, "holdfast");
-assert.throws(() => require("holdfast/dist/index.cjs"), { code: "ERR_PACKAGE_PATH_NOT_EXPORTED" });
-console.log(JSON.stringify(exported));

@@ -1,0 +1,56 @@
+import { cp, mkdir, writeFile } from "node:fs/promises";
+import { delimiter, dirname, join } from "node:path";
+import { expect, test } from "vitest";
+import { blocksOf, read } from "../../docs/markdown.ts";
+import { startRedis } from "../../support/redis-server.ts";
+import { node } from "./support/nodes.ts";
+import { root } from "./support/project.ts";
+import { emptyFolder, run } from "./support/run.ts";
+
+const MINUTES = 60_000;
+
+/** The sources as they are here, in a repository of its own, without anything installed or built. */
+async function repository(folder: string): Promise<string> {
+  const listed = await run(root, "git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"]);
+  for (const file of listed.split("\0").filter(Boolean)) {
+    await mkdir(dirname(join(folder, file)), { recursive: true });
+    await cp(join(root, file), join(folder, file)).catch(() => {}); // deleted, and not committed yet
+  }
+  const git = (...words: string[]) =>
+    run(folder, "git", ["-c", "user.name=test", "-c", "user.email=test@test", ...words]);
+  await git("init", "--quiet");
+  await git("add", "--all");
+  await git("commit", "--quiet", "--message", "sources");
+  return folder;
+}
+
+/** The oldest Node that the package supports comes first on PATH. */
+const env = { PATH: dirname(node("20")) + delimiter + process.env.PATH };
+
+test("installed from a git address it can be imported, and the command is there", {
+  timeout: 30 * MINUTES,
+}, async () => {
+  const [sources, folder] = await Promise.all([repository(await emptyFolder()), emptyFolder()]);
+  await writeFile(join(folder, "package.json"), '{ "private": true }');
+  await run(folder, "npm", ["install", "--no-audit", "--no-fund", `git+file://${sources}`], env, 25 * MINUTES);
+  const code = 'import("holdfast/memory").then(({ memory }) => console.log(typeof memory))';
+  expect(await run(folder, node("20"), ["-e", code])).toBe("function\n");
+  expect(await run(folder, "node_modules/.bin/holdfast", ["--version"], env)).toMatch(/^\d+\.\d+\.\d+\n$/);
+});
+
+test("the README's first commands and its first sample work in a fresh clone", { timeout: 60 * MINUTES }, async () => {
+  const folder = await emptyFolder();
+  const clone = await repository(join(folder, "holdfast"));
+  const [, see, install, sample, twice] = blocksOf({ path: "README.md", text: read("README.md") }).map(
+    ({ code }) => code,
+  );
+  const [demo = "", all] = see?.split("\n") ?? [];
+  // The other one runs this test.
+  expect(all).toMatch(/^npm test /);
+  await run(clone, "/bin/sh", ["-ec", `${demo}\n${install}`], env, 50 * MINUTES);
+  await writeFile(join(folder, "shop/charge.mjs"), sample ?? "");
+  const redis = await startRedis();
+  const printed = await run(join(folder, "shop"), "/bin/sh", ["-ec", twice ?? ""], { ...env, REDIS_URL: redis.url });
+  await redis.stop();
+  expect(printed.match(/charging/g)).toHaveLength(1);
+});

@@ -1,0 +1,139 @@
+import { fileURLToPath } from "node:url";
+import type { Feature, Group, Wire } from "./suite/place.ts";
+
+export interface Runtime {
+  name: string;
+  /** The start of its version number; undefined if the distribution chooses the version. */
+  version?: string;
+  /** The setting that distinguishes this entry from others of the same runtime. */
+  with?: string;
+  /** The format in which the runtime loads the package. */
+  package: string;
+  /** The program, and the file that it runs: one of ours, or one of those that are compiled for this run. */
+  program: string;
+  file: { own: string } | { compiled: string };
+  arguments?: string[];
+  /** REST servers, and tests side by side in front of each. @default 4 and 6 */
+  lanes?: number;
+  width?: number;
+  /** The transports over which `npm test` runs the conformance suite, in its short form but for `whole`. */
+  over: Wire[];
+  /** The transport over which `npm test` runs the whole suite. */
+  whole?: Wire;
+  /** Whether the long run has the suite a second time, with `fair: true`. */
+  line?: boolean;
+  lacks: Feature[];
+}
+
+/** Whether this is the long run, which leaves nothing out. */
+const LONG = process.env.HOLDFAST_LONG === "1";
+
+/** The transports that work in the runtime. */
+export function wiresOf({ lacks }: Runtime): Wire[] {
+  return ["memory", "REST", ...(lacks.includes("TCP") ? [] : (["ioredis", "node-redis"] as const))];
+}
+
+/** The groups of tests that the runtime runs. */
+export function groupsOf(runtime: Runtime): Group[] {
+  const line = LONG && runtime.line ? (["memory, in line", "REST, in line"] as const) : [];
+  const wires = LONG ? wiresOf(runtime) : runtime.over;
+  return [...wires, ...line, "REST faults", "single flight", "features"];
+}
+
+/** The transports over which this run has only the short form of the suite. */
+export function shortOf({ over, whole }: Runtime): Group[] {
+  return LONG ? [] : over.filter((wire) => wire !== whole);
+}
+
+const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+const BUN = at("../../../node_modules/bun/bin/bun.exe");
+const OLDEST: Feature[] = ["await using", "Promise.withResolvers"];
+// Chromium opens six connections to a server, and a stalled request occupies one.
+const NARROW = { lanes: 8, width: 3 };
+
+/** A runtime that a script in on/ starts. */
+const started = (name: string, file: string, given: Partial<Runtime> & Pick<Runtime, "over" | "lacks">): Runtime => ({
+  name,
+  package: "bundle",
+  program: process.execPath,
+  file: { own: `on/${file}.ts` },
+  ...given,
+});
+
+const node = (
+  version: string,
+  format: "ESM" | "CJS",
+  program: string,
+  given: Partial<Runtime> & Pick<Runtime, "over" | "lacks">,
+): Runtime => ({
+  name: "Node",
+  version,
+  package: format,
+  program,
+  file: { compiled: format === "ESM" ? "process.mjs" : "process.cjs" },
+  ...given,
+});
+
+/** The runtime's name in the log and in the table. */
+export function nameOf(runtime: Runtime, version: string = runtime.version ?? ""): string {
+  const setting = runtime.with && `(${runtime.with})`;
+  return [runtime.name, version, setting].filter(Boolean).join(" ");
+}
+
+/** The matrix. docs/internals/runtimes.md has it as a table, and says why some runtimes run the whole suite. */
+export const RUNTIMES: Runtime[] = [
+  started("Chromium", "chromium", { ...NARROW, over: ["REST"], lacks: ["TCP", "Node's globals"] }),
+  started("Deno", "deno", {
+    version: "2.9",
+    package: "ESM",
+    lanes: 8,
+    over: ["REST", "ioredis"],
+    whole: "REST",
+    lacks: [],
+  }),
+  started("workerd", "workerd", {
+    version: "1.2026",
+    over: ["REST"],
+    whole: "REST",
+    line: true,
+    lacks: ["TCP", "Node's globals", "eval"],
+  }),
+  started("workerd", "workerd", {
+    version: "1.2026",
+    with: "compatibility date 2024-09-01",
+    arguments: ["2024-09-01"],
+    over: ["memory"],
+    lacks: ["TCP", "Node's globals", "eval", "fetch's cache option"],
+  }),
+  started("workerd", "workerd", {
+    version: "1.2026",
+    with: "nodejs_compat",
+    arguments: ["2026-07-30", "nodejs_compat"],
+    over: ["ioredis", "node-redis"],
+    lacks: ["eval"],
+  }),
+  started("edge-runtime", "edge", {
+    version: "4.0",
+    over: ["REST"],
+    whole: "REST",
+    lacks: ["TCP", "Node's globals", "eval", "AbortSignal.any"],
+  }),
+  {
+    name: "Bun",
+    version: "1.5",
+    package: "ESM",
+    program: BUN,
+    file: { compiled: "process.mjs" },
+    over: ["REST", "node-redis"],
+    whole: "node-redis",
+    line: true,
+    lacks: [],
+  },
+  // The oldest and the newest Node test both formats, the clients and `fetch`. The versions between run over memory.
+  node("20", "ESM", at("node_modules/node20/bin/node"), { over: ["REST", "ioredis"], whole: "ioredis", lacks: OLDEST }),
+  node("20", "CJS", at("node_modules/node20/bin/node"), { over: ["memory"], lacks: OLDEST }),
+  node("22", "ESM", at("node_modules/node22/bin/node"), { over: ["memory"], lacks: ["await using"] }),
+  node("24", "ESM", process.execPath, { over: ["memory"], lacks: [] }),
+  node("26", "ESM", at("node_modules/node26/bin/node"), { over: ["REST", "node-redis"], lacks: [] }),
+  node("26", "CJS", at("node_modules/node26/bin/node"), { over: ["memory"], lacks: [] }),
+];

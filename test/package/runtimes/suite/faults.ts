@@ -1,0 +1,50 @@
+import type { FaultKind } from "../../../support/rest-faults.ts";
+import { equal, ok, refusal } from "./check.ts";
+import { type AddScenario, SLACK } from "./lab.ts";
+
+/** What each runtime's `fetch` tells in its own way, and whether only a time limit ends it. */
+const MISHAPS: [kind: FaultKind, silent: boolean][] = [
+  ["dropRequest", false],
+  ["dropReply", false],
+  ["badGateway", false],
+  ["truncated", false],
+  ["stall", true],
+  ["stallBody", true],
+];
+
+/** What a network does to requests, done by a real server to the runtime's own `fetch`. */
+export function faults(scenario: AddScenario): void {
+  for (const [kind, silent] of MISHAPS) {
+    scenario(`${kind}: granted, extended and released all the same`, async (lab) => {
+      // Short where it is all that ends a request, generous where a busy machine must not.
+      const commandTimeout = silent ? 1500 : 10_000;
+      const locks = lab.locks({ ttl: "20s", wait: "20s", retry: { min: 10, max: 40 }, commandTimeout });
+      await lab.fault(lab.key, kind);
+      const lease = await locks.acquire(lab.name);
+      equal(await lab.redis(["GET", lab.key]), lease.token, "the holder in Redis");
+
+      await lab.fault(lab.key, kind);
+      if (silent) {
+        const before = lease.remaining();
+        equal((await refusal(() => lease.extend("60s"), "extend()")).code, "BACKEND", "what extend() says");
+        ok(lease.remaining() <= before, "an extend of which nothing is known moved the deadline");
+      } else {
+        await lease.extend("60s");
+        ok(lease.remaining() > 30_000, `remaining() after extend() is ${lease.remaining()}`);
+      }
+
+      await lab.fault(lab.key, kind);
+      equal(await lease.release(), true, "release()");
+      await lab.nothingLeft(lab.key, SLACK);
+    });
+  }
+
+  scenario("unauthorized: refused at once, in words that help, without the token", async (lab) => {
+    await lab.fault(lab.key, "unauthorized");
+    const error = await refusal(() => lab.locks().acquire(lab.name), "acquire()");
+    equal(error.code, "BACKEND", "the code");
+    ok(/Unauthorized.*password.* token/s.test(error.message), `the message is: ${error.message}`);
+    ok(!`${error.message}${error.stack}${error.cause}`.includes(lab.token), "the error shows the REST token");
+    equal(await lab.requests(lab.key), 1, "requests sent");
+  });
+}

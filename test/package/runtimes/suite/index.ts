@@ -1,0 +1,55 @@
+import type { Transport } from "holdfast";
+import { conformance } from "holdfast/conformance";
+import { memory } from "holdfast/memory";
+import { upstash } from "holdfast/upstash";
+import { SHORT_SUITE } from "../../../support/short-suite.ts";
+import { faults } from "./faults.ts";
+import { features, type Using } from "./features.ts";
+import { flights } from "./flights.ts";
+import { remote, scenarios } from "./lab.ts";
+import type { Place, Test, Wire } from "./place.ts";
+import type { Tcp } from "./tcp.ts";
+import { type Tracked, tracked } from "./tracked.ts";
+
+/** The parts of the suite that each runtime loads in its own way. */
+export interface Given {
+  /** Imports suite/using.ts. */
+  using: () => Promise<Using>;
+  /** Where there is TCP. */
+  tcp?: Pick<Tcp, "ioredis" | "node-redis"> | undefined;
+}
+
+/** Every test of one lane. */
+export function suite(place: Place, { using, tcp }: Given, lane = 0): Test[] {
+  const tests: Test[] = [];
+  const station = place.stations[lane];
+  if (!station) throw new Error(`lane ${lane} has no station`);
+  const { redis } = remote(station);
+
+  function conforms(group: Wire, transports: Transport[], commands?: typeof redis): void {
+    if (!place.groups.includes(group)) return;
+    const [one, two = one] = transports.map(tracked) as [Tracked, Tracked?];
+    const settled = () => Promise.all([one.settled(), two.settled()]);
+    const only = place.short.includes(group) ? SHORT_SUITE : /^/;
+    conformance({
+      test: (name, fn) => only.test(name) && tests.push({ group, name, fn: () => fn().finally(settled) }),
+      transport: () => one.transport,
+      other: () => two.transport,
+      prefix: `${place.prefix}${group}:`,
+      commands,
+      fair: group.endsWith("in line"),
+    });
+  }
+
+  // The timeout is long enough for a busy machine.
+  const rest = { url: station.url, token: station.token, timeout: 20_000 };
+  for (const group of ["memory", "memory, in line"] as const) conforms(group, [memory()]);
+  for (const group of ["REST", "REST, in line"] as const) {
+    conforms(group, [upstash(rest), upstash(rest)], redis);
+  }
+  if (tcp) for (const group of ["ioredis", "node-redis"] as const) conforms(group, tcp[group], redis);
+  faults(scenarios(tests, "REST faults", place, lane));
+  flights(tests, scenarios(tests, "single flight", place, lane));
+  features((name, fn) => tests.push({ group: "features", name, fn }), place, using);
+  return tests;
+}

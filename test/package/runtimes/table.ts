@@ -1,0 +1,39 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { nameOf, RUNTIMES, type Runtime, wiresOf } from "./list.ts";
+import type { Wire } from "./suite/place.ts";
+
+const PAGE = new URL("../../../docs/internals/runtimes.md", import.meta.url);
+const BEGIN = "<!-- runtimes: written by `node test/package/runtimes/run.ts --write` -->";
+const END = "<!-- /runtimes -->";
+
+function row(runtime: Runtime): string {
+  const mark = (wire: Wire) => (wire === runtime.whole ? "**" : runtime.over.includes(wire) ? "" : "*");
+  const wires = wiresOf(runtime).map((wire) => mark(wire) + wire + mark(wire));
+  const cells = [nameOf(runtime), runtime.package, wires.join(", "), runtime.lacks.join(", ") || "nothing"];
+  return `| ${cells.join(" | ")} |`;
+}
+
+function table(): string {
+  const head = [
+    "| runtime | package as | conformance suite over (**whole**, short, *only in the long run*) | lacks, and is seen to do without |",
+    "|---|---|---|---|",
+  ];
+  return [BEGIN, "", ...head, ...RUNTIMES.map(row), "", END].join("\n");
+}
+
+function withTable(text: string): string {
+  const [before, rest] = text.split(BEGIN) as [string, string?];
+  const after = rest?.split(END)[1];
+  if (after === undefined)
+    throw new Error(`docs/internals/runtimes.md has no place for the table: ${BEGIN} and ${END}`);
+  return before + table() + after;
+}
+
+export function tableIsCurrent(): boolean {
+  const text = readFileSync(PAGE, "utf8");
+  return withTable(text) === text;
+}
+
+export function writeTable(): void {
+  writeFileSync(PAGE, withTable(readFileSync(PAGE, "utf8")));
+}

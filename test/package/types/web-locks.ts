@@ -1,0 +1,21 @@
+/** Checked by tsc and never run: where the platform's types ask for `navigator.locks`, ours will do. */
+import { expectTypeOf } from "vitest";
+import type { Locks } from "../../../src/index.ts";
+import { lockManager } from "../../../src/web-locks.ts";
+
+declare const locks: Locks;
+const manager = lockManager(locks);
+manager satisfies LockManager;
+
+expectTypeOf(manager.request("x", (lock) => lock?.name)).toEqualTypeOf<Promise<string | undefined>>();
+expectTypeOf(manager.request("x", { mode: "shared" }, async () => 1)).toEqualTypeOf<Promise<number>>();
+manager.request("x", (lock) => expectTypeOf(lock).toExtend<Lock | null>());
+// What a program has declared by the platform's types is taken.
+declare const callback: LockGrantedCallback<Promise<number>>;
+declare const options: LockOptions;
+expectTypeOf(manager.request("x", options, callback)).toEqualTypeOf<Promise<number>>();
+
+// @ts-expect-error: no such option
+manager.request("x", { ttl: "1m" }, () => {});
+// @ts-expect-error: no such mode
+manager.request("x", { mode: "read" }, () => {});

@@ -1,0 +1,240 @@
+/**
+ * A waiter of ab04b0e begins to work when a message says that it has the lock, and tells Redis later. So every later version
+ * that hands it a lock publishes `<id> <fence>`, with a fence larger than any before, and lets the lock last at least until
+ * the waiter's place lapses.
+ */
+import { Redis } from "ioredis";
+import { afterAll, expect, inject, test } from "vitest";
+import type { Lease, Transport } from "../../../src/index.ts";
+import { until } from "../../support/redis-process.ts";
+import { virtualClock } from "../../support/virtual-clock.ts";
+import { FENCE, LINE, LONGEST_PLACE, RECORD } from "./keys.ts";
+import { RELEASED, today, type Version } from "./versions.ts";
+
+const redis = new Redis(inject("redisUrl"));
+const prefix = `${inject("redisPrefix")}hand-over:`;
+afterAll(() => redis.disconnect());
+
+const ab04b0e = RELEASED.ab04b0e as Version;
+const options = { prefix, wait: "1m", ttl: "1m" };
+const now = today.createLocks(today.ioredis(redis), options);
+
+/** The transport of a process, with the messages that it hears and the number of its requests. */
+function observed(transport: Transport) {
+  const process = { messages: [] as string[], requests: 0, isListening: false };
+  const listen: NonNullable<Transport["wakeups"]>["listen"] = async (channel, onMessage) => {
+    const end = await transport.wakeups?.listen(channel, (message) => {
+      process.messages.push(message);
+      onMessage(message);
+    });
+    process.isListening = true;
+    return () => end?.();
+  };
+  const run: Transport["eval"] = (...args) => {
+    process.requests++;
+    return transport.eval(...args);
+  };
+  return Object.assign(process, { transport: { ...transport, eval: run, wakeups: { listen } } });
+}
+
+/** Somebody who works under a lock until told to end. */
+function working(begin: (work: (lease: Lease) => Promise<string>) => Promise<string>) {
+  let end = () => {};
+  const ended = new Promise<string>((resolve) => {
+    end = () => resolve("done");
+  });
+  let work: Promise<string> | undefined;
+  const lease = new Promise<Lease>((resolve, reject) => {
+    work = begin((granted) => {
+      resolve(granted);
+      return ended;
+    });
+    work.catch(reject);
+  });
+  // Whoever asks for the lease learns why there is none.
+  lease.catch(() => {});
+  const finish = async () => {
+    end();
+    return work;
+  };
+  return { lease, finish };
+}
+
+/** The lock's value, and when it expires, on the server's clock. */
+async function stored(name: string): Promise<{ value: string | null; time: number; expires: number }> {
+  const replies = await redis.multi().time().pttl(`${prefix}${name}`).get(`${prefix}${name}`).exec();
+  const [clock, left, value] = (replies ?? []).map(([, reply]) => reply) as [[number, number], number, string | null];
+  const time = Number(clock[0]) * 1000 + Math.floor(Number(clock[1]) / 1000);
+  return { value, time, expires: time + left };
+}
+
+/** Lets all places in line last for as long as any may, so that no busy machine is too late; answers until when. */
+async function prolongPlaces(name: string): Promise<number> {
+  const line = `${LINE}${prefix}${name}`;
+  const lapses = (await stored(name)).time + LONGEST_PLACE;
+  // Places have small numbers, times have large ones.
+  const times = await redis.zrangebyscore(line, 1e12, "+inf", "WITHSCORES");
+  for (let at = 0; at < times.length; at += 2)
+    await redis.zadd(line, `${lapses + (Number(times[at + 1]) % 1)}`, times[at] as string);
+  return lapses;
+}
+
+let seed = 0;
+
+/**
+ * A waiter of ab04b0e that is next. Its clock stands still: from here on it sends nothing unless a message wakes it. The
+ * server's clock goes on, so its place is prolonged.
+ */
+async function nextInLine(name: string) {
+  const clock = virtualClock(++seed);
+  const process = observed(ab04b0e.ioredis(redis));
+  const locks = ab04b0e.createLocks(process.transport, { ...options, clock });
+  const worker = working((work) => locks.request(name, work));
+  const last = () => redis.zrange(`${LINE}${prefix}${name}`, "-1", "-1", "WITHSCORES");
+  // A whole number says that it listens.
+  await until(async () => /^\d{13}$/.test((await last())[1] ?? ""), "nobody listens");
+  const lapses = await prolongPlaces(name);
+  return { ...worker, process, clock, lapses };
+}
+
+/** How today's version lets go of a lock: each takes it, and answers what hands it on. */
+const WAYS: Record<string, (name: string) => Promise<() => Promise<unknown>>> = {
+  "a release": async (name) => {
+    const lease = await now.acquire(name);
+    return () => lease.release();
+  },
+  "the last release of those who share": async (name) => {
+    const leases = [await now.acquire(name, { mode: "shared" }), await now.acquire(name, { limit: 2 })];
+    return () => Promise.all(leases.map((lease) => lease.release()));
+  },
+  "a flight that leaves its result": async (name) => {
+    const { lease, finish } = working((work) => today.singleFlight(now, name, { keep: "1m" }, work));
+    await lease;
+    return finish;
+  },
+  "an operator": async (name) => {
+    await now.acquire(name);
+    return () => now.forceRelease(name);
+  },
+  "a caller that finds the lock free": async (name) => {
+    await now.acquire(name);
+    return async () => {
+      await redis.del(`${prefix}${name}`);
+      expect(await now.tryAcquire(name, { fair: true })).toBeNull();
+    };
+  },
+};
+
+test.concurrent.each(Object.entries(WAYS))(
+  "%s: a waiter of ab04b0e begins by the message alone, and keeps the lock",
+  async (name, take) => {
+    const record = `${RECORD}${prefix}${name}`;
+    await redis.set(record, `${FENCE}`, "PX", 60_000);
+    const letGo = await take(name);
+    const { process, clock, lapses, ...worker } = await nextInLine(name);
+    const before = { requests: process.requests, fence: Number.parseInt((await redis.get(record)) ?? "", 10) };
+
+    await letGo();
+    await until(async () => process.messages.length > 0, "no message");
+    expect(process.messages).toEqual([expect.stringMatching(/^t[\w-]{22} [1-9]\d*$/)]);
+    const lease = await worker.lease;
+    expect(process.requests).toBe(before.requests);
+    expect(process.messages).toEqual([`${lease.token.slice(0, 23)} ${lease.fence}`]);
+    expect(lease.fence).toBeGreaterThan(before.fence);
+    // Redis rounds to milliseconds, which the waiter allows for.
+    expect((await stored(name)).expires).toBeGreaterThanOrEqual(lapses - 2);
+
+    // Whoever of today's version waits leaves it the lock, which is its own for a whole ttl once it has renewed it.
+    const later = now.request(name, ({ fence }) => fence);
+    await until(async () => (await now.query(name)).waiting === 1, "nobody waits");
+    expect(await now.tryAcquire(name)).toBeNull();
+    expect(await now.query(name)).toMatchObject({ held: true, holders: [{ fence: lease.fence }] });
+    const { time } = await stored(name);
+    await clock.advance(1000);
+    await until(async () => (await stored(name)).value === lease.token, "no renewal");
+    expect((await stored(name)).expires).toBeGreaterThanOrEqual(time + 60_000);
+    expect(await lease.verify()).toBe(true);
+    expect(await worker.finish()).toBe("done");
+    expect(await later).toBeGreaterThan(lease.fence);
+  },
+);
+
+test.concurrent("no other message makes a waiter of ab04b0e begin", async () => {
+  const name = "kept";
+  const first = await now.acquire(name, { minHold: "1m" });
+  const waiter = await nextInLine(name);
+  let hasBegun = false;
+  void waiter.lease.then(() => {
+    hasBegun = true;
+  });
+  expect(await first.release()).toBe(true);
+  // Whatever the release has published arrives before this.
+  const [place = ""] = await redis.zrange(`${LINE}${prefix}${name}`, "0", "0");
+  await redis.publish(place.split(" ")[0] as string, "the last");
+  await until(async () => waiter.process.messages.includes("the last"), "no message");
+  expect(hasBegun).toBe(false);
+  expect(await now.query(name)).toMatchObject({ held: false, kept: true, waiting: 1 });
+  await now.forceRelease(name);
+  await waiter.lease;
+  expect(await waiter.finish()).toBe("done");
+});
+
+test.concurrent("a caller of ab04b0e that polls sees that it has to stand in line, and is handed the lock", async () => {
+  const name = "polled";
+  const first = await now.acquire(name);
+  const locks = ab04b0e.createLocks(ab04b0e.ioredis(redis, { wakeups: false }), options);
+  const waiter = working((work) => locks.request(name, work));
+  // Without the colon in the token of today's holder it would never take a place.
+  await until(async () => (await now.query(name)).waiting === 1, "nobody in line");
+  const later = now.request(name, ({ fence }) => fence);
+  await until(async () => (await now.query(name)).waiting === 2, "nobody behind");
+  await prolongPlaces(name);
+  expect(await first.release()).toBe(true);
+  const lease = await waiter.lease;
+  expect(lease.fence).toBeGreaterThan(first.fence);
+  expect(await waiter.finish()).toBe("done");
+  expect(await later).toBeGreaterThan(lease.fence);
+});
+
+test.concurrent("today's version goes on with a lock that a waiter of ab04b0e has not confirmed", async () => {
+  for (const ask of ["verify", "extend"] as const) {
+    const name = `${ask} by another`;
+    const first = await now.acquire(name);
+    const waiter = await nextInLine(name);
+    await first.release();
+    const lease = await waiter.lease;
+    expect((await stored(name)).value).toBe(`?${lease.token}`);
+    const restored = now.restore(lease.handOver());
+    expect(await restored[ask]()).toBeTruthy();
+    expect((await stored(name)).value).toBe(lease.token);
+    expect(await restored.release()).toBe(true);
+    await waiter.finish();
+    expect((await now.query(name)).held).toBe(false);
+  }
+});
+
+test.concurrent("ab04b0e hands the lock to a waiter of today's version, which hears of it and keeps the lock", async () => {
+  const name = "to today's";
+  const locks = ab04b0e.createLocks(ab04b0e.ioredis(redis), options);
+  const first = await locks.acquire(name);
+  const process = observed(today.ioredis(redis));
+  const waiter = working((work) => today.createLocks(process.transport, options).request(name, work));
+  await until(async () => process.isListening && (await locks.query(name)).waiting === 1, "nobody listens");
+  const later = locks.request(name, ({ fence }) => fence);
+  await until(async () => (await locks.query(name)).waiting === 2, "nobody waits behind");
+  await prolongPlaces(name);
+  expect(await first.release()).toBe(true);
+  const lease = await waiter.lease;
+  expect(lease.fence).toBeGreaterThan(first.fence);
+  await until(async () => process.messages.length > 0, "no message");
+  expect(process.messages).toEqual([`${lease.token.slice(0, 23)} ${lease.fence}`]);
+  // No place in line lasts for so long.
+  const isItsOwn = async () => {
+    const { value, time, expires } = await stored(name);
+    return value === lease.token && expires > time + 15_000;
+  };
+  await until(isItsOwn, "the lock is not confirmed");
+  expect(await locks.tryAcquire(name)).toBeNull();
+  expect(await waiter.finish()).toBe("done");
+  expect(await later).toBeGreaterThan(lease.fence);
+});

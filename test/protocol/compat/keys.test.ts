@@ -1,0 +1,262 @@
+import { Redis } from "ioredis";
+import { afterAll, describe, expect, inject, test } from "vitest";
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, isLockError, type LocksOptions, type Transport } from "../../../src/index.ts";
+import { quorum } from "../../../src/quorum.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import {
+  FENCE,
+  HOLDERS,
+  LINE,
+  LONGEST_PLACE,
+  PLACES,
+  RECORD,
+  RECORDED,
+  RESULT,
+  SHARED,
+  SHARED_BEFORE,
+  SHARED_KEPT,
+  SHARING,
+  TAKEN,
+} from "./keys.ts";
+
+// Real time: the server's own clock decides when a key is over. Nothing here says how soon somebody is let in.
+const redis = new Redis(inject("redisUrl"));
+const prefix = `${inject("redisPrefix")}keys:`;
+afterAll(() => redis.disconnect());
+
+const store = memory();
+const places: [string, Transport][] = [
+  ["Redis", { ...ioredis(redis), set: (key, value, { px }) => redis.set(key, value, "PX", px, "NX") }],
+  ["memory", store],
+];
+let count = 0;
+const name = () => `name-${++count}`;
+
+describe.each(places)("what the released versions left in %s", (_, transport) => {
+  const locksWith = (options: LocksOptions = {}) => createLocks(transport, { prefix, wait: "1m", ...options });
+  const locks = locksWith();
+  const inLine = locksWith({ fair: true });
+
+  async function write(lock: string, keys: Record<string, string>, px = 60_000): Promise<void> {
+    for (const [before, value] of Object.entries(keys)) {
+      // The lock's own key ends first.
+      const written = await transport.set(before + prefix + lock, value, { nx: true, px: before ? 60_000 : px });
+      expect(written).toBe("OK");
+    }
+  }
+
+  test.concurrent.each(Object.entries(TAKEN))("%s: nobody else gets it before its time is over", async (_, state) => {
+    const lock = name();
+    await write(lock, state.keys);
+    for (const others of [locks, inLine]) expect(await others.tryAcquire(lock)).toBeNull();
+    expect(await locks.request(lock, { ifAvailable: true, fence: false }, (none) => none)).toBeNull();
+
+    const snapshot = await locks.query(lock);
+    expect(snapshot).toMatchObject({ name: lock, held: !state.kept, kept: !!state.kept });
+    expect(Math.ceil(snapshot.remaining / 60_000)).toBe(1);
+    if (state.lease) expect(snapshot.holders).toMatchObject([{ owner: state.owner, fence: state.lease.fence }]);
+    const listed = [];
+    for await (const each of locks.list()) listed.push(each.name);
+    expect(listed).toContain(lock);
+    expect(listed.filter((each) => !/^name-\d+$/.test(each))).toEqual([]);
+  });
+
+  test.concurrent.each(Object.entries(TAKEN))(
+    "%s: whoever waits gets it then, each with a later fence",
+    async (_, state) => {
+      const lock = name();
+      await write(lock, state.keys, 300);
+      const fences = await Promise.all([locks, inLine].map((others) => others.request(lock, ({ fence }) => fence)));
+      if (state.keys[RECORD]) expect(Math.min(...fences)).toBeGreaterThan(FENCE);
+    },
+  );
+
+  const leases = Object.entries(TAKEN).filter(([, { lease }]) => lease);
+  test.concurrent.each(leases)(
+    "%s: it is verified, extended and released by its lease alone",
+    async (_, { keys, lease, owner }) => {
+      const lock = name();
+      await write(lock, keys);
+      const stranger = locks.restore({ name: lock, token: "tAAAAAAAAAAAAAAAAAAAAAA", ttl: 30_000 });
+      expect(await stranger.verify()).toBe(false);
+      expect(await stranger.release()).toBe(false);
+      const restored = locks.restore({ name: lock, ttl: 90_000, ...(lease as { token: string }) });
+      expect(restored.owner).toBe(owner);
+      expect(await restored.verify()).toBe(true);
+      await restored.extend("2m");
+      expect(Math.ceil((await locks.query(lock)).remaining / 60_000)).toBe(2);
+      expect(await restored.release()).toBe(true);
+      expect(await locks.tryAcquire(lock)).not.toBeNull();
+    },
+  );
+
+  test.concurrent.each(Object.entries(TAKEN))("%s: an operator frees it", async (_, { keys, lease }) => {
+    const lock = name();
+    await write(lock, keys);
+    const restored = lease && locks.restore({ name: lock, ttl: 30_000, ...lease });
+    expect(await restored?.verify()).toBe(lease && true);
+    expect(await locks.forceRelease(lock)).toBe(true);
+    const lost = await restored?.extend().catch((error: unknown) => isLockError(error, "LOST") && error.reason);
+    expect(lost).toBe(lease && "taken");
+    expect(await locks.tryAcquire(lock)).not.toBeNull();
+  });
+
+  test.concurrent("a record: fences go on from it, and what was taken by force stays so", async () => {
+    const lock = name();
+    await write(lock, { [RECORD]: RECORDED });
+    const forced = locks.restore({ name: lock, token: "tOgfupilgO1UbYJUFxzI7DO", ttl: 30_000 });
+    expect(await forced.release()).toBe(false);
+    const first = await locks.acquire(lock);
+    expect(first.fence).toBeGreaterThan(FENCE);
+    expect(await first.release()).toBe(true);
+    expect((await inLine.acquire(lock)).fence).toBeGreaterThan(first.fence);
+  });
+
+  test.concurrent("a flight's result is everybody's; a failure is only theirs who waited for it", async () => {
+    const [made, failed] = [name(), name()];
+    await write(made, { [RECORD]: `${FENCE}+twAusfujmev658oV6y9MA3q`, [RESULT]: `${FENCE} ={"made":1}` });
+    await write(failed, { [RECORD]: `${FENCE}+tQTZjI8iwzINZtnG3wgDzDa`, [RESULT]: `${FENCE} !` });
+    const fly = (lock: string) => singleFlight(locks, lock, { keep: "1m" }, () => ({ made: 2 }));
+    expect([await fly(made), await fly(failed)]).toEqual([{ made: 1 }, { made: 2 }]);
+  });
+});
+
+/** Who stands in line, as the released version writes it: places in order of arrival, then until when they last. */
+async function stand(lock: string, lasting: number): Promise<void> {
+  const [seconds, micros] = await redis.time();
+  const until = Number(seconds) * 1000 + Math.floor(Number(micros) / 1000) + lasting;
+  const listening = "holdfast:wJ7qx59i/dIZzMusCLrK";
+  const polling = "tXJsZ31lcSFKz1bfz1ogRxb";
+  await redis.zadd(LINE + prefix + lock, 1, `${listening} ttiX7780v98jyyrWyla73Ja w1`, 2, `${polling} ${polling}`);
+  await redis.zadd(LINE + prefix + lock, until, listening, until, polling);
+  await redis.pexpire(LINE + prefix + lock, 60_000);
+}
+
+test.concurrent("a line: who joins it stands behind those who are there, until their places lapse", async () => {
+  const inLine = createLocks(ioredis(redis), { prefix, fair: true, wait: "1m" });
+  const lock = name();
+  await stand(lock, LONGEST_PLACE);
+  expect(await inLine.query(lock)).toMatchObject({ held: false, waiting: 2 });
+  expect(await inLine.tryAcquire(lock)).toBeNull();
+  // Whoever was there first has been handed the lock, and dies with everybody else of that line.
+  // Nobody listens for the first, so it is passed over.
+  expect((await redis.get(prefix + lock))?.[0]).toBe("?");
+  await redis.del(prefix + lock);
+  await stand(lock, -1);
+  expect(await (await inLine.acquire(lock)).release()).toBe(true);
+
+  const left = name();
+  await stand(left, -1);
+  expect(await (await createLocks(ioredis(redis), { prefix, wait: "1m" }).acquire(left)).release()).toBe(true);
+});
+
+test.concurrent("a quorum: what a majority of servers has is held, and what one has is not", async () => {
+  const [held, rest] = [name(), name()];
+  const servers = [1, 2, 3].map(() => memory());
+  const value = "t0rcTwNsk0xVkJha33RdBwH";
+  for (const [index, server] of servers.entries()) {
+    const fence = FENCE + (index === 0 ? 5 : 0);
+    await server.set(`${RECORD}${prefix}${held}`, `${fence}+${value}`, { nx: true, px: 60_000 });
+    if (index > 0) await server.set(prefix + held, value, { nx: true, px: 60_000 });
+  }
+  await servers[0]?.set(prefix + rest, value, { nx: true, px: 60_000 });
+  const locks = createLocks(quorum(servers), { prefix, wait: "1m" });
+  expect(await locks.tryAcquire(held)).toBeNull();
+  expect(await locks.query(held)).toMatchObject({ held: true, holders: [{ fence: FENCE }] });
+  expect(await locks.restore({ name: held, token: value, fence: FENCE, ttl: 30_000 }).release()).toBe(true);
+  expect((await locks.acquire(held)).fence).toBeGreaterThan(FENCE);
+  expect(await (await locks.acquire(rest)).release()).toBe(true);
+});
+
+/** Writes a sorted set by times on the server's clock, which are given from now on. */
+async function writeTimes(key: string, times: Record<string, number>): Promise<void> {
+  const [seconds, micros] = await redis.time();
+  const now = Number(seconds) * 1000 + Math.floor(Number(micros) / 1000);
+  await redis.zadd(key, ...Object.entries(times).flatMap(([member, time]) => [`${now + time}`, member]));
+  await redis.pexpire(key, 90_000);
+}
+
+describe("a name that callers of ab04b0e share", () => {
+  const locks = createLocks(ioredis(redis), { prefix, wait: "1m" });
+  const inLine = locks.withOptions({ fair: true });
+
+  async function share(times: Record<string, number>, px = 60_000): Promise<string> {
+    const lock = name();
+    for (const [before, value] of Object.entries(SHARED))
+      await redis.set(before + prefix + lock, value, "PX", before ? 60_000 : px);
+    await writeTimes(HOLDERS + prefix + lock, times);
+    return lock;
+  }
+  const restore = (lock: string, tokens: Record<string, number>) =>
+    Object.keys(tokens).map((token) => locks.restore({ name: lock, token, fence: FENCE, ttl: 30_000 }));
+
+  test.concurrent("others join them as far as their limits go, and nobody has it alone", async () => {
+    const lock = await share({ ...SHARING, ...SHARED_KEPT, ...SHARED_BEFORE });
+    for (const others of [locks, inLine]) {
+      expect(await others.tryAcquire(lock)).toBeNull();
+      expect(await others.tryAcquire(lock, { fence: false })).toBeNull();
+      expect(await others.tryAcquire(lock, { limit: 4 })).toBeNull();
+    }
+    const snapshot = await locks.query(lock);
+    expect(snapshot).toMatchObject({ held: true, kept: false });
+    const holders = snapshot.holders.map(({ owner, fence, mode }) => ({ owner, fence, mode }));
+    expect(holders).toEqual(["r1", "r2", "l3"].map((owner) => ({ owner, fence: FENCE, mode: "shared" })));
+    const listed = [];
+    for await (const each of locks.list()) listed.push(each.name);
+    expect(listed).toContain(lock);
+
+    const fifth = await locks.tryAcquire(lock, { limit: 5 });
+    expect(fifth?.fence).toBe(FENCE);
+    expect(await locks.tryAcquire(lock, { limit: 5 })).toBeNull();
+    expect((await locks.tryAcquire(lock, { mode: "shared" }))?.fence).toBe(FENCE);
+    expect(await fifth?.release()).toBe(true);
+  });
+
+  test.concurrent("each is verified, extended and released by its lease alone, and a `minHold` keeps its place", async () => {
+    const lock = await share({ ...SHARING, ...SHARED_KEPT, ...SHARED_BEFORE });
+    for (const lease of restore(lock, SHARED_BEFORE)) {
+      expect(await lease.verify()).toBe(false);
+      expect(await lease.release()).toBe(false);
+    }
+    const leases = restore(lock, SHARING);
+    for (const [index, lease] of leases.entries()) {
+      expect(await lease.verify()).toBe(true);
+      await lease.extend("2m");
+      expect(Math.ceil((await locks.query(lock)).remaining / 60_000)).toBe(2);
+      expect(await lease.release()).toBe(true);
+      expect((await locks.query(lock)).holders).toHaveLength(leases.length - index - 1);
+    }
+    expect(await locks.query(lock)).toMatchObject({ held: false, kept: true });
+    expect(await locks.tryAcquire(lock)).toBeNull();
+  });
+
+  test.concurrent("an operator takes it from all", async () => {
+    const lock = await share(SHARING);
+    const leases = restore(lock, SHARING);
+    expect(await Promise.all(leases.map((lease) => lease.verify()))).toEqual([true, true, true]);
+    expect(await locks.forceRelease(lock)).toBe(true);
+    expect((await locks.acquire(lock, { limit: 3 })).fence).toBeGreaterThan(FENCE);
+    for (const lease of leases)
+      expect(await lease.extend().catch((error: unknown) => isLockError(error, "LOST") && error.reason)).toBe("taken");
+    expect((await locks.query(lock)).holders).toHaveLength(1);
+  });
+
+  test.concurrent("whoever waits gets it when the time of all is over", async () => {
+    const lock = await share(Object.fromEntries(Object.keys(SHARING).map((token) => [token, 300])), 300);
+    const fences = await Promise.all([locks, inLine].map((others) => others.request(lock, ({ fence }) => fence)));
+    expect(Math.min(...fences)).toBeGreaterThan(FENCE);
+  });
+});
+
+test.concurrent.each(Object.entries(PLACES))("a waiter of ab04b0e %s", async (_, { who, token, lapses, isNext }) => {
+  const locks = createLocks(ioredis(redis), { prefix });
+  const lock = name();
+  const lease = await locks.acquire(lock);
+  await redis.zadd(LINE + prefix + lock, 1, `${who} ${token}`);
+  await writeTimes(LINE + prefix + lock, { [who]: lapses });
+  expect(await lease.release()).toBe(true);
+  expect(await redis.get(prefix + lock)).toBe(isNext ? `?${token}` : null);
+  expect((await locks.query(lock)).waiting).toBeUndefined();
+});

@@ -1,0 +1,11 @@
+// Records what today's version asks its objects, what those have stored, and what they reply:
+// node test/protocol/compat/objects/record.ts > test/protocol/compat/released/objects-VERSION.json
+import { startWorker, storageFolder } from "../../../backends/durable-object/support/site.ts";
+
+const storage = storageFolder();
+const miniflare = await startWorker("../../../protocol/compat/objects/worker", { storage: storage.path });
+const response = await miniflare.dispatchFetch("http://worker/?record");
+const recorded = (await response.json()) as unknown[];
+console.log(`[\n${recorded.map((each) => JSON.stringify(each)).join(",\n")}\n]`);
+await miniflare.dispose();
+storage.remove();

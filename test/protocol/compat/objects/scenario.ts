@@ -1,0 +1,50 @@
+import { createLocks, type Transport } from "../../../../src/index.ts";
+import { singleFlight } from "../../../../src/single-flight.ts";
+
+/** Everything that an object can be asked for, in every state that it can be in. */
+export async function scenario(transport: Transport): Promise<void> {
+  const options = { ttl: "5m", wait: "1m" } as const;
+  const locks = createLocks(transport, { ...options, prefix: "a:" });
+  const silent = { ...transport, wakeups: undefined };
+  const polling = createLocks(silent, { ...options, prefix: "b:" });
+
+  for (const each of [locks, polling]) {
+    const lease = await each.acquire("one", { owner: "worker 7" });
+    await each.tryAcquire("one");
+    await each.query("one");
+    const next = [each.acquire("one"), each.acquire("one", { fair: true }), each.acquire("one", { fair: true })];
+    const all = next.map((wait) => wait.then((waited) => waited.release()));
+    await new Promise((resolve) => setTimeout(resolve, 200));
+    await each.query("one");
+    await lease.extend("6m");
+    await lease.verify();
+    await lease.release();
+    await Promise.all(all);
+    await lease.release();
+
+    await (await each.acquire("unfenced", { fence: false })).release();
+    await (await each.acquire("kept", { minHold: "1m" })).release();
+    await each.query("kept");
+    await each.request(["one", "two"], () => {});
+
+    const robbed = await each.acquire("stolen");
+    const thief = await each.acquire("stolen", { steal: true });
+    await robbed.verify();
+    await each.forceRelease("stolen");
+    await thief.release();
+
+    const shared = { limit: 2 };
+    const both = [await each.acquire("shared", shared), await each.acquire("shared", shared)];
+    const third = each.acquire("shared", shared);
+    await each.query("shared");
+    for (const holder of both) {
+      await holder.extend("6m");
+      await holder.release();
+    }
+    await (await third).release();
+
+    await singleFlight(each, "flight", { keep: "1m" }, () => "a result");
+    await singleFlight(each, "flight", { keep: "1m" }, () => "another");
+    await singleFlight(each, "flight", { keep: "1m", fresh: true }, () => "a later result");
+  }
+}

@@ -1,0 +1,162 @@
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { Redis } from "ioredis";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { isLockError, type Locks, type LocksOptions, type Transport } from "../../../src/index.ts";
+import { until } from "../../support/redis-process.ts";
+import { type RestServer, startRestServer } from "../../support/rest-server.ts";
+import { CONTESTED, RELEASED, TURNS, today, VERSIONS, type Version } from "./versions.ts";
+
+const redis = new Redis(inject("redisUrl"));
+const prefix = `${inject("redisPrefix")}versions:`;
+let rest: RestServer;
+beforeAll(async () => {
+  rest = await startRestServer({ redisUrl: inject("redisUrl") });
+});
+afterAll(async () => {
+  redis.disconnect();
+  await rest.close();
+});
+
+/** One of several servers: keys of its own on the shared one. */
+const server = (index: number): Transport => ({
+  set: (key, value, { px }) => redis.set(`${index}${key}`, value, "PX", px, "NX"),
+  eval: (script, keys, args) => redis.eval(script, keys.length, ...keys.map((key) => `${index}${key}`), ...args),
+});
+const servers = [1, 2, 3].map(server);
+const options = { prefix, wait: "5m" };
+
+const overTcp = ({ createLocks, ioredis }: Version, more: LocksOptions = {}) =>
+  createLocks(ioredis(redis), { ...options, ...more });
+
+const OVER: Record<string, (version: Version) => Locks> = {
+  ioredis: overTcp,
+  upstash: ({ createLocks, upstash }) =>
+    createLocks(upstash({ url: rest.url, token: rest.token, allowHttp: true }), options),
+  // The shared server may have been started just now, and a store that young may have forgotten a lock.
+  "a quorum": ({ createLocks, quorum }) => createLocks(quorum(servers, { maxTtl: 0 }), options),
+};
+
+const released = Object.entries(RELEASED);
+/** Each released version beside today's: whose lock it is, and who else wants it. */
+const PAIRS = released.flatMap(([commit, version]) => [
+  { holder: commit, other: "today", ours: version, theirs: today },
+  { holder: "today", other: commit, ours: today, theirs: version },
+]);
+
+describe.each(Object.entries(OVER))("over %s", (over, locksOf) => {
+  test.concurrent.each(PAIRS)(
+    "what $holder holds is its own, beside $other",
+    async ({ holder, other, ...versions }) => {
+      const [ours, theirs] = [locksOf(versions.ours), locksOf(versions.theirs)];
+      const name = `${over}, ${holder}, ${other}`;
+      const lease = await ours.acquire(name, { owner: "worker 7", ttl: "1m" });
+      expect(await theirs.tryAcquire(name)).toBeNull();
+      expect((await theirs.query(name)).holders).toMatchObject([{ owner: "worker 7", fence: lease.fence }]);
+
+      // The lease goes to a process of the other version, which works on with it and gives it back to those who wait.
+      const next = [ours, theirs].map((locks) => locks.request(name, ({ fence }) => fence));
+      const given = theirs.restore(JSON.parse(JSON.stringify(lease.handOver())));
+      expect(await given.verify()).toBe(true);
+      await given.extend("2m");
+      expect(Math.ceil((await ours.query(name)).remaining / 60_000)).toBe(2);
+      expect(await given.release()).toBe(true);
+      for (const fence of await Promise.all(next)) expect(fence).toBeGreaterThan(lease.fence);
+
+      // What was taken from a holder by the other version is no longer its own, whoever has it now.
+      const stale = await ours.acquire(name);
+      expect(await theirs.forceRelease(name)).toBe(true);
+      const later = await theirs.acquire(name);
+      expect(later.fence).toBeGreaterThan(stale.fence);
+      const lost = await stale.extend().catch((error: unknown) => isLockError(error, "LOST") && error.reason);
+      expect([lost, await stale.release(), await later.verify()]).toEqual(["taken", false, true]);
+      expect(await later.release()).toBe(true);
+    },
+  );
+});
+
+test.concurrent.each(released)(
+  "what %s computed is today's result, and the other way round",
+  async (commit, version) => {
+    const [before, now] = [overTcp(version), overTcp(today)];
+    const [a, b] = [`a ${commit}`, `b ${commit}`];
+    const keep = { keep: "1m" };
+    expect(await version.singleFlight(before, a, keep, () => ({ by: 1 }))).toEqual({ by: 1 });
+    expect(await today.singleFlight(now, a, keep, () => ({ by: 2 }))).toEqual({ by: 1 });
+    expect(await today.singleFlight(now, b, keep, () => ({ by: 2 }))).toEqual({ by: 2 });
+    expect(await version.singleFlight(before, b, keep, () => ({ by: 1 }))).toEqual({ by: 2 });
+  },
+);
+
+test.concurrent("1e1ffc4 finds a name that several hold taken, changes nothing, and by force takes it from all", async () => {
+  const [before, now] = [overTcp(RELEASED["1e1ffc4"] as Version, { ttl: "1m" }), overTcp(today, { ttl: "1m" })];
+  const leases = [await now.acquire("shared", { mode: "shared" }), await now.acquire("shared", { limit: 3 })];
+  expect(await before.tryAcquire("shared")).toBeNull();
+  expect(await before.tryAcquire("shared", { fence: false })).toBeNull();
+  expect((await before.query("shared")).held).toBe(true);
+  await expect(before.acquire("shared", { fair: true, wait: "2s" })).rejects.toMatchObject({ code: "TIMEOUT" });
+  expect(await Promise.all(leases.map((lease) => lease.verify()))).toEqual([true, true]);
+
+  expect(await before.forceRelease("shared")).toBe(true);
+  const later = await before.acquire("shared");
+  expect(later.fence).toBeGreaterThan(leases[0]?.fence ?? Infinity);
+  expect(await now.tryAcquire("shared", { mode: "shared" })).toBeNull();
+  expect(await Promise.all(leases.map((lease) => lease.verify()))).toEqual([false, false]);
+  expect(await later.release()).toBe(true);
+});
+
+test.concurrent.each(PAIRS.slice(2))(
+  "$holder shares a name with $other, as far as its limit goes",
+  async ({ holder, other, ours, theirs }) => {
+    const [first, second] = [overTcp(ours, { ttl: "1m" }), overTcp(theirs, { ttl: "1m" })];
+    const name = `${holder} shares with ${other}`;
+    const one = await first.acquire(name, { limit: 2, owner: "one" });
+    const two = await second.acquire(name, { limit: 2, owner: "two" });
+    expect(two.fence).toBe(one.fence);
+    for (const locks of [first, second]) {
+      expect(await locks.tryAcquire(name, { limit: 2 })).toBeNull();
+      expect(await locks.tryAcquire(name)).toBeNull();
+      const { holders } = await locks.query(name);
+      expect(holders.map(({ owner, mode, fence }) => ({ owner, mode, fence }))).toEqual(
+        expect.arrayContaining(["one", "two"].map((owner) => ({ owner, mode: "shared", fence: one.fence }))),
+      );
+    }
+
+    // Somebody who wants it alone comes first in line, and one more that shares stands behind.
+    const untilWaiting = (count: number) =>
+      until(async () => (await first.query(name)).waiting === count, `not ${count} in line`);
+    const alone = second.request(name, { fair: true }, ({ fence }) => fence);
+    await untilWaiting(1);
+    const third = first.request(name, { limit: 2, fair: true }, ({ fence }) => fence);
+    await untilWaiting(2);
+    expect(await one.release()).toBe(true);
+    expect(await two.verify()).toBe(true);
+    expect((await first.query(name)).holders).toHaveLength(1);
+    expect(await two.release()).toBe(true);
+    expect(await alone).toBeGreaterThan(one.fence);
+    expect(await third).toBeGreaterThan(await alone);
+  },
+);
+
+test.concurrent("processes of all versions want one lock: each gets it, none beside another, with a later fence", async () => {
+  const program = fileURLToPath(new URL("competitor.ts", import.meta.url));
+  const words = [inject("redisUrl"), rest.url, rest.token, `${prefix}crowd:`];
+  const run = (version: string) => promisify(execFile)(process.execPath, [program, version, ...words]);
+  await Promise.all(Object.keys(VERSIONS).map(run));
+  for (const [name, callers] of Object.entries(CONTESTED)) {
+    const turns = (await redis.lrange(`${prefix}crowd:turns:${name}`, 0, -1)).map((turn) => JSON.parse(turn));
+    expect(
+      turns.filter(({ isAllowed }) => !isAllowed),
+      name,
+    ).toEqual([]);
+    for (const version of Object.keys(VERSIONS)) {
+      const own = turns.filter((turn) => turn.version === version);
+      expect(own.length, `${name}, ${version}`).toBeGreaterThanOrEqual(callers.length * TURNS);
+    }
+    const fences = turns.map(({ fence }) => fence);
+    const shares = callers.some(({ options }) => options.limit || options.mode);
+    const expected = [...(shares ? fences : new Set(fences))].sort((a, b) => a - b);
+    if (callers[0]?.options.fence !== false) expect(fences, name).toEqual(expected);
+  }
+}, 240_000);

@@ -1,0 +1,52 @@
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { upstash } from "../../../adapters/upstash.ts";
+import { type AcquireOptions, createLocks } from "../../../src/index.ts";
+import { quorum } from "../../../src/quorum.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import * as first from "./released/1e1ffc4.js";
+import * as second from "./released/ab04b0e.js";
+import * as third from "./released/d8d891c.js";
+
+/** What the tests use of a version. */
+export interface Version {
+  createLocks: typeof createLocks;
+  ioredis: typeof ioredis;
+  quorum: typeof quorum;
+  singleFlight: typeof singleFlight;
+  upstash: typeof upstash;
+}
+
+export const today: Version = { createLocks, ioredis, quorum, singleFlight, upstash };
+
+/** The released versions by their commits. The first has fewer options than its type says here. */
+export const RELEASED: Record<string, Version> = {
+  "1e1ffc4": first as Version,
+  ab04b0e: second as Version,
+  d8d891c: third as Version,
+};
+export const VERSIONS: Record<string, Version> = { ...RELEASED, today };
+
+/** One caller of a process: over REST it polls, over TCP it hears messages. */
+export interface Caller {
+  over: "TCP" | "REST";
+  options: AcquireOptions;
+}
+
+const tcp = (options: AcquireOptions = {}): Caller => ({ over: "TCP", options });
+const rest = (options: AcquireOptions = {}): Caller => ({ over: "REST", options });
+
+/** The locks that processes of all versions compete for: the callers that each process has for one. */
+export const CONTESTED: Record<string, Caller[]> = {
+  TCP: [tcp(), tcp()],
+  "TCP, fair": [tcp({ fair: true }), tcp({ fair: true })],
+  "TCP, no fence": [tcp({ fence: false }), tcp({ fence: false })],
+  REST: [rest(), rest()],
+  "REST, fair": [rest({ fair: true }), rest({ fair: true })],
+  "TCP beside REST": [tcp(), rest()],
+  "limit: 2": [tcp({ limit: 2 }), rest({ limit: 2 })],
+  "a reader and a writer": [tcp({ mode: "shared" }), rest()],
+  "a writer and a reader": [tcp(), rest({ mode: "shared" })],
+};
+
+/** So many turns each caller has at least. */
+export const TURNS = 2;

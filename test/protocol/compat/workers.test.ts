@@ -1,0 +1,61 @@
+/** Workers and their objects are deployed at different times. A caller that waits for a message that cannot come hangs here. */
+import { describe, expect, test } from "vitest";
+import { fleet } from "../../backends/durable-object/support/fleet.ts";
+import type { Visit } from "../../backends/durable-object/workers/visitors.ts";
+import { until } from "../../support/redis-process.ts";
+
+const VERSIONS = ["today", "d8d891c"] as const;
+const open = fleet(...VERSIONS);
+
+const MIXES = VERSIONS.flatMap((objects) =>
+  VERSIONS.flatMap((holder) =>
+    [["today"], ["d8d891c"], VERSIONS].map((workers) => ({ objects, holder, workers, waiters: workers.join(" and ") })),
+  ),
+).filter(({ objects, holder, workers }) => [objects, holder, ...workers].includes("today"));
+
+describe.each(MIXES)(
+  "objects of $objects, a holder of $holder, waiters of $waiters",
+  ({ objects, holder, workers }) => {
+    /** Two callers of each Worker wait until the holder has ended. Returns their results, and the waiters that worked. */
+    async function behind(held: Partial<Visit>, call: Visit["call"]) {
+      const subject = { call, objects, name: JSON.stringify([objects, holder, workers, held, call]) };
+      const first = open(subject, holder);
+      first.visit("holder", held);
+      await first.reached("began", "holder");
+      const pages = workers.map((worker) => ({
+        page: open(subject, worker),
+        visitors: [`${worker} 1`, `${worker} 2`],
+      }));
+      const replies = pages.flatMap(({ page, visitors }) =>
+        visitors.map((each) => page.visit(each, { takes: 5 }).answer),
+      );
+      for (const { page, visitors } of pages) await page.waiting(...visitors);
+      await first.finish();
+      const results = (await Promise.all(replies)).map(({ result, error }) => result ?? error);
+      await until(async () => !(await first.query()).held, "the name is not free");
+      const steps = await Promise.all(pages.map(({ page }) => page.steps()));
+      return { results, worked: steps.flatMap(({ began }) => began).filter((visitor) => visitor !== "holder") };
+    }
+
+    test.concurrent("all get the result of the holder's flight", async () => {
+      const { results, worked } = await behind({}, "singleFlight");
+      expect([...new Set(results)]).toEqual(["holder"]);
+      expect(worked).toEqual([]);
+    });
+
+    test.concurrent.each<[string, Partial<Visit>]>([
+      ["a flight that fails", { fails: true }],
+      ["a result that is too large", { length: 3_000_000 }],
+      ["a plain lock", { call: "request" }],
+    ])("after %s one waiter computes for all", async (_, held) => {
+      const { results, worked } = await behind(held, "singleFlight");
+      expect(worked).toHaveLength(1);
+      expect([...new Set(results)]).toEqual(worked);
+    });
+
+    test.concurrent("after a flight each waiter for the plain lock has its turn", async () => {
+      const { results, worked } = await behind({ call: "singleFlight" }, "request");
+      expect(worked.sort()).toEqual(results.sort());
+    });
+  },
+);

@@ -1,0 +1,201 @@
+import fc from "fast-check";
+import type { Miniflare } from "miniflare";
+import { expect, inject } from "vitest";
+import { OPERATIONS } from "../../../adapters/durable-object/operations.ts";
+import { memory } from "../../../adapters/memory.ts";
+import { SCRIPTS } from "../../../src/protocol/all.ts";
+import { startWorker, storageFolder } from "../../backends/durable-object/support/site.ts";
+import { respClient } from "../../support/resp.ts";
+import { meeting, type Step, step } from "./commands.ts";
+import { allOf, type Run, runTwins, SMALL, type State } from "./ports.ts";
+import { runOnRedis } from "./redis.ts";
+
+/** Milliseconds by which ttls may differ: the server rounds, and the clock of the twins advances with each command. */
+const TOLERANCE = 50;
+
+/** A run that takes more milliseconds is repeated: keys may have expired on one side only. */
+const TOO_LONG = 400;
+
+const client = respClient(inject("redisUrl"));
+
+/** Fences are timestamps, which differ between the sides. Only their order is compared. */
+class Fences {
+  readonly #seen: [number, number][] = [];
+
+  same(redis: string, fake: string): boolean {
+    const pair: [number, number] = [Number(redis), Number(fake)];
+    const fits = this.#seen.every(([a, b]) => Math.sign(pair[0] - a) === Math.sign(pair[1] - b));
+    this.#seen.push(pair);
+    return fits && (redis === "") === (fake === "");
+  }
+}
+
+/** A record's last fence, and what follows it. */
+function parts(record: string): [fence: string, entries: string] {
+  const fence = /^\d*/.exec(record)?.[0] ?? "";
+  return [fence, record.slice(fence.length)];
+}
+
+/** Parses one holder in the reply of SHARED_QUERY. */
+const holder = (text: unknown): [left: number, token: string] => {
+  const [, left, token] = /^=(\d+) ([\s\S]*)$/.exec(String(text)) ?? [];
+  return [Number(left), String(token)];
+};
+
+/** Splits the fence off the value of a shared lock. */
+const shareOf = (value: unknown): [fence: string, rest: string] => {
+  const [, fence] = /^=?t(\d+):$/.exec(String(value)) ?? [];
+  return fence && fence !== "123" ? [fence, "shared"] : ["", String(value)];
+};
+
+const small = (number: unknown) => Math.min(Number(number), SMALL);
+
+/** Whether two lines have the same members in the same order, which lapse at about the same time. */
+function sameLine(redis: string, fake: string): boolean {
+  const [real, other]: [string, number][][] = [JSON.parse(redis), JSON.parse(fake)];
+  return (
+    real?.length === other?.length &&
+    !!real?.every(([member, score], index) => {
+      const [its, itsScore] = other?.[index] ?? ["", 0];
+      return member === its && Math.abs(score - itsScore) <= (/^-?0[ .]/.test(member) ? TOLERANCE : 0);
+    })
+  );
+}
+
+/** Names the first difference in the replies or the keys. Fences are compared with those of the same lock. */
+function difference(
+  of: (key: string) => Fences,
+  lock: string,
+  real: State,
+  fake: State,
+  passed: number,
+): string | undefined {
+  if (!Array.isArray(real.reply) || !Array.isArray(fake.reply)) {
+    if (JSON.stringify(real.reply) !== JSON.stringify(fake.reply)) return "reply";
+  } else {
+    if (/^=\d/.test(String(real.reply[0] ?? fake.reply[0] ?? "=0"))) {
+      const [those, others] = [real.reply, fake.reply].map((holders) =>
+        // The sides may order holders of the same millisecond differently.
+        holders.map(holder).sort(([, a], [, b]) => (a < b ? -1 : 1)),
+      );
+      const same = those?.every(([left, token], at) => {
+        const [otherLeft = 0, other] = others?.[at] ?? [];
+        return token === other && Math.abs(left - otherLeft) <= TOLERANCE;
+      });
+      return same && those?.length === others?.length ? undefined : "holders in the reply";
+    }
+    const [outcome, left, fence, value, ...more] = real.reply;
+    const [fakeOutcome, fakeLeft, fakeFence, fakeValue, ...others] = fake.reply;
+    const [[shared, rest], [fakeShared, fakeRest]] = [shareOf(value), shareOf(fakeValue)];
+    if (shared && !of(lock).same(shared, fakeShared)) return "fence in the reply";
+    if (outcome !== fakeOutcome || rest !== fakeRest || `${more.map(small)}` !== `${others.map(small)}`) return "reply";
+    // A script may reply with the ttl as the text that it received.
+    if (!(Math.abs(Number(left) - Number(fakeLeft)) <= TOLERANCE)) return "time left in the reply";
+    if (!of(lock).same(fence, fakeFence)) return "fence";
+  }
+  if (real.keys.length !== fake.keys.length) return "keys";
+  for (const { key, value, pttl } of real.keys) {
+    const other = fake.keys.find((entry) => entry.key === key);
+    if (!other) return `key ${key}`;
+    const isRecord = key.startsWith("fence.");
+    if (/^(queue|shared)\./.test(key)) {
+      if (!sameLine(value, other.value)) return `value of ${key}`;
+      if (Math.abs(pttl - other.pttl) > TOLERANCE) return `life of ${key}`;
+      continue;
+    }
+    const [fence, entries] = isRecord ? parts(value) : shareOf(value);
+    const [fakeFence, fakeEntries] = isRecord ? parts(other.value) : shareOf(other.value);
+    if (entries !== fakeEntries) return `value of ${key}`;
+    if (!of(key.replace(/^(fence\.7t5|result\.qdb):/, "")).same(fence, fakeFence)) return `fence in ${key}`;
+    // If a fence is ahead of the clock, the ttl of its record counts from the fence, which a "pass" step does not move.
+    if (Math.abs(pttl - other.pttl) > TOLERANCE + (isRecord ? passed : 0)) return `life of ${key}`;
+  }
+  return undefined;
+}
+
+type Twins = (run: Run) => Promise<State[]>;
+
+/** Runs the steps in memory. */
+function inMemory(run: Run): Promise<State[]> {
+  let now = 0;
+  const setTime = (time: number) => {
+    now = time;
+  };
+  return runTwins({ ...memory({ clock: { now: () => now } }), setTime }, run);
+}
+
+let storage: ReturnType<typeof storageFolder> | undefined;
+let worker: Promise<Miniflare> | undefined;
+
+/** Call it after the last comparison. */
+export async function close(): Promise<void> {
+  client.close();
+  await (await worker)?.dispose();
+  storage?.remove();
+}
+
+/** Runs the steps in a Durable Object. */
+async function inAnObject(run: Run): Promise<State[]> {
+  storage ??= storageFolder();
+  worker ??= startWorker("../../../protocol/model/workers/object", { storage: storage.path });
+  const response = await (await worker).dispatchFetch(`http://worker/${run.times[0]}`, {
+    method: "POST",
+    body: JSON.stringify(run),
+  });
+  return (await response.json()) as State[];
+}
+
+let runs = 0;
+
+/** Tries three times: a real difference shows each time, one caused by a pause of the server does not. */
+export async function compare(twins: Twins, steps: Step[]): Promise<void> {
+  for (let attempts = 1; ; attempts++) {
+    try {
+      return await compareOnce(twins, steps);
+    } catch (error) {
+      if (attempts === 3) throw error;
+    }
+  }
+}
+
+async function compareOnce(twins: Twins, steps: Step[]): Promise<void> {
+  const prefix = `${inject("redisPrefix")}model:${runs++}:`;
+  const keys = [`${prefix}{a}b`, `${prefix}c`];
+  const fences = new Map(keys.map((key) => [key, new Fences()]));
+  let passed = 0;
+  try {
+    const { states, ...run } = await runOnRedis(client, steps, keys);
+    if ((run.times.at(-1) ?? 0) - (run.times[0] ?? 0) > TOO_LONG) return await compareOnce(twins, steps);
+    const answered = await twins(run);
+    for (const [index, each] of steps.entries()) {
+      if (each.do === "pass") passed += each.seconds * 1000;
+      const [said, other] = [states[index], answered[index]] as [State, State];
+      const lock = "lock" in each ? (keys[each.lock] as string) : "";
+      const differs = difference((key) => fences.get(key) as Fences, lock, said, other, passed);
+      if (!differs) continue;
+      const history = JSON.stringify({ steps: steps.slice(0, index + 1), redis: said, twins: other }, null, 1);
+      expect(differs, history).toBe(undefined);
+    }
+  } finally {
+    await client.send("DEL", ...allOf(keys));
+  }
+}
+
+/** A Durable Object is never part of a quorum, and lacks the scripts of one. */
+const ofAnObject = step.filter((each) => each.do !== "eval" || OPERATIONS.has(SCRIPTS[each.script]));
+
+const short = { minLength: 5, maxLength: 25 };
+const meetings = fc.array(meeting, { minLength: 10, maxLength: 40 });
+const SHARING = "in which callers share a name, and wait for it,";
+
+type Comparison = [title: string, twins: Twins, runs: fc.Arbitrary<Step[]>];
+
+export const OF_MEMORY: Comparison[] = [
+  ["end the same in memory and in Redis", inMemory, fc.array(step, short)],
+  [`${SHARING} end the same in memory and in Redis`, inMemory, meetings],
+];
+
+export const OF_AN_OBJECT: Comparison[] = [
+  ["end the same in a Durable Object and in Redis", inAnObject, fc.array(ofAnObject, short)],
+  [`${SHARING} end the same in a Durable Object and in Redis`, inAnObject, meetings],
+];

@@ -1,0 +1,10 @@
+import { afterAll, test } from "vitest";
+import { fuzz } from "../../support/fuzz.ts";
+import { close, compare, OF_AN_OBJECT, OF_MEMORY } from "./compare.ts";
+
+afterAll(close);
+
+test.each(OF_MEMORY)("random runs %s", (_, twins, runs) => fuzz(500, runs, (run) => compare(twins, run)));
+
+// Fewer runs: a Durable Object executes the same twins as memory, and only its storage differs.
+test.each(OF_AN_OBJECT)("random runs %s", (_, twins, runs) => fuzz(100, runs, (run) => compare(twins, run)));

@@ -1,0 +1,125 @@
+import type { MemoryEntry } from "../../../adapters/memory.ts";
+import type { Transport } from "../../../src/index.ts";
+import { SCRIPTS } from "../../../src/protocol/all.ts";
+import { BEYOND, COUNTER, CURRENT, ITS_ID, ITS_WAIT, type Step, TOKENS } from "./commands.ts";
+
+/** What a step led to, in a form that both sides can be compared in. */
+export interface State {
+  reply: unknown;
+  keys: { key: string; value: string; pttl: number }[];
+}
+
+/** The steps of one run, with the server's time at each, in milliseconds since 1970. */
+export interface Run {
+  steps: Step[];
+  keys: readonly string[];
+  times: number[];
+}
+
+/** A place where the twins run. */
+export interface Twins extends Pick<Transport, "set" | "eval"> {
+  entries(): MemoryEntry[];
+  /** Sets its clock. */
+  setTime(now: number): void;
+}
+
+export const recordOf = (key: string): string => `fence.7t5:${key}`;
+const resultOf = (key: string) => `result.qdb:${key}`;
+const queueOf = (key: string) => `queue.b0v5:${key}`;
+const holdersOf = (key: string) => `shared.nla:${key}`;
+export const isSet = (key: string): boolean => /^(queue|shared)\./.test(key);
+
+/** Every key that belongs to a lock. */
+export const allOf = (keys: readonly string[]): string[] =>
+  keys.flatMap((key) => [key, recordOf(key), resultOf(key), queueOf(key), holdersOf(key)]);
+
+/** Those that a script has. */
+export const keysOf = (script: string, key: string): string[] =>
+  script === "shared-extend"
+    ? [key, holdersOf(key)]
+    : [
+        key,
+        recordOf(key),
+        /^(line-|shared-|query)/.test(script) ? queueOf(key) : resultOf(key),
+        ...(script.startsWith("shared-") ? [holdersOf(key)] : []),
+      ];
+
+export type Member = [member: string, score: number];
+
+/** Places are numbered by the server's clock, unless the line had smaller ones: those as they are. */
+export const SMALL = 1e6;
+
+/**
+ * A line, or who holds a name together, in a form that can be compared: the places in their order, then who waits or holds,
+ * with the milliseconds that each has, and the fraction of its time, which says more. The time of a released one is below 0.
+ */
+export function lineOf(members: Member[], now: number): string {
+  const isTime = (score: number) => Math.abs(score) > 1e12;
+  const places = members
+    .filter(([, score]) => !isTime(score))
+    .map(([member, score]): Member => [member, Math.min(score, SMALL)]);
+  const waiting = members
+    .filter(([, score]) => isTime(score))
+    .map(([who, until]): Member => [`${until % 1} ${who}`, until - Math.sign(until) * now]);
+  return JSON.stringify([...places, ...waiting.sort(([a], [b]) => (a < b ? -1 : 1))]);
+}
+
+export const keyOf = ({ what }: Step & { do: "set" | "delete" }, key: string): string =>
+  ({ lock: key, record: recordOf(key), result: resultOf(key), holders: holdersOf(key) })[what];
+
+export function argsOf(step: Step & { do: "eval" }, current: string, record: string): string[] {
+  const counter = Number.parseInt(record, 10) || 1;
+  const now: Record<string, string> = { [CURRENT]: current, [COUNTER]: `${counter}`, [BEYOND]: `${counter + 5}` };
+  const [first, ...rest] = step.args;
+  const token = typeof first === "number" ? (TOKENS[first] as string) : String(first);
+  now[ITS_ID] = token.slice(0, 23);
+  now[ITS_WAIT] =
+    `${1e7 * (1 + 3 * TOKENS.indexOf(token) + [ITS_ID, "holdfast:one", "holdfast:two"].indexOf(`${rest[2]}`))}`;
+  return [token, ...rest.map((arg) => now[arg] ?? String(arg))];
+}
+
+/** Runs the steps where the twins are, at the times at which the server ran them, plus the seconds that have passed. */
+export async function runTwins(twins: Twins, { steps, keys, times }: Run): Promise<State[]> {
+  let passed = 0;
+  const stored = (key: string) => twins.entries().find((entry) => entry.key === key)?.value;
+
+  async function reply(step: Step): Promise<unknown> {
+    if (step.do === "pass") {
+      passed += step.seconds * 1000;
+      return 0;
+    }
+    const key = keys[step.lock] as string;
+    switch (step.do) {
+      case "set":
+        return twins.set(keyOf(step, key), step.value, { nx: true, px: step.ttl });
+      case "delete": {
+        const gone = keyOf(step, key);
+        const value = stored(gone);
+        // The twins have no DEL; a release of exactly the value that is there does the same.
+        if (value !== undefined) await twins.eval(SCRIPTS.release, [gone, "none"], [value, "0", ""]);
+        return value === undefined ? 0 : 1;
+      }
+      case "eval":
+        return twins
+          .eval(
+            SCRIPTS[step.script],
+            keysOf(step.script, key),
+            argsOf(step, stored(key) ?? "", stored(recordOf(key)) ?? ""),
+          )
+          .catch(() => "error");
+    }
+  }
+
+  const states: State[] = [];
+  for (const [index, step] of steps.entries()) {
+    const now = times[index] as number;
+    twins.setTime(now + passed);
+    const answer = await reply(step);
+    twins.setTime(now + passed);
+    const entries = twins
+      .entries()
+      .map((entry) => (isSet(entry.key) ? { ...entry, value: lineOf(JSON.parse(entry.value), now + passed) } : entry));
+    states.push({ reply: answer, keys: entries });
+  }
+  return states;
+}

@@ -1,0 +1,98 @@
+import { SCRIPTS } from "../../../src/protocol/all.ts";
+import type { RespClient, RespReply } from "../../support/resp.ts";
+import { RespError } from "../../support/resp.ts";
+import type { Step } from "./commands.ts";
+import { allOf, argsOf, isSet, keyOf, keysOf, lineOf, type Member, type Run, recordOf, type State } from "./ports.ts";
+
+/** Time passes by shortening every key's life: a real second costs a real second. */
+const PASS = `
+for _, key in ipairs(KEYS) do
+  local left = redis.call('PTTL', key)
+  if left >= 0 then redis.call('PEXPIRE', key, left - ARGV[1]) end
+  if key:sub(1, 6) == 'queue.' or key:sub(1, 7) == 'shared.' then
+    local waiting = redis.call('ZRANGEBYSCORE', key, '1000000000001', '+inf')
+    for _, who in ipairs(waiting) do redis.call('ZINCRBY', key, -ARGV[1], who) end
+    local released = redis.call('ZRANGEBYSCORE', key, '-inf', '-1000000000001')
+    for _, who in ipairs(released) do redis.call('ZINCRBY', key, ARGV[1], who) end
+  end
+end
+return 0`;
+
+/** Runs the steps on a server; answers at which times, too, for the twins to follow. */
+export async function runOnRedis(
+  client: RespClient,
+  steps: Step[],
+  keys: readonly string[],
+): Promise<Run & { states: State[] }> {
+  const times: number[] = [];
+
+  async function run(step: Step): Promise<State> {
+    const all = allOf(keys);
+    const command = await commandOf(step);
+    const reads = all.flatMap((key) => [
+      isSet(key) ? ["ZRANGE", key, "0", "-1", "WITHSCORES"] : ["GET", key],
+      ["PTTL", key],
+    ]);
+    // One transaction: what is read is what the command left, at the time that the clock is set to.
+    const replies = await client.sendAll([["MULTI"], ["TIME"], command, ...reads, ["EXEC"]]);
+    const [time, reply, ...found] = replies.at(-1) as RespReply[];
+    const [seconds, micros] = (time as Buffer[]).map(String);
+    // The twins' clock counts milliseconds: two commands in one would find no time between them.
+    const now = Math.max((times.at(-1) ?? 0) + 1, Number(seconds) * 1000 + Number(micros) / 1000);
+    times.push(now);
+    const state = all.map((key, index) => {
+      const [value, pttl] = found.slice(2 * index) as [RespReply, number];
+      return { key, value: Array.isArray(value) ? linedUp(value, now) : value, pttl: Number(pttl) };
+    });
+    return {
+      reply: inFull(plain(reply as RespReply), step),
+      keys: state.flatMap(({ key, value, pttl }) => (value === null ? [] : [{ key, value: String(value), pttl }])),
+    };
+  }
+
+  async function commandOf(step: Step): Promise<string[]> {
+    if (step.do === "pass") {
+      const all = allOf(keys);
+      return ["EVAL", PASS, String(all.length), ...all, String(step.seconds * 1000)];
+    }
+    const key = keys[step.lock] as string;
+    switch (step.do) {
+      case "set":
+        return ["SET", keyOf(step, key), step.value, "NX", "PX", String(step.ttl)];
+      case "delete":
+        return ["DEL", keyOf(step, key)];
+      case "eval": {
+        const [current, record] = (await client.sendAll([
+          ["GET", key],
+          ["GET", recordOf(key)],
+        ])) as RespReply[];
+        const args = argsOf(step, String(current ?? ""), String(record ?? ""));
+        const its = keysOf(step.script, key);
+        return ["EVAL", SCRIPTS[step.script], String(its.length), ...its, ...args];
+      }
+    }
+  }
+
+  const states: State[] = [];
+  for (const step of steps) states.push(await run(step));
+  return { steps, keys, times, states };
+}
+
+/** What ZRANGE says, `null` for a key that is not there. */
+function linedUp(reply: RespReply[], now: number): string | null {
+  const texts = reply.map(String);
+  const members = texts.flatMap((member, index): Member[] => (index % 2 ? [] : [[member, Number(texts[index + 1])]]));
+  return members.length ? lineOf(members, now) : null;
+}
+
+/** The line's scripts answer a number where memory says the same in full. */
+function inFull(reply: unknown, step: Step): unknown {
+  if (step.do !== "eval" || typeof reply !== "number") return reply;
+  return reply === 1 ? ["freed", -1, "", "="] : ["granted", step.args[1], String(reply), "="];
+}
+
+function plain(reply: RespReply): unknown {
+  if (reply instanceof RespError) return "error";
+  if (Array.isArray(reply)) return reply.map(plain);
+  return Buffer.isBuffer(reply) ? String(reply) : reply;
+}

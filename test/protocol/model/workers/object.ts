@@ -1,0 +1,53 @@
+import { NamedObject } from "../../../../adapters/durable-object/object.ts";
+import { OPERATIONS } from "../../../../adapters/durable-object/operations.ts";
+import type { LocksNamespace } from "../../../../adapters/durable-object.ts";
+import { type Run, runTwins } from "../ports.ts";
+
+interface State {
+  storage: { kv: { list(): Iterable<[key: string, entry: [value: string, expires: number]]> } };
+}
+
+/** An object that runs all steps of a run at once, each as a request to itself. */
+export class LocksObject extends NamedObject {
+  readonly #state: State;
+
+  constructor(state: unknown) {
+    super(state);
+    this.#state = state as State;
+  }
+
+  async #ask(operation: string | undefined, keys: string[], args: string[]): Promise<unknown> {
+    const request = { method: "POST", body: JSON.stringify([keys, args]) };
+    const response = (await super.fetch(new Request(`http://object/${operation}`, request))) as Response;
+    if (response.status !== 200) throw new Error(await response.text());
+    return response.json();
+  }
+
+  override async fetch(request: Request): Promise<Response> {
+    let now = 0;
+    Date.now = () => Math.floor(now);
+    const states = await runTwins(
+      {
+        set: (key, value, { px }) => this.#ask("set/1", [key], [value, `${px}`]),
+        eval: (script, keys, args) => this.#ask(OPERATIONS.get(script), keys, args),
+        entries: () =>
+          [...this.#state.storage.kv.list()].flatMap(([key, [value, expires]]) =>
+            Date.now() <= expires ? { key, value, pttl: expires - Date.now() } : [],
+          ),
+        setTime(time) {
+          now = time;
+        },
+      },
+      (await request.json()) as Run,
+    );
+    return Response.json(states);
+  }
+}
+
+export default {
+  async fetch(request: Request, env: { LOCKS: LocksNamespace }): Promise<unknown> {
+    const body = await request.text();
+    // Each run has an object of its own.
+    return env.LOCKS.get(env.LOCKS.idFromName(request.url)).fetch("http://object/", { method: "POST", body });
+  },
+};

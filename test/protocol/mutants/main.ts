@@ -1,0 +1,212 @@
+// `npm run mutants`: puts one bug of catalogue.txt after the other into a copy of the source, and runs its killer there.
+//   npm run mutants -- NAME...                  only these
+//   npm run mutants -- --find NAME [FOLDER...]  every test that notices: in the killer's file, or in these folders
+import { spawn } from "node:child_process";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { startCluster, startRedis } from "../../support/redis-server.ts";
+
+interface Mutant {
+  name: string;
+  killer: string;
+  /** The files that the bug changes, with their new text. */
+  changed: Map<string, string>;
+  /** Why it cannot be tried. */
+  stale: string;
+}
+
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+const SIMULATION = "simulation: ";
+/** For how long a killer may run, in milliseconds: with some bugs it waits for ever. */
+const LONGEST = 300_000;
+
+const sources = ["src", "adapters"].flatMap((folder) =>
+  readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
+    .filter((path) => path.endsWith(".ts") && !path.startsWith("conformance"))
+    .map((path) => join(folder, path)),
+);
+
+/** What stands behind this sign in an entry. */
+const behind = (sign: string, entry: string) =>
+  entry
+    .split("\n")
+    .filter((line) => line[0] === sign)
+    .map((line) => line.slice(2))
+    .join("\n");
+
+function read(entry: string): Mutant {
+  const mutant = { name: entry.split(":")[0] as string, killer: behind(">", entry), changed: new Map(), stale: "" };
+  const files = behind("@", entry) ? [behind("@", entry)] : sources;
+  for (const edit of entry.match(/^(- .*\n)+(\+.*\n)*/gm) ?? []) {
+    const text = (file: string): string => mutant.changed.get(file) ?? readFileSync(join(ROOT, file), "utf8");
+    const find = behind("-", edit);
+    const places = files.flatMap((file) => Array<string>(text(file).split(find).length - 1).fill(file));
+    const [file = ""] = places;
+    if (places.length === 1)
+      mutant.changed.set(
+        file,
+        text(file).replace(find, () => behind("+", edit)),
+      );
+    else mutant.stale = `this text is there ${places.length} times, not once: ${find}`;
+  }
+  return mutant;
+}
+
+/** A tree of its own, in which a mutant may do what it likes; what is installed is shared. */
+function copyTree(): string {
+  const dir = mkdtempSync(join(tmpdir(), "holdfast-mutants-"));
+  const filter = (path: string) => !["node_modules", "dist", ".git"].includes(basename(path));
+  for (const part of ["src", "adapters", "test", "docs", "package.json", "tsconfig.json", "vitest.config.ts"])
+    cpSync(join(ROOT, part), join(dir, part), { recursive: true, filter });
+  for (const part of ["node_modules", "test/backends/database/node_modules"])
+    symlinkSync(join(ROOT, part), join(dir, part));
+  // Some bugs make a test wait for ever.
+  const config = `import base from "./vitest.config.ts";
+    export default { ...base, cacheDir: "./.cache", test: { ...base.test, testTimeout: 30_000 } };`;
+  writeFileSync(join(dir, "mutants.config.ts"), config);
+  return dir;
+}
+
+const running = new Set<() => void>();
+
+/** Runs a program in a process group of its own, which ends with it; gives what it printed. */
+function execute(dir: string, args: string[]): Promise<string> {
+  const child = spawn(process.execPath, args, { cwd: dir, env, detached: true });
+  const stop = () => void (child.exitCode ?? child.signalCode ?? (child.pid && process.kill(-child.pid, "SIGKILL")));
+  running.add(stop);
+  const timer = setTimeout(stop, LONGEST);
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (text) => (output += text));
+  return new Promise((resolve) => {
+    child.on("close", () => {
+      clearTimeout(timer);
+      running.delete(stop);
+      resolve(output);
+    });
+  });
+}
+
+/** Runs these killers, or all tests of these folders: what each said when it failed, nothing if it passed. */
+async function run(dir: string, killers: string[], folders?: string[]): Promise<Map<string, string>> {
+  const tests = killers.map((killer) => /^(.+?): (.*)$/.exec(killer) ?? []);
+  const files = folders ?? [...new Set(tests.map(([, file]) => `test/${file}.test.ts`))];
+  // Versions of vitest differ in what stands between a group and a test.
+  const names = tests.map(([, , name = ""]) =>
+    name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll(" > ", "( > | )"),
+  );
+  const chosen = folders ? [] : ["-t", `^(${names.join("|")})$`];
+  const report = join(dir, "report.json");
+  rmSync(report, { force: true });
+  const options = ["--config=mutants.config.ts", "--reporter=json", "--outputFile=report.json"];
+  const output = await execute(dir, ["node_modules/vitest/vitest.mjs", "run", ...options, ...files, ...chosen]);
+  const results = new Map<string, string>();
+  try {
+    for (const { name: path, assertionResults } of JSON.parse(readFileSync(report, "utf8")).testResults)
+      for (const { ancestorTitles, title, status, failureMessages } of assertionResults) {
+        const name = `${path.slice(`${dir}/test/`.length, -".test.ts".length)}: ${[...ancestorTitles, title].join(" > ")}`;
+        if (status === "passed") results.set(name, "");
+        else if (status === "failed") results.set(name, failureMessages.join("\n").split("\n")[0] || "failed");
+      }
+  } catch {
+    console.log(output.slice(-2000));
+  }
+  return results;
+}
+
+/** What notices the bug, and what it said. */
+async function judge(dir: string, { killer, changed }: Mutant): Promise<string[]> {
+  for (const [file, text] of changed) writeFileSync(join(dir, file), text);
+  try {
+    if (killer.startsWith(SIMULATION) && !folders.length) {
+      const output = await execute(dir, ["test/protocol/mutants/worlds.ts", killer.slice(SIMULATION.length)]);
+      return output.match(/^seed \d+ breaks .*/gm) ?? [];
+    }
+    const all = folders.length ? folders : [`test/${killer.split(":")[0]}.test.ts`];
+    const results = await run(dir, [killer], values.find ? all : undefined);
+    return [...results]
+      .filter(([name, why]) => why && (values.find || name === killer))
+      .map((each) => each.join("\n    "));
+  } finally {
+    for (const file of changed.keys()) cpSync(join(ROOT, file), join(dir, file));
+  }
+}
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { find: { type: "boolean" }, report: { type: "string" } },
+});
+const folders = positionals.filter((word) => word.startsWith("test/"));
+const names = positionals.filter((word) => !word.startsWith("test/"));
+const entries = readFileSync(new URL("catalogue.txt", import.meta.url), "utf8").split(/\n(?=\n)/);
+const catalogue = entries
+  .map((entry) => `${entry.trim()}\n`)
+  .filter((entry) => /^[\w-]+: /.test(entry))
+  .map(read);
+const chosen = catalogue.filter(({ name }) => !names.length || names.includes(name));
+const unknown = names.filter((name) => !chosen.some((mutant) => mutant.name === name));
+if (unknown.length) throw new Error(`no mutant is called ${unknown}`);
+
+const [redis, cluster] = await Promise.all([startRedis(), startCluster()]);
+const nodes = cluster.nodes.map(({ host, port }) => `redis://${host}:${port}`);
+// The killers are short tests, which `npm run test:long` would leave out.
+const env = {
+  ...process.env,
+  REDIS_URL: redis.url,
+  REDIS_CLUSTER_URLS: nodes.join(),
+  FORCE_COLOR: "0",
+  HOLDFAST_LONG: "",
+};
+const copies = [copyTree(), copyTree()];
+// So that `exit` handlers run, which end the servers.
+process.on("exit", () => {
+  for (const stop of running) stop();
+  for (const dir of copies) rmSync(dir, { recursive: true, force: true });
+});
+for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
+
+const alive: string[] = [];
+let done = 0;
+function verdict({ name }: Mutant, killed: boolean, why: string): void {
+  const minutes = (performance.now() / 60_000).toFixed(1);
+  console.log(`${++done}/${chosen.length} ${minutes} min  ${killed ? "killed" : "ALIVE "} ${name}`);
+  if (!killed || values.find) console.log(`  ${why}`);
+  if (!killed) alive.push(name);
+}
+
+/** `npm test` runs only the seed that the catalogue names, so it misses a bug that has moved to a later seed. */
+function noteMovedSeed({ name, killer }: Mutant, [first = ""]: string[]): void {
+  const found = /^seed (\d+) /.exec(first)?.[1];
+  if (found && found !== /--seed (\d+)/.exec(killer)?.[1])
+    console.log(`${name}: write --seed ${found} in the catalogue`);
+}
+
+for (const mutant of chosen) if (mutant.stale) verdict(mutant, false, mutant.stale);
+let waiting = chosen.filter(({ stale }) => !stale);
+const killers = waiting.map(({ killer }) => killer).filter((killer) => !killer.startsWith(SIMULATION));
+if (killers.length && !values.find) {
+  // A killer that fails without its mutant, or is not there, proves nothing.
+  const results = await run(copies[0] as string, killers);
+  waiting = waiting.filter((mutant) => {
+    const { killer } = mutant;
+    if (killer.startsWith(SIMULATION) || results.get(killer) === "") return true;
+    verdict(mutant, false, `${killer}: ${results.get(killer) ?? "there is no such test"}, without the bug`);
+    return false;
+  });
+}
+await Promise.all(
+  copies.map(async (dir) => {
+    for (let mutant = waiting.shift(); mutant; mutant = waiting.shift()) {
+      const noticed = await judge(dir, mutant);
+      noteMovedSeed(mutant, noticed);
+      verdict(mutant, noticed.length > 0, noticed.map((line) => `> ${line}`).join("\n  ") || `${mutant.killer} passed`);
+    }
+  }),
+);
+await Promise.all([redis.stop(), cluster.stop()]);
+const counts = { passed: done - alive.length, failed: alive.length, notes: alive.map((name) => `${name} is alive`) };
+if (values.report) writeFileSync(values.report, JSON.stringify(counts));
+console.log(`${counts.passed} killed, ${counts.failed} alive`);
+process.exit(alive.length ? 1 : 0);

@@ -1,0 +1,89 @@
+import { limitOf } from "../../../src/protocol/token.ts";
+import { labelOf } from "./command.ts";
+import { type Company, idOf, type Place } from "./company.ts";
+import type { Execution } from "./network.ts";
+import type { Witness } from "./witness.ts";
+
+/** How long a place lasts after a request, and that of a polling caller at most, in milliseconds. */
+export const PLACE_TTL = 3000;
+const LONGEST_PLACE_TTL = 11_000;
+
+/** A place with so much time left is from before the server's clock was set back, and counts as lapsed. */
+const IMPOSSIBLE = 12_000;
+
+/** Judges what one request did to the line of a name, by the keys before and after it. No fault excuses any of this. */
+export function checkLine(witness: Witness, execution: Execution): void {
+  const { message, companyBefore: before, companyAfter: after, clock, recordBefore = "" } = execution;
+  const due = before.line.filter(({ token, lapses }) => {
+    const left = lapses - Math.floor(clock);
+    return left > 0 && left < IMPOSSIBLE && !recordBefore.includes(idOf(token)) && !before.listed.has(token);
+  });
+  const leaves = /^(line|shared)-release$/.test(message.kind);
+  const waiting = due.filter(({ token }) => !after.places.has(token) && !(leaves && token === message.token));
+  for (const place of waiting) {
+    const now = after.line.find(({ token, address }) => token === place.token && address === place.address);
+    if (now?.since !== place.since || (now.lapses !== place.lapses && place.address !== message.more[2]))
+      witness.fail(12, `${message.kind} of ${labelOf(message.token)} changed the place of ${labelOf(place.token)}`);
+  }
+  for (const token of after.places.keys())
+    if (token[0] !== "." && !before.places.has(token)) checkTurn(witness, execution, token, waiting[0]);
+  if (leaves) checkRelease(witness, execution, waiting[0]);
+  else if (isQueued(execution.reply)) checkPlace(witness, execution);
+}
+
+/** Whether this reply says that the caller has a place. */
+export const isQueued = (reply: unknown): boolean => Array.isArray(reply) && /^(waiting|watch|handed)$/.test(reply[0]);
+
+/** Whether this token could hold the name now. */
+const hasRoom = ({ value, fence, places }: Company, token: string) =>
+  value === undefined || (!!fence && limitOf(token) > Math.max(1, places.size));
+
+/** Invariant 12: a new holder passes no waiter. Invariant 14: the lock is reserved until its place lapses, no longer. */
+function checkTurn(witness: Witness, execution: Execution, token: string, first: Place | undefined): void {
+  const { message, companyBefore: before, companyAfter: after } = execution;
+  const label = labelOf(token);
+  const place = before.line.find((each) => each.token === token);
+  if (after.handed.has(token)) {
+    const longer = Math.floor(after.places.get(token) as number) - (place?.lapses ?? 0);
+    if (longer) witness.fail(14, `the lock is handed to ${label} for ${longer} ms more than its place lasts`);
+    if (witness.tokens.get(idOf(token))?.client.dead) witness.count("line: handed to a waiter that had crashed");
+  }
+  if (!first || (place && before.line.indexOf(place) < before.line.indexOf(first))) return;
+  if (token === message.token) {
+    if (message.kind === "force" || witness.requests.thieves.has(label)) return;
+    // A newcomer that is not `fair` takes a free lock.
+    const [, , , , waited] = message.more;
+    if (before.value === undefined && !waited && !witness.waits.get(label)?.fair) return;
+  }
+  witness.fail(12, `${label} is granted before ${labelOf(first.token)}, which stood in line before it`);
+}
+
+/** Invariant 13: a release hands the lock on in the same step. Invariant 14: a waiter that gives up delays nobody. */
+function checkRelease(witness: Witness, execution: Execution, first: Place | undefined): void {
+  const { message, companyBefore: before, companyAfter: after } = execution;
+  const label = labelOf(message.token);
+  if (first && before.places.has(message.token) && hasRoom(after, first.token))
+    witness.fail(13, `the release of ${label} hands nothing to ${labelOf(first.token)}`);
+  // A place under another address does no harm once Redis knows that its token is spent.
+  const isSpent =
+    after.listed.has(message.token) || execution.server.peek(message.record)?.value.includes(idOf(message.token));
+  if (after.line.some(({ token, address }) => token === message.token && (!isSpent || address === message.more[2])))
+    witness.fail(14, `${label} has left the line, and stands in it`);
+}
+
+/** Invariant 12: a newcomer goes to the end, and a lost place comes back where it was. Invariant 14: places lapse. */
+function checkPlace(witness: Witness, { message, companyBefore, companyAfter, clock }: Execution): void {
+  const [, , address, , waited] = message.more;
+  const label = labelOf(message.token);
+  const isOwn = (place: Place) => place.token === message.token && place.address === address;
+  const place = companyAfter.line.find(isOwn);
+  const life = place ? place.lapses - Math.floor(clock) : 0;
+  if (life < PLACE_TTL || life > (address === idOf(message.token) ? LONGEST_PLACE_TTL : PLACE_TTL))
+    witness.fail(14, `${label} has a place for ${life} ms`);
+  if (!place) return;
+  const old = companyBefore.line.find(isOwn);
+  if (old?.since === place.since) return;
+  if (waited) witness.count("place: restored");
+  if (waited ? place.since !== Math.floor(clock) - Number(waited) : place !== companyAfter.line.at(-1))
+    witness.fail(12, `${label} gets a wrong place in line`);
+}

@@ -1,0 +1,37 @@
+// Writes chosen.txt: few worlds that together reach every fault, branch and failure that coverage.ts lists.
+import { writeFileSync } from "node:fs";
+import { storesOf } from "./batch.ts";
+import { CHOSEN, planOfOptions } from "./chosen.ts";
+import { expectedWith } from "./coverage.ts";
+import { simulate } from "./run.ts";
+
+/** How many worlds are to reach each item, so that a change of the code seldom removes it from all of them. */
+const WORLDS_PER_ITEM = 8;
+const CANDIDATES = [
+  { from: 1, seeds: 1500, stores: [1] },
+  { from: 40_000, seeds: 800, stores: [3, 3, 3, 5] },
+];
+
+Error.stackTraceLimit = 0;
+const chosen: string[] = [];
+for (const { from, seeds, stores } of CANDIDATES) {
+  const items = Object.values(expectedWith(Math.max(...stores))).flat();
+  const reached = new Map(items.map((item) => [item, 0]));
+  for (let seed = from; seed < from + seeds; seed++) {
+    const world = `--stores ${storesOf(seed, stores)} --seed ${seed}`;
+    const { tally, violations } = await simulate(planOfOptions(world));
+    const [broken] = violations;
+    if (broken) fail(`${world} breaks invariant ${broken.invariant}: ${broken.text}`);
+    const wanted = [...reached].filter(([item, worlds]) => worlds < WORLDS_PER_ITEM && tally.has(item));
+    for (const [item, worlds] of wanted) reached.set(item, worlds + 1);
+    if (broken || wanted.length) chosen.push(world);
+  }
+  for (const [item, worlds] of reached) if (!worlds) fail(`no world with --stores ${stores} reaches "${item}"`);
+}
+writeFileSync(CHOSEN, `Written by \`node test/protocol/simulation/choose.ts\`.\n\n${chosen.join("\n")}\n`);
+console.log(`${chosen.length} worlds chosen`);
+
+function fail(message: string): void {
+  console.error(message);
+  process.exitCode = 1;
+}

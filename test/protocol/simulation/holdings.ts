@@ -1,0 +1,72 @@
+import type { Lease } from "../../../src/index.ts";
+import { checkWholeTtl, spentOnTheWay } from "./check-leases.ts";
+import type { Client } from "./client.ts";
+import type { Holding } from "./facts.ts";
+import type { Witness } from "./witness.ts";
+
+/** The names of a lease. */
+export const namesOf = ({ name, names }: Lease): readonly string[] => names ?? [name];
+
+/** What the caller asked for; `renewsFor`: how long it is renewed, milliseconds. */
+interface Terms {
+  ttl: number;
+  minHold: number;
+  fence: boolean;
+  renewsFor?: number;
+}
+
+/** A program has a lease in hands from now on. */
+export function hold(witness: Witness, client: Client, lease: Lease, terms: Terms): Holding {
+  const { ttl, minHold, fence, renewsFor = 0 } = terms;
+  const { world, election, holdings } = witness;
+  const { now } = world.timeline;
+  const token = witness.factsOf(lease.token, client, `lock:${lease.name}`);
+  election?.leased(token, lease);
+  // Who waits in line is granted with one, and shown none where it wants none.
+  const shown = fence && token.fence ? `${lease.fence}` : "";
+  const holding: Holding = {
+    lease,
+    client,
+    token,
+    ttl,
+    fence: token.fences.has(shown) || !fence ? shown : token.fence,
+    suspensions: client.suspensions,
+    began: token.leased || election ? undefined : now,
+    onTheWay: 0,
+    renewsUntil: now + renewsFor * 0.99,
+    ended: undefined,
+    wasHeld: false,
+    wasOver: false,
+  };
+  holdings.add(holding);
+  for (const each of [holding, ...holdOthers(witness, holding)]) {
+    holding.onTheWay = Math.max(holding.onTheWay, spentOnTheWay(each.token, client, world));
+    if (holding.began !== undefined) checkWholeTtl(witness, each);
+    each.token.leased = true;
+    each.token.minHold = Math.max(each.token.minHold, minHold);
+  }
+  const held = [...holdings].filter((each) => each.client === client && !each.ended).length;
+  if (held > 64) witness.count("lease: more than 64 of one client at once");
+  return holding;
+}
+
+/** What holds the other names of a lease. They begin and end with the first: what they do not have themselves is its own. */
+function holdOthers({ tokens, holdings }: Witness, first: Holding): Holding[] {
+  const { lease, token } = first;
+  return namesOf(lease).flatMap((name) => {
+    const lock = `lock:${name}`;
+    const mine = [...tokens.values()]
+      .filter(({ label, lock: its, grantedAt }) => its === lock && label === token.label && grantedAt !== undefined)
+      .at(-1);
+    if (lock === token.lock || !mine) return [];
+    const other: Holding = Object.assign(Object.create(first), { token: mine });
+    holdings.add(other);
+    return [other];
+  });
+}
+
+/** Whether somebody took one of its names: then all are lost. */
+export function isTaken({ holdings }: Witness, { lease, token }: Holding): boolean {
+  if (token.evicted || namesOf(lease).length === 1) return !!token.evicted;
+  return [...holdings].some((each) => each.lease === lease && !!each.token.evicted);
+}

@@ -1,0 +1,20 @@
+// What the simulation and the small worlds know of the scripts: their names here, and the twins that run them in memory.
+import { createHash } from "node:crypto";
+import { MemoryData } from "../../../adapters/memory/data.ts";
+import { PORTS } from "../../../adapters/twins/all.ts";
+import { SCRIPTS, type ScriptName } from "../../../src/protocol/all.ts";
+
+export { MemoryData, type ScriptName };
+
+export type Twin = (data: MemoryData, keys: [string, string, string], args: string[]) => unknown;
+
+const names = new Map<string, ScriptName>();
+for (const [name, script] of Object.entries(SCRIPTS) as [ScriptName, string][]) {
+  names.set(script, name);
+  names.set(createHash("sha1").update(script).digest("hex"), name);
+}
+
+export const TEXTS: readonly string[] = Object.values(SCRIPTS);
+export const twinOf = (name: ScriptName): Twin => PORTS[name];
+/** By its text, or by its hash. */
+export const nameOf = (script: string): ScriptName | undefined => names.get(script);

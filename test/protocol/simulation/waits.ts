@@ -1,0 +1,197 @@
+import { limitOf } from "../../../src/protocol/token.ts";
+import { isQueued, PLACE_TTL } from "./check-queue.ts";
+import type { Client } from "./client.ts";
+import { labelOf } from "./command.ts";
+import { type Company, companyOf, idOf } from "./company.ts";
+import type { Execution, Message } from "./network.ts";
+import type { Server } from "./server.ts";
+import type { Witness } from "./witness.ts";
+
+/** How often a process that hears messages sends a request, and each waiter, at least, in milliseconds. */
+const HEARTBEAT = 1000;
+const RAREST = 5000;
+
+/** After so many milliseconds a polling caller joins the line, if the lock passes from holder to holder. */
+const PATIENCE = 1000;
+
+/** A call that waits for a name. Times are the world's, and `Infinity` stands for "not at all". */
+interface Wait {
+  label: string;
+  client: Client;
+  lock: string;
+  fair: boolean;
+  ttl: number;
+  /** When it began, on its client's monotonic clock. */
+  began: number;
+  /** The token of its last request, and the longest pause after that until its process sends the next. */
+  token: string;
+  pause: number;
+  /** Whether Redis ever gave it a place, and whether a reply has surely told it so. */
+  hasQueued: boolean;
+  knows: boolean;
+  /** When the first reply came that gave this token a place. */
+  queuedAt: number;
+  /** Whether a reply has told this polling caller that it has to join the line. */
+  mustQueue: boolean;
+  /** When its place lapses. */
+  lapses: number;
+  /** Since when it has lost its place. */
+  lostAt: number;
+  /** From when on the lock is free, has room for it, or is handed to it, unless another request comes first. */
+  turnAt: number;
+}
+
+/** Judges the waiters: what they send, and that they send it in time. `check-line.ts` judges the server. */
+export class Waits {
+  readonly #witness: Witness;
+  readonly #all = new Map<string, Wait>();
+  readonly open: Set<Wait> = new Set();
+
+  constructor(witness: Witness) {
+    this.#witness = witness;
+  }
+
+  get #now(): number {
+    return this.#witness.world.timeline.now;
+  }
+
+  get(label: string): Wait | undefined {
+    return this.#all.get(label);
+  }
+
+  begin(label: string, client: Client, lock: string, { fair, ttl }: Pick<Wait, "fair" | "ttl">): Wait {
+    this.end(label);
+    const wait: Wait = {
+      label,
+      client,
+      lock,
+      fair,
+      ttl,
+      began: client.clock.face.monotonic(),
+      token: "",
+      pause: 0,
+      hasQueued: false,
+      knows: false,
+      queuedAt: Infinity,
+      mustQueue: false,
+      lapses: Infinity,
+      lostAt: Infinity,
+      turnAt: Infinity,
+    };
+    this.#all.set(label, wait);
+    this.open.add(wait);
+    return wait;
+  }
+
+  end(label: string): void {
+    const wait = this.get(label);
+    if (wait && this.open.delete(wait)) this.#checkTimes(wait);
+  }
+
+  /** Invariant 12: a request says truly for how long its call has waited. Invariant 15: a caller joins the line. */
+  asks(lock: string, [token = "", , , address, placeTtl, waited]: readonly string[]): void {
+    let wait = this.get(labelOf(token));
+    if (!wait || !this.open.has(wait)) return;
+    const { label, client } = wait;
+    // A call for several names waits for one after another.
+    if (wait.lock !== lock) wait = this.begin(label, client, lock, wait);
+    if (wait.token !== token) wait.queuedAt = Infinity;
+    wait.token = token;
+    if (!placeTtl) {
+      if ((wait.mustQueue || wait.knows) && client.clock.face.monotonic() > client.pollsUntil)
+        this.#witness.fail(15, `${label} polls beside the line`);
+      return;
+    }
+    // The place of a polling caller lasts longer by what its next pause may exceed a heartbeat.
+    const longer = address === idOf(token) ? Number(placeTtl) - PLACE_TTL : 0;
+    wait.pause = Math.min(HEARTBEAT + longer, RAREST);
+    const truly = client.clock.face.monotonic() - wait.began;
+    if (waited ? !wait.hasQueued || Math.abs(Number(waited) - truly) > 1 : wait.knows)
+      this.#witness.fail(12, `${label} says that it has waited "${waited}" ms, after ${truly.toFixed(0)} ms`);
+  }
+
+  replied({ token, lock, kind, askedAt, client }: Message, reply: unknown): void {
+    const wait = this.get(labelOf(token));
+    if (wait?.lock !== lock || !Array.isArray(reply)) return;
+    if (token === wait.token && isQueued(reply)) wait.queuedAt = Math.min(wait.queuedAt, this.#now);
+    if (this.#settled(wait) > askedAt) return;
+    wait.knows ||= isQueued(reply);
+    const starves = reply[0] === (kind === "shared-acquire" ? "busy" : "relayed");
+    const waited = client.clock.face.monotonic() - wait.began;
+    if (starves && !this.#witness.requests.thieves.has(wait.label))
+      wait.mustQueue ||= waited > PATIENCE + this.#slack(client);
+  }
+
+  executed({ message, server, reply, companyAfter }: Execution): void {
+    const wait = this.get(labelOf(message.token));
+    if (wait && isQueued(reply)) wait.hasQueued = true;
+    for (const each of this.open) if (each.lock === message.lock) this.#look(each, server, companyAfter);
+  }
+
+  /** A mishap may have changed keys of this server, or its clock. */
+  changed(server: Server): void {
+    for (const wait of this.open) this.#look(wait, server, companyOf(server, wait.lock));
+  }
+
+  /** Judges the time since the last look, and notes what the keys promise this waiter from now on. */
+  #look(wait: Wait, server: Server, company: Company): void {
+    if (!wait.hasQueued) return;
+    this.#checkTimes(wait);
+    const now = this.#now;
+    const clock = server.clock();
+    const at = (moment: number) => now + (moment - clock) / server.rate;
+    const place = company.line.find(({ token, lapses }) => token === wait.token && lapses > clock);
+    if (wait.lapses <= now) this.#witness.count("place: lapsed");
+    wait.lapses = place ? at(place.lapses) : Infinity;
+    wait.lostAt = place || company.places.has(wait.token) ? Infinity : Math.min(wait.lostAt, now);
+    const isHanded = company.handed.has(wait.token) && !this.#isOverlooked(wait, company);
+    const turnAt = isHanded ? now : place ? at(opensAt(company, wait.token)) : Infinity;
+    wait.turnAt = turnAt > now ? turnAt : Math.min(wait.turnAt, now);
+  }
+
+  /** Whether it was let in beside other holders, while its process takes another waiter for its first. */
+  #isOverlooked({ client, lock, queuedAt }: Wait, { fence, places }: Company): boolean {
+    if (!fence || !client.plan.shares || !client.plan.listens) return false;
+    return [...this.open].some(
+      (other) =>
+        other.client === client && other.lock === lock && other.queuedAt < queuedAt && !places.has(other.token),
+    );
+  }
+
+  #checkTimes(wait: Wait): void {
+    const { label, client, pause, lapses, lostAt, turnAt } = wait;
+    const witness = this.#witness;
+    const now = this.#now;
+    const settled = this.#settled(wait);
+    const exceeds = (from: number, to: number, ms: number) =>
+      to - Math.max(from, settled) > ms / client.plan.clock.rate + this.#slack(client);
+    if (exceeds(turnAt, now, pause))
+      witness.failIfKept(13, `the lock waits for ${label} for ${(now - turnAt).toFixed(0)} ms`);
+    if (lapses <= now && exceeds(0, lapses, pause)) witness.failIfKept(13, `the place of ${label} lapses, which lives`);
+    if (exceeds(lostAt, now, RAREST)) witness.fail(15, `${label} has had no place for ${(now - lostAt).toFixed(0)} ms`);
+  }
+
+  /** Trips, timers, and what they are late. A script that the server has forgotten costs one more. */
+  #slack({ clock }: Client): number {
+    return 8 * this.#witness.world.plan.trip + 4 * clock.lateness + 25;
+  }
+
+  /** From when on no fault has kept this waiter from sending its requests and getting the replies. */
+  #settled({ client, ttl }: Wait): number {
+    const { clock, plan } = client;
+    // A timeout that is shorter than a request lets no reply through.
+    const timeout = Math.min(plan.commandTimeout, ttl) / plan.clock.rate;
+    const isHasty = timeout < 4 * this.#witness.world.plan.trip + clock.lateness + 2;
+    if (client.dead || clock.paused || isHasty) return Infinity;
+    const awake = clock.pausedUntil + plan.commandTimeout + plan.retry.max + this.#slack(client);
+    return Math.max(client.unsettledUntil, clock.pausedUntil > 0 ? awake : 0);
+  }
+}
+
+/** When the lock expires, or has room for this waiter while no other is before it, on the server's clock. */
+function opensAt({ expires, fence, places, line }: Company, token: string): number {
+  if (!fence || limitOf(token) === 1) return expires;
+  const room = [...places.values()].sort((one, other) => other - one)[limitOf(token) - 1] ?? 0;
+  const rank = line.findIndex((place) => place.token === token);
+  return Math.min(expires, Math.max(room, ...line.slice(0, rank).map(({ lapses }) => lapses)));
+}

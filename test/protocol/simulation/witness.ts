@@ -1,0 +1,139 @@
+import type { LockEvent } from "../../../src/index.ts";
+import { checkBeliefs } from "./check-beliefs.ts";
+import { checkExecution } from "./check-execution.ts";
+import { checkLost } from "./check-leases.ts";
+import { checkLine } from "./check-queue.ts";
+import { Companies } from "./check-sharing.ts";
+import type { Client } from "./client.ts";
+import { Election } from "./election.ts";
+import type { Holding, TokenFacts } from "./facts.ts";
+import { newToken } from "./facts.ts";
+import type { Violation } from "./invariants.ts";
+import type { Execution, Message } from "./network.ts";
+import { Requests } from "./requests.ts";
+import { Waits } from "./waits.ts";
+import type { World } from "./world.ts";
+
+/** Sees every event of a world, hands it to the checks, and notes the invariants that they find broken. */
+export class Witness {
+  readonly world: World;
+  readonly violations: Violation[] = [];
+  readonly tally: Map<string, number> = new Map();
+  readonly holdings: Set<Holding> = new Set();
+  readonly tokens: Map<string, TokenFacts> = new Map();
+  /** The last fence of each name, and how many entries its record was given. */
+  readonly fences: Map<string, number> = new Map();
+  readonly entries: Map<string, number> = new Map();
+  /** The token of each fence of a name, and names of which two tokens got the same fence, after a loss of data. */
+  readonly minted: Map<string, string> = new Map();
+  readonly givenTwice: Set<string> = new Set();
+  /** Labels of calls to which Redis replied that another token holds the lock. */
+  readonly busy: Set<string> = new Set();
+  /** Labels of calls that want no fence: a grant by a plain command is not recorded. */
+  readonly unfenced: Set<string> = new Set();
+  readonly requests: Requests = new Requests(this);
+
+  /** Judges what several servers do. */
+  readonly election: Election | undefined;
+
+  /** Judges the callers that wait. */
+  readonly waits: Waits = new Waits(this);
+
+  /** Judges names that several may hold. */
+  readonly companies: Companies | undefined;
+
+  constructor(world: World) {
+    this.world = world;
+    this.election = world.plan.servers.length > 1 ? new Election(this) : undefined;
+    this.companies = world.plan.sharing ? new Companies(this) : undefined;
+  }
+
+  count(what: string): void {
+    this.tally.set(what, (this.tally.get(what) ?? 0) + 1);
+  }
+
+  fail(invariant: number, text: string): void {
+    const at = Math.round(this.world.timeline.now * 100) / 100;
+    this.violations.push({ invariant, at, text });
+    this.world.history.add(() => `!!! invariant ${invariant}: ${text}`);
+  }
+
+  /** For invariants that hold only in worlds that keep the assumptions of the guarantees. */
+  failIfKept(invariant: number, text: string): void {
+    if (this.world.plan.regime === "kept") this.fail(invariant, text);
+  }
+
+  factsOf(token: string, client: Client, lock: string): TokenFacts {
+    const id = token.slice(0, 23);
+    let facts = this.tokens.get(id);
+    if (!facts) {
+      facts = newToken(token, client, lock);
+      this.tokens.set(id, facts);
+    }
+    return facts;
+  }
+
+  sent(message: Message): void {
+    if (!/^t[\w-]{22}/.test(message.token)) return;
+    const facts = this.factsOf(message.token, message.client, message.lock);
+    this.election?.crowd.sent(message, facts);
+    if (message.kind === "quorum-release") this.election?.given(message, facts);
+    // The request to one of several servers may come late, after the others replied that the name is free.
+    if (message.kind === "force" && this.election) facts.byForce = true;
+    if (["release", "delete-if", "quorum-release", "line-release", "shared-release"].includes(message.kind))
+      facts.releaseSent = true;
+  }
+
+  executed(execution: Execution): void {
+    if (this.election) {
+      this.election.executed(execution);
+      return;
+    }
+    if (this.companies) this.companies.executed(execution);
+    else checkExecution(this, execution);
+    checkLine(this, execution);
+    this.waits.executed(execution);
+  }
+
+  /** A client that forced a lock and then found the name free has nothing to release. */
+  foundFree(client: Client, lock: string): void {
+    for (const facts of this.tokens.values())
+      if (facts.byForce && facts.client === client && facts.lock === lock) facts.foundFree = true;
+  }
+
+  /** Another client or an operator took the key from this value's token. Its holder learns of it later. */
+  evict(value: string, how: string): void {
+    const facts = this.tokens.get(value.replace(/^[.?]/, "").slice(0, 23));
+    if (facts) facts.evicted ??= how;
+  }
+
+  heard(client: Client, { type, owner, reason, during }: LockEvent): void {
+    this.count(`event: ${type}${during ? ` during ${during}` : ""}`);
+    this.world.history.add(() => `c${client.id} hears ${type} ${owner} ${reason ?? during ?? ""}`);
+    if (type !== "lost") return;
+    this.count(`lost: ${reason}`);
+    for (const holding of this.holdings) {
+      if (holding.client !== client || holding.token.label !== owner) continue;
+      checkLost(this, holding, `${reason}`);
+      holding.ended ??= "lost";
+    }
+  }
+
+  /** Reads `held` as a program does. */
+  look(holding: Holding): boolean {
+    const { lease, token } = holding;
+    const { held } = lease;
+    if (held && holding.wasOver) this.fail(6, `${token.label} is held again after it was over`);
+    holding.wasHeld ||= held;
+    holding.wasOver ||= holding.wasHeld && !held;
+    if (held && holding.fence && `${lease.fence}` !== holding.fence) {
+      this.fail(3, `${token.label} shows another fence than it was granted`);
+    }
+    return held;
+  }
+
+  beliefs(): void {
+    checkBeliefs(this);
+    this.companies?.beliefs();
+  }
+}

@@ -1,0 +1,125 @@
+// node test/protocol/soak/main.ts SECONDS: a hundred callers over three clients, whose connections break now and then. Whatever this
+// process or Redis uses more and more of is a leak.
+import { setTimeout as sleep } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { createLocks, isLockError, type Locks } from "../../../src/index.ts";
+import { CLIENTS, REST } from "../../support/clients.ts";
+import { seededRandom } from "../../support/random.ts";
+import { until } from "../../support/redis-process.ts";
+import { startRedis } from "../../support/redis-server.ts";
+import { type RespClient, respClient } from "../../support/resp.ts";
+import { type RestServer, startRestServer } from "../../support/rest-server.ts";
+import { tcpClient } from "../../support/tcp-clients.ts";
+import { startTcpProxy } from "../../support/tcp-proxy.ts";
+
+const WAITERS = 100;
+const LOCKS = 12;
+
+/** What is allowed to grow by noise: a share of what it was, and a fixed part. */
+const NOISE = {
+  "heap after collection": { share: 0.05, fixed: 1e6 },
+  "timers and sockets": { share: 0.1, fixed: WAITERS / 10 },
+  "keys in Redis": { share: 0, fixed: LOCKS },
+};
+
+const median = (values: number[]): number => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
+
+/** Every way in which a wait or a holding can end. */
+async function once(locks: Locks, random: () => number): Promise<void> {
+  const name = `soak ${Math.floor(random() * LOCKS)}`;
+  const dice = random();
+  const hold = () => sleep(random() * 10);
+  if (dice < 0.1) {
+    await using _lease = await locks.acquire(name, { signal: AbortSignal.timeout(Math.ceil(random() * 2000)) });
+    await hold();
+  } else if (dice < 0.2) {
+    const lease = await locks.acquire(name, { wait: 1000, renew: true });
+    lease.signal.addEventListener("abort", () => {});
+    await hold();
+    await lease.release();
+  } else {
+    await locks.request(name, hold);
+  }
+}
+
+async function use(redis: RespClient, rest: RestServer): Promise<Record<keyof typeof NOISE, number>> {
+  // The server remembers its requests for other tests.
+  rest.requests.length = 0;
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc")();
+  return {
+    "heap after collection": process.memoryUsage().heapUsed,
+    "timers and sockets": process.getActiveResourcesInfo().length,
+    "keys in Redis": Number(await redis.send("DBSIZE")),
+  };
+}
+
+/** The keys of locks, which must not outlive their callers. */
+async function locksLeft(redis: RespClient): Promise<string[]> {
+  return ((await redis.send("KEYS", "*")) as Buffer[]).map(String).filter((key) => key.startsWith("lock:"));
+}
+
+/** Returns whether nothing grew, and nothing else went wrong. */
+async function soak(seconds: number): Promise<boolean> {
+  const random = seededRandom(1);
+  const server = await startRedis();
+  const redis = respClient(server.url);
+  const rest = await startRestServer({ redisUrl: server.url });
+  const proxies = [await startTcpProxy(server.port), await startTcpProxy(server.port)] as const;
+  const clients = [
+    await CLIENTS["ioredis 6"](proxies[0].url),
+    await tcpClient("node-redis", proxies[1].url),
+    { transport: await REST.REST(rest), close() {} },
+  ];
+  const options = { ttl: "5s", wait: "15s", commandTimeout: "1s" } as const;
+  const all = clients.map(({ transport }) => createLocks(transport, options));
+  const now = () => performance.now();
+  const end = now() + seconds * 1000;
+  const faults: string[] = [];
+  let served = 0;
+
+  async function wait(locks: Locks): Promise<void> {
+    while (now() < end) {
+      await once(locks, random).then(
+        () => served++,
+        (error: Error) => {
+          if (!isLockError(error) && error.name !== "TimeoutError") faults.push(String(error.stack));
+        },
+      );
+      await sleep(random() * 50);
+    }
+  }
+
+  const waits = Array.from({ length: WAITERS }, (_, index) => wait(all[index % all.length] as Locks));
+  const samples: Awaited<ReturnType<typeof use>>[] = [];
+  while (now() < end) {
+    // Clean-ups, new connections and scripts that were forgotten are part of what goes on.
+    if (random() < 0.3) await redis.send("SCRIPT", "FLUSH");
+    else proxies[random() < 0.5 ? 0 : 1].cut();
+    await sleep(Math.max(500, (seconds * 1000) / 120));
+    samples.push(await use(redis, rest));
+  }
+  await Promise.all(waits);
+  for (const locks of all) await locks.close();
+  // What was given up while a connection was away is there until its ttl is over.
+  const clean = async () => (await locksLeft(redis)).length === 0;
+  await until(clean, "keys were left", 20_000).catch((error) => faults.push(error.message));
+  for (const { close } of clients) close();
+  redis.close();
+  await Promise.all([rest.close(), ...proxies.map((proxy) => proxy.close())]);
+  await server.stop();
+
+  for (const [what, { share, fixed }] of Object.entries(NOISE)) {
+    // After a warm-up medians of two halves are compared, so that no single peak decides.
+    const values = samples.map((sample) => sample[what as keyof typeof NOISE]).slice(samples.length / 4);
+    const [before, after] = [median(values.slice(0, values.length / 2)), median(values.slice(values.length / 2))];
+    const grew = after > before * (1 + share) + fixed;
+    if (grew) faults.push(`${what} grew`);
+    console.log(`${grew ? "FAIL" : "ok  "} ${what}: ${before}, then ${after}`);
+  }
+  console.log([...faults, `${served} served, ${samples.length} samples, ${faults.length} faults`].join("\n"));
+  return faults.length === 0;
+}
+
+process.exitCode = (await soak(Number(process.argv[2] ?? 120))) ? 0 : 1;
