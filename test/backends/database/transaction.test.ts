@@ -268,7 +268,7 @@ test("tx has the type of the client's own transaction", () => {
 });
 
 test("a cut connection neither ends the process nor lets a later statement run unguarded", async () => {
-  const child = fileURLToPath(new URL("cut-child.ts", import.meta.url));
+  const child = fileURLToPath(new URL("dropped-connection-child.ts", import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [child, server.url], { timeout: 100_000 });
   const expected = "call rejected, statement rejected, 0 written, next call resolved";
   expect(stdout.trim().split("\n")).toEqual(
