@@ -45,11 +45,11 @@ export interface CommandOptions {
  */
 export function command(send: Send, options: CommandOptions = {}): Transport {
   if (typeof send !== "function")
-    throw new TypeError("command() takes a function that sends a command: (args) => reply.");
+    throw new TypeError("command() expects a function that sends a command: (args) => reply.");
   const transport = scripted(async (args) => {
     try {
       const reply = await send(args);
-      if (reply === undefined) throw new Error("not an answer: undefined");
+      if (reply === undefined) throw new Error("unexpected response: undefined");
       return reply;
     } catch (error) {
       const { message } = Object(error);
@@ -66,7 +66,7 @@ export function command(send: Send, options: CommandOptions = {}): Transport {
 const WRONG_CALL =
   /is not (a function|iterable|an object)|Cannot read propert|must be (an array|of type)|Expected this to be|unknown command .\w+,|wrong number of arguments|: undefined$/;
 const CHECK_SEND =
-  "Check the function that command() got: it takes one list and returns the reply, as in ([name, ...args]) => client.send(name, args)";
+  "Check the function passed to command(): it must take one array and return the reply, as in ([name, ...args]) => client.send(name, args)";
 
 /** The codes that begin Redis' errors, by the names that Valkey GLIDE has for them. */
 const CODES: Record<string, string> = {

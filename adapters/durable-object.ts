@@ -78,7 +78,7 @@ const INTERVAL = 30_000;
  */
 export function durableObject(binding: LocksNamespace, { locationHint }: DurableObjectOptions = {}): Transport {
   if (typeof binding?.idFromName !== "function")
-    throw new TypeError(`durableObject(): the Worker has no such binding. ${SETUP}`);
+    throw new TypeError(`durableObject(): the Durable Object binding is missing. ${SETUP}`);
 
   async function send(key: string, path: string, init: object): Promise<LocksResponse> {
     const object = binding.get(binding.idFromName(key), locationHint ? { locationHint } : undefined);
@@ -114,10 +114,10 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
     async eval(script, keys, args) {
       const operation = OPERATIONS.get(script);
       if (operation) return (operation.endsWith("/2") ? callEitherVersion : call)(operation, keys, args);
-      if (keys.length) throw refused("ERR an object runs holdfast's own scripts only");
+      if (keys.length) throw refused("ERR a Durable Object can only run holdfast's own scripts");
       throw refused(
-        "each name has an object of its own, and none knows all names",
-        "Keep a list of your names yourself",
+        "each lock has its own Durable Object, so locks cannot be listed",
+        "Keep track of your lock names yourself",
       );
     },
     wakeups: {

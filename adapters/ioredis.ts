@@ -78,7 +78,7 @@ export function ioredis(client: IoredisClient | IoredisCluster, index: number): 
 export function ioredis(client: IoredisClient | IoredisCluster, options: IoredisOptions | number = {}): Transport {
   const { wakeups = true } = options as IoredisOptions;
   if (typeof client?.call !== "function")
-    throw new TypeError(`ioredis() takes an ioredis Redis or Cluster. ${NO_MOCK}`);
+    throw new TypeError(`ioredis() expects an ioredis Redis or Cluster client. ${NO_MOCK}`);
   if (client.options?.keyPrefix) throw new TypeError(`ioredis(): ${NO_PREFIX}`);
   const transport: Transport = { ...withDeleteIf(over(client)), sharesProcess: true };
   if ("nodes" in client) transport.nodes = () => primaries(client.nodes("master").map(over));
@@ -131,7 +131,7 @@ async function callAlone(cluster: IoredisCluster, command: [string]): Promise<un
   const pipeline = cluster.pipeline();
   pipeline.call(...command);
   const answers = await pipeline.exec();
-  const [error, reply] = answers?.[0] ?? [new Error("the cluster did not answer")];
+  const [error, reply] = answers?.[0] ?? [new Error("the cluster did not respond")];
   if (error) throw error;
   return reply;
 }
@@ -171,7 +171,7 @@ function subscriber(client: IoredisClient | IoredisCluster, { message, ended }: 
   // A message reaches every node of a cluster: choose one at random.
   const nodes = "nodes" in client ? client.nodes("master") : [client];
   const node = nodes[Math.floor(Math.random() * nodes.length)] as { duplicate(options: object): Duplicate } | undefined;
-  if (!node) throw new Error("the cluster has no node yet");
+  if (!node) throw new Error("the cluster client has not discovered any nodes yet");
   const connection = node.duplicate(OPTIONS);
   // The socket exists a moment after `connect()`. Behind a proxy or Sentinel ioredis makes another one.
   const unreference = () => connection.stream?.unref?.();

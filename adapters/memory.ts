@@ -51,7 +51,8 @@ export interface MemoryTransport extends Transport {
 export function memory({ clock }: MemoryOptions = {}): MemoryTransport {
   const data = new MemoryData(() => (clock ?? Date).now());
   return {
-    advice: "memory() answers at once, so time has jumped: move fake timers by their functions that end in Async",
+    advice:
+      "memory() responds immediately, so the clock must have jumped. Advance fake timers with their Async functions",
     async set(key, value, { px }) {
       if (data.get(key) !== undefined) return null;
       data.set(key, value, px);
@@ -59,7 +60,7 @@ export function memory({ clock }: MemoryOptions = {}): MemoryTransport {
     },
     async eval(script, keys, args) {
       const twin = portOf(script);
-      if (!twin) throw new Error("ERR memory() runs holdfast's own scripts only");
+      if (!twin) throw new Error("ERR memory() can only run holdfast's own scripts");
       return twin(data, keys as [string, string], args);
     },
     wakeups: { listen: async (channel, onMessage) => data.listen(channel, onMessage) },

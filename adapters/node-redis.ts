@@ -83,20 +83,20 @@ export function nodeRedis(
 /** Refuses a client over which every lock would fail. */
 function assertUsable(client: object): void {
   const { sendCommand, isOpen, multi, options, then, _keyPrefix, _mgr } = Object(client);
-  if (then) throw new TypeError("nodeRedis() takes a client, and got a promise of one. Write await before connect().");
+  if (then) throw new TypeError("nodeRedis() expects a client but got a promise. Add await before connect().");
   if (typeof sendCommand !== "function" || "call" in client) {
-    throw new TypeError(`nodeRedis() takes a client, pool, cluster or sentinel of the package redis. ${NO_MOCK}`);
+    throw new TypeError(`nodeRedis() expects a client, pool, cluster or sentinel from the redis package. ${NO_MOCK}`);
   }
   // Clients that return promises have `isOpen`.
   if (options?.legacyMode || (multi && isOpen === undefined)) {
     throw new TypeError(
-      "nodeRedis(): this client answers by callbacks. Use createClient() of redis 4 or later, without legacyMode or legacy().",
+      "nodeRedis(): this client uses callbacks. Use createClient() from redis 4 or later, without legacyMode or legacy().",
     );
   }
   // `createMultiDbClient()` and similar clients have this member.
   if (_mgr) {
     throw new TypeError(
-      "nodeRedis(): this client moves between servers that know nothing of each other's locks, so two callers could hold one. Use a client of one server, or quorum() over a client for each.",
+      "nodeRedis(): this client fails over between independent servers, so two callers could hold the same lock. Use a client for a single server, or quorum() with one client per server.",
     );
   }
   if (_keyPrefix) throw new TypeError(`nodeRedis(): ${NO_PREFIX}`);

@@ -56,7 +56,7 @@ export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOpt
     });
     if (response.status !== 200) throw new Error(`HTTP ${response.status}: ${(await response.text()).slice(0, 200)}`);
     const reader = response.body?.getReader();
-    if (!reader) throw new Error("the response of this fetch has no stream");
+    if (!reader) throw new Error("this fetch implementation does not stream responses");
     const decoder = new TextDecoder();
     const feed = eventData(onData);
     try {
@@ -90,9 +90,9 @@ export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOpt
           failures = 0;
           known();
         });
-        if (!answered) throw new Error("the server closed the stream at once");
+        if (!answered) throw new Error("the server closed the stream immediately");
       } catch (error) {
-        throw controller.signal.aborted && !answered ? new Error(`no answer within ${timeout} ms`) : error;
+        throw controller.signal.aborted && !answered ? new Error(`no response within ${timeout} ms`) : error;
       } finally {
         clearTimeout(limit);
         controller.abort();

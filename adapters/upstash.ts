@@ -71,18 +71,21 @@ export const upstash: Upstash = /* @__PURE__ */ Object.assign(
     if (typeof client?.eval === "function" && typeof client.set === "function") {
       // A raw client has these methods with other arguments: node-redis ignores `nx`, and would grant to every caller.
       if (RAW.some((method) => method in client))
-        throw new TypeError("upstash(): this is not a client of @upstash/redis.");
+        throw new TypeError("upstash() expects { url, token } or an @upstash/redis client.");
       return keyLocking(client as UpstashClient);
     }
     return overRest(options as UpstashOptions);
   },
   {
     fromEnv: (env: object): Transport => {
-      if (!env) throw new TypeError("upstash.fromEnv(): pass a Worker's env, or the environment of Node's process.");
+      if (!env)
+        throw new TypeError(
+          "upstash.fromEnv(): pass a Worker's env or the environment variables of the Node.js process.",
+        );
       const variables = env as Record<string, string | undefined>;
       const [url, token] = VARIABLES.map(([name, other]) => {
         const value = variables[name] || variables[other];
-        if (!value) throw new TypeError(`upstash.fromEnv(): neither ${name} nor ${other} is in the environment.`);
+        if (!value) throw new TypeError(`upstash.fromEnv(): neither ${name} nor ${other} is set.`);
         return value;
       }) as [string, string];
       return upstash({ url, token });

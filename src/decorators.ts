@@ -104,19 +104,19 @@ export function locked<Self, Args extends unknown[] = []>(
 ): LockedDecorator<Self, Args> {
   const { name, locks, ...rest } = options;
   if (typeof locks !== "function" && !Object(locks).request)
-    throw new LockOptionsError("@locked takes locks, or a function from the object to its locks.");
+    throw new LockOptionsError("@locked needs locks, or a function that returns the locks for an instance.");
   // Refuses wrong options now, and not at the first call.
   if (typeof locks !== "function")
     (locks as Partial<Locks>).wrap?.(() => {}, { name: typeof name === "function" ? () => "" : name, ...rest });
 
   function under(method: unknown): (this: Self, ...args: Args) => Promise<unknown> {
-    if (typeof method !== "function") throw new LockOptionsError("@locked works on methods only.");
+    if (typeof method !== "function") throw new LockOptionsError("@locked can only decorate methods.");
     return like(method, async function (this: Self, ...args: Args): Promise<unknown> {
       const through = typeof locks === "function" ? locks(this) : locks;
       const called = typeof name === "function" ? name.apply(this, args) : name;
       return through.request(called, rest, (lease) => {
         if (rest.ifAvailable && lease === undefined)
-          throw new LockOptionsError("With ifAvailable these locks must call back with the lease, or with null.");
+          throw new LockOptionsError('With "ifAvailable", these locks must pass the lease or null to the callback.');
         return lease === null ? undefined : method.apply(this, args);
       });
     });

@@ -7,7 +7,7 @@ import { LockOptionsError } from "./api/errors.ts";
 import type { Duration } from "./api/options.ts";
 import type { Transport } from "./api/transport.ts";
 import type { Context } from "./core/context.ts";
-import { readDuration, readObject, rejectOption } from "./core/settings.ts";
+import { readDuration, readObject, rejectOption, rejectValue } from "./core/settings.ts";
 import { OpenQuorum } from "./quorum/open-quorum.ts";
 import { createQuorumStore } from "./quorum/quorum-store.ts";
 import { Server } from "./quorum/server.ts";
@@ -73,16 +73,19 @@ export interface Quorum {
  * ```
  */
 export function quorum(stores: readonly Transport[], options?: QuorumOptions): Quorum {
-  if (!Array.isArray(stores) || !stores.length) rejectOption("The list of stores", stores, "one transport or more");
+  if (!Array.isArray(stores) || !stores.length)
+    rejectValue("The first argument of quorum()", stores, "a non-empty array of adapters");
   const transports: readonly Transport[] = stores.map(assertTransport);
   const size = transports.length;
   if (new Set(transports).size < size)
-    throw new LockOptionsError("A store is in the list twice: it would have two votes.");
+    throw new LockOptionsError(
+      "The same adapter was passed to quorum() twice, so it would have two votes. Remove the duplicate.",
+    );
   const all: QuorumOptions = readObject(options ?? {}, "options", ["quorum", "timeout", "maxTtl"]);
   const least = Math.floor(size / 2) + 1;
   const { quorum: majority = least } = all;
   if (!Number.isInteger(majority) || majority < least || majority > size)
-    rejectOption("quorum", majority, `a whole number from ${least}, the majority of ${size}, to ${size}`);
+    rejectOption("quorum", majority, `an integer from ${least} (the majority) to ${size}`);
   const timeout = all.timeout === undefined ? undefined : readDuration("timeout", all.timeout, 1, Infinity);
   const maxTtl = all.maxTtl === undefined ? undefined : readDuration("maxTtl", all.maxTtl, 0, Infinity);
   return {

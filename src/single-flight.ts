@@ -99,7 +99,7 @@ function begin<Value, Result>(
   const inside = Object(locks) as Partial<Inside>;
   if (!inside[INSIDE])
     throw new LockOptionsError(
-      "singleFlight() takes locks made by createLocks of the same copy of holdfast. Use one version, and load both by import, or both by require.",
+      "singleFlight() needs locks that were created by the same copy of holdfast. Install a single version, and load it only with import or only with require.",
     );
   if (typeof compute !== "function") rejectOption("compute", compute, "a function");
   const own = readFlight(options);
@@ -107,7 +107,7 @@ function begin<Value, Result>(
   const settings = settingsFor({ ...options, fence: true }, true, FLIGHT_OPTIONS);
   if (settings.limit > 1 || settings.steal)
     throw new LockOptionsError(
-      "singleFlight takes no limit, mode or steal: one caller computes, and all get the result.",
+      'singleFlight does not support "limit", "mode" or "steal", because one caller computes the result for all.',
     );
   const call = new Call(context, keysFor(name), settings, own);
   const result = watch ? watch(name, compute, (watched) => call.run(watched)) : call.run(compute);

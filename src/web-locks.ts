@@ -102,7 +102,7 @@ function readArguments(args: unknown[]): LockRequest {
   const name = `${args[0]}`;
   const options = args.length > 2 ? args[1] : undefined;
   if (options !== undefined && options !== null && !isObject(options))
-    throw new TypeError("The options are not an object.");
+    throw new TypeError("The options must be an object.");
   const { ifAvailable, mode = "exclusive", signal, steal } = Object(options) as Record<string, unknown>;
   const callback = args[args.length > 2 ? 2 : 1];
   const request = {
@@ -114,16 +114,16 @@ function readArguments(args: unknown[]): LockRequest {
     callback,
   } as LockRequest;
   if (request.mode !== "exclusive" && request.mode !== "shared")
-    throw new TypeError(`The mode is ${JSON.stringify(request.mode)}: expected "exclusive" or "shared".`);
+    throw new TypeError(`"mode" must be "exclusive" or "shared", but got ${JSON.stringify(request.mode)}.`);
   if (signal !== undefined && typeof Object(signal).aborted !== "boolean")
-    throw new TypeError("The signal is not an AbortSignal.");
-  if (typeof callback !== "function") throw new TypeError("The callback is not a function.");
+    throw new TypeError('"signal" must be an AbortSignal.');
+  if (typeof callback !== "function") throw new TypeError("The callback must be a function.");
 
   if (name.startsWith("-")) throw notSupported('Names that begin with "-" are reserved.');
-  if (request.steal && request.ifAvailable) throw notSupported("steal and ifAvailable exclude each other.");
+  if (request.steal && request.ifAvailable) throw notSupported('"steal" and "ifAvailable" cannot be used together.');
   if (request.steal && request.mode === "shared") throw notSupported("Only an exclusive lock can be stolen.");
   if (signal && (request.steal || request.ifAvailable))
-    throw notSupported("signal works neither with steal nor with ifAvailable: these do not wait.");
+    throw notSupported('"signal" cannot be used with "steal" or "ifAvailable", because they do not wait.');
   if (request.signal?.aborted) throw request.signal.reason;
   return request;
 }
@@ -258,6 +258,6 @@ class Manager implements LockManager {
  */
 export function lockManager(locks: Locks, options?: { clientId?: string | undefined }): LockManager {
   if (typeof Object(locks).request !== "function")
-    throw new LockOptionsError("lockManager() takes the locks that createLocks returns.");
+    throw new LockOptionsError("lockManager() expects the object that createLocks returns.");
   return new Manager(locks, options?.clientId);
 }

@@ -29,7 +29,7 @@ export function clientOf(given: object): Client {
   if (has("query", "unsafe", "transaction")) return postgres.neonHttp(client);
   if (has("query", "execProtocol")) return postgres.pglite(client);
   if (has("query")) return postgres.generic(client);
-  throw new TypeError(`database() takes a PostgreSQL or SQLite client, not its address. ${OWN_CLIENT}.`);
+  throw new TypeError(`database() expects a PostgreSQL or SQLite client, not a URL. ${OWN_CLIENT}.`);
 }
 
 /** Explains why a client cannot be used, if it is one that `clientOf` would mistake for another. */
@@ -42,8 +42,8 @@ function refusalOf(client: object): string | undefined {
   if (has("prepare", "push", "pull"))
     return "does not support @tursodatabase/sync, which writes to a local copy. Use @tursodatabase/serverless";
   if (has("savepoint") || has("rollback") || has("release") || (has("prepare", "all", "batch") && !has("close")))
-    return `takes no transaction, and no connection from a pool. ${OWN_CLIENT}`;
+    return `does not accept a transaction or a pooled connection. ${OWN_CLIENT}`;
   if (has("select") || has("selectFrom") || has("$transaction"))
-    return `takes no query builder: pass that to store.transaction(). ${OWN_CLIENT}`;
+    return `does not accept a query builder, which is only for store.transaction(). ${OWN_CLIENT}`;
   return undefined;
 }

@@ -18,7 +18,7 @@ export interface Loan<Connection> {
 }
 
 const ENDED =
-  "This transaction has ended. Await its statements in the callback. Remove a COMMIT or ROLLBACK from them, or run them under the lock without transaction().";
+  "This transaction has ended. Await every statement inside the callback and remove any COMMIT or ROLLBACK, or run the statements under the lock without transaction().";
 
 const ignore = () => {};
 

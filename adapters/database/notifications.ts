@@ -28,8 +28,7 @@ const ECHO = "holdfast:echo";
 const ECHO_LIMIT = 1500;
 const DEAF_FOR = 600_000;
 
-const HINT =
-  "Behind a pooler that shares connections pass { wakeups: false }, or connect the locks to PostgreSQL itself";
+const HINT = "Behind a transaction pooler, pass { wakeups: false } or connect the locks directly to PostgreSQL";
 
 export function overPg(pool: Notifying, send: Send): Wakeups {
   return withEcho(pool, send, ({ message, ended }) => {
@@ -82,7 +81,7 @@ export function overPostgresJs(sql: Listening, send: Send): Wakeups {
 /** Behind a pooler that shares connections LISTEN succeeds and hears nothing. So each connection has to hear an echo first. */
 function withEcho(client: object, send: Send, connect: (events: SubscriberEvents) => Subscriber): Wakeups {
   let deafUntil = 0;
-  const deaf = () => new Error("LISTEN hears nothing on this connection");
+  const deaf = () => new Error("LISTEN receives no notifications on this connection");
   const { listen } = subscriptionsOf(client, ({ message, ended }) => {
     if (Date.now() < deafUntil) throw deaf();
     let hear = () => {};
@@ -116,7 +115,7 @@ function withEcho(client: object, send: Send, connect: (events: SubscriberEvents
   return {
     listen: (...args) =>
       listen(...args).catch((error) => {
-        const hint = Date.now() < deafUntil ? HINT : "Check that PostgreSQL accepts one more connection from here";
+        const hint = Date.now() < deafUntil ? HINT : "Check that PostgreSQL accepts another connection from this host";
         throw Object.assign(error, { hint });
       }),
   };

@@ -94,7 +94,7 @@ WHERE session.datname = current_database() AND state = 'active' AND wait_event I
 
   return {
     guard({ keys, names, fence, ttl }) {
-      const refusal = `This lease is not the last one of ${quoted(names)} in ${name}: another caller has claimed the lock, or the table was dropped`;
+      const refusal = `Lost lock ${quoted(names)} in ${name}: another caller has claimed it, or the table was dropped`;
       return `${block}; /* lease in ${name}: ${hexOf(JSON.stringify({ keys, fence, ttl, refusal }))} */`;
     },
     blockers,

@@ -19,7 +19,7 @@ import type { Change } from "./row.ts";
 export function postgres(name = "holdfast.locks"): Dialect {
   const [, schema, bare] = /^([a-z_][a-z\d_]{0,62})\.([a-z_][a-z\d_]{0,55})$/.exec(name) ?? [];
   if (!bare)
-    throw new TypeError(`database(): table is ${JSON.stringify(name)}: expected "schema.table", in lower case.`);
+    throw new TypeError(`database(): table must be "schema.table" in lowercase, but got ${JSON.stringify(name)}.`);
   const table = `"${schema}"."${bare}"`;
 
   // IF NOT EXISTS is no substitute: it needs the permission to create, and for the index it blocks writes until the commit.

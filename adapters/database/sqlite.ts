@@ -6,7 +6,9 @@ const NOW = "CAST((julianday('now') - 2440587.5) * 86400000 + 0.5 AS integer)";
 /** Drivers disagree on what `?1` is, so each statement takes its values in order. */
 export function sqlite(name = "holdfast_locks"): Dialect {
   if (!/^[a-z_][a-z\d_]*$/.test(name))
-    throw new TypeError(`database(): table is ${JSON.stringify(name)}: expected lower case letters, digits and _.`);
+    throw new TypeError(
+      `database(): table may only contain lowercase letters, digits and _, but got ${JSON.stringify(name)}.`,
+    );
   const table = `"${name}"`;
   const create = [
     `CREATE TABLE IF NOT EXISTS ${table} (

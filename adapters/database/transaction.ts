@@ -57,7 +57,8 @@ interface Members extends PgPool, Record<"$transaction" | "begin" | "transaction
   session?: { client: PgPool };
 }
 
-const ROLLED_BACK = "PostgreSQL rolled the transaction back, as a statement in it failed. Do not catch its error.";
+const ROLLED_BACK =
+  "PostgreSQL rolled the transaction back because a statement in it failed. Do not catch that error inside the callback.";
 const UNGUARDED =
   "A COMMIT or ROLLBACK in the callback's SQL ended the guarded transaction, and what followed it ran unguarded. Remove it, or run that SQL under the lock without transaction().";
 
@@ -67,7 +68,7 @@ function openerOf(given: object): (work: Work) => Promise<unknown> {
   const has = methodCheck(given);
   if (db?.isTransaction || has("rollback") || (has("$transaction") && !has("$connect")))
     throw new LockOptionsError(
-      "transaction() opens a transaction itself. In one that is open run store.guard(lease) first.",
+      "transaction() opens its own transaction. In an existing one, run store.guard(lease) first.",
     );
   if (has("$transaction")) return (work) => db.$transaction((tx) => work(tx, (text) => tx.$executeRawUnsafe(text)));
   if (has("begin", "unsafe")) return (work) => db.begin((tx) => inPostgresJs(tx, work));
@@ -89,7 +90,7 @@ function openerOf(given: object): (work: Work) => Promise<unknown> {
   if (has("transaction", "execute", "select") && !has("batch")) return (work) => inDrizzle(db, work);
   if (has("connect", "Client")) return (work) => borrow(db, (tx) => inPg(tx, work));
   throw new LockOptionsError(
-    "transaction() takes a pool of pg, postgres.js, Drizzle, Kysely, Knex or Prisma. In any other transaction or batch run store.guard(lease) first.",
+    "transaction() expects a pg pool, postgres.js, Drizzle, Kysely, Knex or Prisma. In any other transaction or batch, run store.guard(lease) first.",
   );
 }
 
@@ -114,7 +115,7 @@ function inDrizzle(db: Members, work: Work): Promise<unknown> {
   const clientHas = methodCheck(session?.client);
   // The commit of one transaction would end the guard of another.
   if (clientHas("escapeLiteral"))
-    throw new LockOptionsError("transaction() needs a connection to itself. Give Drizzle a Pool of pg, not a Client.");
+    throw new LockOptionsError("transaction() needs a dedicated connection. Give Drizzle a pg Pool, not a Client.");
   async function run(tx: Tx): Promise<unknown> {
     await confine(tx.session?.client);
     return work(tx, (text) => tx.execute(text));
@@ -158,7 +159,7 @@ export async function transaction(
 ): Promise<unknown> {
   if (dialect === "sqlite")
     throw new LockOptionsError(
-      "transaction() is for PostgreSQL. In SQLite run store.guard(lease) first in your transaction or batch.",
+      "transaction() only supports PostgreSQL. In SQLite, run store.guard(lease) first in your transaction or batch.",
     );
   if (typeof callback !== "function") rejectOption("callback", callback, "a function");
   const { isolation } = readObject(options, "options", ["isolation"]) as TransactionOptions;
@@ -182,11 +183,11 @@ export async function transaction(
     } catch (cause) {
       if (isDisconnected(cause) && Date.now() - began >= ttl)
         throw new Error(
-          `The transaction lost its connection, probably as it was idle for the lease's ttl, ${ttl} ms. Call slow services before it, or raise ttl.`,
+          `The transaction lost its connection, probably because it was idle for the lease's TTL (${ttl} ms). Call slow services before the transaction, or increase "ttl".`,
           { cause },
         );
       const code = hasPassed ? "" : codeOf(cause);
-      const message = `This lease is not the last one of ${quoted(names)}, so its transaction did not run: another caller has claimed the lock, or the lock table was dropped. Acquire the lock again.`;
+      const message = `Lost lock ${quoted(names)}: another caller has claimed it, or the lock table was dropped. The transaction did not run. Acquire the lock again.`;
       if (code === "HF001") throw new LockLostError(message, { lockName: name, reason: "taken", cause });
       // A renewal or a waiter changed the row just after the snapshot was taken.
       if (code !== "40001" || tries === MAX_TRIES) throw cause;

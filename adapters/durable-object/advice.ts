@@ -25,7 +25,7 @@ export { LocksObject } from "holdfast/durable-object";
 `;
 
 /** What a Worker has to add whose class was declared with the older kind of storage, which it keeps for ever. */
-const STORAGE = `Its class needs the storage SQLite. A class that was deployed without it keeps the old one: export LocksObject by another name as well, and use that name below. ${CONFIGURATION}
+const STORAGE = `The class needs SQLite storage, and a deployed class cannot change its storage. Export LocksObject under a second name and use that name below. ${CONFIGURATION}
 `;
 
 /** The shortest pause after an object was overloaded, in milliseconds: quick retries would keep it so. */
@@ -44,23 +44,26 @@ const usedUp = (hint: string): Advice => ({ hint, definitive: true, retryAfter: 
 
 /** The first match counts. */
 const ADVICE: readonly (readonly [RegExp, Advice])[] = [
-  [/free tier/i, { hint: "Wait until midnight UTC, or take the paid plan", definitive: true }],
+  [/free tier/i, { hint: "Wait until midnight UTC or upgrade to the paid plan", definitive: true }],
   [
     /Too many (API requests|subrequests)/i,
-    usedUp("Take fewer locks in one invocation, or raise the limit of this Worker"),
+    usedUp("Acquire fewer locks per invocation, or raise the subrequest limit of this Worker"),
   ],
-  [/depth limit exceeded/i, usedUp("Let this request pass through fewer Workers and objects")],
+  [/depth limit exceeded/i, usedUp("Route this request through fewer Workers and Durable Objects")],
   [
     /^Worker ".*" not found/,
-    { hint: "The binding's script_name names it: start its wrangler dev too", definitive: true },
+    { hint: "Also run wrangler dev for the Worker in the binding's script_name", definitive: true },
   ],
   [/not declared to use SQLite/, { hint: STORAGE }],
   [
     /overloaded/i,
-    { hint: "Too many callers want this name at once: shorten wait, or use several names", retryAfter: OVERLOADED },
+    {
+      hint: 'Too many callers are contending for this lock. Decrease "wait" or spread them over more locks',
+      retryAfter: OVERLOADED,
+    },
   ],
-  [/too much load/i, { hint: "Use fewer new names at once", retryAfter: OVERLOADED }],
-  [/^internal error/, { hint: `Try again later. If every call fails, the Worker has no such class. ${SETUP}` }],
+  [/too much load/i, { hint: "Create fewer new locks at a time", retryAfter: OVERLOADED }],
+  [/^internal error/, { hint: `Try again later. If every call fails, the Worker does not export the class. ${SETUP}` }],
 ];
 
 export function adviceOn(message: string): Advice {

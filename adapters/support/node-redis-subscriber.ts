@@ -67,7 +67,7 @@ export function duplicator(
       // A message reaches every node of a cluster: choose one at random.
       const { masters } = client;
       const node = masters[Math.floor(Math.random() * masters.length)];
-      if (!node) throw new Error("the cluster has no node yet");
+      if (!node) throw new Error("the cluster client has not discovered any nodes yet");
       return duplicate(await client.nodeClient(node));
     };
   }

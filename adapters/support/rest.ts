@@ -46,19 +46,19 @@ function check(options: UpstashOptions): void {
   const demand = (right: unknown, otherwise: string) => {
     if (!right) throw new TypeError(`upstash(): ${otherwise}.`);
   };
-  demand(options, "pass { url, token }, or a client of @upstash/redis");
+  demand(options, "pass { url, token } or an @upstash/redis client");
   demand(
     /^https?:\/\/[^\s@]+$/.test(url),
-    "url is not an https address; it is UPSTASH_REDIS_REST_URL, or Vercel's KV_REST_API_URL",
+    '"url" must be an https URL. Use UPSTASH_REDIS_REST_URL, or KV_REST_API_URL on Vercel',
   );
   const hidden = /^https/.test(url) || allowHttp || LOOPBACK.test(url);
-  demand(hidden, "http: shows the token: use https:, or allowHttp");
+  demand(hidden, 'http: would expose the token. Use https: or set "allowHttp"');
   const fine = typeof token === "string" && /^[!#-&(-~]+$/.test(token);
   demand(
     fine,
-    "token is empty, or has quotes or spaces; it is UPSTASH_REDIS_REST_TOKEN, or Vercel's KV_REST_API_TOKEN",
+    '"token" is empty or contains quotes or spaces. Use UPSTASH_REDIS_REST_TOKEN, or KV_REST_API_TOKEN on Vercel',
   );
-  demand(timeout >= 1, "timeout is not in milliseconds, from 1 up");
+  demand(timeout >= 1, '"timeout" must be at least 1 (in milliseconds)');
 }
 
 /** Sends a command by REST. Marks an error `definitive` if the server executed nothing. */
@@ -82,7 +82,7 @@ export function rest(options: UpstashOptions): (command: string[]) => Promise<un
       });
       return read(response.status, await response.text());
     } catch (error) {
-      throw controller.signal.aborted ? new Error(`no answer within ${timeout} ms`) : error;
+      throw controller.signal.aborted ? new Error(`no response within ${timeout} ms`) : error;
     } finally {
       clearTimeout(timer);
     }
@@ -97,6 +97,7 @@ function read(status: number, text: string): unknown {
   const { result, error } = body;
   if (status === 200 && result !== undefined) return result;
   // A 400 has Redis' own error, with its code in front. Other refusals are the gateway's, which then executes nothing.
-  const message = status === 400 && error ? `${error}` : `HTTP ${status}: ${error ?? "no answer of Upstash's"}`;
+  const message =
+    status === 400 && error ? `${error}` : `HTTP ${status}: ${error ?? "the response is not from Upstash"}`;
   throw Object.assign(new Error(message), { definitive: !!error && status > 400 && status < 500 });
 }

@@ -2,17 +2,20 @@
 const ADVICE: readonly (readonly [pattern: RegExp, hint: string])[] = [
   [
     /^(NOAUTH|WRONGPASS)/,
-    "Messages take a new connection, and Redis no longer accepts this client's password: make the client again with the new one",
+    "Pub/sub needs a new connection, but Redis no longer accepts this client's password. Recreate the client with the new password",
   ],
-  [/^NOPERM/, "Allow this user +publish +subscribe +unsubscribe &holdfast:*"],
-  [/max .*(clients|connections)/, "Close connections, or raise maxclients"],
-  [/(unknown|unsupported) command/i, "This server or proxy has no SUBSCRIBE: give the adapter { wakeups: false }"],
+  [/^NOPERM/, "Grant this user the ACL permissions +publish +subscribe +unsubscribe &holdfast:*"],
+  [/max .*(clients|connections)/, "Close some connections or raise maxclients"],
+  [
+    /(unknown|unsupported) command/i,
+    "This server or proxy does not support SUBSCRIBE. Pass { wakeups: false } to the adapter",
+  ],
   // twemproxy closes the connection at a command that it does not know.
   [
     /closed/i,
-    "A proxy without SUBSCRIBE does that: give the adapter { wakeups: false }. Without a proxy check maxclients",
+    "If a proxy does not support SUBSCRIBE, pass { wakeups: false } to the adapter. Otherwise check maxclients",
   ],
-  [/$/, "Check that Redis accepts another connection from here: its maxclients, its address, a firewall"],
+  [/$/, "Check that Redis accepts another connection from this host (maxclients, URL, firewall)"],
 ];
 
 /** Whether Redis itself refused: its errors begin with a code. Envoy's do not. */
@@ -29,7 +32,7 @@ export function subscriptionError(error: unknown, failure?: unknown): Error {
   const told = isRefusal(error) ? [error] : [error, failure];
   const text = told.map(textOf).filter(Boolean).join(", ").replace(/\.$/, "");
   const hint = ADVICE.find(([pattern]) => pattern.test(text))?.[1];
-  return Object.assign(new Error(`${text}: no messages come, so waiting callers poll`), { hint });
+  return Object.assign(new Error(`${text}: pub/sub is unavailable, so waiters fall back to polling`), { hint });
 }
 
 function textOf(error: unknown): string {

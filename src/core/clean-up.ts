@@ -19,13 +19,13 @@ async function releaseUntil(
   const { commandTimeout } = claim.settings;
   const { name } = claim.keys;
   const cancellation = new Cancellation();
-  const released = withRetries({ clock, name, commandTimeout, until, cancellation }, "clean up after", (send) =>
+  const released = withRetries({ clock, name, commandTimeout, until, cancellation }, "clean up lock", (send) =>
     store.release(claim, send),
   );
   const work: Work = {
     until: until + commandTimeout,
     over: () => released,
-    end: () => cancellation.cancel({ definitive: true, message: "given up" }),
+    end: () => cancellation.cancel({ definitive: true, message: "cancelled" }),
   };
   cleanUps.add(work, clock.monotonic());
   try {

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from "../api/clock.ts";
+import { ResponseTimeout } from "../redis/failures.ts";
 
 /** Cancels a series of requests and pauses: the current step rejects, and no other begins. */
 export class Cancellation {
@@ -49,8 +50,7 @@ export function withTimeout<T>(
         resolve(answer);
       }, fail);
       // Set the timer after the command was sent, so as not to delay it. The command may have cancelled itself.
-      if (!cancellation?.cancelled)
-        timer = responseTimer(clock, ms, () => fail(new Error(`no answer within ${Math.round(ms)} ms`)));
+      if (!cancellation?.cancelled) timer = responseTimer(clock, ms, () => fail(new ResponseTimeout(ms)));
     } catch (thrown) {
       fail(thrown);
     }

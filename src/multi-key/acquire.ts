@@ -81,13 +81,13 @@ async function join(context: Context, holds: readonly Hold[], settings: Settings
   const replies = Promise.all(
     cancellations.map((cancellation, index) => {
       const hold = holds[index] as Hold;
-      return withRetries({ clock, name: hold.keys.name, commandTimeout, until, cancellation }, "grant", (send) =>
+      return withRetries({ clock, name: hold.keys.name, commandTimeout, until, cancellation }, "acquire lock", (send) =>
         store.join(hold, fence, send),
       );
     }),
   );
   const end = () => {
-    for (const cancellation of cancellations) cancellation.cancel("given up");
+    for (const cancellation of cancellations) cancellation.cancel("cancelled");
   };
   const work: Work = { until, over: () => replies, end };
   context.waits.add(work, now);

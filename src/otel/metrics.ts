@@ -21,16 +21,29 @@ export function metricsOf(meter: Meter): Metrics {
     meter.createHistogram(name, { description, unit: "s", advice: { explicitBucketBoundaries } });
   const counter = (name: string, unit: string, description: string) => meter.createCounter(name, { description, unit });
 
-  const waits = histogram("holdfast.wait.duration", "Time from the call to the lock, or to giving it up.", WAITS);
-  const holds = histogram("holdfast.hold.duration", "Time from the grant to the end of the hold.", HOLDS);
-  const upDown = (name: string) => meter.createUpDownCounter(name, { description: "Locks held now.", unit: "{hold}" });
+  const waits = histogram(
+    "holdfast.wait.duration",
+    "Time spent waiting for a lock, whether or not it was acquired.",
+    WAITS,
+  );
+  const holds = histogram("holdfast.hold.duration", "Time for which a lock was held.", HOLDS);
+  const upDown = (name: string) =>
+    meter.createUpDownCounter(name, { description: "Locks currently held.", unit: "{hold}" });
   const active = upDown("holdfast.hold.active");
   // The same under the name of commit 1e1ffc4, which dashboards may read. The conventions have no plural here.
   const activeHolds = upDown("holdfast.active_holds");
-  const contentions = counter("holdfast.contentions", "{contention}", "Calls that found the lock held by another.");
+  const contentions = counter(
+    "holdfast.contentions",
+    "{contention}",
+    "Calls that found the lock held by another caller.",
+  );
   const renewals = counter("holdfast.renewals", "{renewal}", "Automatic renewals that succeeded.");
-  const losses = counter("holdfast.losses", "{loss}", "Locks that ended before they were released.");
-  const failures = counter("holdfast.failures", "{failure}", "Requests that the server refused or did not answer.");
+  const losses = counter("holdfast.losses", "{loss}", "Locks that were lost before they were released.");
+  const failures = counter(
+    "holdfast.failures",
+    "{failure}",
+    "Requests that the server rejected or did not respond to.",
+  );
 
   return {
     waited: (seconds, attributes) => waits.record(seconds, attributes),

@@ -44,7 +44,7 @@ export class Channels {
     if (error && !this.#isReported) {
       const ms = this.background.monotonic() - began;
       const failure = { ...classify(error), server: this.transport.server };
-      const reason = backendError(name, "wake the callers that wait for", failure);
+      const reason = backendError(name, "subscribe to notifications for lock", failure);
       this.#emit?.({ type: "failed", name, ms, attempts: 1, owner, during: "acquire", error: reason });
     }
     this.#isReported = !!error;

@@ -49,7 +49,7 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
     async decide(votes, judge) {
       try {
         return await new Promise((resolve, reject) => {
-          abandon = () => reject(new Error("given up"));
+          abandon = () => reject(new Error("cancelled"));
           if (ended) return abandon();
           const seen: Vote<never>[] = votes.map(() => ({}));
           // Set to 0 by the verdict, so that later votes do not count.
@@ -66,7 +66,7 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
           };
           const room = Math.max(0, Math.min(limit, until - clock.monotonic()));
           timer = responseTimer(clock, room, () => {
-            const late = classify(`no answer within ${Math.round(room)} ms`);
+            const late = classify(`did not respond within ${Math.round(room)} ms`);
             for (const [index, each] of seen.entries())
               if (!each.answer && !each.failure) seen[index] = { failure: late };
             open = 0;

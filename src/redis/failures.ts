@@ -5,6 +5,7 @@ import { describe, redact } from "./redact.ts";
 /** Why a request failed. Control flow depends on this, never on the wording of a hint. */
 export type FailureKind =
   | "unknown"
+  | "timeout"
   | "authentication"
   | "permission"
   | "no-scripts"
@@ -40,12 +41,19 @@ export interface Failure {
   controlFlow?: unknown;
 }
 
+/** The server did not respond to a command in time. The message completes a sentence that starts with its name. */
+export class ResponseTimeout extends Error {
+  constructor(ms: number) {
+    super(`did not respond within ${Math.round(ms)} ms`);
+  }
+}
+
 const PERMISSIONS =
-  "Allow this user eval evalsha set get del pttl pexpire time scan @sortedset, on this key, fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*";
+  "Grant this user ACL permissions for eval evalsha set get del pttl pexpire time scan @sortedset, on this key and on fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*";
 
 const TOO_OLD = "Use Redis 6.2 or later";
-const NO_TIME = "This server seems to refuse TIME in scripts: only plain locks with fence: false work here";
-const UNREACHABLE = "Check that Redis is up, and its address";
+const NO_TIME = "This server does not seem to allow TIME in scripts, so only exclusive locks with fence: false work";
+const UNREACHABLE = "Check that Redis is running and the URL is correct";
 
 /** A refusal, what to do about it, whether a retry can help, and whether a script may have done half of its work. */
 type KnownError = readonly [pattern: RegExp, kind: FailureKind, hint: string, retryable?: boolean, halfDone?: boolean];
@@ -65,21 +73,21 @@ const KNOWN_ERRORS: readonly KnownError[] = [
   [/^NOPERM/, "permission", PERMISSIONS],
   [/^(ERR )?(The user executing the script|ACL failure in script)/, "permission", PERMISSIONS, false, true],
   [/command is not allowed from script/, "no-time", NO_TIME, false, true],
-  [/^WRONGTYPE/, "configuration", "Something else is at this key: take another name or prefix"],
-  [/^OOM/, "capacity", "Free memory, or raise maxmemory"],
-  [/^ERR DB capacity/, "capacity", "Delete keys, or take a larger plan"],
-  [/^(ERR max .*size|HTTP 413)/, "capacity", "Take a shorter name, or leave a smaller result"],
-  [/Too many subrequests/, "capacity", "Wait less, or raise the limit of this Worker"],
-  [/^ERR max .*request/, "capacity", "Raise the quota, or poll less"],
-  [/^ERR max .*(clients|connections)/, "capacity", "Close connections, or allow more", true],
+  [/^WRONGTYPE/, "configuration", 'This key holds other data. Use a different lock name or "prefix"'],
+  [/^OOM/, "capacity", "Free some memory or raise maxmemory"],
+  [/^ERR DB capacity/, "capacity", "Delete some keys or upgrade your plan"],
+  [/^(ERR max .*size|HTTP 413)/, "capacity", "Use a shorter lock name or a smaller result"],
+  [/Too many subrequests/, "capacity", 'Decrease "wait", or raise the subrequest limit of this Worker'],
+  [/^ERR max .*request/, "capacity", "Raise the request quota or poll less often"],
+  [/^ERR max .*(clients|connections)/, "capacity", "Close some connections or raise the connection limit", true],
   [/^(ERR )?unknown( redis)? command called/i, "configuration", TOO_OLD, false, true],
   [/^(ERR )?unknown command/i, "configuration", TOO_OLD],
-  [/^(MOVED|ASK) /, "configuration", "This is a Redis Cluster: use a client for one"],
-  [/^CROSSSLOT/, "configuration", "Use a Redis that hashes keys like a Cluster"],
+  [/^(MOVED|ASK) /, "configuration", "This is a Redis Cluster, so use a cluster client"],
+  [/^CROSSSLOT/, "configuration", "Use a server that assigns keys to slots as Redis Cluster does"],
   [/^DENIED/, "configuration", "Set a password on the server"],
-  [/^MISCONF/, "unavailable", "Check its disk", true],
-  [/^NOREPLICAS/, "unavailable", "Connect replicas", true],
-  [/^READONLY/, "unavailable", "Connect to the master", true],
+  [/^MISCONF/, "unavailable", "Check the server's disk", true],
+  [/^NOREPLICAS/, "unavailable", "Check that the replicas are connected", true],
+  [/^READONLY/, "unavailable", "Connect to the primary", true],
   [/^(LOADING|MASTERDOWN|CLUSTERDOWN|TRYAGAIN|BUSY|NOSCRIPT|HTTP 429)/, "unavailable", "Try again later", true],
 ];
 
@@ -109,7 +117,8 @@ export function classify(thrown: unknown): Failure {
   // Not members of the error itself, where a client may have its own `retryAfter`.
   const { retryAfter, marks } = Object(Object(thrown).platform);
   const definitive = Object(thrown).definitive === true;
-  const unknown: KnownError = [/$/, "unknown", UNREACHABLE, !definitive || retryAfter > 0, !definitive];
+  const fallback = thrown instanceof ResponseTimeout ? "timeout" : "unknown";
+  const unknown: KnownError = [/$/, fallback, UNREACHABLE, !definitive || retryAfter > 0, !definitive];
   const [, kind, hint, retryable = false, mayHaveWritten] =
     KNOWN_ERRORS.find(([pattern]) => pattern.test(text)) ?? unknown;
   return { kind, text, hint: adviceOf(thrown) ?? hint, refused: !mayHaveWritten, retryable, retryAfter, marks };
@@ -125,7 +134,8 @@ function adviceOf(thrown: unknown): string | undefined {
 export function rethrow(thrown: unknown, { server, advice }: Transport): never {
   if (!server && !advice) throw thrown;
   const failure = classify(thrown);
-  const hint = failure.kind === "unknown" ? (adviceOf(thrown) ?? advice ?? "Try again later") : failure.hint;
+  const isGeneric = failure.kind === "unknown" || failure.kind === "timeout";
+  const hint = isGeneric ? (adviceOf(thrown) ?? advice ?? "Try again later") : failure.hint;
   throw { outage: { ...failure, server, hint } };
 }
 
@@ -138,10 +148,12 @@ export function withoutText(thrown: unknown, secret: string): { outage: Failure 
 }
 
 /** The error of a request that the server did not carry out. */
-export function backendError(lockName: string, verb: string, failure: Failure): LockBackendError {
-  const { text, hint, errors, server = "Redis" } = failure;
+export function backendError(lockName: string, action: string, failure: Failure): LockBackendError {
+  const { kind, text, hint, errors, server = "Redis" } = failure;
   const cause = Object.assign(new Error(text), failure.marks);
-  return new LockBackendError(`${server} did not ${verb} ${JSON.stringify(lockName)}: ${text}. ${hint}.`, {
+  const subject = server.replace(/^The /, "the ");
+  const reason = kind === "timeout" ? `: ${subject} ${text}` : ` on ${subject}: ${text}`;
+  return new LockBackendError(`Could not ${action} ${JSON.stringify(lockName)}${reason}. ${hint}.`, {
     lockName,
     cause,
     errors: errors ?? [cause],

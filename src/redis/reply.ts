@@ -97,5 +97,5 @@ export function parseStrings(reply: unknown): string[] {
 /** The error for a reply that cannot be read: the outcome is unknown. */
 export function malformed(reply: unknown): Error {
   // Redact before the cut: half a token would not be recognised.
-  return new Error(`not an answer: ${redact(`${JSON.stringify(reply)}`).slice(0, 80)}`);
+  return new Error(`unexpected response: ${redact(`${JSON.stringify(reply)}`).slice(0, 80)}`);
 }

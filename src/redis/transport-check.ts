@@ -11,15 +11,16 @@ const RAW = { defineCommand: "ioredis", sendCommand: "node-redis", customCommand
 export function assertTransport(candidate: unknown): Transport {
   if (Array.isArray(candidate))
     throw new LockOptionsError(
-      'This is a list. Pass one adapter, such as ioredis(client), or several to "holdfast/quorum".',
+      'Expected an adapter but got an array. Pass one adapter, such as ioredis(client), or combine several with "holdfast/quorum".',
     );
   const has = (method: string) => typeof Object(candidate)[method] === "function";
   const raw = Object.entries(RAW).find(([method]) => has(method));
-  if (raw) throw new LockOptionsError(`This is a raw client: wrap it in the adapter from "holdfast/${raw[1]}".`);
-  if (!has("set") || !has("eval")) {
+  if (raw)
     throw new LockOptionsError(
-      "This is not a transport. Use an adapter, such as holdfast/upstash or holdfast/database.",
+      `Expected an adapter but got a raw client. Wrap it in the adapter from "holdfast/${raw[1]}".`,
     );
+  if (!has("set") || !has("eval")) {
+    throw new LockOptionsError("Expected an adapter, such as one from holdfast/upstash or holdfast/database.");
   }
   return candidate as Transport;
 }

@@ -12,7 +12,7 @@ export class SingleFlightError extends Error {
 
   /** @internal Made by the library alone. */
   constructor(lockName: string, options?: { cause?: unknown }) {
-    super(`Another caller's computation of ${JSON.stringify(lockName)} failed.`, options);
+    super(`Another caller failed to compute ${JSON.stringify(lockName)}.`, options);
     this.lockName = lockName;
   }
 }

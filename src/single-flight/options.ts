@@ -1,6 +1,6 @@
 import { LockOptionsError } from "../api/errors.ts";
 import type { AcquireOptions, Duration } from "../api/options.ts";
-import { readDuration, rejectOption } from "../core/settings.ts";
+import { readDuration, rejectOption, unambiguous } from "../core/settings.ts";
 
 /** Options of `singleFlight`, besides those of a lock. A flight always has a fence, and is never `fair`. */
 export interface SingleFlightOptions<Value, Result> extends Omit<AcquireOptions, "fence" | "fair"> {
@@ -85,10 +85,13 @@ export function readFlight<Value, Result>(options: SingleFlightOptions<Value, Re
     if (typeof value !== "function") rejectOption(option, value, "a function");
   for (const [option, value] of Object.entries({ fresh, share: share ?? true }))
     if (typeof value !== "boolean") rejectOption(option, value, "a boolean");
-  if (others.fence === false) throw new LockOptionsError("fence: false: singleFlight always needs a fence.");
+  if (others.fence === false)
+    throw new LockOptionsError(
+      "singleFlight does not support fence: false, because it orders results by fencing token.",
+    );
   if (others.fair === true)
     throw new LockOptionsError(
-      "singleFlight takes no fair: true: it has no line, as all callers get the result at once.",
+      "singleFlight does not support fair: true. It has no wait queue, because all callers get the same result.",
     );
   const failing = onFailure === "fail";
   const steady = typeof keep === "function" ? undefined : readKeep(keep);
@@ -104,8 +107,9 @@ function readLife(life: Duration): number {
 }
 
 function readKeep(keep: unknown): number {
+  if (keep === undefined)
+    throw new LockOptionsError('"keep" is required: how long to cache the result, such as "5m" (at most 30 days).');
   const bare = Number(typeof keep === "string" ? Number.NaN : keep);
-  if (bare > 0 && bare < 1000)
-    rejectOption("keep", keep, `"${bare}s" or "${bare}ms": below 1000 a bare number is ambiguous`);
+  if (bare > 0 && bare < 1000) rejectOption("keep", keep, unambiguous(bare));
   return readDuration("keep", keep, 0, MONTH);
 }

@@ -102,7 +102,7 @@ export function virtualClock(seed = 1): VirtualClock {
     now: () => wall,
     monotonic: () => mono,
     timer(ms, callback): Timer {
-      if (Number.isNaN(ms)) throw new Error("a timer of NaN milliseconds");
+      if (Number.isNaN(ms)) throw new Error("cannot set a timer for NaN milliseconds");
       const timer = { due: mono + Math.max(0, ms), referenced: true, callback };
       timers.add(timer);
       return {

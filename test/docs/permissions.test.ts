@@ -123,7 +123,7 @@ test.each(rights)("without %s something is refused by an error that names it, or
   const cells = tableUnder(page, "Rights").map(([cell]) => cell);
   expect(cells.some((cell) => cell?.includes(`\`${right.replace("+", "")}\``))).toBe(true);
   if (isMessage(right)) {
-    const polls = `no messages come, so waiting callers poll. Allow this user +publish +subscribe +unsubscribe &holdfast:*.`;
+    const polls = `waiters fall back to polling. Grant this user the ACL permissions +publish +subscribe +unsubscribe &holdfast:*.`;
     for (const message of Object.values(failed)) expect(message).toContain(polls);
     return expect("wait" in failed).toBe(/^(\+subscribe|&)/.test(right));
   }
@@ -132,7 +132,7 @@ test.each(rights)("without %s something is refused by an error that names it, or
   const refused = Object.values(failed).filter((message) => /NOPERM|can't run this command/.test(message));
   expect(refused).not.toEqual([]);
   const named = right.replace(/^\+z.*/, "@sortedset").replace(/^\+|lock:\*$|^~/g, "");
-  for (const message of refused) expect(message.split("Allow this user ")[1]).toContain(named);
+  for (const message of refused) expect(message.split("ACL permissions for ")[1]).toContain(named);
 });
 
 test("a user without any right to lines and messages waits by polling, and query() answers", async () => {

@@ -5,8 +5,8 @@ interface Advice {
 }
 
 const RIGHTS =
-  "Allow this user eval evalsha set get del pttl pexpire time scan @sortedset, on this key, fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*";
-const MEMORY = "Free memory, or raise maxmemory";
+  "Grant this user ACL permissions for eval evalsha set get del pttl pexpire time scan @sortedset, on this key and on fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*";
+const MEMORY = "Free some memory or raise maxmemory";
 const PASSWORD = "Check the password or token";
 const VERSION = "Use Redis 6.2 or later";
 const LATER = "Try again later";
@@ -17,23 +17,23 @@ export const ADVICE: Record<string, Advice> = {
   "no right inside a script": { advice: RIGHTS },
   "memory is full": { advice: MEMORY },
   "memory is full, as a value": { advice: MEMORY },
-  "another type": { advice: "Something else is at this key: take another name or prefix" },
+  "another type": { advice: 'This key holds other data. Use a different lock name or "prefix"' },
   "an unknown command": { advice: VERSION },
   "an unknown command inside a script": { advice: VERSION },
   "no password": { advice: PASSWORD },
   "a wrong password": { advice: PASSWORD },
-  "a Cluster whose slot is elsewhere": { advice: "This is a Redis Cluster: use a client for one" },
-  "keys of two slots": { advice: "Use a Redis that hashes keys like a Cluster" },
+  "a Cluster whose slot is elsewhere": { advice: "This is a Redis Cluster, so use a cluster client" },
+  "keys of two slots": { advice: "Use a server that assigns keys to slots as Redis Cluster does" },
   "a server for its own machine alone": { advice: "Set a password on the server" },
-  "a request is too large": { advice: "Take a shorter name, or leave a smaller result" },
-  "a database is full": { advice: "Delete keys, or take a larger plan" },
-  "a quota is used up": { advice: "Raise the quota, or poll less" },
-  "too few replicas": { advice: "Connect replicas", passes: true },
-  "a disk that takes nothing": { advice: "Check its disk", passes: true },
-  "a replica": { advice: "Connect to the master", passes: true },
+  "a request is too large": { advice: "Use a shorter lock name or a smaller result" },
+  "a database is full": { advice: "Delete some keys or upgrade your plan" },
+  "a quota is used up": { advice: "Raise the request quota or poll less often" },
+  "too few replicas": { advice: "Check that the replicas are connected", passes: true },
+  "a disk that takes nothing": { advice: "Check the server's disk", passes: true },
+  "a replica": { advice: "Connect to the primary", passes: true },
   "a replica without its master": { advice: LATER, passes: true },
   "a busy script": { advice: LATER, passes: true },
   "a Cluster without its slot": { advice: LATER, passes: true },
   "a server that is not ready": { advice: LATER, passes: true },
-  "too many clients": { advice: "Close connections, or allow more", passes: true },
+  "too many clients": { advice: "Close some connections or raise the connection limit", passes: true },
 };

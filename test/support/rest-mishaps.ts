@@ -56,11 +56,11 @@ export const DEFINITIVE: [mishap: Mishap, says: RegExp, hint: RegExp][] = [
   [
     mishap("error", { text: "NOPERM this user has no permissions to run the 'eval' command" }),
     /NOPERM/,
-    /Allow.* eval/,
+    /Grant.* eval/,
   ],
   [
     mishap("error", { text: "WRONGTYPE Operation against a key holding the wrong kind of value" }),
     /WRONGTYPE/,
-    /another name or prefix/,
+    /different lock name or "prefix"/,
   ],
 ];

@@ -59,7 +59,7 @@ test.each([
       store.transaction(db, holder, () => {}),
     );
   }
-  expect(reports).toEqual([expect.stringMatching(/LISTEN hears nothing.*wakeups: false/s)]);
+  expect(reports).toEqual([expect.stringMatching(/LISTEN receives no notifications.*wakeups: false/s)]);
   await Promise.all([locks.close(), others.close()]);
   await Promise.all([own.end(), db.end()]);
 });

@@ -342,7 +342,7 @@ describe("leases", () => {
     expect(await locks.tryAcquire(odd)).toBeNull();
     await tx.query("COMMIT");
     await locks.acquire(odd);
-    await expect(guarded(lease)).rejects.toThrow(`not the last one of ${JSON.stringify(odd)} in holdfast.locks`);
+    await expect(guarded(lease)).rejects.toThrow(`Lost lock ${JSON.stringify(odd)} in holdfast.locks`);
   });
 
   test("restored and traced leases pass, and those under another prefix", async () => {
@@ -359,7 +359,9 @@ describe("leases", () => {
   });
 
   test("a lease that cannot be guarded is refused", async () => {
-    await locks.request(name, { fence: false }, (lease) => expect(() => store.guard(lease)).toThrow(/no fence/));
+    await locks.request(name, { fence: false }, (lease) =>
+      expect(() => store.guard(lease)).toThrow(/no fencing token/),
+    );
     await locks.request(name, { limit: 2 }, (lease) => expect(() => store.guard(lease)).toThrow(/limit/));
     expect(() => store.guard(null as never)).toThrow(/lease is null/);
     const serialized = (await locks.acquire(name)).handOver();

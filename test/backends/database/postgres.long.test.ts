@@ -38,7 +38,7 @@ test("replication of all tables goes on after a refused lock, and after the erro
   await replicates(1);
 
   await using locks = createLocks(database(publisher));
-  const { message } = await outage(locks.acquire("a"), /a publication/, /at each subscriber first/);
+  const { message } = await outage(locks.acquire("a"), /a publication/, /on each subscriber first/);
   await replicates(2);
   for (const db of [subscriber, publisher]) await db.query(message.split("\n\n")[1] ?? "");
   await locks.request("a", () => {});

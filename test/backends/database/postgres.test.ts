@@ -103,7 +103,7 @@ describe.each(POSTGRES)("the table, over %s", (kind) => {
   test("a user without rights gets SQL and advice that suffice", async () => {
     const { user, url, table } = await newUser("");
     const locks = locksOver(storeOver(kind, url, { table }));
-    await admin.query(sqlIn(await outage(locks.acquire("a"), /permission denied/, /as a user who may/)));
+    await admin.query(sqlIn(await outage(locks.acquire("a"), /permission denied/, /as a role that has permission/)));
     await outage(locks.acquire("a"), /permission denied/, /USAGE on the schema.*SELECT, INSERT, UPDATE and DELETE/);
     await admin.query(
       `GRANT USAGE ON SCHEMA ${user} TO ${user}; GRANT SELECT, INSERT, UPDATE, DELETE ON ${table} TO ${user}`,
@@ -130,7 +130,7 @@ describe.each(POSTGRES)("the table, over %s", (kind) => {
     await admin.query("CREATE PUBLICATION everything FOR ALL TABLES");
     onTestFinished(async () => void (await admin.query("DROP PUBLICATION everything")));
     const locks = locksOver(storeOver(kind, url, { table }));
-    const error = await outage(locks.acquire("a"), /a publication/, /at each subscriber first/);
+    const error = await outage(locks.acquire("a"), /a publication/, /on each subscriber first/);
     expect(await column(`SELECT to_regnamespace('${user}')`)).toEqual([null]);
     await admin.query(sqlIn(error));
     await locks.request("a", () => {});
@@ -224,26 +224,26 @@ describe.each(POSTGRES)("errors, over %s", (kind) => {
 
   test("a wrong user, database or table, and a closed client", async () => {
     const { user, url, table } = await newUser();
-    await refused(storeOver(kind, url.replace(user, "nobody")), /"nobody"/, /Check the user and the password/);
-    await refused(storeOver(kind, `${url}_not`), /"postgres_not"/, /Check the name of the database/);
+    await refused(storeOver(kind, url.replace(user, "nobody")), /"nobody"/, /Check the username and password/);
+    await refused(storeOver(kind, `${url}_not`), /"postgres_not"/, /Check the database name/);
     await admin.query(`CREATE SCHEMA ${user}; CREATE TABLE ${table} (id int)`);
     const client = clients.open(kind, url);
-    await refused(database(client, { table }), /does not exist/, /the option table/);
+    await refused(database(client, { table }), /does not exist/, /the "table" option/);
     await close(client);
-    await refused(database(client), /^The database did not/, /Close the locks before their client/);
+    await refused(database(client), /^Could not .*the database/, /Close the locks before closing their client/);
   });
 
   test("an error that quotes the row shows no token", async () => {
     const { url, table } = await newUser();
     const store = storeOver(kind, url, { table });
     await admin.query(`${store.schema} ALTER TABLE ${table} ADD CHECK (expires = 0 OR state::int > 0)`);
-    await refused(store, /<token>/, /Check that the database is up/);
+    await refused(store, /<token>/, /Check that the database is running/);
   });
 });
 
 test.each([
   ["a replica", "SUPERUSER", "default_transaction_read_only = on", /read-only/, /Connect to the primary/],
-  ["too many connections", "CONNECTION LIMIT 0", undefined, /too many/, /Close connections/],
+  ["too many connections", "CONNECTION LIMIT 0", undefined, /too many/, /Close some connections/],
 ])("%s: the error has advice, and callers may retry", async (_, rights, setting, says, hint) => {
   const { url, table } = await newUser(rights, setting);
   await expect(storeOver("pg", url, { table }).set("a", "x", SET)).rejects.toMatchObject({
@@ -268,15 +268,14 @@ test("database() refuses what is not a client of its own", async () => {
   const sql = clients.open("postgres.js", server.url);
   const refuses = (client: unknown, words: string) => expect(() => database(client as object)).toThrow(words);
   const having = (...methods: string[]) => Object.fromEntries(methods.map((name) => [name, () => {}]));
-  for (const wrong of [undefined, null, {}, "postgres://me:sesame@127.0.0.1/db"])
-    refuses(wrong, "not its address. Give");
+  for (const wrong of [undefined, null, {}, "postgres://me:sesame@127.0.0.1/db"]) refuses(wrong, "not a URL. Give");
   for (const connection of [await pool.connect(), await sql.reserve()]) {
     connection.release();
-    refuses(connection, "no connection from a pool");
+    refuses(connection, "a pooled connection");
   }
-  await sql.begin(async (tx) => refuses(tx, "no transaction"));
+  await sql.begin(async (tx) => refuses(tx, "not accept a transaction"));
   for (const builder of [knex({ client: "pg" }), having("selectFrom"), having("$transaction")])
-    refuses(builder, "no query builder");
+    refuses(builder, "a query builder");
   refuses(having("query", "escapeId"), "MySQL");
   refuses(having("query", "authenticate"), "Sequelize");
   refuses(having("prepare", "parallelize"), "sqlite3 package");
@@ -307,7 +306,7 @@ test("Neon's driver for HTTP makes the table, takes locks, and guards a batch", 
   const late = await locks.request("a", async (lease) => {
     await sql`CREATE TABLE neon.notes (id int)`;
     await expect(sql.query(store.guard(lease))).rejects.toMatchObject({ code: "HF002" });
-    await expect(store.transaction(sql, lease, () => {})).rejects.toThrow(/batch run store\.guard/);
+    await expect(store.transaction(sql, lease, () => {})).rejects.toThrow(/batch, run store\.guard/);
     return write(lease).then(() => lease);
   });
   await locks.request("a", () => {});
@@ -374,8 +373,8 @@ test("PostgreSQL crashes: the holder keeps its lock, and the waiter gets it afte
   const newcomer = locksOver(storeOver("pg", server.url));
   await outage(
     newcomer.withOptions({ commandTimeout: "300ms" }).query("pg"),
-    /^The database did not/,
-    /Check that the database is up/,
+    /^Could not .*the database/,
+    /Check that the database is running/,
   );
   await server.start();
   for (const { lease, next } of pairs) {

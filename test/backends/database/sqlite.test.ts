@@ -152,9 +152,9 @@ describe.each(SQLITE)("%s", (kind) => {
   test("errors have advice: another table of this name, a closed client", async () => {
     const { client, locks, run } = setUp(kind);
     await run("CREATE TABLE holdfast_locks (id)");
-    await outage(locks.acquire("a"), /no such column/, /the option table/);
+    await outage(locks.acquire("a"), /no such column/, /the "table" option/);
     await close(client);
-    await outage(locks.acquire("a"), /^The database did not/, /Close the locks before their client/);
+    await outage(locks.acquire("a"), /^Could not .*the database/, /Close the locks before closing their client/);
   });
 });
 
@@ -178,7 +178,7 @@ test("errors have advice: a file that is read-only, or is not a database", async
   await outage(
     createLocks(database(clients.open("node:sqlite", file))).acquire("a"),
     /not a database/,
-    /Check the name of the database/,
+    /Check the database name/,
   );
 });
 
@@ -226,7 +226,7 @@ test("the limit of a Worker's requests has advice", async () => {
   const { store } = watched(() => {
     throw new Error("Too many API requests by single worker invocation.");
   });
-  await outage(createLocks(store).acquire("a"), /Too many/, /raise the limit of this Worker/);
+  await outage(createLocks(store).acquire("a"), /Too many/, /subrequest limit of this Worker/);
 });
 
 test("the option table takes a keyword, and refuses what would need escaping", async () => {
@@ -251,7 +251,7 @@ describe("D1 in workerd", () => {
   });
 
   test("a result that is too large reaches its caller, and the lock is released without it", async () => {
-    const errors = [expect.stringMatching(/^.{0,300}leave a smaller result/)];
+    const errors = [expect.stringMatching(/^.{0,300}a smaller result/)];
     expect(await run({ task: "largeResult" })).toEqual({ length: 3_000_000, errors, next: "small" });
   });
 });

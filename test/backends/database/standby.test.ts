@@ -32,7 +32,7 @@ test("a standby can be inspected, but does not confirm a lease", async () => {
   const locks = patientLocks(store);
   expect(await names(locks)).toEqual(["replicated"]);
   const impatient = locks.withOptions({ commandTimeout: "1s" });
-  await outage(impatient.restore(serialized).verify(), /read-only|no answer/, /primary|is up/);
+  await outage(impatient.restore(serialized).verify(), /read-only|did not respond/, /primary|is running/);
 });
 
 test("behind a proxy that sends plain SELECTs to a standby, every read reaches the primary", async () => {

@@ -105,7 +105,7 @@ describe.each([...clients])("%s", (_, { db, run }) => {
     await expire(lease.name);
     const short = locks.restore({ ...lease.handOver(), ttl: 50 });
     const call = store.transaction(db, short, (tx) => locks.request(short.name, () => run(tx, WRITE)));
-    await expect(call).rejects.toThrow(/idle for the lease's ttl, 50 ms.*raise ttl/);
+    await expect(call).rejects.toThrow(/idle for the lease's TTL \(50 ms\).*increase "ttl"/);
   });
 
   test("refuses a late holder", async () => {
@@ -210,16 +210,16 @@ test("the callback may end the transaction in its client's own way", async () =>
 
 test("a wrong call is refused with advice", async () => {
   for (const db of [new Client(server.url), server.url, undefined, lease])
-    await refuses(store.transaction(db as object, lease, never), /takes a pool of pg.*store\.guard/);
+    await refuses(store.transaction(db as object, lease, never), /expects a pg pool.*store\.guard/);
   await refuses(store.transaction(pool, lease, undefined as never), /callback/);
   await refuses(store.transaction(pool, lease, never, { isolation: "snapshot" as never }), /"serializable"/);
   await refuses(store.transaction(pool, lease, never, { isolationLevel: "serializable" } as never), /isolation/);
-  await refuses(store.transaction(drizzle(new Client(server.url)), lease, never), /Give Drizzle a Pool/);
+  await refuses(store.transaction(drizzle(new Client(server.url)), lease, never), /Give Drizzle a pg Pool/);
   const unknownTx = { savepoint() {}, unsafe: async () => [] };
   const lookalike = { ...unknownTx, begin: (work: (tx: object) => unknown) => work(unknownTx) };
   await refuses(store.transaction(lookalike, lease, never), /cannot guard this version of postgres\.js/);
   using file = new DatabaseSync(":memory:");
-  await refuses(database(file).transaction(file, lease, never), /In SQLite run store\.guard/);
+  await refuses(database(file).transaction(file, lease, never), /In SQLite, run store\.guard/);
 });
 
 describe.each(["postgres.js", "postgres.js 3"])("%s, at the end of the transaction", (client) => {

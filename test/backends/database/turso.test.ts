@@ -87,7 +87,7 @@ describe("@tursodatabase/database", () => {
     await write(stale);
     await locks.request("a", () => {});
     await expect(write(stale)).rejects.toThrow(/CHECK constraint/);
-    await db.transactionAsync(async (tx) => expect(() => database(tx)).toThrow("no transaction"))();
+    await db.transactionAsync(async (tx) => expect(() => database(tx)).toThrow("not accept a transaction"))();
     await db.exec("BEGIN");
     await outage(locks.acquire("a"), /a transaction is open/, /a connection of their own/);
   });

@@ -20,5 +20,5 @@ test.each([
   const response = await miniflare.dispatchFetch("http://worker/", { method: "POST", body: JSON.stringify(order) });
   const { count, errors } = (await response.json()) as { count: number; errors: string[] };
   expect(count).toBeGreaterThan(200);
-  expect(errors).toEqual([expect.stringMatching(/^operators: list .*: each name has an object of its own/)]);
+  expect(errors).toEqual([expect.stringMatching(/^operators: list .*: each lock has its own Durable Object/)]);
 });

@@ -35,7 +35,7 @@ test("a lock can be looked at, and freed by force", async () => {
 
 test("list() is refused, and says what to do instead", async () => {
   const { error, asked } = await bench.ask({ do: "list", name: "" });
-  expect(error?.message).toMatch(/^The Durable Object did not list /);
-  expect(error?.message).toMatch(/each name has an object of its own.*Keep a list of your names/);
+  expect(error?.message).toMatch(/^Could not list .* on the Durable Object/);
+  expect(error?.message).toMatch(/its own Durable Object.*Keep track of your lock names/);
   expect(asked).toEqual([]);
 });

@@ -23,11 +23,14 @@ function failing(error: Error, fails: (nth: number) => boolean) {
 }
 
 test.each([
-  [API_LIMIT, "Take fewer locks in one invocation"],
-  [DEPTH_LIMIT, "pass through fewer Workers"],
+  [API_LIMIT, "Acquire fewer locks per invocation"],
+  [DEPTH_LIMIT, "through fewer Workers"],
 ])("a limit that is used up ends the wait at once: %s", async (error, advice) => {
   const { locks, times } = failing(error, () => true);
-  const refusal = { code: "BACKEND", message: expect.stringMatching(`^The Durable Object did not .*${advice}`) };
+  const refusal = {
+    code: "BACKEND",
+    message: expect.stringMatching(`^Could not .* on the Durable Object: .*${advice}`),
+  };
   expect(await rejection(locks.acquire("x"))).toMatchObject(refusal);
   expect(await rejection(singleFlight(locks, "x", { keep: "1m" }, () => 1))).toMatchObject(refusal);
   // One request each, and a clean-up of the place that the first may have got.

@@ -83,5 +83,5 @@ test("when the free plan is used up, which no local runtime does, a call ends at
     get: () => ({ fetch: () => Promise.reject(used) }),
   };
   const call = createLocks(durableObject(binding), { wait: "10m" }).acquire("a");
-  await expect(call).rejects.toThrow(/free tier\. Wait until midnight UTC, or take the paid plan/);
+  await expect(call).rejects.toThrow(/free tier\. Wait until midnight UTC or upgrade to the paid plan/);
 });

@@ -23,7 +23,7 @@ export default {
 test("in a Worker ctx and functions that work alone are taken; ctx.waitUntil without its ctx is refused", async () => {
   const library = await bundle('export { createLocks } from "holdfast";');
   const asked = expect.stringMatching(/^BACKEND /);
-  const refused = "OPTIONS waitUntil fails without its object: pass that, waitUntil: ctx.";
+  const refused = "OPTIONS waitUntil cannot be called without its object. Pass the object instead: waitUntil: ctx.";
   const seen = await answerOf({ "index.mjs": CLEANING, "library.mjs": library });
   expect(seen).toEqual({ object: asked, bound: asked, imported: asked, method: refused });
 });

@@ -22,7 +22,7 @@ test("Deno's own client leaves the protocol's dash in front of an error, which i
     const locks = createLocks(command(([name = "", ...args]) => denoRedis.sendCommand(name, args)));
     expect(await locks.request("it", () => "ran")).toBe("ran");
     await redis.sendAll([["LPUSH", "lock:list", "x"]]);
-    await outage(locks.acquire("list"), /WRONGTYPE/, /take another name/);
+    await outage(locks.acquire("list"), /WRONGTYPE/, /different lock name/);
   } finally {
     redis.close();
     await server.stop();

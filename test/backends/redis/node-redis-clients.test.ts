@@ -102,7 +102,7 @@ describe("what cannot work is refused when the adapter is made, with what to do:
     ["cluster", () => createCluster({ rootNodes: [{ url }], keyPrefix })],
     ["sentinel", () => createSentinel({ ...sentinel, keyPrefix })],
   ])("the keyPrefix of a %s, which would not be before the keys of a lock", (_, make) => {
-    expect(() => nodeRedis(make() as never)).toThrow(/has a keyPrefix.* option prefix/);
+    expect(() => nodeRedis(make() as never)).toThrow(/has a keyPrefix.* pass "prefix"/);
   });
 
   test.each([
@@ -114,6 +114,6 @@ describe("what cannot work is refused when the adapter is made, with what to do:
     // Their types are more than the compiler can take.
     const makers = redis as unknown as Record<string, (options: object) => { client: never }>;
     const made = makers[name]?.({ databases: [{ weight: 1, options }] });
-    expect(() => nodeRedis(made?.client as never)).toThrow(/two callers could hold one.* quorum\(\)/);
+    expect(() => nodeRedis(made?.client as never)).toThrow(/two callers could hold the same lock.* quorum\(\)/);
   });
 });

@@ -19,5 +19,5 @@ test.each<[string, () => Transport]>([
   ["node-redis 6", () => nodeRedis(createCluster({ rootNodes }))],
 ])("list() says that a cluster of %s is not connected, not that nothing is locked", async (_, make) => {
   const listed = createLocks(make()).list()[Symbol.asyncIterator]().next();
-  await expect(listed).rejects.toThrow("the cluster is not connected yet. Wait for its connect()");
+  await expect(listed).rejects.toThrow("the cluster is not connected yet. Await connect()");
 });

@@ -40,7 +40,7 @@ describe("a wait that is shorter than an answer of Redis'", () => {
     await rival.acquire("x");
     network.treat = () => SLOW;
     const error = await clock.runUntilSettled(rejection(locks.acquire("x", { wait: 500 })));
-    expect(error).toMatchObject({ code: "BACKEND", message: expect.stringContaining("the wait was shorter") });
+    expect(error).toMatchObject({ code: "BACKEND", message: expect.stringContaining("too short for a round trip") });
   });
 
   test("is a timeout once an earlier answer said that another has it", async () => {

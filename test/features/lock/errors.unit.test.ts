@@ -103,8 +103,8 @@ test("an ended lease says how it ended", async () => {
   const { locks } = bench();
   const released = await locks.acquire("x");
   await released.release();
-  expect(await rejection(released.extend())).toMatchObject({ message: 'The lock "x" was lost: it was released.' });
+  expect(await rejection(released.extend())).toMatchObject({ message: 'Lost lock "x": it was already released.' });
   const handed = await locks.acquire("y");
   handed.handOver();
-  expect(() => handed.handOver()).toThrow('The lock "y" was lost: it was handed over.');
+  expect(() => handed.handOver()).toThrow('Lost lock "y": it was already handed over.');
 });

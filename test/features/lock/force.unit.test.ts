@@ -38,6 +38,6 @@ test("the old holder of a freed lock is not told that another caller has it", as
   await clock.runUntilSettled(rival.forceRelease("x"));
   expect(await clock.runUntilSettled(rejection(lease.extend()))).toMatchObject({
     reason: "taken",
-    message: 'The lock "x" was lost: another caller or forceRelease took it.',
+    message: 'Lost lock "x": it was taken by another caller or force-released.',
   });
 });

@@ -12,7 +12,9 @@ test("a result that Redis refuses to take does not keep the lock", async () => {
   expect(await singleFlight(locks, "x", { keep: "1m" }, () => "made")).toBe("made");
   expect(lockKeys(store)).toEqual([]);
   expect(events.map(({ type }) => type)).toEqual(["acquired", "failed", "released"]);
-  expect(events[1]?.error?.message).toMatch(/^Redis did not store the result of "x": ERR max request size exceeded/);
+  expect(events[1]?.error?.message).toMatch(
+    /^Could not store the result of "x" on Redis: ERR max request size exceeded/,
+  );
 });
 
 test("a release without a fence, where messages are heard, is true when its answer was lost and asked for again", async () => {

@@ -7,14 +7,14 @@ const http = (text: string) => refused(text, { definitive: true });
 
 /** What a new user sees, and the words without which it would not help: what happened, then what to do. */
 const CASES: [string, Treatment, RegExp][] = [
-  ["Redis is down", refused("", { code: "ECONNREFUSED" }), /ECONNREFUSED.*(up|reachable|address)/],
-  ["the host does not exist", refused("getaddrinfo ENOTFOUND redis.example"), /ENOTFOUND redis\.example.*address/],
-  ["nothing answers", BLACK_HOLE, /no answer within \d+ ms.*(up|reachable).*\./],
+  ["Redis is down", refused("", { code: "ECONNREFUSED" }), /ECONNREFUSED.*running/],
+  ["the host does not exist", refused("getaddrinfo ENOTFOUND redis.example"), /ENOTFOUND redis\.example.*URL/],
+  ["nothing answers", BLACK_HOLE, /Redis did not respond within \d+ ms.*running.*\./],
   ["no password", refused("NOAUTH Authentication required."), /NOAUTH.*password/],
   ["a wrong REST token", http("HTTP 401: Unauthorized"), /401.*token/],
   ["too many requests", http("HTTP 429: Too Many Requests"), /429.*(later|poll less)/i],
-  ["a replica", refused("READONLY You can't write against a read only replica."), /READONLY.*master/],
-  ["a proxy's page", { says: "<html>502 Bad Gateway</html>" }, /not? an(y)? answer.*502/i],
+  ["a replica", refused("READONLY You can't write against a read only replica."), /READONLY.*primary/],
+  ["a proxy's page", { says: "<html>502 Bad Gateway</html>" }, /unexpected response.*502/],
 ];
 
 test.each(CASES)("%s: the message says what happened and what to do", async (_, treatment, expected) => {
@@ -22,7 +22,7 @@ test.each(CASES)("%s: the message says what happened and what to do", async (_, 
   network.treat = () => treatment;
   const error = (await clock.runUntilSettled(rejection(locks.acquire("invoice:42", { wait: "2s" })))) as Error;
   expect(error).toMatchObject({ name: "LockBackendError", lockName: "invoice:42" });
-  expect(error.message).toMatch(/^Redis did not grant .*"invoice:42"/);
+  expect(error.message).toMatch(/^Could not acquire lock "invoice:42"/);
   expect(error.message).toMatch(expected);
   expect(error.message).not.toContain("..");
   expect(error.message.length).toBeLessThan(400);
@@ -32,19 +32,21 @@ test.each([{}, { fence: false }])("a server that is not Redis has its own name i
   const { clock, locks, network } = bench();
   Object.assign(network, { server: "The Durable Object", treat: () => BLACK_HOLE });
   const error = (await clock.runUntilSettled(rejection(locks.acquire("x", { wait: "1m", ...options })))) as Error;
-  expect(error.message).toMatch(/^The Durable Object did not grant "x": no answer within \d+ ms\. Try again later\.$/);
+  expect(error.message).toMatch(
+    /^Could not acquire lock "x": the Durable Object did not respond within \d+ ms\. Try again later\.$/,
+  );
 });
 
 test("the lock is held: who has it, how long was waited, what to do", async () => {
   const { clock, locks, rival } = bench();
   await rival.acquire("invoice:42", { owner: "worker 7" });
   const error = (await clock.runUntilSettled(rejection(locks.acquire("invoice:42", { wait: "2s" })))) as Error;
-  expect(error.message).toMatch(/"invoice:42".*held.*"worker 7".*\d{4} ms.*(longer|later)/);
+  expect(error.message).toMatch(/\d{4} ms.*"invoice:42".*held.*"worker 7".*"wait".*later/);
 });
 
 test.each([
   ["expired", /ttl.*renew/],
-  ["taken", /another caller or forceRelease took it/],
+  ["taken", /it was taken by another caller or force-released/],
   ["max-hold", /maxHold.*extend/],
   ["closed", /close\(\)/],
 ])("the lock is lost (%s): why, and what to look for", async (reason, expected) => {
@@ -54,7 +56,7 @@ test.each([
   if (reason === "closed") await clock.runUntilSettled(locks.close());
   await clock.advance(60_000);
   expect(lease.signal.reason).toMatchObject({ reason });
-  expect(lease.signal.reason.message).toMatch(/"invoice:42" was lost/);
+  expect(lease.signal.reason.message).toMatch(/^Lost lock "invoice:42"/);
   expect(lease.signal.reason.message).toMatch(expected);
 });
 
@@ -63,11 +65,11 @@ test("other methods say what they were asked", async () => {
   const lease = await locks.acquire("x");
   network.treat = () => ({ refuses: new Error("NOAUTH Authentication required.") });
   const asked: [() => Promise<unknown>, RegExp][] = [
-    [() => lease.extend(), /did not extend/],
-    [() => lease.verify(), /did not verify/],
-    [() => lease.release(), /did not release/],
-    [() => locks.query("x"), /did not (report|query)/],
-    [() => locks.forceRelease("x"), /did not (free|force)/],
+    [() => lease.extend(), /Could not extend/],
+    [() => lease.verify(), /Could not verify/],
+    [() => lease.release(), /Could not release/],
+    [() => locks.query("x"), /Could not query/],
+    [() => locks.forceRelease("x"), /Could not force-release/],
   ];
   for (const [ask, expected] of asked) {
     expect(((await clock.runUntilSettled(rejection(ask()))) as Error).message).toMatch(expected);
@@ -81,5 +83,5 @@ test("an attempt that the end of the wait cut short does not hide what those bef
     at > end - 15 ? BLACK_HOLE : { refuses: new Error("READONLY You can't write against a read only replica.") };
   const error = (await clock.runUntilSettled(rejection(locks.acquire("x", { wait: "2s" })))) as Error;
   expect(network.calls.at(-1)?.at).toBeGreaterThan(end - 15);
-  expect(error.message).toMatch(/READONLY.*master/);
+  expect(error.message).toMatch(/READONLY.*primary/);
 });

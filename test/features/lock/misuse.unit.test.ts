@@ -14,47 +14,35 @@ test.each<[string, (locks: Anything) => unknown, RegExp]>([
     (locks) => locks.request("x", ran, { ttl: "1m" }),
     /request\(name, options, callback\)/,
   ],
-  ["no callback", (locks) => locks.request("x"), /callback is undefined: expected a function/],
-  ["no callback, but options", (locks) => locks.request("x", { ttl: "1m" }), /callback is undefined: expected/],
-  ["a callback for acquire", (locks) => locks.acquire("x", ran), /type Function: .* last argument of request/],
-  ["a callback for tryAcquire", (locks) => locks.tryAcquire("x", ran), /type Function: .* last argument of request/],
+  ["no callback", (locks) => locks.request("x"), /"callback" must be a function, but got undefined/],
+  ["no callback, but options", (locks) => locks.request("x", { ttl: "1m" }), /"callback" must be a function/],
+  ["a callback for acquire", (locks) => locks.acquire("x", ran), /last argument of request.*type Function/],
+  ["a callback for tryAcquire", (locks) => locks.tryAcquire("x", ran), /last argument of request.*type Function/],
   ["a signal as the options", (locks) => locks.acquire("x", signal), /options is of type AbortSignal/],
   ["a Map as the options", (locks) => locks.acquire("x", new Map([["ttl", "1m"]])), /options is of type Map/],
   [
     "another library's id for restore",
     (locks) => locks.restore({ name: "x", token: "kW3bBzG8uO0v1q7cY5dRr2Zt" }),
-    /^The token is not one of holdfast/,
+    /^The token was not created by holdfast/,
   ],
-  [
-    "no token for restore",
-    (locks) => locks.restore({ name: "x" }),
-    /^token is undefined: expected the token of a lease/,
-  ],
+  ["no token for restore", (locks) => locks.restore({ name: "x" }), /^"token" must be the token of a lease/],
   ["a callback for restore", (locks) => locks.restore({ name: "x", token: "t" }, ran), /options is of type Function/],
-  ["no name", (locks) => locks.query(), /^The name is undefined: expected text .*"invoice:42"/],
-  [
-    "an empty name",
-    (locks) => locks.request("", ran),
-    /^The name is "": expected text of 1 to 1024 bytes.*"invoice:42"/,
-  ],
-  ["half a character in the name", (locks) => locks.acquire("\ud83d"), /^The name is .*: expected well-formed text/],
+  ["no name", (locks) => locks.query(), /^The lock name must be .*"invoice:42", but got undefined/],
+  ["an empty name", (locks) => locks.request("", ran), /1 to 1024 bytes.*"invoice:42", but got ""/],
+  ["half a character in the name", (locks) => locks.acquire("\ud83d"), /must be a well-formed string/],
   [
     "a controller for its signal",
     (locks) => locks.acquire("x", { signal: new AbortController() }),
-    /AbortController: expected an AbortSignal/,
+    /be an AbortSignal.*AbortController/,
   ],
-  [
-    "a signal that is false",
-    (locks) => locks.acquire("x", { signal: false }),
-    /signal is false: expected an AbortSignal/,
-  ],
+  ["a signal that is false", (locks) => locks.acquire("x", { signal: false }), /be an AbortSignal, but got false/],
   [
     "another event target as the signal",
     (locks) => locks.acquire("x", { signal: new EventTarget() }),
-    /EventTarget: expected an AbortSignal/,
+    /be an AbortSignal.*EventTarget/,
   ],
-  ["nothing to wrap", (locks) => locks.wrap({ name: "x" }, ran), /wrap is to call is an object: expected a function/],
-  ["wrap without a name", (locks) => locks.wrap(ran), /^The name is undefined/],
+  ["nothing to wrap", (locks) => locks.wrap({ name: "x" }, ran), /wrap\(\) must be a function, but got an object/],
+  ["wrap without a name", (locks) => locks.wrap(ran), /^The lock name .* got undefined/],
 ])("%s: refused with what to do, and nothing is sent", async (_, call, message) => {
   const { locks, network } = bench();
   const made = (async () => call(locks as unknown as Anything))();
@@ -66,7 +54,7 @@ test("a timeout says that this process holds the lock, and that a call inside it
   const { clock, locks, rival } = bench({ wait: "1s" });
   const itself = {
     code: "TIMEOUT",
-    message: expect.stringMatching(/This process holds it: inside its callback a call waits for itself/),
+    message: expect.stringMatching(/This process already holds the lock\. Locks are not reentrant/),
   };
   const nested = locks.request("x", () => rejection(locks.acquire("x")));
   expect(await clock.runUntilSettled(nested)).toMatchObject(itself);
@@ -97,9 +85,7 @@ test("a method that was taken from its object is refused as waitUntil, what work
   }
   const context = new Context();
   const { locks } = bench();
-  expect(() => locks.withOptions({ waitUntil: context.waitUntil })).toThrow(
-    /without its object: pass that, waitUntil: ctx/,
-  );
+  expect(() => locks.withOptions({ waitUntil: context.waitUntil })).toThrow(/without its object.* waitUntil: ctx/);
   let calls = 0;
   const waitUntil = () => void calls++;
   for (const right of [context, context.waitUntil.bind(context), waitUntil])

@@ -26,7 +26,9 @@ test.each(DURATIONS)("%s that is no duration is refused with its name, its value
   const numbers = [-1, -0.5, 1500.5, Number.NaN, -INFINITE, 1e18, Number.MAX_VALUE, true, 30n];
   for (const value of [...texts, ...numbers, {}, []]) {
     const message = refusal({ [name]: value });
-    expect(message).toMatch(new RegExp(`^${name} is .*: expected whole milliseconds, or "250ms".* from \\d+ to `));
+    expect(message).toMatch(
+      new RegExp(`^"${name}" must be a duration .*"250ms".* (from|at least) \\d+[a-z]+.*, but got `),
+    );
     if (typeof value !== "object")
       expect(message).toContain(typeof value === "string" ? JSON.stringify(value) : String(value));
   }
@@ -42,30 +44,28 @@ test.each([
   ["minHold", ["24.1h", INFINITE], [0, 1, "24h"]],
   ["maxAttempts", [0, -1, 1.5, Number.NaN, "5", true], [1, 50, INFINITE]],
 ])("the range of %s", (name, outside, inside) => {
-  for (const value of outside) expect(refusal({ [name]: value })).toContain(`${name} is `);
+  for (const value of outside) expect(refusal({ [name]: value })).toContain(`"${name}" must be `);
   for (const value of inside) accepted({ [name]: value });
 });
 
 test.each([1, 30, 250, 999])("a bare ttl of %d is refused with a hint to say seconds or milliseconds", (value) => {
   const message = refusal({ ttl: value });
-  for (const part of [`ttl is ${value}:`, `"${value}s"`, `"${value}ms"`]) expect(message).toContain(part);
+  for (const part of [`got ${value}.`, `"${value}s"`, `"${value}ms"`]) expect(message).toContain(part);
 });
 
 test("the numbers of retry are refused with their name and the range", () => {
   const wrong = [-1, Number.NaN, INFINITE, 1e18, "5"].map((value) => ({ min: value, max: value, factor: value }));
   for (const retry of [...wrong, { jitter: -1 }, { jitter: 1.1 }, { factor: 0.5 }])
     for (const [part, value] of Object.entries(retry))
-      expect(refusal({ retry: { [part]: value } })).toMatch(
-        new RegExp(`^retry\\.${part} is .*: expected a (whole )?number`),
-      );
+      expect(refusal({ retry: { [part]: value } })).toMatch(new RegExp(`^"retry\\.${part}" must be a number`));
 });
 
 test.each([
-  ["retry", [5, "fast", true], "expected "],
+  ["retry", [5, "fast", true], "must be "],
   ["renew", ["yes", 1, 0, {}], "a boolean"],
   ["fence", ["no", 1, 0], "a boolean"],
-  ["owner", [5, {}, true, "x".repeat(257), "é".repeat(129), "\ud800"], "expected "],
-  ["prefix", [5, {}, "\udc00"], "expected "],
+  ["owner", [5, {}, true, "x".repeat(257), "é".repeat(129), "\ud800"], "must be "],
+  ["prefix", [5, {}, "\udc00"], "must be "],
   ["signal", [{}, "x", true, () => {}], "an AbortSignal"],
   ["waitUntil", [5, "x", {}, { waitUntil: 5 }, true], "a function, or an object"],
   ["onEvent", [5, "x", {}], "a function"],
@@ -90,7 +90,7 @@ describe("an option that does not exist", () => {
     const message = refusal({ timeout: 5 });
     for (const known of ["timeout", ...OF_A_CALL, "prefix", "clock", "onEvent"])
       expect(message).toMatch(new RegExp(`\\b${known}\\b`));
-    expect(refusal({ retry: { base: 5 } })).toMatch(/"base".*min.*max.*factor.*jitter/);
+    expect(refusal({ retry: { base: 5 } })).toMatch(/"retry\.base".*min.*max.*factor.*jitter/);
     expect(refusal({ ifAvailable: true })).toContain('"ifAvailable"');
   });
 
@@ -123,12 +123,12 @@ test("one holder, or several: not both", () => {
   accepted({ limit: 1, steal: true });
   for (const limit of [0, 1.5, "5", -1]) expect(refusal({ limit } as never)).toMatch(/limit/);
   expect(refusal({ mode: "both" } as never)).toMatch(/mode/);
-  expect(refusal({ mode: "exclusive", limit: 2 })).toMatch(/mode: "exclusive" allows one holder only/);
-  expect(refusal({ steal: true, mode: "shared" })).toMatch(/steal: true allows one holder only/);
+  expect(refusal({ mode: "exclusive", limit: 2 })).toMatch(/mode: "exclusive" allows only one holder/);
+  expect(refusal({ steal: true, mode: "shared" })).toMatch(/steal: true allows only one holder/);
 });
 
 test("values are judged together: those of a call with those of createLocks", async () => {
-  expect(refusal({ ttl: "1m", maxHold: "30s" })).toMatch(/maxHold is ("30s"|30000):.*from 60000/);
+  expect(refusal({ ttl: "1m", maxHold: "30s" })).toMatch(/"maxHold" .* at least 1m, but got ("30s"|30000)/);
   const { locks, network } = bench({ maxHold: "1m" });
   expect(await rejection(locks.acquire("x", { ttl: "2m" }))).toMatchObject({ code: "OPTIONS" });
   expect(network.calls).toEqual([]);

@@ -74,6 +74,6 @@ test("a lock is not re-entrant, and a wait for oneself says that this process ha
   expect(await all.clock.runUntilSettled(rejection(running))).toMatchObject({
     code: "TIMEOUT",
     holder: "worker 7",
-    message: expect.stringMatching(/held by "worker 7" .* This process holds it/),
+    message: expect.stringMatching(/held by "worker 7".* This process already holds/),
   });
 });

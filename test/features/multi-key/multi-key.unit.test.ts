@@ -143,7 +143,7 @@ test("what cannot be is refused with the reason", async () => {
   expect(await rejection(many.acquire(["a", "b"]))).toMatchObject({ code: "OPTIONS", message: /quorum/ });
   expect(network.calls).toEqual([]);
   const lease = await locks.acquire(["a", "b"]);
-  expect(() => lease.handOver()).toThrow(/several names/);
+  expect(() => lease.handOver()).toThrow(/multi-key/);
   await lease.release();
 });
 

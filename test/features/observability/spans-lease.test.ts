@@ -100,7 +100,7 @@ test("a lease that is traced is the lease: same members, and nothing of its own 
   expect(await lease.extend("1m")).toBe(lease.expiresAt);
   expect(lease.signal.aborted).toBe(false);
   const unfenced = await traced.acquire("y", { fence: false });
-  expect(() => unfenced.fence).toThrow(/no fence/);
+  expect(() => unfenced.fence).toThrow(/no fencing token/);
 });
 
 test("wrap and withOptions are traced, everything else is as it was", async () => {
@@ -118,7 +118,7 @@ test("wrap and withOptions are traced, everything else is as it was", async () =
     "holdfast.lock.name": "sum:2",
     "holdfast.lock.owner": "other",
   });
-  expect(() => traced.wrap(() => {}, { name: "x", ttl: "soon" })).toThrow("ttl is");
+  expect(() => traced.wrap(() => {}, { name: "x", ttl: "soon" })).toThrow('"ttl" must be');
   await rival.acquire("x");
   expect((await traced.query("x")).held).toBe(true);
   for await (const { name } of traced.list()) expect(name).toBe("x");

@@ -73,6 +73,6 @@ describe("messages through faulty()", () => {
     ["lose", { on: "acquire" }],
     ["delay", { on: "listen" }],
   ] as const)("%s with %j is refused", (fault, options) => {
-    expect(() => stage().network.next(fault, options)).toThrow("lose and delay work on messages only");
+    expect(() => stage().network.next(fault, options)).toThrow("lose and delay apply only to messages");
   });
 });

@@ -157,7 +157,7 @@ test("onEvent learns once, during acquire, why a process cannot subscribe, with 
   const message = failed[0]?.error?.message;
   expect(message?.match(/NOPERM/g)).toHaveLength(1);
   expect(message).not.toMatch(/address/);
-  expect(message).toMatch(/^The server of this test did not wake /);
+  expect(message).toMatch(/^Could not subscribe .* on the server of this test/);
 });
 
 test("a reader that misses its message, after its reply was overtaken, delays a writer by 3 s and has its turn in 5 s", async () => {

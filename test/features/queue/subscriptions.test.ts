@@ -80,7 +80,7 @@ async function stage(connect: Connect, through = url) {
     // On a busy machine a subscription may take longer than one listen waits.
     listen: async (...what: Parameters<Wakeups["listen"]>) => {
       const again = (error: Error) => {
-        if (!error.message.includes("no answer within")) throw error;
+        if (!error.message.includes("no response within")) throw error;
         return listenOnce(...what);
       };
       return listenOnce(...what)
@@ -252,7 +252,9 @@ describe.concurrent.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     const first = ear();
     const stopFirst = await listen(channels[1], first.onMessage);
     proxy.retarget(1);
-    await expect(listenOnce(channels[0], () => {})).rejects.toThrow(/^no answer within 5000 ms.*: no messages come/);
+    await expect(listenOnce(channels[0], () => {})).rejects.toThrow(
+      /^no response within 5000 ms.*: pub\/sub is unavailable/,
+    );
 
     const second = ear();
     let resolved = false;
@@ -279,7 +281,9 @@ describe.concurrent.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     await connected(transport);
     const before = proxy.connections;
     proxy.blackhole(true);
-    await expect(listenOnce(channels[0], () => {})).rejects.toThrow(/^no answer within 5000 ms.*: no messages come/);
+    await expect(listenOnce(channels[0], () => {})).rejects.toThrow(
+      /^no response within 5000 ms.*: pub\/sub is unavailable/,
+    );
     await until(async () => proxy.connections <= before, "the connection was not closed");
     await close();
     await proxy.close();
@@ -381,7 +385,7 @@ describe("a listener that cannot subscribe learns why, and what to do; the next 
     "a password that was replaced": {
       before: ({ set }: Own) => set("&*", "resetpass", ">secret"),
       breaks: ({ set }: Own) => set("resetpass", ">another"),
-      message: /^WRONGPASS .*: no messages come, so waiting callers poll$/,
+      message: /^WRONGPASS .*: pub\/sub is unavailable, so waiters fall back to polling$/,
       hint: password,
     },
     "a user that was disabled": {
@@ -401,13 +405,13 @@ describe("a listener that cannot subscribe learns why, and what to do; the next 
       before: ({ set }: Own) => set("resetpass", ">secret", "resetchannels"),
       breaks: async () => {},
       message: /^NOPERM .*channel/,
-      hint: "Allow this user +publish +subscribe +unsubscribe &holdfast:*",
+      hint: "Grant this user the ACL permissions +publish +subscribe +unsubscribe &holdfast:*",
     },
     "a server that is full": {
       before: ({ set }: Own) => set("&*", "resetpass", ">secret"),
       breaks: ({ admin }: Own) => admin.send("CONFIG", "SET", "maxclients", "1"),
       // A client that still writes when the server closes the connection may never read why.
-      message: /^(ERR max number of clients reached|no answer within 5000 ms, .+): no messages come/,
+      message: /^(ERR max number of clients reached|no response within 5000 ms, .+): pub\/sub is unavailable/,
       hint: "maxclients",
     },
   };
@@ -479,7 +483,7 @@ describe("a listener that cannot subscribe learns why, and what to do; the next 
       await connected(transport);
       await proxy.close();
       const error = await transport.wakeups?.listen("holdfast:it", () => {}).catch((thrown) => thrown);
-      expect(error.message, name).toContain(`ECONNREFUSED 127.0.0.1:${proxy.port}: no messages come`);
+      expect(error.message, name).toContain(`ECONNREFUSED 127.0.0.1:${proxy.port}: pub/sub is unavailable`);
       expect(error.hint).toContain("Check that Redis accepts another connection");
       await close();
     });

@@ -176,10 +176,10 @@ describe.concurrent("over server-sent events", () => {
     ["rateLimit", "HTTP 429"],
     ["badGateway", "HTTP 502"],
     ["quota", 'HTTP 400: {"error":"ERR max requests limit exceeded'],
-    ["html", "the server closed the stream at once"],
+    ["html", "the server closed the stream immediately"],
     ["dropRequest", "fetch failed"],
-    ["stall", "no answer within 300 ms"],
-    ["stallBody", "no answer within 300 ms"],
+    ["stall", "no response within 300 ms"],
+    ["stallBody", "no response within 300 ms"],
   ] as const)("what answers no stream (%s) is an error, told at once, and not asked again", async (fault, message) => {
     const { listen, channel, server, asked } = await stage(/^stall/.test(fault) ? { timeout: 300 } : {});
     server.faults.next(fault);
@@ -200,6 +200,8 @@ describe.concurrent("over server-sent events", () => {
     expect(asked).toEqual([`POST /subscribe/${encodeURIComponent(channel).replaceAll("%3A", ":")} text/event-stream`]);
 
     const textOnly = await stage({ fetch: async () => ({ status: 200, text: async () => "" }) });
-    await expect(textOnly.listen(channel, () => {})).rejects.toThrow("the response of this fetch has no stream");
+    await expect(textOnly.listen(channel, () => {})).rejects.toThrow(
+      "this fetch implementation does not stream responses",
+    );
   });
 });

@@ -154,7 +154,7 @@ test("a verdict comes before a short wait cuts the command: each store's error h
   treat(all, BLACK_HOLE, DOWN);
   const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s" })));
   expect((error as LockBackendError).errors).toMatchObject([
-    { position: 0, message: expect.stringMatching(/^no answer within 990 ms/) },
+    { position: 0, message: expect.stringMatching(/^did not respond within 990 ms/) },
     { position: 1, message: expect.stringMatching(/^connect ECONNREFUSED/) },
   ]);
   await all.clock.advance(0);
@@ -188,7 +188,9 @@ test("an event says which server is away, once until it is back", async () => {
     return all.events.filter(({ type, during }) => type === "failed" && during === "acquire");
   };
   treat(all, undefined, DOWN);
-  const message = expect.stringMatching(/^Redis did not vote on "x": server \[1\] of the quorum failed: .*\. Check/);
+  const message = expect.stringMatching(
+    /^Could not get a vote for lock "x" on Redis: quorum server \[1\] failed: .*\. Check/,
+  );
   expect(await failures()).toEqual([
     expect.objectContaining({ name: "x", error: expect.objectContaining({ message }) }),
   ]);

@@ -45,8 +45,8 @@ test("list with a majority down rejects with what each store said, in our words"
   const error = (await all.clock.runUntilSettled(rejection(collect(all.locks)))) as LockBackendError;
   expect(error).toMatchObject({ code: "BACKEND", errors: [{ position: 0 }, { position: 2 }] });
   expect(error.message).toBe(
-    'Redis did not list "lock:": 2 of 3 stores failed: [0] connect ECONNREFUSED 127.0.0.1:6379; [2] NOPERM this user ' +
-      "has no permissions. Allow this user eval evalsha set get del pttl pexpire time scan @sortedset, on this key, " +
+    'Could not list locks with prefix "lock:" on Redis: 2 of 3 servers failed: [0] connect ECONNREFUSED 127.0.0.1:6379; [2] NOPERM this user ' +
+      "has no permissions. Grant this user ACL permissions for eval evalsha set get del pttl pexpire time scan @sortedset, on this key and on " +
       "fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*.",
   );
 });

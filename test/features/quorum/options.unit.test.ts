@@ -10,13 +10,13 @@ const three = [one, memory(), memory()];
 const nodeRedis = { sendCommand: () => {}, set: () => {}, eval: () => {} };
 
 test.each<[string, unknown, unknown, RegExp]>([
-  ["no list", one, undefined, /list of stores is an object: expected one transport or more/],
-  ["an empty list", [], undefined, /list of stores is an object: expected one transport or more/],
+  ["no list", one, undefined, /must be a non-empty array of adapters/],
+  ["an empty list", [], undefined, /must be a non-empty array of adapters/],
   ["a raw client", [one, nodeRedis], undefined, /holdfast\/node-redis/],
-  ["what is no transport", [one, {}], undefined, /not a transport/],
-  ["a quorum of quorums", [one, quorum(three)], undefined, /not a transport/],
+  ["what is no transport", [one, {}], undefined, /Expected an adapter/],
+  ["a quorum of quorums", [one, quorum(three)], undefined, /Expected an adapter/],
   ["one store twice", [one, memory(), one], undefined, /twice/],
-  ["a minority of three", three, { quorum: 1 }, /quorum is 1: expected a whole number from 2, the majority of 3, to 3/],
+  ["a minority of three", three, { quorum: 1 }, /"quorum" must be an integer from 2 .* to 3, but got 1/],
   ["half of four", [...three, memory()], { quorum: 2 }, /from 3, the majority of 4, to 4/],
   ["more than there are", three, { quorum: 4 }, /quorum is 4/],
   ["a part of a store", three, { quorum: 2.5 }, /quorum is 2.5/],
@@ -24,8 +24,8 @@ test.each<[string, unknown, unknown, RegExp]>([
   ["no time for an answer", three, { timeout: 0 }, /timeout is 0/],
   ["a time that is none", three, { timeout: "soon" }, /timeout is "soon"/],
   ["a longest ttl below 0", three, { maxTtl: -1 }, /maxTtl is -1/],
-  ["an option that is not there", three, { retries: 3 }, /"retries": expected one of quorum, timeout, maxTtl/],
-  ["options that are none", three, 2, /options is 2: expected an object/],
+  ["an option that is not there", three, { retries: 3 }, /"retries"\. Valid options: quorum, timeout, maxTtl/],
+  ["options that are none", three, 2, /"options" must be an object, but got 2/],
 ])("quorum() refuses %s", (_, stores, options, message) => {
   const make = () => quorum(stores as Transport[], options as QuorumOptions);
   expect(make).toThrow(expect.objectContaining({ code: "OPTIONS", message: expect.stringMatching(message) }));
@@ -42,7 +42,7 @@ describe("what a quorum cannot do is refused with the reason, before anything is
     const all = quorumBench();
     expect(await rejection(all.locks.acquire("x", { fair: true } as object))).toMatchObject({
       code: "OPTIONS",
-      message: expect.stringMatching(/^fair: .*cannot agree on who is first/),
+      message: expect.stringMatching(/"fair".*cannot agree on an order/),
     });
     expect(all.wires.flatMap(({ calls }) => calls)).toEqual([]);
   });
@@ -56,7 +56,7 @@ describe("what a quorum cannot do is refused with the reason, before anything is
     const error = await rejection(all.locks.acquire("x", options));
     expect(error).toMatchObject({
       code: "OPTIONS",
-      message: expect.stringMatching(/^ttl is 11000: .*maxTtl.*10000 ms/),
+      message: expect.stringMatching(/^"ttl" .*maxTtl.*10000 ms.*11000/),
     });
     expect(all.wires.flatMap(({ calls }) => calls)).toEqual([]);
     expect(() => all.locks.restore({ name: "x", token: `t${"a".repeat(22)}`, ttl: 11_000 })).toThrow(/maxTtl/);

@@ -24,7 +24,7 @@ describe("a server that restarted empty", () => {
     const all = talkative(quorumBench({ ttl: "10s", over }));
     for (const member of all.members.slice(0, 2)) starts(all, member, B);
     const error = (await rejection(all.locks.tryAcquire("x"))) as LockBackendError;
-    const message = "it has been running for 0 s, and may have forgotten a lock";
+    const message = "it started 0 s ago and may have lost a lock";
     expect(error.errors).toMatchObject([0, 1].map((position) => ({ position, message })));
     expect(error.message).toMatch(new RegExp(`It counts after ${after} ms, the maxTtl\\.$`));
     expect(holdersOf(all)).toEqual(["", "", ""]);

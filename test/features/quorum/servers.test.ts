@@ -181,7 +181,7 @@ test("a majority restarted empty at once does not count, says so, and lets nobod
   expect((await time.settle(outcome(others.tryAcquire("forgotten")))).value ?? null).toBeNull();
   const error = await time.settle(failsWith("BACKEND", others.tryAcquire("unknown")));
   expect(error.errors.map((each) => (each as { position?: number }).position)).toEqual([0, 1, 2]);
-  expect(error.message).toMatch(/running for \d+ s, and may have forgotten a lock.* It counts after 60000 ms/);
+  expect(error.message).toMatch(/started \d+ s ago and may have lost a lock.* counts once .*60000 ms/);
   expect(lease.held).toBe(true);
   // Without that wait the lock would have two holders.
   const second = await time.settle(careless.tryAcquire("forgotten"));

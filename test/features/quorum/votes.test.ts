@@ -76,7 +76,7 @@ test.each(["tryAcquire", "query", "forceRelease"] as const)(
     const error = await clock.runUntilSettled(failsWith("BACKEND", locks[method]("x")));
     expect(error.errors).toMatchObject([{ position: 0 }, { position: 2 }]);
     expect(error.errors[0]?.message).toMatch(/^EVAL .*redis:\/\/<secret>@host:6379, Bearer <secret>/);
-    expect(error.message).toMatch(/"x": 2 of 3 stores failed: \[0\] .*; \[2\] the token was/);
+    expect(error.message).toMatch(/"x" on Redis: 2 of 3 servers failed: \[0\] .*; \[2\] the token was/);
     await clock.runUntilSettled(locks.close());
 
     const shown = inspect([error, error.errors, error.cause, events], { depth: 9, showHidden: true });

@@ -98,7 +98,7 @@ test.each<[string, object, object]>([
   [
     "is no text",
     { encode: () => 5 },
-    { code: "OPTIONS", message: expect.stringContaining("The result of encode is of type Number") },
+    { code: "OPTIONS", message: expect.stringContaining('"encode" must be a well-formed string') },
   ],
   [
     "has half a character, which the error does not show",

@@ -102,7 +102,7 @@ test("one that joined has its own signal, its own wait, and the end of its locks
   expect(error.code).toBe("TIMEOUT");
   expect(error.waited).toBeGreaterThan(3000);
   expect(error.waited).toBeLessThanOrEqual(4000);
-  expect(error.message).toContain(`for all of ${error.waited} ms`);
+  expect(error.message).toContain(`after ${error.waited} ms`);
   const closing = locks.close();
   expect(await closed).toMatchObject({ code: "CLOSED" });
   expect(await leader).toMatchObject({ code: "CLOSED" });

@@ -72,15 +72,15 @@ test.each(["kept", "taken"])("nor for who comes later and finds the name %s", as
 });
 
 test.each([
-  [{ keep: 30 }, /keep is 30: expected "30s" or "30ms"/],
-  [{ keep: "31 days" }, /keep is "31 days"/],
-  [{}, /keep is undefined/],
-  [{ keep: "1m", encode: 1 }, /encode is 1: expected a function/],
-  [{ keep: "1m", onFailure: "throw" }, /onFailure is "throw": expected "retry" or "fail"/],
-  [{ keep: "1m", share: 1 }, /share is 1: expected a boolean/],
-  [{ keep: "1m", keeps: 1 }, /A name in options is "keeps".*keep, encode/],
-  [{ keep: "1m", fence: false }, /always needs a fence/],
-  [{ keep: "1m", fair: true }, /has no line/],
+  [{ keep: 30 }, /"keep" must be "30s" or "30ms"/],
+  [{ keep: "31 days" }, /"keep" must be .* got "31 days"/],
+  [{}, /"keep" is required/],
+  [{ keep: "1m", encode: 1 }, /"encode" must be a function/],
+  [{ keep: "1m", onFailure: "throw" }, /"onFailure" must be "retry" or "fail"/],
+  [{ keep: "1m", share: 1 }, /"share" must be a boolean/],
+  [{ keep: "1m", keeps: 1 }, /Unknown option "keeps".*keep, encode/],
+  [{ keep: "1m", fence: false }, /does not support fence: false/],
+  [{ keep: "1m", fair: true }, /has no wait queue/],
 ])("options that cannot be right are refused: %j", async (options, message) => {
   const { locks, network } = bench();
   const call = singleFlight(locks, "x", options as never, () => 1);

@@ -25,7 +25,7 @@ type Stage = ReturnType<typeof stage>;
 
 test("it takes one server, and refuses a quorum at once", () => {
   const stores = quorum([memory(), memory(), memory()]) as unknown as Transport;
-  expect(() => faulty(stores)).toThrow("each store of the quorum");
+  expect(() => faulty(stores)).toThrow("each adapter of the quorum");
 });
 
 test("fail: not executed, rejected at once; the next request goes through", async () => {
@@ -49,7 +49,10 @@ test("hang: not executed, and nothing comes back until the limit of the command,
   expect(lockKeys(store)).toEqual([]);
   expect(clock.pending.count).toBe(1);
   await clock.advance(1);
-  expect(await failed).toMatchObject({ code: "BACKEND", message: expect.stringContaining("no answer within 2000 ms") });
+  expect(await failed).toMatchObject({
+    code: "BACKEND",
+    message: expect.stringContaining("did not respond within 2000 ms"),
+  });
 });
 
 test("loseReply: executed, and the reply is lost; the library asks again until it knows", async () => {
@@ -198,9 +201,9 @@ test("over a real Redis: fail, hang and loseReply are what they are over memory"
 });
 
 test.each([
-  ["explode", undefined, "next() takes one of fail, hang, loseReply"],
-  ["fail", { on: "renew" }, "on is one of acquire, extend, release, force, query, list"],
-  ["fail", { times: 0 }, "times is 1 or more"],
+  ["explode", undefined, "next() expects one of fail, hang, loseReply"],
+  ["fail", { on: "renew" }, "must be one of acquire, extend, release, force, query, list"],
+  ["fail", { times: 0 }, "must be at least 1"],
 ])("a mistake in next(%j, %j) is refused", (fault, options, message) => {
   expect(() => faulty(memory()).next(fault as never, options as never)).toThrow(message);
 });

@@ -152,5 +152,5 @@ test("what cannot be: names that are too long, servers without a line, no locks"
   expect(await rejection(here.request("a".repeat(1025), () => {}))).toMatchObject({ code: "OPTIONS" });
   const many = lockManager(createLocks(quorum([memory(), memory(), memory()])));
   expect(await rejection(many.request("a", () => {}))).toMatchObject({ code: "OPTIONS" });
-  expect(() => lockManager(memory() as never)).toThrow("takes the locks that createLocks returns");
+  expect(() => lockManager(memory() as never)).toThrow("expects the object that createLocks returns");
 });

@@ -73,8 +73,8 @@ test("an object that is asked for what it does not know says so, and what to do"
   const response = await play("asked", recorded);
   expect(response.status).toBe(400);
   expect(await response.json()).toEqual({
-    error: "the object does not know acquire/99, as it runs an older version of holdfast",
+    error: "the Durable Object does not support acquire/99 because it runs an older version of holdfast",
     kind: "unknown-operation",
-    hint: "Deploy the Worker that has the class LocksObject, to all of its traffic",
+    hint: "Deploy the Worker that exports LocksObject to 100% of its traffic",
   });
 });

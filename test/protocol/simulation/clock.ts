@@ -121,7 +121,7 @@ export class ClientClock {
   }
 
   #timer(timers: Set<object>, ms: number, callback: () => void): Timer {
-    if (Number.isNaN(ms)) throw new Error("a timer of NaN milliseconds");
+    if (Number.isNaN(ms)) throw new Error("cannot set a timer for NaN milliseconds");
     const { rate, late } = this.#plan;
     const wait = Math.min(Math.max(0, ms), LONGEST_TIMER);
     const due = this.#mono() + wait;

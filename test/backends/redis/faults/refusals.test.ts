@@ -21,7 +21,7 @@ const OTHERS: Record<string, string[]> = {
     "ERR max request size exceeded. Limit: 1048576 bytes, Actual: 1500373 bytes.",
     "ERR max single record size exceeded",
     "ERR max key size exceeded. Limit: 32768 bytes, Actual: 40000 bytes",
-    "HTTP 413: no answer of Upstash's",
+    "HTTP 413: the response is not from Upstash",
   ],
   "a database is full": ["ERR DB capacity quota exceeded"],
   "a quota is used up": ["ERR max requests limit exceeded. Limit: 500000, Usage: 500000."],
@@ -53,7 +53,7 @@ describe.each(Object.entries(ADVICE))("%s", (cause, { advice, passes }) => {
         network.treat = () => ({ refuses: new Error(text) });
       }
       const error = await clock.runUntilSettled(rejection(locks.tryAcquire("y")));
-      expect(error, text).toMatchObject({ code: "BACKEND", message: expect.stringMatching(/ "y": /) });
+      expect(error, text).toMatchObject({ code: "BACKEND", message: expect.stringMatching(/ "y" on Redis: /) });
       expect((error as Error).message.endsWith(`. ${advice}.`), (error as Error).message).toBe(true);
       if (!passes) {
         expect(await rejection(locks.acquire("x"))).toMatchObject({ code: "BACKEND" });

@@ -60,7 +60,7 @@ describe("a server that refuses", () => {
   test("a replica: READONLY, until it is promoted", async () => {
     const replica = await startRedis({ args: ["--replicaof", server.host, String(server.port)] });
     const admin = respClient(replica.url);
-    await passes(await locksAt(replica.url), /READONLY/, /master/, () => admin.send("REPLICAOF", "NO", "ONE"));
+    await passes(await locksAt(replica.url), /READONLY/, /primary/, () => admin.send("REPLICAOF", "NO", "ONE"));
     admin.close();
     clients.pop()?.close();
     await replica.stop();
@@ -69,9 +69,9 @@ describe("a server that refuses", () => {
   test("too few replicas: NOREPLICAS, until there are enough", async () => {
     const demand = (replicas: string) => redis.send("CONFIG", "SET", "min-replicas-to-write", replicas);
     await demand("1");
-    await passes(await locksAt(server.url), /NOREPLICAS/, /Connect replicas/, () => demand("0")).finally(() =>
+    await passes(await locksAt(server.url), /NOREPLICAS/, /Check that the replicas are connected/, () =>
       demand("0"),
-    );
+    ).finally(() => demand("0"));
   });
 
   test("a disk that takes nothing: MISCONF, until the server does without", async () => {
@@ -87,7 +87,7 @@ describe("a server that refuses", () => {
       await admin.send("BGSAVE");
       const failed = async () => text(await admin.send("INFO", "persistence")).includes("rdb_last_bgsave_status:err");
       await until(failed, "the save did not fail", 20_000);
-      await passes(locks, /MISCONF/, /Check its disk/, () => save(""));
+      await passes(locks, /MISCONF/, /Check the server's disk/, () => save(""));
     } finally {
       await save("");
       clients.pop()?.close();
@@ -124,7 +124,7 @@ describe("a server that refuses", () => {
   ])("a user who is allowed %s: refused at once, with what to allow, and no orphan", async (what, rules) => {
     const lock = keys.fresh();
     const locks = await locksAt(await user(`user-${what.replaceAll(" ", "-")}`, ...rules), { wait: "1h" });
-    const error = await outage(locks.acquire(lock.name), /NOPERM|can't run this command/, /Allow.* eval evalsha/);
+    const error = await outage(locks.acquire(lock.name), /NOPERM|can't run this command/, /Grant.* eval evalsha/);
     expect(error.message).not.toContain("pass-of-user");
     await locks.close();
     await keys.expectNothingLeft(lock);
@@ -151,7 +151,7 @@ describe("a server that refuses", () => {
     const locks = await locksAt(server.url);
     for (const key of [lock.key, `fence.7t5:${lock.key}`]) {
       await redis.send("LPUSH", key, "somebody's list");
-      await outage(locks.acquire(lock.name, { wait: "1h" }), /WRONGTYPE/, /another name or prefix/);
+      await outage(locks.acquire(lock.name, { wait: "1h" }), /WRONGTYPE/, /different lock name or "prefix"/);
       expect(await redis.send("LLEN", key)).toBe(1);
       await redis.send("DEL", key);
       expect(await keys.holder(lock)).toBeNull();
@@ -165,7 +165,7 @@ describe.each(CLIENTS)("%s", (kind) => {
     const client = await tcpClient(kind, `redis://127.0.0.1:${port}`);
     const locks = createLocks(client.transport, { commandTimeout: 300 });
     const error = await failsWith("BACKEND", locks.acquire("x", { wait: 300 }));
-    expect(error.message).toMatch(/(no answer within|ECONNREFUSED|connection).*Redis is up.* address/i);
+    expect(error.message).toMatch(/(did not respond within|ECONNREFUSED|connection).*Redis is running.* URL/i);
     await failsWith("BACKEND", locks.query("x"));
 
     const server = await startRedis({ port });
@@ -197,7 +197,7 @@ describe.each(CLIENTS)("%s", (kind) => {
 test("REST, down from the start: the refused connection is named, with what to check", async () => {
   const transport = upstash({ url: `http://127.0.0.1:${await freePort()}`, token: "secret-token" });
   const call = createLocks(transport).acquire("x", { wait: "1m", maxAttempts: 1 });
-  const error = await outage(call, /ECONNREFUSED/, /Redis is up.* address/);
+  const error = await outage(call, /ECONNREFUSED/, /Redis is running.* URL/);
   expect(error.message).not.toContain("secret-token");
 });
 

@@ -37,7 +37,7 @@ describe.concurrent.each(CLIENTS)("%s", (kind) => {
     const locks = tcp.locks({ ttl: TTL });
     tcp.proxy.blackhole(true);
     const error = await failsWith("BACKEND", locks.acquire(lock.name, { wait: 400 }));
-    expect(error.message).toMatch(/no answer within .* Redis is up/);
+    expect(error.message).toMatch(/did not respond within .* Redis is running/);
     // The abandoned request arrives, then its give-back.
     tcp.proxy.blackhole(false);
     await locks.close();

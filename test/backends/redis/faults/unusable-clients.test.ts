@@ -15,8 +15,8 @@ const url = inject("redisUrl");
 const { hostname: host, port } = new URL(url);
 const rootNodes = [{ url }];
 const sentinel = { name: "it", sentinelRootNodes: [{ host, port: Number(port) }] };
-const NOT_CONNECTED = [/not connected/, /Call its connect\(\)/] as const;
-const SUBSCRIBED = [/subscribed/, /with a client of its own/] as const;
+const NOT_CONNECTED = [/not connected/, /Call connect\(\)/] as const;
+const SUBSCRIBED = [/subscriber mode/, /with a client of its own/] as const;
 
 Logger.init("off");
 

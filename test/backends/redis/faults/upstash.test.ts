@@ -26,13 +26,13 @@ afterAll(() => Promise.all([rest, stock, older].map((each) => each.close())));
 test("an address that cannot be right is refused", () => {
   const host = url.slice("https://".length);
   for (const wrong of [undefined, "", host, `redis://default:pw@${host}:6379`, `https://user@${host}`, `ftp://${host}`])
-    expect(() => upstash({ url: wrong as string, token }), wrong).toThrow(/url .*UPSTASH_REDIS_REST_URL/);
+    expect(() => upstash({ url: wrong as string, token }), wrong).toThrow(/"url" .*UPSTASH_REDIS_REST_URL/);
 });
 
 test("a token or a time limit that cannot be right is refused, and not shown", () => {
   for (const wrong of [undefined, "", "two words", '"quoted"', "'quoted'", "line\n", "tab\t", "umläut"]) {
     const make = () => upstash({ url, token: wrong as string });
-    expect(make, wrong).toThrow(/token .*UPSTASH_REDIS_REST_TOKEN/);
+    expect(make, wrong).toThrow(/"token" .*UPSTASH_REDIS_REST_TOKEN/);
     if (wrong) expect(make).not.toThrow(wrong);
   }
   for (const wrong of [0, -1, Number.NaN, "5s"])
@@ -141,7 +141,7 @@ test.each(["stall", "stallBody"] as const)("its own timeout ends the request: %s
   const lock = rest.fresh();
   const fault = rest.server.faults.next(kind, { when: lock.about });
   const { error } = await outcome(rest.transport("own", { timeout: 150 }).set(lock.key, "x", { nx: true, px: 500 }));
-  expect((error as Error).message).toBe("no answer within 150 ms");
+  expect((error as Error).message).toBe("no response within 150 ms");
   // It may have been executed.
   expect(error).not.toMatchObject({ definitive: true });
   // The server sees the connection go: nothing is left open.

@@ -33,7 +33,7 @@ test.each(Object.entries(WAITS))("a wait %s says if the key has no expiry, and o
   const locks = open(ioredis(redis));
   onTestFinished(async () => void (await redis.del(prefix + name)));
   await redis.set(prefix + name, "Ann");
-  expect(await messageOf(wait(locks, name))).toContain("has no expiry: perhaps data of your application");
+  expect(await messageOf(wait(locks, name))).toContain("has no expiry, so it may be application data");
   expect(await redis.get(prefix + name)).toBe("Ann");
   await redis.pexpire(prefix + name, 60_000);
   expect(await messageOf(wait(locks, name))).not.toContain("expiry");
@@ -59,7 +59,7 @@ test.each<[string, Send]>([
   ["gives Bun's client one list", () => Promise.reject(new Error("Arguments must be an array"))],
 ])("a send function that %s is named as the cause", async (_, send) => {
   expect(await messageOf(open(command(send), { commandTimeout: "1s" }).query("x"))).toContain(
-    "Check the function that command() got",
+    "Check the function passed to command()",
   );
 });
 
@@ -68,7 +68,7 @@ test.each([6000, 60_000])("fake timers that jump by %i ms over memory() are name
   onTestFinished(() => void vi.useRealTimers());
   const message = messageOf(createLocks(memory()).tryAcquire("x"));
   vi.advanceTimersByTime(ms);
-  expect(await message).toContain("move fake timers by their functions that end in Async");
+  expect(await message).toContain("Advance fake timers with their Async functions");
 });
 
 test("a server that refuses TIME in scripts says so at once, and its callers have turns with fence: false", async () => {
@@ -79,7 +79,7 @@ test("a server that refuses TIME in scripts says so at once, and its callers hav
     eval: (script, ...rest) => real.eval(script.replaceAll("'TIME'", "'ROLE'"), ...rest),
   };
   const locks = open(transport, { maxAttempts: Infinity, wait: "1h" });
-  expect(await messageOf(locks.acquire("time"))).toMatch(/refuse TIME in scripts.*fence: false/);
+  expect(await messageOf(locks.acquire("time"))).toMatch(/allow TIME in scripts.*fence: false/);
   const unfenced = open(transport, { maxAttempts: Infinity, fence: false });
   expect(await Promise.all([1, 2, 3].map((turn) => unfenced.request("time", () => turn)))).toEqual([1, 2, 3]);
 });
@@ -106,5 +106,5 @@ test("the connection for messages sends no CLIENT command, which would hide the 
 test("Valkey 9.1 adds a line of the script to its error, which the message leaves out", async () => {
   const words = "WRONGTYPE Operation against a key holding the wrong kind of value";
   const locks = open(command(() => Promise.reject(new Error(`${words} script: on @user_script:15.`))));
-  expect(await messageOf(locks.query("x"))).toContain(`${words}. Something else`);
+  expect(await messageOf(locks.query("x"))).toContain(`${words}. This key holds other data`);
 });
