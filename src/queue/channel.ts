@@ -4,23 +4,29 @@ import type { Transport } from "../api/transport.ts";
 import { backendError, classify } from "../redis/failures.ts";
 import type { Caller } from "../redis/store.ts";
 
-/** How often a subscriber sends a request although no message came, in milliseconds: a message may get lost. */
+/** How often a subscriber sends a request without being notified, in milliseconds, because messages can be lost. */
 export const HEARTBEAT = 1000;
 
-/** How long a shared subscription outlives the last wait, in milliseconds: a new one may need a new connection. */
+/**
+ * How long a shared subscription stays open after the last wait, in milliseconds. Subscribing again may require a new
+ * connection.
+ */
 const LINGER = 30_000;
 
-/** The pause before a subscription is made again that failed twice or missed a message, in milliseconds. */
+/** The delay before resubscribing after repeated failures or missed messages, in milliseconds. */
 const RESUBSCRIBE = 10_000;
 
-/** Gets each message, and an empty one when messages may have been lost. */
+/** Receives every message, and an empty string when messages may have been lost. */
 type Listener = (message: string) => void;
 
-/** The channels on which the callers of one `createLocks` wait for messages. */
+/** The pub/sub channels of one `createLocks` instance. */
 export class Channels {
   readonly transport: Transport;
   readonly background: Clock;
-  /** By name. Empty in a Worker: there each wait subscribes itself, as promises of another request may never settle. */
+  /**
+   * The shared channels, by name. Empty in a Worker, where each wait has its own subscription because another request's
+   * promises may never settle.
+   */
   readonly shared: Map<string, Channel> = new Map();
   readonly #emit: ((event: LockEvent) => void) | undefined;
   #isReported = false;
@@ -31,7 +37,7 @@ export class Channels {
     this.#emit = emit;
   }
 
-  /** Adds a listener to a channel. Sends nothing: most callers never have to wait. */
+  /** Adds a listener to a channel. Does not subscribe yet, because most callers never have to wait. */
   listen(name: string, listener: Listener): Channel {
     const channel = this.shared.get(name) ?? new Channel(this, name);
     if (this.transport.sharesProcess) this.shared.set(name, channel);
@@ -39,7 +45,10 @@ export class Channels {
     return channel;
   }
 
-  /** Emits why no messages come, as callers then wait longer. Once, until a subscription succeeds. */
+  /**
+   * Emits a `failed` event when subscribing fails, because waits then take longer. Further failures are not reported
+   * until a subscription succeeds.
+   */
   report({ keys: { name }, settings: { owner }, began }: Caller, error?: unknown): void {
     if (error && !this.#isReported) {
       const ms = this.background.monotonic() - began;
@@ -58,15 +67,15 @@ export class Channels {
 /** The subscription to one channel, and its listeners. */
 export class Channel {
   readonly name: string;
-  /** Whether Redis has confirmed the subscription. Until then the waiters poll. */
+  /** Whether Redis has confirmed the subscription. Waiters poll until it has. */
   isSubscribed = false;
   readonly #channels: Channels;
   readonly #listeners = new Set<Listener>();
-  /** Ends the current subscription, also while it is being made. `broken`: closes its connection, too. */
+  /** Ends the current subscription, even a pending one. If `broken` is set, also closes its connection. */
   #unsubscribe: ((broken?: boolean) => void) | undefined;
   /** Whether the last attempt to subscribe failed. */
   #hasFailed = false;
-  /** No subscription is made before this time, on the monotonic clock. */
+  /** The earliest time to subscribe again, on the monotonic clock. */
   #retryAt = -Infinity;
   #lingering: Timer | undefined;
 
@@ -75,7 +84,7 @@ export class Channel {
     this.name = name;
   }
 
-  /** The longest time without a request, in milliseconds. */
+  /** The maximum interval between requests, in milliseconds. */
   get heartbeat(): number {
     return (this.isSubscribed && this.#channels.transport.wakeups?.interval) || HEARTBEAT;
   }
@@ -91,15 +100,15 @@ export class Channel {
     else this.#lingering ??= background.timer(LINGER, () => this.close());
   }
 
-  /** This caller has to wait: subscribes, unless that is done or under way. */
+  /** Subscribes when a caller has to wait, unless a subscription is already active or pending. */
   subscribe(caller: Caller): void {
     this.#stopLingering();
     if (!this.#unsubscribe && this.#channels.background.monotonic() >= this.#retryAt) this.#open(caller);
   }
 
   /**
-   * A message for this caller did not come: subscribes over a new connection. A failover or a NAT can leave a
-   * subscription deaf without closing it, and each later wait would then last until a heartbeat.
+   * Subscribes on a new connection after an expected message did not arrive. A failover or a NAT can silently break a
+   * subscription, and every later wait would then last until the next heartbeat.
    */
   resubscribe(caller: Caller): void {
     const { transport, background } = this.#channels;
@@ -114,7 +123,7 @@ export class Channel {
     this.#stopLingering();
     this.#end();
     this.#hasFailed = false;
-    // A listener whose first request is under way may yet subscribe.
+    // A listener whose first request is still in flight may subscribe later.
     if (!this.#listeners.size) this.#channels.shared.delete(this.name);
   }
 
@@ -143,13 +152,13 @@ export class Channel {
         this.isSubscribed = true;
         this.#hasFailed = false;
         channels.report(caller);
-        // Messages that were published before are lost.
+        // Any message published before the subscription was confirmed is lost.
         deliver("");
       },
       (error) => {
         if (this.#unsubscribe !== pending) return;
         this.#end();
-        // The first retry comes with the next reply to a waiter, later ones after a pause.
+        // Retry the first failure on the next response to a waiter, and later failures after a delay.
         if (this.#hasFailed) this.#retryAt = channels.background.monotonic() + RESUBSCRIBE;
         this.#hasFailed = true;
         channels.report(caller, error);

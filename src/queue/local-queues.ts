@@ -2,17 +2,20 @@ import type { Timer } from "../api/clock.ts";
 import type { Channel, Channels } from "./channel.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 
-/** The places of one name at this address, in order. */
+/** The queue entries for one lock at this address, in order. */
 interface LocalQueue {
   readonly entries: Set<QueueEntry>;
-  /** Wakes the first of them, whose request refreshes all. Absent while that request is due. */
+  /** Wakes the first entry, whose request refreshes all of them. Undefined while that request is due. */
   heartbeat?: Timer | undefined;
 }
 
-/** The places that share an address, and so a subscription: all of a process, or in a Worker a single one. */
+/**
+ * The queue entries that share an address, and therefore a subscription. Normally these are all the entries in a
+ * process, but in a Worker each entry has its own address.
+ */
 export class LocalQueues {
   readonly address: string;
-  /** Known once a place was added. */
+  /** Set when the first entry is added. */
   channel!: Channel;
   readonly #channels: Channels;
   readonly #byId = new Map<string, QueueEntry>();
@@ -23,7 +26,9 @@ export class LocalQueues {
     this.address = address;
   }
 
-  /** The first request for this place is about to be sent. If messages come already, one may overtake the reply. */
+  /**
+   * Called before an entry's first request. If the channel is already open, a message may arrive before the response.
+   */
   expect(entry: QueueEntry): void {
     if (this.#channels.shared.has(this.address)) this.#listenFor(entry);
   }
@@ -33,7 +38,7 @@ export class LocalQueues {
     this.#byId.set(entry.id, entry);
   }
 
-  /** Redis replied that it has this place. */
+  /** Called when Redis responds that the entry is queued. */
   add(entry: QueueEntry): void {
     const { lock } = entry.caller.keys;
     const queue = this.#byLock.get(lock) ?? { entries: new Set() };
@@ -64,11 +69,11 @@ export class LocalQueues {
       queue.heartbeat?.cancel();
       this.#byLock.delete(lock);
     }
-    // The next waiter takes over a heartbeat that is due, or the polling.
+    // The next waiter takes over an overdue heartbeat, or the polling if there is no subscription.
     if (!queue.heartbeat || !this.channel.isSubscribed) this.first(lock)?.caller.wake();
   }
 
-  /** Makes the waiter with this id send a request, if it is here. */
+  /** Makes the waiter with this ID send a request, if it is at this address. */
   wake(id: string): QueueEntry | undefined {
     const entry = this.#byId.get(id);
     entry?.caller.wake();
@@ -78,7 +83,7 @@ export class LocalQueues {
   readonly #onMessage = (message: string): void => {
     const entry = this.wake(message.split(" ")[0] as string);
     if (entry) entry.wasNotified = true;
-    // Messages may have been lost: one request for each name finds out.
+    // Messages may have been lost, so send one request per lock to catch up.
     if (!message) for (const lock of this.#byLock.keys()) this.first(lock)?.caller.wake();
   };
 }

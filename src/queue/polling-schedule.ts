@@ -1,22 +1,28 @@
 import type { Caller } from "../redis/store.ts";
 import { HEARTBEAT } from "./channel.ts";
 
-/** The longest pause of a waiter behind others, in milliseconds: each request restores a place that Redis has lost. */
+/**
+ * The longest delay for a waiter that is behind others, in milliseconds. It has to keep sending requests because they
+ * restore its entry if Redis loses it.
+ */
 export const LONGEST_PAUSE = 5000;
 
-/** How long a turn takes if nothing is known, and a quick turn, in milliseconds. */
+/** The assumed duration of one holder's turn, in milliseconds: before any turn was observed, and in a fast queue. */
 const DEFAULT_TURN = 50;
 const SHORT_TURN = 15;
 
-/** The pauses of a waiter that polls: shorter near its turn, as the lock is idle until it asks. */
+/**
+ * The delays between polls for a queued waiter without a subscription. They shrink as its turn approaches, because the
+ * lock sits idle until the waiter asks for it.
+ */
 export class PollingSchedule {
-  /** The most by which the next pause exceeds a heartbeat, in milliseconds: the place has to last for that much longer. */
+  /** The most that the next delay can exceed a heartbeat by, in milliseconds. It is added to the entry's TTL. */
   next = 0;
   readonly #caller: Caller;
-  /** How many waiters were ahead when it joined, and at its last poll. */
+  /** The number of waiters ahead when the caller joined the queue, and at its last poll. */
   #aheadAtFirst: number | undefined;
   #ahead = 0;
-  /** When a poll last found that the line had moved, on the monotonic clock. */
+  /** When a poll last found that the queue had advanced, on the monotonic clock. */
   #movedAt: number;
 
   constructor(caller: Caller) {
@@ -24,7 +30,7 @@ export class PollingSchedule {
     this.#movedAt = caller.began;
   }
 
-  /** The pause with so many waiters ahead, not counting the holder. */
+  /** Returns the delay before the next poll. `ahead` is the number of waiters in front, excluding the holder. */
   after(ahead: number, now: number): number {
     const { fair } = this.#caller.settings;
     const longest = fair && ahead ? LONGEST_PAUSE : this.#caller.pause();
@@ -37,14 +43,19 @@ export class PollingSchedule {
     return pause;
   }
 
-  /** A `fair` caller pays for every request in line: it sleeps until a little before its turn, by the turns so far. */
+  /**
+   * A `fair` caller pays for every request while it is queued, so it estimates its turn from the queue's progress so
+   * far and sleeps until shortly before then.
+   */
   #fairDelay(ahead: number, now: number): number {
     this.#aheadAtFirst ??= ahead;
     const [turns, waited] = [this.#aheadAtFirst - ahead, now - this.#caller.began];
     return (0.7 * ahead || 0.25) * (turns > 0 ? waited / turns : Math.max(DEFAULT_TURN, waited));
   }
 
-  /** Other callers did not ask for a line, and must not slow it down: they expect quick turns while it moves. */
+  /**
+   * Other callers did not opt in to a queue and must not slow it down, so they assume short turns while it advances.
+   */
   #defaultDelay(ahead: number, now: number): number {
     if (ahead < this.#ahead) this.#movedAt = now;
     this.#ahead = ahead;

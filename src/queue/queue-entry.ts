@@ -2,18 +2,21 @@ import { idOf } from "../protocol/token.ts";
 import type { Attempt, Caller } from "../redis/store.ts";
 import type { PollingSchedule } from "./polling-schedule.ts";
 
-/** One token in line. A caller that takes a new token takes a new place, so a late grant cannot reach the wrong token. */
+/**
+ * One token in the wait queue. A caller gets a new entry with each new token, so that a late grant cannot be applied to
+ * the wrong token.
+ */
 export class QueueEntry {
   readonly caller: Caller;
   readonly token: string;
   readonly id: string;
-  /** Whether a message or a release of this process has named it. */
+  /** Whether a pub/sub message or a release in this process has notified the entry. */
   wasNotified = false;
-  /** The grant that the reply to a release of this process brought. */
+  /** Set if the response to a release in this process granted the lock to this entry. */
   grant: Attempt | undefined;
-  /** Until this time it cannot get the lock without a message, on the monotonic clock. */
+  /** Before this time on the monotonic clock, the entry cannot get the lock without a message being published. */
   needsMessageUntil: number = -Infinity;
-  /** Known once Redis has queued it. */
+  /** Set once Redis has queued the entry. */
   pace: PollingSchedule | undefined;
 
   constructor(caller: Caller) {

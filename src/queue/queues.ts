@@ -8,14 +8,14 @@ import type { Attempt, Claim, ReleaseOutcome, Send } from "../redis/store.ts";
 import type { Channels } from "./channel.ts";
 import { LocalQueues } from "./local-queues.ts";
 
-/** How long all callers do without the line after Redis refused a right that it needs, in milliseconds. */
+/** How long all callers bypass the queue after Redis denies a permission that it needs, in milliseconds. */
 const BYPASS_DURATION = 1000;
 
-/** What the waiters of one `createLocks` share, and the release that hands them the lock. */
+/** The state shared by all waiters of one `createLocks` instance, and the release that hands them the lock. */
 export class Queues {
   readonly runner: Runner;
   readonly #channels: Channels;
-  /** The places of all waiters, where one caller may wake another. */
+  /** The entries of all waiters. Only set if callers can wake each other (`sharesProcess`). */
   #localQueues: LocalQueues | undefined;
   /** On the monotonic clock. */
   #bypassedUntil = -Infinity;
@@ -29,13 +29,13 @@ export class Queues {
     return this.runner.clock.monotonic() >= this.#bypassedUntil;
   }
 
-  /** Rethrows, unless Redis refused a right that only the line needs: then callers do without it for a while. */
+  /** Bypasses the queue for a while if Redis denied a permission that it needs. Rethrows any other error. */
   bypassOrRethrow(thrown: unknown): void {
     if (!lacksPermission(thrown)) throw thrown;
     this.#bypassedUntil = this.runner.clock.monotonic() + BYPASS_DURATION;
   }
 
-  /** Where messages reach a new place. */
+  /** Returns the local queues through which a new entry is notified. */
   localQueues(): LocalQueues {
     if (this.#localQueues) return this.#localQueues;
     const { clock, transport } = this.runner;
@@ -47,7 +47,7 @@ export class Queues {
     return localQueues;
   }
 
-  /** Releases a lock or a place, and hands the lock to the first waiter. */
+  /** Releases a lock or removes a queue entry. A released lock is handed to the first waiter. */
   async release(claim: Claim, send: Send): Promise<ReleaseOutcome> {
     const { keys, token, settings, address = this.#localQueues?.address ?? idOf(token) } = claim;
     const args = [token, `${claim.keepFor?.() ?? 0}`, `${settings.recordTtl}`, address];
@@ -60,10 +60,10 @@ export class Queues {
       next.grant = answer as Attempt;
       next.wasNotified = true;
       next.caller.wake();
-      // The new holder goes on first: a release is often followed by a request, which would delay it.
+      // Let the new holder run first. The releasing caller often sends another request next, which would delay it.
       for (let turn = 0; turn < 10; turn++) await undefined;
     }
-    // Without a fence no record shows that an earlier copy of this release freed the lock.
+    // With `fence: false` there is no record to show that an earlier attempt of this release freed the lock.
     return answer.outcome === "unrecorded" && !settings.fence ? "gone" : answer.outcome;
   }
 }

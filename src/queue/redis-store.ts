@@ -32,7 +32,7 @@ const COUNTED_QUERY_REPLIES = { ...QUERY_REPLIES, counted: QUERY_REPLIES.outcome
 const VALUE_QUERY_REPLIES = { outcomes: ["held", "free"], texts: { held: "value" } } as const;
 const FORCE_REPLIES = { outcomes: ["granted", "busy", "gone"] } as const;
 
-/** One Redis. `Waiter` has all that a caller does until it has the lock. */
+/** The lock store for a single Redis server. See `Waiter` for how a caller acquires a lock. */
 export class RedisStore implements LockStore {
   readonly transport: Transport;
   readonly runner: Runner;
@@ -60,7 +60,7 @@ export class RedisStore implements LockStore {
       return this.runner.run(send, SHARED_EXTEND, EXTEND_REPLIES, [keys.lock, HOLDERS + keys.lock], args);
     const extend = (...more: string[]) => this.runner.run(send, EXTEND, EXTEND_REPLIES, [keys.lock, ...more], args);
     if (fence) return extend(keys.record);
-    // Without a fence there may be no record. Only a lost lock needs it, for the reason.
+    // With `fence: false` the record may not exist. It is only needed to find out why a lock was lost.
     const alone = await extend();
     return alone.outcome === "held" ? alone : extend(keys.record).catch(() => alone);
   }
@@ -81,7 +81,7 @@ export class RedisStore implements LockStore {
     });
   }
 
-  /** Releases without a look at the line. */
+  /** Releases the lock without checking the wait queue. */
   async #free(claim: Claim, send: Send): Promise<ReleaseOutcome> {
     const { transport } = this;
     const { keys, token, settings } = claim;
@@ -90,7 +90,7 @@ export class RedisStore implements LockStore {
       try {
         if ((await send(() => transport.deleteIf?.(keys.lock, token) as Promise<unknown>)) === 1) return "freed";
       } catch {
-        // The script finds out what happened.
+        // The script below determines what happened.
       }
     }
     const args = [token, `${keepFor}`, settings.fence ? `${settings.recordTtl}` : ""];
@@ -115,8 +115,8 @@ export class RedisStore implements LockStore {
   }
 
   /**
-   * Takes the lock from exactly the value that was read, so that a late copy takes it from no later holder. Resolves
-   * to nothing if the lock is free.
+   * Takes over the lock only if it still has the value that was read, so that a delayed duplicate cannot take it from a
+   * later holder. Resolves to `undefined` if the lock is free.
    */
   async #takeOver(
     { keys, token, settings }: Claim,
@@ -134,7 +134,7 @@ export class RedisStore implements LockStore {
     const taken = (await this.#takeOver(caller, send)) ?? (await this.runner.acquire(caller, true, false, send));
     const { outcome } = taken;
     const fence = caller.settings.fence ? taken.fence : undefined;
-    // If the lock changed hands meanwhile, the next attempt takes it from the new holder.
+    // If the lock changed hands in the meantime, the next attempt steals it from the new holder.
     return {
       ...taken,
       outcome: outcome === "gone" ? "busy" : outcome,
@@ -154,7 +154,7 @@ export class RedisStore implements LockStore {
   }
 }
 
-/** Reads milliseconds, a space and a token. */
+/** Parses `<remaining TTL in ms> <token>`. */
 function readHolder(text: string): [token: string, left: number] {
   const [, left, token] = /^(\d+) (.+)$/s.exec(text) ?? [];
   if (!token) throw malformed(text);

@@ -11,7 +11,10 @@ import { LONGEST_PAUSE, PollingSchedule } from "./polling-schedule.ts";
 import { QueueEntry } from "./queue-entry.ts";
 import type { Queues } from "./queues.ts";
 
-/** How long a caller polls before it takes a place, in milliseconds, as each request is billed over REST. */
+/**
+ * How long a caller without pub/sub polls before it may join the queue, in milliseconds. The delay saves money on REST
+ * backends, which bill every request.
+ */
 const QUEUE_AFTER = 1000;
 
 const QUEUED = ["waiting", "watch", "handed"] as const;
@@ -22,18 +25,39 @@ const QUEUE_REPLIES = {
 } as const;
 
 /**
- * One call that wants a lock at one Redis. If it can subscribe, it joins the line at once, and sleeps until a message wakes
- * it. Otherwise it polls, and joins only when the lock passes from holder to holder without being free.
+ * One call that waits for a lock on a single Redis server. `Acquisition` runs the loop: it calls `attempt`, sleeps for
+ * the returned `pause` or until it is woken, and calls `attempt` again.
+ *
+ * With pub/sub, a wait goes like this:
+ *
+ * 1. The waiter runs QUEUE_ACQUIRE. If the lock is held, the same script adds an entry to the wait queue, which is a
+ *    sorted set. The entry expires after 3 seconds unless another request refreshes it.
+ * 2. The waiter subscribes to its process's channel and sleeps. The first waiter for the lock in each process repeats
+ *    its request every second. This heartbeat refreshes the process's entries in that queue and makes up for lost
+ *    messages.
+ * 3. The holder runs QUEUE_RELEASE, which pops the first live entry, reserves the lock for it by setting the lock key
+ *    to `?` + its token, and publishes its ID.
+ * 4. The message wakes the waiter, which runs QUEUE_ACQUIRE again. The script removes the `?`, sets the full TTL and
+ *    returns the fencing token. Only a response grants the lock, so a late or forged message cannot create a second
+ *    holder.
+ *
+ * If the holder and the first waiter are in the same process, the response to the release grants the lock directly, and
+ * step 4 needs no request. If the holder crashes, the first waiter retries when the lock expires. If a waiter crashes,
+ * its entry or reservation expires and the next waiter gets the lock.
+ *
+ * Without pub/sub, the waiter polls with ACQUIRE and stays out of the queue. That would starve it while the lock is
+ * handed from waiter to waiter without ever being free, so if that is happening after `QUEUE_AFTER`, it joins the queue
+ * and polls from there. A `fair` caller always joins immediately.
  */
 export class Waiter implements Wait {
   readonly #caller: Caller;
   readonly #queues: Queues;
-  /** Whether it has polled in vain for so long that it joins the line. */
+  /** Whether polling has failed for long enough that the caller has to join the queue. */
   #mustQueue = false;
-  /** Whether it has had a place, with this token or an earlier one. */
+  /** Whether the caller has been queued, with this token or an earlier one. */
   #hasQueued = false;
   #entry: QueueEntry | undefined;
-  /** Where messages reach its place. A polling caller has none. */
+  /** Routes notifications to the queue entry. Undefined if the caller polls. */
   #local: LocalQueues | undefined;
 
   constructor(caller: Caller, queues: Queues) {
@@ -41,7 +65,7 @@ export class Waiter implements Wait {
     this.#queues = queues;
   }
 
-  /** A failed request is repeated in time to keep the place. */
+  /** Once the caller is queued, a failed request must be retried before its entry expires. */
   get longestPause(): number {
     return this.#hasQueued ? HEARTBEAT : Infinity;
   }
@@ -50,7 +74,7 @@ export class Waiter implements Wait {
     return !!this.#queues.runner.transport.wakeups && this.#caller.settings.fair !== false;
   }
 
-  /** Whether even a poll has to look at the line. */
+  /** Whether even a poll has to check the queue, because the caller must not overtake waiters. */
   get #needsQueue(): boolean {
     const { fair, limit } = this.#caller.settings;
     return fair || limit > 1;
@@ -80,21 +104,21 @@ export class Waiter implements Wait {
     });
   }
 
-  /** Requests the lock, and takes no place. */
+  /** Tries to acquire the lock without joining the queue. */
   async #poll(send: Send): Promise<Attempt> {
     const caller = this.#caller;
     const { limit, fence } = caller.settings;
     const answer = await (this.#needsQueue
       ? this.#request(new QueueEntry(caller), "", send)
       : this.#queues.runner.acquire(caller, fence, caller.wantsTimeLeft, send));
-    // Beside a line that never empties, a caller that only polls would starve.
+    // A caller that only polls would starve if the queue never empties.
     if (answer.outcome === "relayed" || limit > 1) this.#mustQueue = answer.mono - caller.began >= QUEUE_AFTER;
     answer.neverExpires = caller.wantsTimeLeft && answer.left < 0;
     answer.wasQueued = this.#hasQueued;
     return answer;
   }
 
-  /** Requests the lock, else a place in line. */
+  /** Tries to acquire the lock, and joins the queue or refreshes the entry if the lock is held. */
   #queue(send: Send): Promise<Attempt> {
     const entry = this.#entry?.token === this.#caller.token ? this.#entry : this.#newEntry();
     if (entry.grant) return Promise.resolve(this.#onGranted(entry, entry.grant));
@@ -110,12 +134,12 @@ export class Waiter implements Wait {
     return this.#entry;
   }
 
-  /** The channel on which it gets messages, or the id of its token if it polls. */
+  /** The entry's address in the queue: its pub/sub channel, or the ID of its token if the caller polls. */
   #addressOf(entry: QueueEntry): string {
     return this.#local?.address ?? entry.id;
   }
 
-  /** `placeTtl`: in milliseconds, or empty to take no place. */
+  /** Runs the acquire script. `entryTtl` is in milliseconds, or empty to stay out of the queue. */
   async #request(entry: QueueEntry, entryTtl: string, send: Send): Promise<Attempt> {
     const { runner } = this.#queues;
     const { keys, settings, began } = this.#caller;
@@ -127,24 +151,24 @@ export class Waiter implements Wait {
     const { outcome, value } = answer;
     if (outcome === "granted") return this.#onGranted(entry, answer as Attempt);
     if (outcome === "busy" || outcome === "spent") return answer as Attempt;
-    // The waiter that was handed the lock may be in this process, and its message may have been lost.
+    // The lock is reserved for another waiter. Wake it if it is in this process, in case its message was lost.
     if (value) this.#local?.wake(idOf(value.slice(1)));
     const owner = value ? ownerOf(value) : answer.owner;
     const pause = this.#onQueued(entry, answer, runner.clock.monotonic());
-    // Only Redis has keys of other programs. An older Durable Object does not always reply the time left.
+    // Only Redis can contain another application's keys. An older Durable Object may just omit the remaining TTL.
     const neverExpires = answer.left < 0 && !runner.transport.server;
     return { ...answer, outcome: "busy", owner, left: -1, pause, neverExpires };
   }
 
-  /** Returns the pause before the next request, in milliseconds. */
+  /** Records that the caller is queued, and returns the delay before its next request, in milliseconds. */
   #onQueued(entry: QueueEntry, { outcome, left, waiters: ahead = 0 }: Reply, now: number): number {
     const local = this.#local;
     this.#hasQueued = true;
     local?.add(entry);
-    // Only the first waiter of a process watches for a holder or a waiter that has died.
+    // Only the first waiter in each process watches for a crashed holder or an abandoned reservation.
     const watches = !ahead || !local || local.first(this.#caller.keys.lock) === entry;
     const expiresIn = watches && left >= 0 && (!ahead || outcome === "handed") ? left + 1 : Infinity;
-    // Behind a holder that polled, or another library, no message comes.
+    // `watch` means that the holder is a polling client or another library, so its release may publish nothing.
     const awaitsMessage = local?.channel.isSubscribed && outcome !== "watch";
     entry.needsMessageUntil = awaitsMessage ? now + expiresIn - 1 : -Infinity;
     entry.pace ??= new PollingSchedule(this.#caller);
@@ -156,7 +180,7 @@ export class Waiter implements Wait {
     if (!grant.fence) throw malformed([grant.outcome]);
     if (!this.#caller.settings.fence) grant.fence = undefined;
     grant.wasQueued = this.#hasQueued;
-    // A message should have come first, so the subscription is deaf.
+    // A message should have arrived before this grant, so the subscription has silently stopped working.
     if (!entry.wasNotified && grant.mono < entry.needsMessageUntil) this.#local?.channel.resubscribe(this.#caller);
     return grant;
   }
