@@ -1,36 +1,37 @@
 import { FLIGHT_CHANNEL, HASH_BASE, HASH_MODULUS } from "./formats.ts";
 
-/** The keys of one name. */
+/** The Redis keys of one lock. */
 export interface Keys {
-  /** The name without the prefix. */
+  /** The lock name without the prefix. */
   readonly name: string;
   readonly lock: string;
-  /** The key of the last fence, and of what became of the last tokens. */
+  /** The key of the record, which stores the last fencing token and what happened to the most recent tokens. */
   readonly record: string;
 }
 
-/** Prefix of the record. */
+/** Key prefix of the record. */
 export const RECORD = "fence.7t5:";
-/** Prefix of the line. */
+/** Key prefix of the wait queue. */
 export const QUEUE = "queue.b0v5:";
-/** Prefix of a single flight's result. */
+/** Key prefix of a single-flight result. */
 export const RESULT = "result.qdb:";
-/** Prefix of the holders of a shared lock. */
+/** Key prefix of a shared lock's holders. */
 export const HOLDERS = "shared.nla:";
 
 /**
- * The prefixes of all keys beside the lock. Each has the CRC16 0 and no brace, so that on Redis Cluster prefix + key
- * has the slot of key, hash tags included. `{key}:suffix` would be wrong for keys with braces.
+ * The prefixes of a lock's auxiliary keys. Each has a CRC16 of 0 and contains no braces, so on Redis Cluster prefix +
+ * key hashes to the same slot as the key, with or without a hash tag. `{key}:suffix` would not work for keys that
+ * contain braces.
  */
 export const AUXILIARY: readonly string[] = [RECORD, QUEUE, RESULT, HOLDERS];
 
-/** The keys of a lock that callers wait for in line, and of one that several may hold. */
+/** The KEYS of the queue scripts and of the shared-lock scripts. */
 export const queueKeysOf = ({ lock, record }: Keys): string[] => [lock, record, QUEUE + lock];
 export const sharedKeysOf = (keys: Keys): string[] => [...queueKeysOf(keys), HOLDERS + keys.lock];
 
 /**
- * The channel on which a release publishes that a single flight has ended. A hash, as Durable Objects and REST streams
- * take only short, plain names. If two keys share a channel, their waiters send a request in vain.
+ * The channel on which a release announces that a single-flight call has ended. The key is hashed because Durable
+ * Objects and REST streams only accept short, plain names. A collision just costs the waiters an extra request.
  */
 export function channelOf(lock: string): string {
   return (
@@ -38,13 +39,13 @@ export function channelOf(lock: string): string {
   );
 }
 
-/** Whether this is text of at most `bytes` bytes in UTF-8, which has no lone surrogates. */
+/** Whether this is a well-formed string (no lone surrogates) of at most `bytes` bytes in UTF-8. */
 export function fits(text: unknown, bytes: number): text is string {
   if (typeof text !== "string" || /\p{Cs}/u.test(text)) return false;
   return text.length * 3 <= bytes || new TextEncoder().encode(text).length <= bytes;
 }
 
-/** The keys of a name; `undefined` if the name cannot be locked. */
+/** Returns the keys for a lock name, or `undefined` if the name is invalid. */
 export function keysOf(prefix: string, name: unknown): Keys | undefined {
   if (!name || !fits(name, 1024) || !fits(prefix, 1024)) return undefined;
   const lock = prefix + name;

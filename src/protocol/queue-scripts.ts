@@ -14,10 +14,12 @@ import {
 import { GRANT, HELPERS, IS_TAGGED, NOTIFY_FLIGHT_ENDED, RELEASE, TOKEN_ID } from "./lock-scripts.ts";
 
 /**
- * The line of a name is a sorted set. Its first members are the places, `<address> <token>`, by the server's time at which
- * each was taken, in ms since November 2023. Behind them come the addresses, by the time at which their places lapse, in
- * ms since 1970. The address of a subscriber is its channel, so one request refreshes all places of its process. The
- * address of a polling caller is its token's id.
+ * A lock's wait queue is a sorted set with two kinds of members. The queue entries, `<address> <token>`, come first,
+ * scored by the server time at which they joined, in ms since November 2023. The addresses follow, scored by the time
+ * at which their entries expire, in ms since 1970. A subscriber's address is its channel, so one request refreshes all
+ * of its process's entries. A polling caller's address is its token ID.
+ *
+ * In the Lua code, `line` is the queue and `place` is a queue entry.
  */
 export const QUEUE_HELPERS: string = `
 local line, place = KEYS[3], address .. ' ' .. token
@@ -25,20 +27,20 @@ local time = call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)
 local last, entries, mark = read_record()
 
--- Removes a place, and the address of a polling caller. The key goes with the last place.
+-- Removes a queue entry, and its address if the caller polls. Deletes the queue along with its last entry.
 local function leave(place, id)
   if call('ZREM', line, place, id) > 0 and redis.pcall('ZCOUNT', line, '0', '${MAX_ENTRY_SCORE}') == 0 then call('DEL', line) end
 end
 
--- Returns the first waiter. Removes the places before it: those that have lapsed, and those of spent tokens. Gives up
--- after 200, as a long line would keep the server busy.
+-- Returns the first live waiter, and removes the expired entries and spent tokens ahead of it. Stops after 200, so that
+-- a long queue cannot block Redis.
 local function first()
   for _ = 1, ${MAX_SKIPPED} do
     local place = call('ZRANGE', line, '0', '0')[1] or ''
     local address, token = place:match('^(%S+) (.*)$')
     if not token then return end
     local id, left = token:${TOKEN_ID}, math.floor((call('ZSCORE', line, address) or 0) - now)
-    -- No place lasts for more than 11 s, unless the server's clock was set back.
+    -- No entry has more than 11 s left, unless the server's clock was set back.
     if left > 0 and left < ${IMPOSSIBLE_ENTRY_TTL} and not entries:find(id, 1, true) then
       return { place = place, address = address, token = token, id = id, left = left }
     end
@@ -46,14 +48,14 @@ local function first()
   end
 end
 
--- Publishes the waiter's id. Processes of ab04b0e need the fence behind it.
+-- Publishes the waiter's ID. Clients running ab04b0e need the fencing token after it.
 local function wake(waiter, more)
   if waiter and waiter.address ~= waiter.id then redis.pcall('PUBLISH', waiter.address, waiter.id .. more) end
 end
 
--- Hands the lock to the first waiter, unless that is this caller. Returns the lock's new value. The ? reserves the lock
--- until the waiter requests it: otherwise a caller that releases and asks again would always be first. It expires with
--- the waiter's place, so the longer a waiter has been dead, the less it delays the others.
+-- Hands the lock to the first waiter, unless that is this caller, and returns the lock's new value. The ? reserves the
+-- lock until the waiter confirms, or a caller that releases and reacquires would always win. The reservation expires
+-- with the waiter's entry, so the longer ago a waiter crashed, the less it delays the others.
 local function hand_on()
   local waiter = first()
   if not waiter or waiter.token == token then return end
@@ -65,17 +67,17 @@ local function hand_on()
 end
 `;
 
-/** Takes or refreshes the place of a caller that has to wait. `held` is the lock's value, `left` its time left. */
+/** Adds or refreshes the caller's queue entry. Expects the lock's value in `held` and its remaining TTL in `left`. */
 export const ENQUEUE: string = `
 if place_ttl == '' then return reply('busy', left, '', held) end
--- Needs no memory, so it comes first.
+-- This write comes first because it works even if Redis is out of memory, and lets the later writes through.
 call('PEXPIRE', line, '${QUEUE_TTL}')
--- Without the fraction a release of d8d891c passes over a subscriber that PUBLISH does not count.
+-- Without the fraction, a release by d8d891c skips a subscriber that PUBLISH does not count.
 call('ZADD', line, ('%.2f'):format(now + place_ttl + (address == id and 0 or ${SUBSCRIBER_FRACTION})), address)
 local ahead = call('ZRANK', line, place)
 if not ahead then
   call('ZREMRANGEBYSCORE', line, '${MAX_ENTRY_SCORE + 1}', ('%.0f'):format(now))
-  -- A newcomer goes to the end, whatever the clock says. A waiter that lost its place goes back to when its call began.
+  -- A new waiter goes to the back regardless of the clock. One whose entry was lost rejoins at the time its call began.
   local back = waited == '' and call('ZREVRANGEBYSCORE', line, '${MAX_ENTRY_SCORE}', '0', 'WITHSCORES', 'LIMIT', '0', '1')[2]
   call('ZADD', line, ('%.0f'):format(math.max((back or 0) + 1, now - ${QUEUE_EPOCH} - (tonumber(waited) or 0))), place)
   ahead = call('ZRANK', line, place)
@@ -87,8 +89,8 @@ answer[5] = ahead
 return answer`;
 
 /**
- * A short cut for nearly every grant: the server's clock is past the last fence. What follows in both scripts does the
- * same, and takes Redis half as long again. Also removes members of the line.
+ * The fast path for nearly every grant, where the server's clock is past the last fencing token. The general path in
+ * both scripts has the same effect but takes Redis about 50% longer. Any extra arguments are removed from the queue.
  */
 const FAST_GRANT: string = `
 local function grant_at_once(token, ttl, ...)
@@ -106,14 +108,19 @@ end
 `;
 
 /**
- * Takes the lock, or a place in line. A newcomer takes a free lock, unless it is `fair`. A caller in line leaves a
- * free lock to those before it.
+ * Acquires the lock or joins the wait queue. A new caller takes a free lock immediately unless it is `fair`. A queued
+ * caller leaves a free lock to the waiters ahead of it.
  *
- * KEYS lock, record, line
- * ARGV place_ttl: '' takes no place. waited: ms since the call began, '' if it has had no place yet. fair: '1' or ''
- * outcomes: granted (left, fence), spent, busy (left, owner); with a place, and the number of waiters ahead:
+ * KEYS lock, record, queue
+ * ARGV token, ttl, record_ttl, address, and:
+ * - place_ttl: the entry's TTL in ms, or '' to stay out of the queue
+ * - waited: ms since the call began, or '' if it has not been queued yet
+ * - fair: '1' or ''
+ *
+ * outcomes: granted (left, fence), spent, busy (left, owner). A queued caller gets one of these instead, with the
+ * number of waiters ahead:
  * - waiting (left, owner)
- * - watch (left, owner): the caller is first, and the holder may free the lock without a message
+ * - watch (left, owner): the caller is first, and the holder may release the lock without publishing a message
  * - handed (left, value): the lock is reserved for another waiter
  */
 export const QUEUE_ACQUIRE: string = `
@@ -140,11 +147,11 @@ local left = call('PTTL', lock)
 ${ENQUEUE}`;
 
 /**
- * RELEASE, which hands the lock to the first waiter. Also removes the token's own place.
+ * Like RELEASE, but hands the lock to the first waiter. Also removes the token's own queue entry.
  *
- * KEYS lock, record, line
- * ARGV next_token, next_ttl: of the first waiter in this process, if there is one
- * outcomes: those of RELEASE; granted (fence) if that waiter has the lock now
+ * KEYS lock, record, queue
+ * ARGV those of RELEASE, address, then the token and TTL of the first waiter in this process, if there is one
+ * outcomes: those of RELEASE, or granted (fence) if that waiter now holds the lock
  */
 export const QUEUE_RELEASE: string = `
 local token, keep_for, record_ttl, address, next_token, next_ttl = unpack(ARGV)
@@ -156,7 +163,7 @@ if ours then ${NOTIFY_FLIGHT_ENDED} end
 if frees then
   local first, second = unpack(redis.call('ZRANGE', KEYS[3], '0', '1'))
   if not first then return redis.call('DEL', KEYS[1]) end
-  -- The reply grants the lock to a waiter of this process, which saves a message and a round trip.
+  -- Grant the lock directly to a waiter in this process, which saves a message and a round trip.
   local here = address .. ' '
   local fence = first == here .. (next_token or '') and grant_at_once(next_token, next_ttl, first, here .. token)
   if fence then
@@ -165,7 +172,8 @@ if frees then
   end
 end
 ${HELPERS}${QUEUE_HELPERS}
--- After minHold, or when the first waiter gives up, no release may follow: the next one has to learn when the lock expires.
+-- With minHold, or when the first waiter gives up, no release may follow, so the next waiter must learn when the lock
+-- expires.
 local wakes = not frees and (ours or call('ZRANK', line, place) == 0)
 leave(place, id)
 if frees and hand_on() then return 1 end

@@ -2,24 +2,28 @@ import type { Clock } from "../api/clock.ts";
 
 /** 132 random bits, as base64url. */
 const LENGTH = 22;
-/** A token begins with its id: `t` and those characters. */
+/** A token starts with its ID: `t` followed by the random characters. */
 export const ID_LENGTH: number = 1 + LENGTH;
-/** The pattern of an id. */
+/** The pattern of a token ID. */
 export const ID: string = `t[\\w-]{${LENGTH}}`;
-/** A token, also behind the `.` or `?` of a lock's value: its limit, and its owner's label. */
+/** Matches a token, with or without the `.` or `?` marker of a lock value. Captures its limit and owner label. */
 const TOKEN = /* @__PURE__ */ new RegExp(`^[.?]?${ID}(?::(\\*|\\d*))?(?: (.*))?$`, "s");
-/** Random bytes for 256 tokens: one draw costs the same whatever its length. Three bytes make four characters. */
+/**
+ * Enough random bytes for 256 tokens, because a call costs about the same at any size. Three bytes encode to four
+ * characters.
+ */
 const RANDOM_BATCH_BYTES = (256 * LENGTH * 3) / 4;
 
 /**
- * Follows the id in a token, and tells other callers what its release will do. `:`: hand the lock to the first waiter, so
- * that it may never be free. `:0`: also publish that a single flight has ended.
+ * Follows the ID in a token and tells other callers what its release will do. With `:` it hands the lock to the first
+ * waiter, so the lock may never become free. With `:0` it also announces that a single-flight call has ended.
  */
 export type Tag = "" | ":" | ":0";
 
 /**
- * Makes tokens: `t` and 22 base64url characters, the id, which no JSON parser changes. Then its tag, or `:` and
- * the limit of a shared lock, `*` for none. Then perhaps a space and the owner's label.
+ * Generates tokens. A token starts with its ID, `t` and 22 base64url characters, which no JSON parser converts to
+ * another type. Next comes its tag, or for a shared lock `:` and the limit (`*` for unlimited). A space and the owner
+ * label may follow.
  */
 export class Tokens {
   readonly #clock: Clock;
@@ -47,16 +51,16 @@ export const isToken = (text: string): boolean => text[0] === "t" && TOKEN.test(
 
 export const idOf = (token: string): string => token.slice(0, ID_LENGTH);
 
-/** The owner's label in a token, or in the value of a lock. */
+/** Returns the owner label of a token or lock value. */
 export const ownerOf = (value: string): string | undefined => TOKEN.exec(value)?.[2] || undefined;
 
-/** Whether its release hands the lock to the first waiter. */
+/** Whether releasing this token hands the lock to the first waiter. */
 export const isTagged = (token: string): boolean => token[ID_LENGTH] === ":";
 
-/** Whether its release publishes that a single flight has ended. */
+/** Whether releasing this token announces that a single-flight call has ended. */
 export const isFlight = (token = ""): boolean => token.startsWith(":0", ID_LENGTH);
 
-/** The limit of a shared lock; 1 for any other. */
+/** Returns the limit of a shared lock's token, or 1 for any other token. */
 export function limitOf(token: string): number {
   const limit = token.length > ID_LENGTH + 1 && TOKEN.exec(token)?.[1];
   return limit === "*" ? Infinity : Number(limit) || 1;
