@@ -7,8 +7,7 @@ import type { Work } from "./pending-work.ts";
 import { withRetries } from "./retry.ts";
 
 /**
- * Releases a token, again and again until Redis has replied or `until` has passed. `close` waits for it for one
- * command's time.
+ * Releases a token, retrying until Redis responds or `until` passes. `close` waits up to one command timeout for it.
  */
 async function releaseUntil(
   { background: clock, cleanUps }: Context,
@@ -36,8 +35,8 @@ async function releaseUntil(
 }
 
 /**
- * Releases a token that Redis may have granted, in the background. A copy of its request that arrives later finds the
- * token spent. Ends after one ttl, as the lock has expired by then. Never rejects.
+ * Releases a token that Redis may have granted, in the background. An acquire request that arrives later finds the
+ * token spent. Gives up after one TTL, because the lock has expired by then. Never rejects.
  */
 export async function cleanUp(
   context: Context,
@@ -59,7 +58,10 @@ export async function cleanUp(
   await keepAlive(settings.waitUntil, over);
 }
 
-/** Lets the runtime finish this work even if its request has ended, as when a visitor leaves. Settles as it does. */
+/**
+ * Asks the runtime to finish `work` even if the request ends first, for example because the client disconnects. Settles
+ * the same way as `work`.
+ */
 export function keepAlive<T>(waitUntil: WaitUntil | undefined, work: Promise<T>): Promise<T> {
   if (!waitUntil) return work;
   let end = () => {};
@@ -72,7 +74,7 @@ export function keepAlive<T>(waitUntil: WaitUntil | undefined, work: Promise<T>)
   return awaitThen(work, end);
 }
 
-/** The only reader of `work`: V8 follows a promise to the frames of its caller only if it has one. */
+/** Must be the only consumer of `work`, because V8 only builds async stack traces through promises that have one. */
 async function awaitThen<T>(work: Promise<T>, end: () => void): Promise<T> {
   try {
     return await work;
@@ -85,6 +87,6 @@ async function extendRequest(waitUntil: WaitUntil, ended: Promise<void>): Promis
   try {
     await (typeof waitUntil === "function" ? waitUntil(ended) : waitUntil.waitUntil(ended));
   } catch {
-    // The platform's request may be over. The caller's own result matters more.
+    // The platform's request may already have ended. That must not affect the caller's result.
   }
 }

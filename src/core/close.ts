@@ -3,7 +3,7 @@ import type { Context } from "./context.ts";
 import { withTimeout } from "./limits.ts";
 import type { PendingWork } from "./pending-work.ts";
 
-/** Waits for all of this work, and for what begins meanwhile, for `ms` milliseconds at most. */
+/** Waits up to `ms` milliseconds for all pending work, including work that starts in the meantime. */
 async function settle(work: PendingWork, clock: Clock, ms: number): Promise<void> {
   const until = clock.monotonic() + ms;
   for (let left = ms; work.size && left > 0; left = until - clock.monotonic()) {
@@ -16,7 +16,7 @@ async function end(work: PendingWork): Promise<void> {
   await Promise.all([...work].map((each) => each.end()));
 }
 
-/** Ends all waits at once, lets leases go on for up to `grace` ms, then releases them. */
+/** Ends all waits immediately, gives held leases up to `grace` ms to finish, then releases them. */
 export async function close(
   { store, clock, waits, holds, cleanUps }: Context,
   grace: number,

@@ -1,22 +1,28 @@
 import type { Clock } from "../api/clock.ts";
 import type { Instant } from "../redis/reply.ts";
 
-/** Milliseconds since a moment, on the clock that has advanced further; below 0 if both have yet to reach it. */
+/**
+ * Returns the milliseconds since an instant on whichever clock has advanced further. Negative if neither has reached
+ * it.
+ */
 export function since(clock: Clock, { mono, wall }: Instant): number {
   return Math.max(clock.monotonic() - mono, clock.now() - wall);
 }
 
-/** `ms` less the drift between two clocks: 1 % and 2 ms, as in Redlock. */
+/** Subtracts an allowance for clock drift from `ms`: 1% plus 2 ms, as in Redlock. */
 export function minusDrift(ms: number): number {
   return ms - ms / 100 - 2;
 }
 
-/** How long before the deadline the signal fires, in milliseconds: on busy machines timers were up to 23 ms late. */
+/**
+ * How long before the deadline the signal aborts, in milliseconds. Timers were measured up to 23 ms late on busy
+ * machines.
+ */
 export function signalLead(ttl: number): number {
   return Math.min(ttl / 10, 25);
 }
 
-/** Until when a lease is held, on both clocks: whichever comes first ends it. */
+/** When a lease expires, on both the monotonic and the wall clock. The lease ends as soon as either is reached. */
 export class LeaseDeadline {
   /** On the monotonic clock. */
   mono: number = -Infinity;
@@ -27,15 +33,16 @@ export class LeaseDeadline {
     this.#clock = clock;
   }
 
-  /** Milliseconds until then, below 0 afterwards. */
+  /** Milliseconds until the deadline, or a negative number after it. */
   left(): number {
     return Math.min(this.mono - this.#clock.monotonic(), this.#wall - this.#clock.now());
   }
 
-  /** Moves it to `life` ms after a moment, never back. Returns the milliseconds until that time. */
+  /** Moves the deadline to `life` ms after an instant, but never earlier. Returns the milliseconds until that time. */
   extend({ mono, wall }: Instant, life: number): number {
     const left = Math.min(mono - this.#clock.monotonic(), wall - this.#clock.now()) + life;
-    // Both times come from one reply: after a clock jumped, the later of each would be a time that no reply gave.
+    // Take both times from the same response. After a clock jump, the maximum of each could be a deadline that no
+    // response guaranteed.
     if (left > this.left()) {
       this.mono = mono + life;
       this.#wall = wall + life;

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "../api/clock.ts";
 import { ResponseTimeout } from "../redis/failures.ts";
 
-/** Cancels a series of requests and pauses: the current step rejects, and no other begins. */
+/** Cancels a sequence of requests and sleeps. The current step rejects, and no further step starts. */
 export class Cancellation {
   cancelled: { reason: unknown } | undefined;
   /** Rejects the current step. */
@@ -14,8 +14,8 @@ export class Cancellation {
 }
 
 /**
- * Calls back if there was no reply for `ms`. After the event loop was blocked, timers run before the replies that
- * have arrived: one more turn lets those count.
+ * Calls `late` if no response arrives within `ms`. After the event loop has been blocked, timers run before responses
+ * that have already arrived, so this waits one more turn to let those be processed.
  */
 export function responseTimer(clock: Clock, ms: number, late: () => void): Pick<Timer, "cancel"> {
   let timer = clock.timer(ms, () => {
@@ -24,7 +24,7 @@ export function responseTimer(clock: Clock, ms: number, late: () => void): Pick<
   return { cancel: () => timer.cancel() };
 }
 
-/** Resolves to the reply to one command. Rejects if there is none within `ms`: the outcome is unknown then. */
+/** Resolves to a command's response. Rejects if none arrives within `ms`, in which case the outcome is unknown. */
 export function withTimeout<T>(
   clock: Clock,
   ms: number,
@@ -40,7 +40,7 @@ export function withTimeout<T>(
     };
     const end = () => {
       timer?.cancel();
-      // A late reply must not disturb the next step.
+      // A late response must not affect the next step.
       if (cancellation?.abandon === fail) cancellation.abandon = undefined;
     };
     if (cancellation) cancellation.abandon = fail;
@@ -49,7 +49,8 @@ export function withTimeout<T>(
         end();
         resolve(answer);
       }, fail);
-      // Set the timer after the command was sent, so as not to delay it. The command may have cancelled itself.
+      // Start the timer after sending, so that it does not delay the command. The command may have triggered the
+      // cancellation itself.
       if (!cancellation?.cancelled) timer = responseTimer(clock, ms, () => fail(new ResponseTimeout(ms)));
     } catch (thrown) {
       fail(thrown);

@@ -10,7 +10,7 @@ const EXPLAINED: Record<LostReason, string> = {
   closed: "close() was called",
 };
 
-/** The error of a lease that has ended. */
+/** Creates the error for a lease that has ended. */
 export function lostError(lockName: string, reason: LostReason, result?: unknown, why?: string): LockLostError {
   const text = `Lost lock ${JSON.stringify(lockName)}: ${why ?? EXPLAINED[reason]}.`;
   return new LockLostError(text, { lockName, reason, result });

@@ -1,22 +1,22 @@
 /** Work that `close` has to end. */
 export interface Work {
-  /** After this time `close` can leave it, on the monotonic clock. */
+  /** After this time on the monotonic clock, `close` can ignore the work. */
   readonly until: number;
   /** Settles when the work has ended. */
   over(): Promise<unknown>;
   end(): unknown;
-  /** Its list, and its neighbours there. */
+  /** The list that contains the work, and its neighbors in that list. */
   list?: PendingWork | undefined;
   before?: Work | undefined;
   after?: Work | undefined;
 }
 
-/** How late timers may be, in milliseconds: a process may have been stopped for a while. */
+/** How late timers may fire, in milliseconds, because a process can be paused. */
 const LATE = 60_000;
 
 /**
- * The work that is under way. A linked list, as a set that is filled and emptied for each lock allocates its table
- * each time.
+ * The work in progress. This is a linked list because a `Set` that is filled and emptied for every lock reallocates its
+ * table each time.
  */
 export class PendingWork {
   size = 0;
@@ -24,8 +24,8 @@ export class PendingWork {
   #last: Work | undefined;
 
   /**
-   * Also checks the two entries checked longest ago, and drops expired ones: a Worker's request that ended cannot
-   * remove its own.
+   * Adds work. Also checks the two least recently checked entries and drops them if they have expired, because a Worker
+   * request that has ended cannot remove its own.
    */
   add(work: Work, now: number): void {
     for (let looks = Math.min(2, this.size); looks > 0; looks--) {

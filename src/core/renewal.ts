@@ -4,7 +4,7 @@ import type { LockEvent } from "../api/events.ts";
 import { signalLead } from "./deadline.ts";
 import type { Settings } from "./settings.ts";
 
-/** What a renewal needs of its lease. */
+/** What a renewal needs from its lease. */
 interface Renewable {
   readonly settings: Settings;
   readonly ttl: number;
@@ -16,19 +16,19 @@ interface Renewable {
 }
 
 /**
- * The one timer of a held lease. It renews the lease, and ends it just before its deadline or at `maxHold`. All moments
- * are on the monotonic clock.
+ * The single timer of a held lease. It renews the lease, and ends it just before its deadline or at `maxHold`. All
+ * times are on the monotonic clock.
  */
 export class Renewal {
-  /** Why the lease is lost if its deadline passes now. */
+  /** The reason to report if the deadline passes now. */
   reason: LostReason = "expired";
   /** While false, the timer only watches the deadline. */
   isOn: boolean;
   readonly #lease: Renewable;
   readonly #clock: Clock;
-  /** No renewal begins after this moment. */
+  /** No renewal starts after this time. */
   readonly #maxHoldAt: number;
-  /** When the lease ends at the latest: at `maxHold`, unless the holder has extended it further. */
+  /** The latest time at which the lease ends: `maxHold`, unless the holder has extended it beyond that. */
   #endAt: number;
   #renewAt = Infinity;
   #attempts = 0;
@@ -42,13 +42,13 @@ export class Renewal {
     this.#endAt = this.#maxHoldAt = renew ? began + maxHold : Infinity;
   }
 
-  /** `left`: the milliseconds until the deadline. `drift`: how much longer the key lives. */
+  /** `left` is the time until the deadline and `drift` is how much longer the key lives, both in milliseconds. */
   start(now: number, left: number, drift: number): void {
     if (this.isOn) this.#renewAt = now + Math.min(this.#lease.ttl, left + drift) / 3;
     this.#watchFrom(now, left);
   }
 
-  /** Lets the lease last until the deadline that its holder asked for, also beyond `maxHold`. */
+  /** Lets the lease last until the deadline that its holder requested, even beyond `maxHold`. */
   extend(deadline: number): void {
     this.#endAt = Math.max(this.#endAt, deadline);
     this.#watch();
@@ -73,8 +73,8 @@ export class Renewal {
   }
 
   /**
-   * Renews every third of the ttl, and twice as often while Redis does not reply. The deadline alone decides when the
-   * lock is lost.
+   * Renews every third of the TTL, and twice as often while renewals fail. A failed request does not end the lease;
+   * only the deadline does.
    */
   async #renew(now: number): Promise<void> {
     this.#renewAt = Infinity;

@@ -13,14 +13,14 @@ import { instant } from "../redis/reply.ts";
 import type { ExtendReply, LockStore } from "../redis/store.ts";
 import { MultiKeyHold } from "./hold.ts";
 
-/** By code units. All callers take their names in this order, so that no two wait for each other. */
+/** Compares keys by code unit. Every caller acquires its locks in this order, which prevents deadlocks. */
 const byKey = (a: Keys, b: Keys) => (a.lock < b.lock ? -1 : 1);
 
 const releaseAll = (holds: readonly Hold[]) => Promise.all(holds.map((hold) => hold.releaseQuietly()));
 
 /**
- * Takes several names as one lock, all or none. Holds the first ones while it waits for the next. `once`: one attempt
- * for each name, and nothing if another caller holds one of them.
+ * Acquires a multi-key lock, all or nothing. Holds the earlier locks while it waits for the next one. With `once`,
+ * makes one attempt per lock and resolves to `undefined` if any of them is held.
  */
 export async function acquireMultiKey(
   context: Context,
@@ -40,7 +40,7 @@ export async function acquireMultiKey(
         const acquisition = new Acquisition(
           context,
           keys,
-          // `minHold` and `maxHold` begin when all names are held.
+          // `minHold` and `maxHold` only start once all the locks are held.
           { ...settings, wait, minHold: 0, maxHold: Infinity, fence: true, renew: true },
           once,
         );
@@ -53,12 +53,12 @@ export async function acquireMultiKey(
       }
       const joined = await join(context, holds, settings);
       if (joined) return new MultiKeyHold(names, joined);
-      // One lock was lost while this caller waited for others: begin again, if there is time.
+      // One lock was lost while the caller waited for the others. Start over if there is time.
       const lost = holds.find((hold) => !hold.left());
       if (once || clock.monotonic() >= until) throw (lost ?? (holds[0] as Hold)).lossError();
       await releaseAll(holds);
     } catch (thrown) {
-      // Releases them in the background, so that the call does not last longer than its `wait`.
+      // Release in the background, so that the call does not take longer than `wait`.
       void keepAlive(settings.waitUntil, releaseAll(holds));
       throw thrown;
     }
@@ -66,12 +66,12 @@ export async function acquireMultiKey(
 }
 
 /**
- * Makes them one lease: each lock has its whole ttl again, and all have the largest fence, so that later fences of
- * each name are larger. Resolves to nothing if one was lost.
+ * Combines the locks into one lease. Resets each lock's TTL and gives all of them the largest fencing token, so that
+ * every later token for any of them is larger. Resolves to `undefined` if a lock was lost.
  */
 async function join(context: Context, holds: readonly Hold[], settings: Settings): Promise<Hold[] | undefined> {
   const { clock } = context;
-  // `createLocks` refuses several names over a store without `join`.
+  // `createLocks` rejects multi-key locks if the store has no `join`.
   const store = context.store as Required<Pick<LockStore, "join">>;
   const { commandTimeout } = settings;
   const fence = Math.max(...holds.map((hold) => hold.fence as number));
@@ -97,10 +97,10 @@ async function join(context: Context, holds: readonly Hold[], settings: Settings
     })
     .finally(() => {
       context.waits.delete(work);
-      // After a refusal of one name the others need no reply any more.
+      // Once one request has failed, the other responses are no longer needed.
       end();
     });
-  // Never shortens a lease: a renewal may have lengthened the lock since its request was sent.
+  // This never shortens a lease, which matters because a renewal may have extended it since the request was sent.
   for (const [index, hold] of holds.entries()) hold.prolong(answers[index] as ExtendReply);
   if (
     answers.some(({ outcome }) => outcome !== "held") ||

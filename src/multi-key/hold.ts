@@ -5,7 +5,7 @@ import type { Leased } from "../core/lease-handle.ts";
 import type { Settings } from "../core/settings.ts";
 import type { Keys } from "../protocol/keys.ts";
 
-/** Several locks that are held as one. If one is lost, all are. */
+/** A multi-key lock: several locks held as one. Losing any of them loses the lease. */
 export class MultiKeyHold implements Leased {
   readonly names: readonly string[];
   readonly keys: Keys;
@@ -21,7 +21,7 @@ export class MultiKeyHold implements Leased {
   constructor(keys: readonly Keys[], holds: readonly Hold[]) {
     this.names = keys.map(({ name }) => name);
     this.#all = holds;
-    // When one lock ends, the others are not renewed any more, and expire within a ttl.
+    // When one lock ends, stop renewing the others so that they expire within one TTL.
     for (const hold of holds)
       hold.onEnd = () => {
         this.#ended ??= hold;
@@ -52,7 +52,7 @@ export class MultiKeyHold implements Leased {
   stopRenewing(): void {
     for (const hold of this.#all) hold.stopRenewing();
   }
-  /** Settles once all have: a call must not end while a request of it is under way. */
+  /** Waits for every request to settle, because a call must not end while one of its requests is in flight. */
   async #each<T>(request: (hold: Hold) => Promise<T>): Promise<T[]> {
     const replies = this.#all.map(request);
     await Promise.allSettled(replies);
@@ -60,7 +60,7 @@ export class MultiKeyHold implements Leased {
   }
   async refresh(verb: string, ttl?: number): Promise<boolean> {
     const held = await this.#each((hold) => hold.refresh(verb, ttl));
-    // While the other replies came, the first lock may have expired.
+    // One lock may have expired while the other responses were arriving.
     return held.every(Boolean) && this.left() > 0;
   }
   async extend(ttl: number): Promise<number> {

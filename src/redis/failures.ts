@@ -16,28 +16,28 @@ export type FailureKind =
   | "control-flow"
   | "quorum";
 
-/** A command without a usable reply. */
+/** A command that got no usable response. */
 export interface Failure {
   kind: FailureKind;
   /** What happened, without secrets. */
   text: string;
-  /** What the reader can do about it. */
+  /** What the user can do about it. */
   hint: string;
-  /** Whether nothing was executed, and nothing will be. Otherwise the outcome is unknown. */
+  /** Whether the command definitely was not and will not be executed. Otherwise the outcome is unknown. */
   refused: boolean;
   /** Whether a retry can help. */
   retryable: boolean;
-  /** The shortest pause before a retry, in milliseconds. `Infinity` ends a wait; releases are retried all the same. */
+  /** The minimum delay before a retry, in milliseconds. `Infinity` ends a wait, but releases are still retried. */
   retryAfter?: number | undefined;
-  /** What the platform says of its error. The cause of our error has the same members. */
+  /** Properties of the platform's error, which are copied to the `cause` of our error. */
   marks?: object | undefined;
-  /** The server's name in the error's message. Default: Redis. */
+  /** The backend's name in the error message. Defaults to "Redis". */
   server?: string | undefined;
-  /** Of a quorum: the errors of its servers. */
+  /** For a quorum, the errors of the individual servers. */
   errors?: Error[];
-  /** Whether a release of what may have been granted is under way. */
+  /** Whether anything that may have been granted is already being released. */
   isReleasing?: boolean;
-  /** What a framework threw to control itself: the caller gets this instead of our error. */
+  /** A value that a framework threw for control flow. It is rethrown instead of our error. */
   controlFlow?: unknown;
 }
 
@@ -55,15 +55,15 @@ const TOO_OLD = "Use Redis 6.2 or later";
 const NO_TIME = "This server does not seem to allow TIME in scripts, so only exclusive locks with fence: false work";
 const UNREACHABLE = "Check that Redis is running and the URL is correct";
 
-/** A refusal, what to do about it, whether a retry can help, and whether a script may have done half of its work. */
+/** An error pattern, its kind and hint, whether a retry can help, and whether the script may have partly run. */
 type KnownError = readonly [pattern: RegExp, kind: FailureKind, hint: string, retryable?: boolean, halfDone?: boolean];
 
 /**
- * The refusals of Redis, Valkey and Upstash, in each version's words. The script has written nothing then, unless
- * `halfDone`. The first match counts.
+ * Errors from Redis, Valkey and Upstash, in the wording of each version. The script has written nothing unless
+ * `halfDone` is set. The first match wins.
  */
 const KNOWN_ERRORS: readonly KnownError[] = [
-  // Redis refuses a long command before it looks for a login.
+  // Redis rejects a long command from an unauthenticated client with a protocol error instead of NOAUTH.
   [
     /^(NOAUTH|WRONGPASS|ERR Protocol.*unauth|Unauthorized|HTTP 40[13])/,
     "authentication",
@@ -92,29 +92,29 @@ const KNOWN_ERRORS: readonly KnownError[] = [
 ];
 
 /**
- * Text around Redis' own words: from a pipeline of `@upstash/redis`, from scripts (in front before Redis 7, behind
- * since then), and the protocol's dash, which some clients leave.
+ * Matches the text around the actual Redis error: the prefix from an `@upstash/redis` pipeline, the script location (a
+ * prefix before Redis 7, a suffix since), and the protocol's leading dash, which some clients keep.
  */
 const WRAPPING =
   /^(Command failed: |ERR Error running script .*?: (?=@user_script)|@user_script: ?\d+: |-)+|\.*( script: (\w+, )?on @user_script:\d+)?\.*$/g;
 
 /**
- * Whether Next.js or React threw this out of a `fetch`, to end or change a rendering. They recognise it by these
- * marks, which a wrapper would hide.
+ * Whether Next.js or React threw this from `fetch` to abort or change a render. They recognize it by these properties,
+ * which wrapping it would hide.
  */
 function isControlFlow(thrown: unknown): boolean {
   const { digest, code, $$typeof } = Object(thrown);
   return typeof digest === "string" || code === "NEXT_STATIC_GEN_BAILOUT" || typeof $$typeof === "symbol";
 }
 
-/** Classifies what a transport threw. A quorum brings its own classification. */
+/** Classifies an error that an adapter threw. An `outage`, such as a quorum's, is already classified. */
 export function classify(thrown: unknown): Failure {
   const { outage } = Object(thrown) as { outage?: Failure };
   if (outage) return outage;
   const text = describe(thrown).replace(WRAPPING, "");
   if (isControlFlow(thrown))
     return { kind: "control-flow", text, hint: "", refused: true, retryable: false, controlFlow: thrown };
-  // Not members of the error itself, where a client may have its own `retryAfter`.
+  // Read these from `platform`, because a client may put its own `retryAfter` on the error itself.
   const { retryAfter, marks } = Object(Object(thrown).platform);
   const definitive = Object(thrown).definitive === true;
   const fallback = thrown instanceof ResponseTimeout ? "timeout" : "unknown";
@@ -124,13 +124,13 @@ export function classify(thrown: unknown): Failure {
   return { kind, text, hint: adviceOf(thrown) ?? hint, refused: !mayHaveWritten, retryable, retryAfter, marks };
 }
 
-/** The adapter's advice, which knows its client. */
+/** Returns the hint from the adapter, which knows its client best. */
 function adviceOf(thrown: unknown): string | undefined {
   const { hint } = Object(thrown);
   return typeof hint === "string" && hint ? redact(hint) : undefined;
 }
 
-/** Rethrows what a transport threw. A server that is not Redis has its own name and advice. */
+/** Rethrows an adapter's error, adding the backend's name and advice if it is not Redis. */
 export function rethrow(thrown: unknown, { server, advice }: Transport): never {
   if (!server && !advice) throw thrown;
   const failure = classify(thrown);
@@ -139,7 +139,7 @@ export function rethrow(thrown: unknown, { server, advice }: Transport): never {
   throw { outage: { ...failure, server, hint } };
 }
 
-/** The same without this text: clients put arguments of a command into what they throw. */
+/** Classifies an error and redacts `secret` from it, because clients include command arguments in their errors. */
 export function withoutText(thrown: unknown, secret: string): { outage: Failure } {
   const failure = classify(thrown);
   const quoted = JSON.stringify(secret).slice(1, -1);
@@ -147,7 +147,7 @@ export function withoutText(thrown: unknown, secret: string): { outage: Failure 
   return { outage: { ...failure, text } };
 }
 
-/** The error of a request that the server did not carry out. */
+/** Creates the error for a request that failed at the backend. */
 export function backendError(lockName: string, action: string, failure: Failure): LockBackendError {
   const { kind, text, hint, errors, server = "Redis" } = failure;
   const cause = Object.assign(new Error(text), failure.marks);
@@ -160,22 +160,22 @@ export function backendError(lockName: string, action: string, failure: Failure)
   });
 }
 
-/** Whether Redis refused a command or a key, but lets this user run scripts: other scripts may work. */
+/** Whether Redis denied a command or key but lets this user run scripts, so that other scripts may still work. */
 export function lacksPermission(thrown: unknown): boolean {
   const { kind } = classify(thrown);
   return kind === "no-time" || kind === "permission";
 }
 
 /**
- * Whether Redis refused for a reason that is not in the list. Each host that wants a key with every script words that
- * in its own way.
+ * Whether Redis returned an error that is not in `KNOWN_ERRORS`. Providers that require a key for every script each
+ * word that error differently.
  */
 export function isUnrecognized(thrown: unknown): boolean {
   const { kind, text } = classify(thrown);
   return kind === "unknown" && text.startsWith("ERR ");
 }
 
-/** Whether a Cluster refused because the slot is moving, and some keys of the script are not there. */
+/** Whether Redis Cluster rejected a script because its slot is migrating and some of its keys are missing. */
 export function isSlotMoving(thrown: unknown): boolean {
   return /\bTRYAGAIN\b/.test(classify(thrown).text);
 }

@@ -1,7 +1,7 @@
 import type { Clock } from "../api/clock.ts";
 import { redact } from "./redact.ts";
 
-/** A moment on both clocks. */
+/** A point in time on both the monotonic and the wall clock. */
 export interface Instant {
   mono: number;
   wall: number;
@@ -11,44 +11,44 @@ export function instant(clock: Clock): Instant {
   return { mono: clock.monotonic(), wall: clock.now() };
 }
 
-/** A script's reply, and the moment just before the request was sent: deadlines count from there. */
+/** A script's response, with the time just before the request was sent. Deadlines count from that time. */
 export interface Reply<Outcome extends string = string> extends Instant {
   outcome: Outcome;
-  /** Milliseconds until the key expires; -1 if that is unknown or never. */
+  /** Milliseconds until the key expires, or -1 if that is unknown or it has no expiry. */
   left: number;
   fence: number | undefined;
-  /** The label of the holder. */
+  /** The holder's label. */
   owner?: string | undefined;
   /** The whole value of the lock's key, which is a secret. */
   value?: string;
-  /** The result of a single flight, which may be a secret. */
+  /** A single-flight result, which may be a secret. */
   result?: string;
-  /** The run id of the server, a space, and its uptime in seconds. */
+  /** The server's run ID and its uptime in seconds, separated by a space. */
   run?: string;
-  /** Why Redis refused a result. */
+  /** Why Redis rejected a result. */
   reason?: string;
-  /** How many callers wait in line: ahead of this caller, if it has a place. */
+  /** The number of queued waiters. For a queued caller, only those ahead of it. */
   waiters?: number;
   /** The server's time in microseconds. */
   serverTime?: number | undefined;
 }
 
-/** What a script may reply: `{ outcome, left, fence, '=' .. owner }`, except as stated here. */
+/** The responses that a script may return: `{ outcome, left, fence, '=' .. owner }`, with the exceptions below. */
 export interface ReplySchema<Outcome extends string> {
   readonly outcomes: readonly Outcome[];
-  /** What these outcomes have in place of the owner. */
+  /** The field that each of these outcomes returns instead of the owner. */
   readonly texts?: Readonly<Record<string, "value" | "result" | "run" | "reason">>;
   /** These outcomes have the number of waiters as a fifth field. */
   readonly counted?: readonly string[];
-  /** This outcome has the server's time in place of a fence. */
+  /** This outcome has the server's time instead of a fencing token. */
   readonly timed?: string;
 }
 
 const DIGITS = /^(0|[1-9]\d{0,15})$/;
 
 /**
- * Reads a whole number from 0 up. Clients may turn integers into texts (ioredis' `stringNumbers`), and texts of
- * digits into integers.
+ * Parses a non-negative integer. Clients may convert integers to strings (`stringNumbers` in ioredis) and numeric
+ * strings to integers.
  */
 function numberIn(field: unknown): number {
   const number = typeof field === "string" && DIGITS.test(field) ? Number(field) : field;
@@ -56,8 +56,8 @@ function numberIn(field: unknown): number {
 }
 
 /**
- * Expands a reply that is a number alone: 1 is a release; a fence, which is a time in microseconds, is a grant for
- * the whole ttl.
+ * Expands a response that is just a number. 1 is a release, and a fencing token (a timestamp in microseconds) is a
+ * grant with the full TTL.
  */
 function expandReply(reply: unknown): unknown {
   const number = numberIn(reply);
@@ -65,7 +65,7 @@ function expandReply(reply: unknown): unknown {
   return number > 1e15 ? ["granted", Number.MAX_SAFE_INTEGER, number, "="] : reply;
 }
 
-/** Translates a reply into names. Rejects anything that this script cannot reply. */
+/** Parses a response into named fields. Throws if it is not one that the script can return. */
 export function parseReply<Outcome extends string>(
   reply: unknown,
   { outcomes, texts, counted, timed }: ReplySchema<Outcome>,
@@ -87,15 +87,15 @@ export function parseReply<Outcome extends string>(
   return outcome === timed ? { ...answer, fence: undefined, serverTime: fence } : answer;
 }
 
-/** Reads a list of texts. Each begins with `=`, so that no JSON parser turns it into another type. */
+/** Parses a list of strings. Each starts with `=` so that no JSON parser converts it to another type. */
 export function parseStrings(reply: unknown): string[] {
   const isMarked = (item: unknown) => typeof item === "string" && item[0] === "=";
   if (!Array.isArray(reply) || !reply.every(isMarked)) throw malformed(reply);
   return reply.map((item) => item.slice(1));
 }
 
-/** The error for a reply that cannot be read: the outcome is unknown. */
+/** Creates the error for a response that cannot be parsed. The request's outcome is unknown. */
 export function malformed(reply: unknown): Error {
-  // Redact before the cut: half a token would not be recognised.
+  // Redact before truncating, because half a token would not be recognized.
   return new Error(`unexpected response: ${redact(`${JSON.stringify(reply)}`).slice(0, 80)}`);
 }

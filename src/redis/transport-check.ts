@@ -5,8 +5,8 @@ import type { Transport } from "../api/transport.ts";
 const RAW = { defineCommand: "ioredis", sendCommand: "node-redis", customCommand: "command", send: "command" };
 
 /**
- * Refuses what is not a transport. Raw clients look like one: node-redis replies `"OK"` to our `set` and ignores `nx`,
- * so every caller would get the lock.
+ * Throws unless this is an adapter. Raw clients look like one, but node-redis ignores the `nx` in our `set` call and
+ * returns `"OK"`, so every caller would get the lock.
  */
 export function assertTransport(candidate: unknown): Transport {
   if (Array.isArray(candidate))
