@@ -4,23 +4,23 @@ import type { Failure } from "../redis/failures.ts";
 import { classify } from "../redis/failures.ts";
 import type { Reply } from "../redis/reply.ts";
 
-/** A server's reply, or why there is none. A vote that is still open has neither. */
+/** A server's response, or the reason why there is none. An outstanding vote has neither. */
 export interface Vote<T = Reply> {
   answer?: T;
   failure?: Failure;
 }
 
-/** Rounds of requests to several servers, with common limits. */
+/** Rounds of requests to several servers, with shared timeouts. */
 export interface Rounds {
   /**
-   * Calls `judge` after each vote, until it returns a verdict. Servers that do not reply within the limit count as
-   * failed; then all votes are in, and `judge` has to decide. It may throw.
+   * Calls `judge` after each vote until it returns a verdict or throws. Servers that time out count as failed. At that
+   * point all votes are in, and `judge` must decide.
    */
   decide<T, V>(
     votes: readonly Promise<Vote<T>>[],
     judge: (votes: readonly Vote<T>[], open: number) => V,
   ): Promise<NonNullable<V>>;
-  /** Rejects the current round, begins no other, and cancels the timers. */
+  /** Rejects the current round, prevents further rounds and cancels the timers. */
   end(): void;
 }
 
@@ -33,12 +33,12 @@ export async function vote<T>(request: () => Promise<T>): Promise<Vote<T>> {
   }
 }
 
-/** Reserved for the verdict, before the limit of the whole command, in milliseconds. */
+/** Time reserved for the verdict before the whole command times out, in milliseconds. */
 const VERDICT = 10;
 
 /**
- * `limit`: the time of one server's reply, in milliseconds; one timer serves all, as the requests are sent together.
- * `total`: the time of all rounds.
+ * `limit` is the timeout for one server's response and `total` the timeout for all rounds, in milliseconds. One timer
+ * covers all servers because the requests are sent together.
  */
 export function rounds(clock: Clock, limit: number, total: number = Infinity): Rounds {
   const until = clock.monotonic() + total - Math.min(VERDICT, total / 10);
@@ -52,7 +52,7 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
           abandon = () => reject(new Error("cancelled"));
           if (ended) return abandon();
           const seen: Vote<never>[] = votes.map(() => ({}));
-          // Set to 0 by the verdict, so that later votes do not count.
+          // Set to 0 once there is a verdict, so that later votes are ignored.
           let open = votes.length;
           const look = () => {
             try {
@@ -87,13 +87,13 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
     },
     end() {
       ended = true;
-      // Make the error only if a round is under way: it costs a stack.
+      // Only create the error if a round is in progress, because capturing a stack trace is expensive.
       abandon?.();
     },
   };
 }
 
-/** The replies that have one of these outcomes. */
+/** Returns the responses that have one of these outcomes. */
 export function answersOf(votes: readonly Vote[], ...outcomes: string[]): Reply[] {
   return votes.flatMap(({ answer }) => (answer && outcomes.includes(answer.outcome) ? [answer] : []));
 }
@@ -102,13 +102,13 @@ export function failures(votes: readonly Vote<unknown>[]): number {
   return votes.filter(({ failure }) => failure).length;
 }
 
-/** The time that at least `count` servers have left. */
+/** Returns the longest remaining TTL that at least `count` servers have. */
 export function leftOf(answers: readonly { left: number }[], count: number): number {
   const lefts = answers.map(({ left }) => left).sort((a, b) => b - a || 0);
   return lefts[count - 1] ?? 0;
 }
 
-/** The most frequent value. */
+/** Returns the most frequent value and its count. */
 export function most<T>(values: readonly T[]): { value: T | undefined; count: number } {
   const counts = new Map<T, number>();
   for (const each of values) counts.set(each, (counts.get(each) ?? 0) + 1);
