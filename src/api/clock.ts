@@ -1,14 +1,14 @@
-/** A timer that {@link Clock.timer} started. */
+/** A timer started by {@link Clock.timer}. */
 export interface Timer {
-  /** Stops the timer: its callback never runs. */
+  /** Cancels the timer, so that its callback never runs. */
   cancel(): void;
-  /** Lets a Node process end although this timer is pending. Does nothing elsewhere. */
+  /** Allows a Node.js process to exit while this timer is pending. Has no effect in runtimes without `unref`. */
   unref(): void;
 }
 
 /**
- * Time, timers and randomness in one object, so that a test can control all of them. The default is the platform's clock;
- * `virtualClock` of `holdfast/testing` is for tests.
+ * The source of time, timers and randomness, combined in one object so that tests can control all three. holdfast uses
+ * the platform's clock by default. In tests, use `virtualClock` from `holdfast/testing`.
  *
  * @example
  * ```ts
@@ -21,25 +21,30 @@ export interface Timer {
  * ```
  */
 export interface Clock {
-  /** Wall clock, milliseconds since 1970. May jump. */
+  /** Returns the wall-clock time in milliseconds since the Unix epoch. It may jump in either direction. */
   now(): number;
-  /** Milliseconds from any start, fractions allowed. Never goes back; may stand still, as in a Worker during CPU work. */
+  /**
+   * Returns the milliseconds since an arbitrary origin, possibly fractional. The value never decreases, but it may stop
+   * advancing, as it does during CPU work in a Cloudflare Worker.
+   */
   monotonic(): number;
   /**
-   * Calls `callback` once, after at least `ms` milliseconds (0 or more, fractions allowed). A timer above 2^31 - 1 ms may
-   * fire earlier.
+   * Calls `callback` once, after at least `ms` milliseconds (0 or more, possibly fractional). A timer longer than 2^31
+   * - 1 ms may fire early.
    */
   timer(ms: number, callback: () => void): Timer;
-  /** A random number from 0 up to, not including, 1. For jitter only. */
+  /** Returns a random number from 0 (inclusive) to 1 (exclusive). Used only for jitter. */
   random(): number;
-  /** Returns `length` cryptographically strong random bytes. Called only when a program requests a lock, never at import. */
+  /**
+   * Returns `length` cryptographically strong random bytes. Called only when a lock is requested, never at import time.
+   */
   randomBytes(length: number): Uint8Array;
 }
 
-/** Longer timers fire at once in nearly every runtime. */
+/** Nearly every runtime fires a longer timer immediately. */
 const LONGEST_TIMER = 2 ** 31 - 1;
 
-/** Each command starts a timer, so its methods stand on the prototype and not in closures. */
+/** A class rather than closures, because every command allocates a timer. */
 class PlatformTimer implements Timer {
   readonly #handle: unknown;
 
@@ -56,7 +61,10 @@ class PlatformTimer implements Timer {
   }
 }
 
-/** Uses the globals at each call only: Workers forbid them at import, and fake timers replace them later. */
+/**
+ * Looks up the globals on every call, because Workers forbid using them at import time and fake timers replace them
+ * later.
+ */
 export const platformClock: Clock = {
   now: () => Date.now(),
   monotonic: () => performance.now(),

@@ -1,25 +1,25 @@
-/** Why a lease was lost. {@link LockLostError.reason} explains each. */
+/** The reason why a lease was lost. See {@link LockLostError.reason} for the meaning of each value. */
 export type LostReason = "expired" | "deleted" | "taken" | "unreachable" | "max-hold" | "closed";
 
-/** The `code` of an error of this library. {@link LockErrorByCode} has the class of each. */
+/** The `code` of a holdfast error. {@link LockErrorByCode} maps each code to its class. */
 export type LockErrorCode = "TIMEOUT" | "LOST" | "BACKEND" | "OPTIONS" | "CLOSED";
 
-/** The same symbol in every copy of this package, so that ESM, CJS and other realms recognise one another's errors. */
+/** A registered symbol, so that ESM and CJS copies of the package, and other realms, recognize each other's errors. */
 const BRAND: symbol = /* @__PURE__ */ Symbol.for("holdfast");
 
 /**
- * The base class of all errors of this library. Recognise them with {@link isLockError}. Neither the message nor `cause`
- * contains a token or a credential.
+ * The base class of holdfast's lock errors. Use {@link isLockError} to check for them. Neither the message nor `cause`
+ * contains a lock token or a credential.
  */
 export abstract class LockError extends Error {
-  /** The name of the class, which is printed in front of the message. */
+  /** The class name, which is printed before the message. */
   abstract override readonly name: string;
-  /** The kind of error. */
+  /** Identifies the kind of error. */
   abstract readonly code: LockErrorCode;
-  /** The name of the lock, without the prefix; `undefined` if the error does not belong to one. */
+  /** The name of the lock, without the prefix, or `undefined` if the error is not about a specific lock. */
   declare readonly lockName: string | undefined;
 
-  /** @internal Made by the library alone. */
+  /** @internal Only the library constructs these errors. */
   constructor(message: string, fields: object = {}) {
     super(message, fields);
     Object.assign(this, fields);
@@ -28,106 +28,110 @@ export abstract class LockError extends Error {
 }
 
 /**
- * Other callers held the lock for all of `wait` or `maxAttempts`. Redis replied so during this wait, so it is never an
- * outage. Raise `wait`, or try again later.
+ * The lock was still held by someone else when `wait` or `maxAttempts` ran out. The backend reported the lock as held
+ * during this wait, so an outage alone never causes this error. Increase `wait` or retry later.
  */
 export class LockTimeoutError extends LockError {
   override readonly name = "LockTimeoutError";
   readonly code = "TIMEOUT";
-  /** How long the caller waited, in whole milliseconds. */
+  /** How long the call waited, in whole milliseconds. */
   declare readonly waited: number;
-  /** How many requests the caller sent, 1 or more. */
+  /** The number of requests that the call sent (at least 1). */
   declare readonly attempts: number;
-  /** The `owner` label of the last holder seen; `undefined` if that holder has none. */
+  /** The `owner` label of the last holder seen, or `undefined` if that holder has no label. */
   declare readonly holder: string | undefined;
 }
 
 /**
- * This caller held the lock and lost it, so another caller may hold it now. Stop the work. The resource can refuse late
- * writes by their fence. An aborted {@link Lease.signal} has such an error as its reason.
+ * The lock was acquired and then lost, so someone else may hold it now. Stop the work, and use the fencing token to
+ * reject any writes that are still in flight. This error is also the abort reason of {@link Lease.signal}.
  */
 export class LockLostError extends LockError {
   override readonly name = "LockLostError";
   readonly code = "LOST";
   /**
-   * Why the lease ended:
+   * Why the lease was lost:
    *
-   * - `expired`: its ttl ran out without a renewal, as `renew` was off or this process was blocked;
-   * - `unreachable`: its ttl ran out while renewals failed;
-   * - `deleted`: Redis lost the key, or somebody deleted it, before the ttl ran out;
-   * - `taken`: somebody used `steal` or `forceRelease`, or another caller took the lock after a deletion;
-   * - `max-hold`: it lasted for `maxHold`;
-   * - `closed`: the program called `locks.close()`.
+   * - `expired`: the TTL ran out without a renewal, because `renew` was off or the process stalled.
+   * - `unreachable`: the TTL ran out while renewals were failing.
+   * - `deleted`: the backend lost the key, or someone deleted it, before the TTL ran out.
+   * - `taken`: someone used `steal` or `forceRelease`, or acquired the lock after its key was deleted.
+   * - `max-hold`: the lock was held for `maxHold`.
+   * - `closed`: `locks.close()` was called.
    */
   declare readonly reason: LostReason;
-  /** What the callback of `request` returned, if it returned after the loss; otherwise `undefined`. */
+  /** The return value of the `request` callback if it returned after the lock was lost, and otherwise `undefined`. */
   declare readonly result: unknown;
 }
 
 /**
- * Redis did not answer in time, refused the command, or sent no usable reply. `cause` has the text of the client's error.
- * Redis may have executed the command all the same: the library releases in the background what Redis may have granted.
+ * The backend did not respond in time, rejected the command, or sent an invalid response. `cause` carries the message
+ * of the client's error. The command may have been executed anyway, so holdfast releases any lock that it may have
+ * acquired in the background.
  */
 export class LockBackendError extends LockError {
   override readonly name = "LockBackendError";
   readonly code = "BACKEND";
   /**
-   * What went wrong: one error, or one for each failed store of a quorum, with the store's `position` in the list. None
-   * contains a token or a credential.
+   * The underlying errors: a single error or, with a quorum, one for each server that failed, with that server's
+   * `position` in the list. None of them contains a lock token or a credential.
    */
   declare readonly errors: readonly Error[];
 }
 
 /**
- * A name, an option or a call is wrong. The message says what the program passed, and what is allowed. Nothing was sent to
- * Redis, unless `keep` or `encode` of a single flight returned a wrong value.
+ * A lock name, option or argument is invalid. The message shows what was passed and what is allowed. Nothing was sent
+ * to the backend, unless the invalid value was returned by the `keep` or `encode` function of `singleFlight`.
  */
 export class LockOptionsError extends LockError {
   override readonly name = "LockOptionsError";
   readonly code = "OPTIONS";
 }
 
-/** The program closed these locks, or others that `withOptions` made from the same ones. */
+/** `close()` was called on this `Locks` instance, or on one that is related to it through `withOptions`. */
 export class LockClosedError extends LockError {
   override readonly name = "LockClosedError";
   readonly code = "CLOSED";
 }
 
-/** The class of each code. */
+/** Maps each error code to its class. */
 export interface LockErrorByCode {
-  /** Other callers held the lock for all of the wait. */
+  /** The lock was still held by someone else when the wait ended. */
   TIMEOUT: LockTimeoutError;
-  /** This caller held the lock and lost it. */
+  /** The lock was acquired and then lost. */
   LOST: LockLostError;
-  /** Redis did not answer, refused, or sent no usable reply. */
+  /** The backend did not respond, rejected the command, or sent an invalid response. */
   BACKEND: LockBackendError;
-  /** A name, an option or a call is wrong. */
+  /** A lock name, option or argument is invalid. */
   OPTIONS: LockOptionsError;
-  /** The program called `close()`. */
+  /** `close()` was called. */
   CLOSED: LockClosedError;
 }
 
 /**
- * Whether a caught value is an error of this library. Works across ESM and CJS copies of the package and across realms,
- * where `instanceof` does not.
+ * Checks whether a value is a holdfast lock error. Unlike `instanceof`, this works across ESM and CJS copies of the
+ * package and across realms.
  *
- * @param error Any value.
+ * @param error The value to check, usually a caught error.
  * @example
  * ```ts
  * import { isLockError } from "holdfast";
  *
  * try {
- *   await locks.request("invoice:42", (lease) => charge({ invoice: 42, fence: lease.fence }));
+ *   await locks.request("invoice:42", (lease) =>
+ *     charge({ invoice: 42, fence: lease.fence }),
+ *   );
  * } catch (error) {
  *   if (!isLockError(error, "TIMEOUT")) throw error;
- *   console.warn(`busy, held by ${error.holder ?? "another"}`);
+ *   console.warn(`Still held by ${error.holder ?? "someone else"}`);
  * }
  * ```
  */
 export function isLockError(error: unknown): error is LockErrorByCode[LockErrorCode];
 /**
- * Whether a caught value is the error of this library with this code.
+ * Checks whether a value is a holdfast lock error with the given code.
  *
+ * @param error The value to check, usually a caught error.
  * @param code `"TIMEOUT"`, `"LOST"`, `"BACKEND"`, `"OPTIONS"` or `"CLOSED"`.
  */
 export function isLockError<Code extends LockErrorCode>(error: unknown, code: Code): error is LockErrorByCode[Code];

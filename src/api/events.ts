@@ -1,58 +1,59 @@
 import type { LockBackendError, LockLostError, LostReason } from "./errors.ts";
 
-/** The fields of every {@link LockEvent}. */
+/** The fields that every {@link LockEvent} has. */
 export interface LockEventBase {
   /** The name of the lock, without the prefix. */
   name: string;
   /**
-   * Milliseconds, with fractions. In `waiting`, `acquired` and a `failed` of `acquire` they count from the call; in a
-   * `failed` of `clean-up` from its start; otherwise from the grant, or from `restore`.
+   * The elapsed time in milliseconds, possibly fractional. For `waiting`, `acquired` and a failed `acquire`, it is
+   * measured from the start of the call. For a failed `clean-up`, it is measured from the start of the cleanup. For all
+   * other events, it is measured from when the lock was acquired or restored.
    */
   ms: number;
   /**
-   * How many requests the wait has sent so far (`waiting`, `acquired`, `failed` of `acquire`). For a renewal (`renewed`,
-   * `failed` of `renew`) its number, from 1. Otherwise 1.
+   * For `waiting`, `acquired` and a failed `acquire`, the number of requests sent so far. For `renewed` and a failed
+   * `renew`, the number of the renewal, starting at 1. For all other events, 1.
    */
   attempts: number;
-  /** The `owner` label of the caller, if there is one. */
+  /** The caller's `owner` label, if it has one. */
   owner?: string | undefined;
 }
 
-// Each event also declares the members that only others have, so that programs can read them without narrowing.
+// Each event type also declares the other types' fields as `undefined`, so that they can be read without narrowing.
 
-/** An event without an error. */
+/** An event that reports normal progress and carries no error. */
 export interface LockProgressEvent extends LockEventBase {
-  /** What happened: {@link LockEvent} explains each. */
+  /** What happened. See {@link LockEvent} for the meaning of each type. */
   type: "waiting" | "acquired" | "renewed" | "released";
-  /** Only `lost` has a reason. */
+  /** Set only on `lost` events. */
   reason?: undefined;
-  /** Only `failed` has this. */
+  /** Set only on `failed` events. */
   during?: undefined;
-  /** Only `lost` and `failed` have an error. */
+  /** Set only on `lost` and `failed` events. */
   error?: undefined;
 }
 
-/** A lease ended before it was released. */
+/** Emitted when a lease is lost before it is released. */
 export interface LockLossEvent extends LockEventBase {
-  /** Tells this event from the others. */
+  /** The event type. */
   type: "lost";
-  /** Why the lease ended. */
+  /** Why the lease was lost. */
   reason: LostReason;
-  /** Only `failed` has this. */
+  /** Set only on `failed` events. */
   during?: undefined;
-  /** The reason of the lease's aborted `signal`. */
+  /** The error that the lease's `signal` aborts with. */
   error: LockLostError;
 }
 
-/** Redis did not carry out a request. */
+/** Emitted when a request to the backend fails. */
 export interface LockFailureEvent extends LockEventBase {
-  /** Tells this event from the others. */
+  /** The event type. */
   type: "failed";
-  /** Only `lost` has a reason. */
+  /** Set only on `lost` events. */
   reason?: undefined;
   /**
-   * The request that failed. `clean-up`: a release in the background, after a wait that ended although Redis may have
-   * granted the lock.
+   * The operation that failed. `clean-up` is the background release that follows an unsuccessful wait when the backend
+   * may have granted the lock anyway.
    */
   during: "acquire" | "renew" | "release" | "clean-up";
   /** Why the request failed. */
@@ -60,17 +61,18 @@ export interface LockFailureEvent extends LockEventBase {
 }
 
 /**
- * What happened to a lock. Never contains a token. Narrow by `type`:
+ * An event passed to `onEvent`. Events never contain a lock token. Use `type` to tell them apart:
  *
- * - `waiting`: the call found the lock taken. Once in each call, also if the call does not wait. In a single flight again
- *   after each result that `accept` refuses;
- * - `acquired`: the call got the lock, after `ms` of waiting and `attempts` requests;
- * - `renewed`: the library extended the lock. An `extend` of the program emits no event;
- * - `released`: the holder released the lock, after `ms` of holding it;
- * - `lost`: the lease ended before its release, after `ms` of holding the lock; `reason` and `error` say why. A `released`
- *   may follow, as after `max-hold` and `closed` the lock still has to be released;
- * - `failed`: Redis did not carry out a request; `during` names the request, and `error` says why it failed.
+ * - `waiting`: the call found the lock held. Emitted once per call, even if the call does not wait. `singleFlight` can
+ *   emit it again after each result that `accept` rejects.
+ * - `acquired`: the call acquired the lock after `ms` milliseconds and `attempts` requests.
+ * - `renewed`: the lock was renewed automatically. Calling `extend` does not emit an event.
+ * - `released`: the lock was released after being held for `ms` milliseconds.
+ * - `lost`: the lease was lost after `ms` milliseconds, and `reason` and `error` say why. A `released` event may
+ *   follow, because the lock still has to be released after `max-hold` and `closed`.
+ * - `failed`: a request to the backend failed. `during` names the operation, and `error` says why.
  *
- * A wait that ends by a timeout, an abort or `close()` emits no event: the caller gets the error.
+ * No event is emitted when a wait times out, is aborted or is ended by `close()`, because the caller receives the
+ * error.
  */
 export type LockEvent = LockProgressEvent | LockLossEvent | LockFailureEvent;

@@ -2,139 +2,167 @@ import type { Duration } from "./options.ts";
 import type { Signal } from "./signal.ts";
 
 /**
- * A lease on its way to another process: {@link Lease.handOver} returns it, and `locks.restore` takes it. It contains the
- * token, so any process that has it can extend and release the lock.
+ * A lease in a form that can be sent to another process. {@link Lease.handOver} returns it, and `locks.restore` accepts
+ * it. Treat it as a secret, because anyone who has its token can extend and release the lock.
  */
 export interface SerializedLease {
-  /** The name of the lock, without the prefix. The other process needs the same prefix. */
+  /** The name of the lock, without the prefix. The receiving process must use the same prefix. */
   name: string;
-  /** The secret that proves who holds the lock. */
+  /** The secret token that proves ownership of the lock. */
   token: string;
-  /** The fencing token, if there is one. */
+  /** The fencing token, if the lease has one. */
   fence?: number | undefined;
-  /** The ttl for `extend` and renewal, in milliseconds, 20 to 86,400,000. @default the ttl of the options */
+  /**
+   * The TTL used by `extend` and by renewals, in milliseconds, from 20 to 86,400,000 (24 hours).
+   * @default the `ttl` option
+   */
   ttl?: number | undefined;
-  /** What is left of `minHold`, in milliseconds. @default the `minHold` of the options */
+  /**
+   * The remaining part of `minHold`, in milliseconds.
+   * @default the `minHold` option
+   */
   minHold?: number | undefined;
-  /** Whether the release must hand the lock to the first waiter in line. Unless given, the token decides. */
+  /**
+   * Whether releasing the lock must hand it to the first waiter in the queue. If omitted, this is inferred from the
+   * token.
+   */
   fair?: boolean | undefined;
 }
 
 /**
- * A lock that this caller holds until it releases or loses the lock, or the ttl runs out. `await using` releases it.
+ * A handle to an acquired lock. It is valid until the lock is released, is lost or expires. Declare it with `await
+ * using` to release it automatically.
  *
  * @example
  * ```ts
  * await using lease = await locks.acquire("invoice:42");
- * await charge({ invoice: 42, fence: lease.fence, signal: lease.signal });
+ * const { fence, signal } = lease;
+ * await charge({ invoice: 42, fence, signal });
  * ```
  */
 export interface Lease extends AsyncDisposable {
-  /** The name of the lock, without the prefix. If the lease has several names, the first. */
+  /** The name of the lock, without the prefix. For a multi-key lock, this is the first name. */
   readonly name: string;
 
-  /** All names that the lease holds, in the order of the call. Every lease of this version has this list. */
+  /**
+   * All names that the lease holds, in the order in which they were passed. The type is optional, but every lease that
+   * this version creates has it.
+   */
   readonly names?: readonly string[];
 
-  /** The secret that proves who holds the lock. Keep it out of logs. */
+  /** The secret token that proves ownership of the lock. Do not log it. */
   readonly token: string;
 
-  /** The `owner` label of the call; `undefined` without one. */
+  /** The `owner` label that the lock was acquired with, or `undefined` if there is none. */
   readonly owner: string | undefined;
 
-  /** A lock that several callers may hold at once has a {@link SharedLease} instead. */
+  /** Always `"exclusive"`. Semaphores and shared locks return a {@link SharedLease} instead. */
   readonly mode: "exclusive";
 
   /**
-   * The fencing token: a safe integer, larger for every later grant of this name. Send it with each write, so that the
-   * resource can refuse a write whose token is smaller than one it has seen. Callers that hold the lock together (`limit`,
-   * `mode: "shared"`) have the same token. After Martin Kleppmann, "How to do distributed locking", 2016.
+   * The fencing token: a safe integer that increases with each acquisition of this lock. Send it with every write, so
+   * that the resource can reject a stale holder whose token is lower than one it has already seen. Concurrent holders
+   * of a semaphore or shared lock have the same fencing token. See Martin Kleppmann, "How to do distributed locking",
+   * 2016.
    *
-   * @throws {LockOptionsError} if the lock was taken with `fence: false`, so that no `undefined` reaches a database.
+   * @throws {LockOptionsError} if the lock was acquired with `fence: false`. This keeps `undefined` from reaching your
+   *   database.
    */
   readonly fence: number;
 
   /**
-   * When the lease ends if nothing extends it, in whole epoch milliseconds of this machine's clock. Redis frees the lock a
-   * little later. `-Infinity` in a restored lease until Redis has confirmed it.
+   * When the lease expires unless it is extended, in whole milliseconds since the Unix epoch on this machine's clock.
+   * The lock itself expires slightly later on the backend. For a restored lease, this is `-Infinity` until the backend
+   * has confirmed it.
    */
   readonly expiresAt: number;
 
   /**
-   * Milliseconds until {@link expiresAt}, with fractions. 0 once the lease has ended, and in a restored lease until Redis
-   * has confirmed it.
+   * Returns the milliseconds until {@link expiresAt}, possibly fractional. Returns 0 once the lease has ended, and for
+   * a restored lease that the backend has not confirmed yet.
    */
   remaining(): number;
 
   /**
-   * Whether this lease still holds the lock. Each read looks at the clock, so it is right even just after a blocked event
-   * loop. It shows a deletion or a failover only after the next renewal or {@link verify}.
+   * Whether this lease still holds the lock. Every read checks the clock, so the value is accurate even right after the
+   * event loop was blocked. A deleted key or a failover is only detected by the next renewal or {@link verify}.
    */
   readonly held: boolean;
 
   /**
-   * Aborts when the lease is lost, with a `LockLostError` as its reason. If the ttl runs out, it aborts min(ttl / 10, 25 ms)
-   * before the deadline, and so before another caller can get the lock. A release does not abort it.
+   * Aborts with a `LockLostError` when the lease is lost. Pass it to your work so that the work stops. If the lease is
+   * about to expire, the signal aborts a tenth of the TTL (at most 25 ms) early, before anyone else can acquire the
+   * lock. Releasing the lock does not abort it.
    */
   readonly signal: Signal;
 
   /**
-   * Extends the lock, and never shortens it. Later renewals use the longest ttl so far. `maxHold` does not limit this
-   * method.
+   * Extends the lock so that it lasts at least `ttl` from now. It never shortens the lock, and it is not limited by
+   * `maxHold`. Later renewals use the longest TTL requested so far.
    *
-   * @param ttl How long the lock lasts from now, 20 ms to 24 h. Unless given, the longest ttl so far.
+   * @param ttl A duration from 20 ms to 24 hours. Defaults to the longest TTL requested so far.
    * @returns The new {@link expiresAt}.
    * @throws {LockLostError} if this lease no longer holds the lock.
-   * @throws {LockBackendError} if Redis did not answer in time. The old deadline still holds then.
+   * @throws {LockBackendError} if the backend did not respond in time. The previous expiry still applies.
+   * @throws {LockOptionsError} if `ttl` is invalid.
    */
   extend(ttl?: Duration): Promise<number>;
 
   /**
-   * Asks Redis whether this lease still holds the lock, and extends nothing. In a Worker call it before a step that cannot
-   * be undone: the clock stands still there during CPU work, so {@link held} misses that time.
+   * Asks the backend whether this lease still holds the lock, without extending it. In a Cloudflare Worker, call it
+   * before any irreversible step, because the clock does not advance during CPU work and {@link held} cannot account
+   * for that time.
    *
-   * @returns False if the lease has ended. If it was lost, its signal has aborted by then.
-   * @throws {LockBackendError} if Redis did not answer in time. The lease may still hold the lock then.
+   * @returns `false` if the lease has ended. If it was lost, its signal has already aborted.
+   * @throws {LockBackendError} if the backend did not respond in time. The lease may still hold the lock.
    */
   verify(): Promise<boolean>;
 
   /**
-   * Releases the lock. With `minHold` the name stays locked for the rest of that time. A second call has the result of the
-   * first.
+   * Releases the lock. With `minHold`, nobody can acquire it until the rest of that time has passed. Calling this again
+   * returns the result of the first call.
    *
-   * @returns True if this lease released the lock; false if it no longer held the lock, which is not an error.
-   * @throws {LockBackendError} if Redis did not answer until the deadline. The ttl frees the lock then.
+   * @returns `true` if this lease released the lock, or `false` if it no longer held it, which is not an error.
+   * @throws {LockBackendError} if the backend did not respond before the lease expired. The lock then expires with its
+   *   TTL.
    */
   release(): Promise<boolean>;
 
-  /** Releases the lock, and never throws: `onEvent` gets the errors. */
+  /**
+   * Releases the lock at the end of an `await using` scope. It never throws, and reports failures to `onEvent` instead.
+   */
   [Symbol.asyncDispose](): Promise<void>;
 
   /**
-   * Passes the lock to the program that calls `locks.restore` with the result, here or in another process. Afterwards this
-   * lease neither renews nor releases the lock, and its `held` is false.
+   * Transfers the lock to whoever passes the result to `locks.restore`, in this process or another. Afterward, this
+   * lease no longer renews or releases the lock, and its `held` is `false`.
    *
    * @throws {LockLostError} if this lease no longer holds the lock.
-   * @throws {LockOptionsError} if it has several names.
+   * @throws {LockOptionsError} if this is a multi-key lock.
    * @example
    * ```ts
    * const lease = await locks.acquire("import");
    * const message = JSON.stringify(lease.handOver());
-   * // In the process that gets the message:
-   * await using mine = locks.restore(JSON.parse(message), { renew: true });
-   * if (!(await mine.verify())) throw new Error("too late: the lock is no longer held");
+   *
+   * // In the process that receives the message:
+   * const serialized = JSON.parse(message);
+   * await using restored = locks.restore(serialized, { renew: true });
+   * if (!(await restored.verify())) throw new Error("The lock was lost");
    * ```
    */
   handOver(): SerializedLease;
 
-  /** Name, owner, mode and deadline, without the token, so it is safe in a log. `JSON.stringify` calls this method. */
+  /**
+   * Returns the name, owner, mode and expiry, but not the token, so the result is safe to log. Called by
+   * `JSON.stringify`.
+   */
   toJSON(): { name: string; owner: string | undefined; mode: "exclusive"; expiresAt: number };
 }
 
-/** The lease of a lock that several callers may hold at once. They all have the same fence. */
+/** The lease of a semaphore or shared lock. All concurrent holders have the same fencing token. */
 export interface SharedLease extends Omit<Lease, "mode" | "toJSON"> {
-  /** `"shared"`; `"exclusive"` with `limit: 1`. */
+  /** `"shared"`, or `"exclusive"` if the lock was acquired with `limit: 1`. */
   readonly mode: "exclusive" | "shared";
-  /** As in every lease, with this mode. */
+  /** Returns the name, owner, mode and expiry, but not the token, so the result is safe to log. */
   toJSON(): { name: string; owner: string | undefined; mode: "exclusive" | "shared"; expiresAt: number };
 }

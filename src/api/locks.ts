@@ -1,131 +1,166 @@
 import type { Lease, SerializedLease, SharedLease } from "./lease.ts";
 import type { AcquireOptions, Duration, RequestOptions } from "./options.ts";
 
-/** Options with which several callers may hold the lock at once. */
-type Sharing = { mode: "shared" } | { limit: number };
+/** Options that allow several concurrent holders: a shared lock (`mode: "shared"`) or a semaphore (`limit`). */
+type SharedLockOptions = { mode: "shared" } | { limit: number };
 
-/** Options with which the callback never gets `null`. */
-interface Waiting {
-  /** May also be `true`: then the callback must take a `Lease | null`. */
+/** Options without `ifAvailable: true`. The call waits for the lock, so its callback never receives `null`. */
+interface WithoutIfAvailable {
+  /** To pass `true`, the callback must accept `Lease | null`. */
   ifAvailable?: false | undefined;
 }
 
-/** A holder of a lock, in a {@link LockSnapshot}. */
+/** One holder of a lock, as listed in a {@link LockSnapshot}. */
 export interface LockHolder {
-  /** The holder's `owner` label; `undefined` without one. */
+  /** The holder's `owner` label, or `undefined` if it has none. */
   owner: string | undefined;
-  /** The holder's fencing token; `undefined` with `fence: false`, and for another library's lock. */
+  /** The holder's fencing token, or `undefined` if it used `fence: false` or the lock belongs to another library. */
   fence: number | undefined;
-  /** Milliseconds until Redis frees the lock if nobody extends it; `Infinity` if the key has no expiry. */
+  /**
+   * The milliseconds until this holder's lock expires unless it is extended, or `Infinity` if the key has no expiry.
+   */
   remaining: number;
-  /** `"shared"` if it holds the lock by a `limit` or `mode: "shared"`; otherwise missing. */
+  /** `"shared"` for a holder of a semaphore or shared lock. Absent for an exclusive holder. */
   mode?: "shared";
 }
 
-/** The state of a lock when Redis replied. It may have changed since. */
+/** The state of a lock at the time the backend responded. It may have changed since. */
 export interface LockSnapshot {
   /** The name of the lock, without the prefix. */
   name: string;
-  /** Whether any caller holds the lock. */
+  /** Whether anyone holds the lock. */
   held: boolean;
   /**
-   * Whether `minHold` keeps the name locked after a release: nobody holds the lock, and nobody can take it. With a `limit`
-   * it may keep some of the places only, and others are free.
+   * Whether the lock has been released but is still blocked by `minHold`, so that nobody holds it and nobody can
+   * acquire it. For a semaphore, only some of the permits may be blocked.
    */
   kept: boolean;
-  /** The holders; empty when the lock is free or kept. If there are more than a thousand, those with the most time left. */
+  /**
+   * The current holders. Empty if the lock is free or {@link kept}. If there are more than 1000, only those with the
+   * most time remaining are listed.
+   */
   holders: LockHolder[];
   /**
-   * Milliseconds until the name is free if nobody extends the lock; with a `limit` until all places are. 0 when free,
-   * `Infinity` if the key has no expiry.
+   * The milliseconds until the lock (or every permit of a semaphore) is free, unless it is extended. 0 if it is free
+   * now, and `Infinity` if the key has no expiry.
    */
   remaining: number;
   /**
-   * How many callers stand in line for the lock. Missing when there are none, but 0 if the locks have `fair: true` as their
-   * default. Callers that only poll do not count. A dead waiter counts until its place has expired and comes to the front.
+   * The number of callers in the wait queue. If there are none, it is absent, or 0 if the instance defaults to `fair:
+   * true`. Callers that only poll are not counted. A crashed waiter is counted until its entry has expired and reached
+   * the front of the queue.
    */
   waiting?: number;
 }
 
-/** Options of {@link Locks.wrap}, besides those of a lock. */
+/** Options for {@link Locks.wrap}: all {@link AcquireOptions}, plus the lock name. */
 export interface WrapOptions<Args extends unknown[]> extends AcquireOptions {
-  /** The name of the lock, or several names, or a function that makes them from the arguments of the call. */
+  /**
+   * The lock name, a list of names for a multi-key lock, or a function that derives either from the call's arguments.
+   */
   name: string | readonly string[] | ((...args: Args) => string | readonly string[]);
 }
 
-/** The option with which a function of {@link Locks.wrap} skips calls. */
-export interface Skipping {
+/** The `ifAvailable` option of {@link Locks.wrap}, which skips a call while the lock is held. */
+export interface IfAvailableOption {
   /**
-   * Do not wait: if another caller holds the lock, the call resolves to `undefined` without running the function.
+   * Makes a single attempt instead of waiting. If the lock is held, the call resolves to `undefined` without running
+   * the function.
    * @default false
    */
   ifAvailable?: boolean | undefined;
 }
 
 /**
- * Locks over one Redis, or over a quorum of several. {@link createLocks} makes them, and `await using` closes them.
+ * Acquires and inspects locks on one backend, or on a quorum of several. Create an instance with {@link createLocks},
+ * and close it with {@link close} or `await using`.
  *
- * Every call with a wrong name or option fails with a {@link LockOptionsError}, and every call after {@link close} with a
- * {@link LockClosedError}. Neither sends anything to Redis. Asynchronous methods reject, and never throw.
+ * A call with an invalid name or option fails with a {@link LockOptionsError}, and a call after {@link close} fails
+ * with a {@link LockClosedError}. In both cases nothing is sent to the backend. Asynchronous methods always reject
+ * instead of throwing synchronously.
  */
 export interface Locks extends AsyncDisposable {
   /**
-   * Waits for the lock, renews it while the callback runs, and then releases it. Resolves to the callback's result. If the
-   * callback throws, rejects with its error.
+   * Runs a callback while holding a lock. Waits for the lock, renews it while the callback runs, and releases it
+   * afterward, even if the callback throws. The arguments match `LockManager.request` in the Web Locks API.
    *
-   * Every caller runs its callback, one after another. If the work must happen only once, let the callback check whether it
-   * is done. The arguments are those of the platform's `LockManager.request` (Web Locks API).
+   * Every caller runs its callback, one at a time. If the work must happen only once, check inside the callback whether
+   * it has already been done.
    *
-   * @param name Text of 1 to 1024 bytes in UTF-8. Or several names, which are held as one lock: all or none. Every call
-   *   takes them in the same order, so two calls cannot deadlock. But a call inside the callback of another can deadlock.
-   * @param callback Gets the lease.
-   * @throws {LockTimeoutError} if other callers held the lock for all of `wait`.
-   * @throws {LockLostError} if the lock was lost before the callback returned. The error's `result` is what it returned.
-   * @throws {LockBackendError} if Redis did not answer, or refused.
+   * @param name The lock name (1 to 1024 bytes of UTF-8), or a list of names to hold together as a multi-key lock.
+   *   Names are always acquired in the same order, so two multi-key calls cannot deadlock each other. Nested calls can
+   *   still deadlock.
+   * @param callback Receives the lease. If it throws, `request` rejects with the same error.
+   * @returns The callback's result.
+   * @throws {LockTimeoutError} if the lock could not be acquired within `wait` because someone else held it.
+   * @throws {LockLostError} if the lock was lost before the callback returned. The callback's result is in
+   *   `error.result`.
+   * @throws {LockBackendError} if the backend did not respond or rejected the command.
    * @example
    * ```ts
-   * const receipt = await locks.request("invoice:42", async (lease) =>
+   * const receipt = await locks.request("invoice:42", (lease) =>
    *   charge({ invoice: 42, fence: lease.fence, signal: lease.signal }),
    * );
    * ```
    */
   request<T>(name: string | readonly string[], callback: (lease: Lease) => T): Promise<Awaited<T>>;
-  /** With `limit` or `mode: "shared"`: several callers may hold the lock at once. */
+  /**
+   * Runs a callback while holding a semaphore permit (`limit`) or a shared lock (`mode: "shared"`), so other callers
+   * may be running at the same time. Waits, renews, releases and rejects like an exclusive `request`.
+   */
   request<T>(
     name: string,
-    options: RequestOptions & Sharing & Waiting,
+    options: RequestOptions & SharedLockOptions & WithoutIfAvailable,
     callback: (lease: SharedLease) => T,
   ): Promise<Awaited<T>>;
   /**
-   * With options.
+   * Runs a callback while holding a lock, with options for this call. Waits for the lock, renews it while the callback
+   * runs, and releases it afterward, even if the callback throws.
    *
-   * @throws the signal's reason if `signal` aborted the wait.
+   * @returns The callback's result.
+   * @throws {LockTimeoutError} if the lock could not be acquired within `wait` because someone else held it.
+   * @throws {LockLostError} if the lock was lost before the callback returned. The callback's result is in
+   *   `error.result`.
+   * @throws {LockBackendError} if the backend did not respond or rejected the command.
+   * @throws The abort reason if `signal` cancels the wait.
    * @example
    * ```ts
-   * await locks.request("import:nightly", { ttl: "1m", maxHold: "2h" }, async (lease) => {
-   *   for (const batch of batches) await importBatch(batch, { signal: lease.signal, fence: lease.fence });
+   * await locks.request("import:nightly", { maxHold: "2h" }, async (lease) => {
+   *   const { fence, signal } = lease;
+   *   for (const batch of batches) {
+   *     await importBatch(batch, { fence, signal });
+   *   }
    * });
    * ```
    */
   request<T>(
     name: string | readonly string[],
-    options: RequestOptions & Waiting,
+    options: RequestOptions & WithoutIfAvailable,
     callback: (lease: Lease) => T,
   ): Promise<Awaited<T>>;
-  /** With `ifAvailable: true`, and `limit` or `mode: "shared"`: the callback gets `null` if the lock is not available. */
+  /**
+   * Runs a callback while holding a semaphore permit (`limit`) or a shared lock (`mode: "shared"`). With `ifAvailable:
+   * true`, it does not wait, and the callback receives `null` if the lock is unavailable.
+   */
   request<T>(
     name: string,
-    options: RequestOptions & Sharing,
+    options: RequestOptions & SharedLockOptions,
     callback: (lease: SharedLease | null) => T,
   ): Promise<Awaited<T>>;
   /**
-   * With `ifAvailable: true`: one attempt, and no wait. If another caller holds the lock, the callback gets `null`.
+   * Runs a callback while holding a lock. With `ifAvailable: true`, it makes a single attempt instead of waiting, and
+   * the callback receives `null` if someone else holds the lock.
    *
    * @example
    * ```ts
-   * await locks.request("cron:report", { ifAvailable: true, minHold: "50s" }, async (lease) => {
-   *   if (lease) await sendReport(); // otherwise another instance has this tick
-   * });
+   * await locks.request(
+   *   "cron:report",
+   *   { ifAvailable: true, minHold: "50s" },
+   *   async (lease) => {
+   *     if (!lease) return; // Another instance is handling this run.
+   *     await sendReport();
+   *   },
+   * );
    * ```
    */
   request<T>(
@@ -135,36 +170,42 @@ export interface Locks extends AsyncDisposable {
   ): Promise<Awaited<T>>;
 
   /**
-   * Waits for the lock, up to `wait`, and resolves to its lease. The lease lasts for one `ttl`: **the library does not renew
-   * it** without `renew: true`. Release it when you are done, best by `await using`. With `limit` or `mode: "shared"` other
-   * callers may hold the lock at the same time.
+   * Acquires a lock, waiting up to `wait`, and resolves to its lease. **The lease is not renewed** unless you pass
+   * `renew: true`, so it expires after one `ttl`. Release it when you are done, preferably with `await using`. With
+   * `limit` (a semaphore) or `mode: "shared"`, other callers may hold the lock at the same time.
    */
-  acquire(name: string, options: AcquireOptions & Sharing): Promise<SharedLease>;
+  acquire(name: string, options: AcquireOptions & SharedLockOptions): Promise<SharedLease>;
   /**
-   * Waits for the lock, up to `wait`, and resolves to its lease. The lease lasts for one `ttl`: **the library does not renew
-   * it** without `renew: true`. Release it when you are done, best by `await using`. For work that may take longer than the
-   * ttl use {@link request}, which renews.
+   * Acquires a lock, waiting up to `wait`, and resolves to its lease. **The lease is not renewed** unless you pass
+   * `renew: true`, so it expires after one `ttl`. Release it when you are done, preferably with `await using`. For work
+   * that may outlast the TTL, use {@link request}, which renews automatically.
    *
-   * @throws {LockTimeoutError} if other callers held the lock for all of `wait`.
-   * @throws {LockBackendError} if Redis did not answer, or refused.
-   * @throws the signal's reason if `signal` aborted the wait.
+   * @param name The lock name (1 to 1024 bytes of UTF-8), or a list of names to hold together as a multi-key lock.
+   * @throws {LockTimeoutError} if the lock could not be acquired within `wait` because someone else held it.
+   * @throws {LockBackendError} if the backend did not respond or rejected the command.
+   * @throws The abort reason if `signal` cancels the wait.
    * @example
    * ```ts
-   * await using lease = await locks.acquire("report", { ttl: "1m", wait: "5s" });
+   * await using lease = await locks.acquire("report", { ttl: "1m" });
+   * await sendReport();
    * ```
    */
   acquire(name: string | readonly string[], options?: AcquireOptions): Promise<Lease>;
 
   /**
-   * Tries once to take the lock. Resolves to its lease, which the library does not renew without `renew: true`, or to `null`
-   * if the lock is not available. With `limit` or `mode: "shared"` other callers may hold it at the same time.
-   */
-  tryAcquire(name: string, options: AcquireOptions & Sharing): Promise<SharedLease | null>;
-  /**
-   * Tries once to take the lock, for `commandTimeout` at most. Resolves to its lease, which the library does not renew
-   * without `renew: true`, or to `null` if another caller holds the lock.
+   * Makes a single attempt to acquire a lock. The lease is not renewed unless you pass `renew: true`. With `limit` (a
+   * semaphore) or `mode: "shared"`, other callers may hold the lock at the same time.
    *
-   * @throws {LockBackendError} if Redis did not answer, or refused: an outage never looks like a taken lock.
+   * @returns The lease, or `null` if the lock is unavailable.
+   */
+  tryAcquire(name: string, options: AcquireOptions & SharedLockOptions): Promise<SharedLease | null>;
+  /**
+   * Makes a single attempt to acquire a lock, which takes at most `commandTimeout`. The lease is not renewed unless you
+   * pass `renew: true`.
+   *
+   * @returns The lease, or `null` if someone else holds the lock.
+   * @throws {LockBackendError} if the backend did not respond or rejected the command. An outage is never reported as
+   *   `null`.
    * @example
    * ```ts
    * await using lease = await locks.tryAcquire("cache:rebuild");
@@ -174,68 +215,80 @@ export interface Locks extends AsyncDisposable {
   tryAcquire(name: string | readonly string[], options?: AcquireOptions): Promise<Lease | null>;
 
   /**
-   * Resolves to who holds the lock, and how many callers stand in line for it.
+   * Looks up who holds a lock and how many callers are queued for it.
    *
-   * @throws {LockBackendError} if Redis did not answer, or refused: an outage never looks like a free lock.
+   * @throws {LockBackendError} if the backend did not respond or rejected the command. An outage is never reported as a
+   *   free lock.
    * @example
    * ```ts
    * const { held, holders, remaining } = await locks.query("invoice:42");
-   * if (held) console.log(`held by ${holders[0]?.owner ?? "somebody"} for ${remaining} ms more`);
+   * if (held) {
+   *   console.log(`Held by ${holders[0]?.owner}, ${remaining} ms left`);
+   * }
    * ```
    */
   query(name: string): Promise<LockSnapshot>;
 
   /**
-   * Iterates over every lock under the prefix, in no order. It may miss locks that change meanwhile. Reads Redis' keys page
-   * by page, without blocking Redis: one request for each page, and one for each name. Over a sharded service behind one
-   * address it may see the locks of one shard only, and cannot tell.
+   * Iterates over all locks under the prefix, in no particular order. It scans the keys in pages so that it does not
+   * block the backend, and sends one request per page plus one per lock.
    *
-   * @throws {LockBackendError} during the iteration, if Redis did not answer, or refused.
+   * Locks that change during the scan may be missed. If a sharded service sits behind a single address, the scan may
+   * cover only one shard, and holdfast cannot detect that.
+   *
+   * @throws {LockBackendError} during iteration, if the backend did not respond or rejected the command.
    * @example
    * ```ts
-   * for await (const { name, holders } of locks.list()) console.log(name, holders[0]?.owner);
+   * for await (const { name, holders } of locks.list()) {
+   *   console.log(name, holders[0]?.owner);
+   * }
    * ```
    */
   list(): AsyncIterable<LockSnapshot>;
 
   /**
-   * Returns the lease that {@link Lease.handOver} passed on, here or in another process. As the clocks of two machines
-   * differ, its `held` is false and its `remaining()` 0 until `verify` or `extend` has succeeded. Renewal begins then.
+   * Recreates a lease from the result of {@link Lease.handOver}, in the same process or another. Because clocks differ
+   * between machines, `held` is `false` and `remaining()` is 0 until `verify` or `extend` succeeds. Renewal does not
+   * start until then either.
    *
-   * @param serialized What `handOver` returned; the name and the token are enough. Its `ttl` and `minHold` override the
-   *   options.
-   * @param options Those of a lock, for example `renew: true`.
-   * @throws {LockOptionsError} if `serialized` or an option is wrong: at once, as `restore` is not asynchronous.
+   * @param serialized The result of `handOver`. Only `name` and `token` are required. Its `ttl` and `minHold` take
+   *   precedence over `options`.
+   * @param options Lock options, such as `renew: true`.
+   * @throws {LockOptionsError} synchronously, if `serialized` or an option is invalid.
    * @example
    * ```ts
-   * const serialized = (await locks.acquire("video:9")).handOver();
+   * const original = await locks.acquire("video:9");
+   * const serialized = original.handOver();
+   *
    * await using lease = locks.restore(serialized, { renew: true });
-   * if (!(await lease.verify())) throw new Error("too late");
+   * if (!(await lease.verify())) throw new Error("The lock was lost");
    * ```
    */
   restore(serialized: SerializedLease, options?: AcquireOptions): Lease;
 
   /**
-   * For operators: takes the lock from its holder, and frees the name, even if `minHold` keeps it. The old holder learns of
-   * it at its next renewal, `verify` or `extend`. Until then two callers may hold the lock. With `prefix: ""` it deletes a
-   * record of your application that has this name.
+   * Releases a lock regardless of who holds it, and even if `minHold` is still blocking it. Intended for operators. The
+   * previous holder only finds out at its next renewal, `verify` or `extend`, so until then two callers may believe
+   * that they hold the lock. With `prefix: ""`, this deletes any application data stored under the same key.
    *
-   * @returns Whether there was anything to free.
-   * @throws {LockTimeoutError} if other callers kept taking the lock for all of `commandTimeout`.
-   * @throws {LockBackendError} if Redis did not answer, or refused.
+   * @returns Whether there was a lock to release.
+   * @throws {LockTimeoutError} if the lock kept changing holders for the whole of `commandTimeout`.
+   * @throws {LockBackendError} if the backend did not respond or rejected the command.
    */
   forceRelease(name: string): Promise<boolean>;
 
   /**
-   * Returns a function that calls `fn` under the lock, as {@link request} calls its callback, and rejects as `request` does.
-   * Two calls run `fn` twice, one after the other.
+   * Wraps a function so that every call runs while holding a lock. Each call behaves like {@link request} and rejects
+   * with the same errors. Concurrent calls are not deduplicated, so `fn` runs once for each, one at a time.
    *
-   * @param fn Gets `this` and the arguments of the call, but not the lease.
-   * @throws {LockOptionsError} if a name or an option is wrong: at once, as `wrap` is not asynchronous.
+   * @param fn Receives the call's `this` and arguments, but not the lease.
+   * @throws {LockOptionsError} synchronously, if a name or option is invalid.
    * @example
    * ```ts
-   * const chargeInTurn = locks.wrap(charge, { name: ({ invoice }) => `invoice:${invoice}`, ttl: "1m" });
-   * await chargeInTurn({ invoice: 42 });
+   * const chargeWithLock = locks.wrap(charge, {
+   *   name: ({ invoice }) => `invoice:${invoice}`,
+   * });
+   * await chargeWithLock({ invoice: 42 });
    * ```
    */
   wrap<This, Args extends unknown[], Result>(
@@ -243,29 +296,34 @@ export interface Locks extends AsyncDisposable {
     options: WrapOptions<Args> & { ifAvailable?: false | undefined },
   ): (this: This, ...args: Args) => Promise<Awaited<Result>>;
   /**
-   * With `ifAvailable: true`: one attempt, and no wait. If another caller holds the lock, the call resolves to `undefined`
-   * without running `fn`.
+   * Wraps a function so that it only runs while holding a lock. With `ifAvailable: true`, each call makes a single
+   * attempt instead of waiting, and resolves to `undefined` without running `fn` if someone else holds the lock.
    *
    * @example
    * ```ts
-   * const report = locks.wrap(sendReport, { name: "cron:report", ifAvailable: true, minHold: "50s" });
-   * await report(); // on every instance, at each tick
+   * const report = locks.wrap(sendReport, {
+   *   name: "cron:report",
+   *   ifAvailable: true,
+   *   minHold: "50s",
+   * });
+   * await report(); // Call this on every instance, for every scheduled run.
    * ```
    */
   wrap<This, Args extends unknown[], Result>(
     fn: (this: This, ...args: Args) => Result,
-    options: WrapOptions<Args> & Skipping,
+    options: WrapOptions<Args> & IfAvailableOption,
   ): (this: This, ...args: Args) => Promise<Awaited<Result> | undefined>;
 
   /**
-   * Returns the same locks with other defaults. Closing either closes both.
+   * Returns an instance that uses the same backend with different default options. Closing either instance closes both.
    *
-   * @throws {LockOptionsError} if an option is wrong: at once, as `withOptions` is not asynchronous.
+   * @throws {LockOptionsError} synchronously, if an option is invalid.
    * @example
    * ```ts
    * export default {
-   *   async fetch(_request: Request, _env: Env, ctx: ExecutionContext): Promise<Response> {
-   *     await locks.withOptions({ waitUntil: ctx }).request("cache", rebuildCache);
+   *   async fetch(_request: Request, _env: Env, ctx: ExecutionContext) {
+   *     const scoped = locks.withOptions({ waitUntil: ctx });
+   *     await scoped.request("cache", rebuildCache);
    *     return new Response("rebuilt");
    *   },
    * };
@@ -274,12 +332,13 @@ export interface Locks extends AsyncDisposable {
   withOptions(overrides: AcquireOptions): Locks;
 
   /**
-   * Ends all waits: they and later calls reject with a `LockClosedError`. Leases go on, with their renewals, for up to
-   * `grace`. Then their signals abort, and the library releases them, in `commandTimeout` at most. Your client stays open.
-   * Resolves when all this is done.
+   * Shuts down this instance. Pending waits and later calls reject with a `LockClosedError`. Active leases stay valid
+   * and keep renewing for up to `grace`. After that, their signals abort and they are released, which takes at most
+   * `commandTimeout`. Resolves when all of this is done. Your Redis or database client is left open.
    *
-   * @param options `grace`: how long leases may go on, a duration of 0 or more, also `Infinity`. Unless given, 0.
-   * @throws {LockOptionsError} if `grace` is wrong.
+   * @param options `grace` is how long active leases may continue: a duration of 0 or more, or `Infinity`. Defaults to
+   *   0.
+   * @throws {LockOptionsError} if `grace` is invalid.
    */
   close(options?: { grace?: Duration | undefined }): Promise<void>;
 }

@@ -3,158 +3,204 @@ import type { LockEvent } from "./events.ts";
 import type { Signal } from "./signal.ts";
 
 /**
- * Whole milliseconds, or a text: `"250ms"`, `"30s"`, `"30 s"`, `"1.5s"`, `"5m"`, `"1h"`. Each option has its own range, and
- * allows the number `Infinity` only where it says so.
+ * A whole number of milliseconds, or a string with a unit: `"250ms"`, `"30s"`, `"30 s"`, `"1.5s"`, `"5m"`, `"1h"`. Each
+ * option documents its own range, and accepts the number `Infinity` only if it says so.
  */
 export type Duration = number | string;
 
 /**
- * The pauses between two attempts: exponential backoff with jitter, so that callers that failed together do not retry
- * together. No pause is below 5 ms.
+ * Configures the delay between attempts: exponential backoff with jitter, so that callers that failed together do not
+ * retry together. The minimum delay is 5 ms.
  *
- * The mean of the n-th pause is `min * factor ** (n - 1)`, at most `max`. With `jitter: 0.5` a pause lies anywhere between
- * half the mean and one and a half times the mean, with `jitter: 1` between 0 and twice the mean, but never above `max`.
- * After "Exponential Backoff And Jitter", AWS Architecture Blog, 2015. Here jitter keeps the mean: if it halved the mean, a
- * wait would cost twice as much.
+ * The nth delay averages `min * factor ** (n - 1)`, capped at `max`. With `jitter: 0.5`, the actual delay is between
+ * 0.5 and 1.5 times that average. With `jitter: 1`, it is between 0 and twice the average. It never exceeds `max`.
+ *
+ * This is based on "Exponential Backoff And Jitter" (AWS Architecture Blog, 2015), except that jitter preserves the
+ * average delay. Halving the average would double the number of requests per wait.
  */
 export interface RetryOptions {
-  /** Mean of the first pause, in milliseconds, 0 to 24 h. @default 100 */
+  /**
+   * The average of the first delay, in milliseconds, from 0 to 86,400,000 (24 hours).
+   * @default 100
+   */
   min?: number | undefined;
-  /** The longest pause, in milliseconds, from `min` to 24 h. @default 1000, or `min` if that is larger */
+  /**
+   * The maximum delay, in milliseconds, from `min` to 86,400,000 (24 hours).
+   * @default 1000, or `min` if that is larger
+   */
   max?: number | undefined;
-  /** How much the mean grows each time, 1 or more. @default 1.12 */
+  /**
+   * The multiplier applied to the average delay after each attempt. Must be at least 1.
+   * @default 1.12
+   */
   factor?: number | undefined;
-  /** The random part of a pause, from 0 (none) to 1 (all of it). @default 0.5 */
+  /**
+   * How much each delay is randomized, from 0 (not at all) to 1 (fully).
+   * @default 0.5
+   */
   jitter?: number | undefined;
 }
 
 /**
- * Keeps the runtime alive until a promise has settled: a function, or an object with `waitUntil`, such as a Worker's `ctx`.
+ * Keeps a serverless runtime alive until a promise settles. Either a function, or an object with a `waitUntil` method,
+ * such as a Cloudflare Worker's `ctx`.
  */
 export type WaitUntil = ((promise: Promise<unknown>) => unknown) | { waitUntil(promise: Promise<unknown>): unknown };
 
-/** How to take a lock, and how long to hold it. Each option has a default; `undefined` means "not given". */
+/** Options for acquiring and holding a lock. All of them are optional, and `undefined` is the same as omitting one. */
 export interface AcquireOptions {
   /**
-   * Redis frees the lock after this time if nobody renews it, for example after a crash. 20 ms to 24 h. A bare number below
-   * 1000 is refused, as 30 probably means seconds: write `"250ms"`. If a waiter dies just as it is handed the lock, the name
-   * stays locked for up to 3 s (11 s if the waiter polls), even with a shorter ttl.
+   * How long the lock lasts without a renewal, and therefore how long it stays held after its holder crashes. From 20
+   * ms to 24 hours. Numbers below 1000 are rejected, because 30 was probably meant as seconds. Write `"30s"` or
+   * `"250ms"` instead.
+   *
+   * If a waiter crashes just as the lock is handed to it, the lock stays held for up to 3 seconds (11 if the waiter
+   * polls), even with a shorter TTL.
    * @default "30s"
    */
   ttl?: Duration | undefined;
   /**
-   * How long to wait for the lock, whether Redis answers or not. `0` is one attempt, which may take `commandTimeout`.
-   * `Infinity` has no end. Make it longer than the work of all callers ahead, plus the ttl.
+   * How long to wait for the lock, including any time in which the backend does not respond. `0` makes a single
+   * attempt, which may take up to `commandTimeout`, and `Infinity` waits forever. Allow enough time for all callers
+   * ahead of you to finish, plus one TTL in case a holder crashes.
    * @default "10s"
    */
   wait?: Duration | undefined;
   /**
-   * How many requests a wait may send, a whole number from 1 up. Requests that keep a place in line count, release and
-   * renewal do not. With the other defaults a wait of 10 s sends about 25 requests if the caller polls, and 12 if messages
-   * wake it. A Worker on the free plan may send 50 in all.
+   * The maximum number of requests to send while waiting: an integer of at least 1, or `Infinity`. Requests that
+   * refresh a queue entry count, but releases and renewals do not. With the other defaults, a 10-second wait sends
+   * about 25 requests when polling and 12 with pub/sub. A Cloudflare Worker on the free plan is limited to 50
+   * subrequests in total.
    * @default Infinity
    */
   maxAttempts?: number | undefined;
   /**
-   * The pauses of a caller that polls: {@link RetryOptions}, or a function from the number of the attempt (1, 2, …) to
-   * milliseconds. Where messages wake the caller, it polls at this pace only while it is first in line and the holder may
-   * free the lock without a message. No pause is below 5 ms, or goes past the time at which the holder's lock expires.
+   * The delay between polls: either {@link RetryOptions}, or a function that receives the attempt number (starting at
+   * 1) and returns milliseconds. The minimum delay is 5 ms, and a delay ends early when the current holder's lock
+   * expires.
+   *
+   * With pub/sub, a waiter polls at this rate only while it is first in the queue and the holder might release the lock
+   * without notifying it.
    * @default { min: 100, max: 1000, factor: 1.12, jitter: 0.5 }
    */
   retry?: RetryOptions | ((attempt: number) => number) | undefined;
   /**
-   * The limit on one command to Redis, 1 ms to 24 h, at most the ttl. After it nobody knows whether Redis executed the
-   * command: the library retries it, or the call ends with a `LockBackendError`.
+   * The timeout for a single backend command, from 1 ms to 24 hours and capped at the TTL. A command that times out may
+   * or may not have been executed. holdfast either retries it or rejects with a `LockBackendError`.
    * @default "5s"
    */
   commandTimeout?: Duration | undefined;
   /**
-   * Whether the library extends the lock every third of its ttl while it is held.
+   * Whether to renew the lock automatically, every third of its TTL, for as long as it is held.
    * @default true in `request`, `wrap` and `singleFlight`, false elsewhere
    */
   renew?: boolean | undefined;
   /**
-   * Renewal stops after this time, and the lease is lost, so that a job that hangs does not hold the lock for ever. From the
-   * ttl up, or `Infinity`. Does not limit `extend`.
-   * @default "15m", or the ttl if that is larger
+   * How long to keep renewing the lock. After this time the lease is lost, so a job that hangs cannot hold the lock
+   * forever. Must be at least the TTL, and may be `Infinity`. It does not limit `extend`.
+   * @default "15m", or the TTL if that is longer
    */
   maxHold?: Duration | undefined;
   /**
-   * A release keeps the name locked until this long after the grant, so that a cron job runs once even on servers whose
-   * clocks differ. 0 to 24 h. Raises a smaller ttl.
+   * Keeps the lock unavailable for at least this long after it was acquired, even if it is released earlier. Use it to
+   * run a cron job only once across servers whose clocks differ. From 0 to 24 hours. A shorter TTL is raised to this
+   * value.
    * @default 0
    */
   minHold?: Duration | undefined;
   /**
-   * How a caller waits if it finds the lock taken.
+   * How to wait when the lock is held.
    *
-   * - Not given: over a transport that hears messages, such as `ioredis`, the caller joins a line in Redis, and a message
-   *   wakes it when a release hands it the lock. Over other transports it polls. A newcomer that finds the lock free takes
-   *   it at once.
-   * - `true`: first come, first served. The caller joins the line over every transport, and a newcomer leaves a free lock to
-   *   the waiters. If all callers of the name use `true`, nobody is overtaken. Refused over a quorum.
+   * - Omitted: if the adapter supports pub/sub, as `ioredis` does, the caller joins the wait queue and is notified when
+   *   the lock is handed to it. Otherwise it polls. A new caller that finds the lock free acquires it immediately, even
+   *   if others are queued.
+   * - `true`: first come, first served. The caller joins the queue with any adapter, and does not take a free lock
+   *   ahead of those already queued. If all callers of a lock use `true`, nobody is overtaken. Not supported with a
+   *   quorum.
    * - `false`: the caller polls.
    *
-   * A caller that polls also joins the line after a second, if the lock passes from holder to holder without being free.
-   * @default the line where the transport hears messages, else polling
+   * To avoid starvation, a polling caller also joins the queue after one second if the lock keeps passing directly from
+   * one holder to the next.
+   * @default queue if the adapter supports pub/sub, otherwise poll
    */
   fair?: boolean | undefined;
   /**
-   * Whether a grant creates a fencing token. `false` saves commands: on Upstash a lock and its release cost 2 instead of 7.
+   * Whether to generate a fencing token for each acquisition. `false` saves commands: over the Upstash REST API,
+   * acquiring and releasing a lock costs 2 commands instead of 6.
    * @default true
    */
   fence?: boolean | undefined;
-  /** A label for `query` and timeout errors: a host, a job id. Up to 256 bytes in UTF-8. Not a secret. @default none */
+  /**
+   * A label that identifies the holder in `query` results and timeout errors, such as a hostname or job ID. At most 256
+   * bytes of UTF-8. Other callers can read it, so do not include secrets.
+   * @default none
+   */
   owner?: string | undefined;
-  /** Ends the wait: the call rejects with `signal.reason`. Has no effect once the lock is granted. @default none */
+  /**
+   * Cancels the wait, which makes the call reject with `signal.reason`. It has no effect once the lock is acquired.
+   * @default none
+   */
   signal?: Signal | undefined;
   /**
-   * Gets the promise of each `request`, each `singleFlight` and each clean-up in the background, so that the runtime
-   * finishes them even if the visitor has left: Cloudflare allows 30 s for that. In a Worker: `ctx`.
+   * Receives the promise of every `request`, `singleFlight` and background cleanup, so that a serverless runtime
+   * finishes them even if the client disconnects. In a Cloudflare Worker, pass `ctx`. Cloudflare allows 30 seconds for
+   * this work.
    * @default none
    */
   waitUntil?: WaitUntil | undefined;
   /**
-   * `"shared"`: any number of callers hold the lock at once, unless one holds it alone. For readers; writers leave it out.
-   * No reader overtakes a writer that waits in line.
+   * Use `"shared"` for the readers of a read-write lock, and the default for its writers. Any number of shared holders
+   * can hold the lock together, but never alongside an exclusive holder. Readers do not overtake a queued writer.
+   * `"shared"` is not supported with a quorum or a multi-key lock.
    * @default "exclusive"
    */
   mode?: "exclusive" | "shared" | undefined;
   /**
-   * How many callers may hold the lock at once: a semaphore. From 1, an ordinary lock, to `Infinity`, which is
-   * `mode: "shared"`. Each caller keeps to its own limit, so use the same in all calls of a name. If a holder crashes, its
-   * place is free after its ttl. Refused over a quorum.
+   * The maximum number of concurrent holders, which turns the lock into a semaphore. An integer from 1 (an ordinary
+   * lock) to `Infinity` (the same as `mode: "shared"`). Each caller enforces its own limit, so use the same value
+   * everywhere for a given lock. If a holder crashes, its permit is freed when its TTL expires. Values above 1 are not
+   * supported with a quorum or a multi-key lock.
    * @default 1
    */
   limit?: number | undefined;
   /**
-   * Takes the lock from its holder at once, ahead of all waiters. If another caller gets it at that moment, `acquire` and
-   * `request` try again, but `tryAcquire` and `ifAvailable` get `null`. The old holder learns of it at its next renewal,
-   * `verify()` or `extend()`, or else at its deadline. Until then only the fence protects what both write to. Refused over a
-   * quorum, and with `limit` or `mode: "shared"`. With `prefix: ""` it overwrites a record of your application of that name.
+   * Takes the lock from its current holder immediately, ahead of all waiters. If someone else acquires it at the same
+   * moment, `acquire` and `request` retry, while `tryAcquire` and `ifAvailable` yield `null`.
+   *
+   * The previous holder only finds out at its next renewal, `verify()` or `extend()`, or when its lease expires. Until
+   * then, only the fencing token protects the resource from conflicting writes.
+   *
+   * Not supported with a quorum, a `limit` above 1 or `mode: "shared"`. With `prefix: ""`, it overwrites any
+   * application data stored under the same key.
    * @default false
    */
   steal?: boolean | undefined;
 }
 
-/** Options of {@link Locks.request}: those of a lock, and `ifAvailable`. */
+/** Options for {@link Locks.request}: all {@link AcquireOptions}, plus `ifAvailable`. */
 export interface RequestOptions extends AcquireOptions {
-  /** Do not wait: if another caller holds the lock, the callback gets `null`. @default false */
+  /**
+   * Makes a single attempt instead of waiting. If the lock is held, the callback receives `null`.
+   * @default false
+   */
   ifAvailable?: boolean | undefined;
 }
 
-/** Options of {@link createLocks}: the defaults of every call, and what all calls share. */
+/** Options for {@link createLocks}: the defaults for every call, plus settings that apply to the whole instance. */
 export interface LocksOptions extends AcquireOptions {
   /**
-   * Prefix + name is the key in Redis. Text of up to 1024 bytes in UTF-8. With `""` a lock may be named like a record of
-   * your application, which `forceRelease` and `steal` then delete.
+   * The key prefix, which is prepended to every lock name. At most 1024 bytes of UTF-8. With `""`, a lock's key can
+   * collide with your application's data, which `forceRelease` and `steal` would then delete.
    * @default "lock:"
    */
   prefix?: string | undefined;
-  /** Time, timers and randomness. @default the platform's */
+  /**
+   * The source of time, timers and randomness. Replace it in tests.
+   * @default the platform's clock
+   */
   clock?: Clock | undefined;
   /**
-   * A function that gets every {@link LockEvent}. The library ignores its errors, and does not wait for it.
+   * Called with every {@link LockEvent}. holdfast does not await it, and ignores any errors that it throws.
    * @default none
    */
   onEvent?: ((event: LockEvent) => void) | undefined;

@@ -1,18 +1,23 @@
-/** The members of an `AbortSignal` that the library uses, for programs whose types lack `AbortSignal`. */
+/**
+ * The members of `AbortSignal` that holdfast uses, for projects whose type definitions do not include `AbortSignal`.
+ */
 export interface AbortSignalLike {
-  /** Whether the signal was aborted. */
+  /** Whether the signal has been aborted. */
   readonly aborted: boolean;
-  /** Why the signal was aborted: for a lease's signal a `LockLostError`. `undefined` before that. */
+  /**
+   * The abort reason, or `undefined` if the signal has not been aborted. For a lease's signal, it is a `LockLostError`.
+   */
   readonly reason: unknown;
-  /** Throws the reason if the signal was aborted. */
+  /** Throws the abort reason if the signal has been aborted. */
   throwIfAborted(): void;
-  /** Calls the listener when the signal aborts. Does nothing if it was aborted already. */
+  /** Adds a listener that is called when the signal aborts. It is not called if the signal has already been aborted. */
   addEventListener(type: "abort", listener: () => void): void;
-  /** Removes the listener. */
+  /** Removes a listener. */
   removeEventListener(type: "abort", listener: () => void): void;
 }
 
-// The published declarations add an empty interface `AbortSignal` to the globals. If it stays empty, the program's types
-// have no other one. `typeof globalThis` would not tell, as it does not show Cloudflare's, which is a class.
-/** The platform's `AbortSignal`, or {@link AbortSignalLike} in a program whose types lack it. */
+// The published declarations add an empty global `AbortSignal` interface. If it is still empty after declaration
+// merging, the project has no real one. Checking `typeof globalThis` would miss Cloudflare's, which is declared as a
+// class.
+/** The platform's `AbortSignal`, or {@link AbortSignalLike} if your type definitions do not include it. */
 export type Signal = object extends AbortSignal ? AbortSignalLike : AbortSignal;
