@@ -1,5 +1,5 @@
 /**
- * A decorator that runs methods under a lock.
+ * A decorator that runs a method while holding a lock.
  *
  * @module holdfast/decorators
  */
@@ -7,9 +7,9 @@ import { LockOptionsError } from "./api/errors.ts";
 import type { Locks } from "./api/locks.ts";
 import type { AcquireOptions } from "./api/options.ts";
 
-/** The part of {@link Locks} that the decorator uses. */
+/** The subset of {@link Locks} that {@link locked} needs. */
 export interface Requesting {
-  /** As in {@link Locks}. */
+  /** Runs a callback while holding a lock. See {@link Locks.request}. */
   request<T>(
     name: string | readonly string[],
     options: AcquireOptions,
@@ -17,26 +17,27 @@ export interface Requesting {
   ): Promise<Awaited<T>>;
 }
 
-/** Options of {@link locked}, besides those of a lock. */
+/** Options for {@link locked}: the usual lock options, plus the lock name and the `Locks` instance. */
 export interface LockedOptions<Self, Args extends unknown[]> extends AcquireOptions {
-  /** The name of the lock, or a function from the arguments of the call to it, whose `this` is the object. */
+  /** The lock name, or a function that derives it from the method's arguments. Its `this` is the method's `this`. */
   name: string | ((this: Self, ...args: Args) => string);
-  /** The locks, or a function from the object to its locks, which runs at each call. */
+  /** The `Locks` instance, or a function that gets it from the method's `this`. The function runs on every call. */
   locks: Requesting | ((self: Self) => Requesting);
   /**
-   * Do not wait: if another caller holds the lock, the call resolves to `undefined` without running the method.
+   * Makes a single attempt instead of waiting. If the lock is held, the call resolves to `undefined` without running
+   * the method.
    * @default false
    */
   ifAvailable?: boolean | undefined;
 }
 
-/** A method that {@link locked} can decorate. It returns a promise, as the decorated method does. */
-// biome-ignore lint/suspicious/noExplicitAny: of a method that is generic, nothing else keeps its type
+/** A method that {@link locked} can decorate. It must return a promise, because acquiring the lock is asynchronous. */
+// biome-ignore lint/suspicious/noExplicitAny: no other type preserves the signature of a generic method
 export type AsyncMethod = (...args: any) => Promise<unknown>;
 
 /**
- * The method, if the function `name` accepts the arguments of its calls, and if its promise may resolve to `Skipped`;
- * otherwise `never`, which the compiler refuses.
+ * A compile-time check for {@link locked}. Evaluates to `Method` if the `name` function accepts the method's arguments
+ * and the method's promise can resolve to `Skipped`. Otherwise it evaluates to `never`, which causes a type error.
  */
 export type Named<Method extends AsyncMethod, Args extends unknown[], Skipped = never> =
   Parameters<Method> extends [...Args, ...unknown[]]
@@ -45,14 +46,14 @@ export type Named<Method extends AsyncMethod, Args extends unknown[], Skipped = 
       : never
     : never;
 
-/** The decorator that {@link locked} returns. It also works under `experimentalDecorators`. */
+/** The decorator returned by {@link locked}. It works as a standard decorator and with `experimentalDecorators`. */
 export interface LockedDecorator<Self, Args extends unknown[], Skipped = never> {
-  /** As a standard decorator. */
+  /** The signature of a standard decorator. */
   <This extends Self, Method extends AsyncMethod>(
     method: Method & Named<Method, Args, Skipped>,
     context: ClassMethodDecoratorContext<This, Method>,
   ): Method;
-  /** Under `experimentalDecorators`. */
+  /** The signature used with `experimentalDecorators`. */
   <This extends Self, Method extends AsyncMethod>(
     target: This,
     key: string | symbol,
@@ -61,13 +62,16 @@ export interface LockedDecorator<Self, Args extends unknown[], Skipped = never> 
 }
 
 /**
- * Runs each call of a method under a lock. The method must return a promise. Works as a standard decorator (TypeScript 5,
- * esbuild, Babel) and under `experimentalDecorators`, as in NestJS. Two calls run the method twice, one after the other. A
- * call rejects as {@link Locks.request} does. What decorators below it (`@Cron`, `@Get`) have put on the method stays there.
+ * Decorates a method so that every call runs while holding a lock. The method must return a promise. Each call behaves
+ * like {@link Locks.request} and rejects with the same errors. Concurrent calls are not deduplicated, so the method
+ * runs once for each, one at a time.
  *
- * @param options The name, the locks, and the options of a lock, as for `request`.
- * @throws {LockOptionsError} if it does not decorate a method, or if an option is wrong: when the class is defined, or, if
- *   `locks` is a function, when the method is called.
+ * Works as a standard decorator (TypeScript 5, esbuild, Babel) and with `experimentalDecorators`, which NestJS uses.
+ * Metadata from decorators below it, such as `@Cron` or `@Get`, is preserved.
+ *
+ * @param options The lock name, the `Locks` instance, and any options that `request` accepts.
+ * @throws {LockOptionsError} when the class is defined, if the target is not a method or an option is invalid. If
+ *   `locks` is a function, the options are validated when the method is called instead.
  * @example
  * ```ts
  * import type { Locks } from "holdfast";
@@ -80,7 +84,10 @@ export interface LockedDecorator<Self, Args extends unknown[], Skipped = never> 
  *     this.locks = locks;
  *   }
  *
- *   @locked({ name: (id: number) => `invoice:${id}`, locks: (self: Invoices) => self.locks, ttl: "1m" })
+ *   @locked({
+ *     name: (id: number) => `invoice:${id}`,
+ *     locks: (self: Invoices) => self.locks,
+ *   })
  *   async charge(id: number): Promise<string> {
  *     return charge({ invoice: id });
  *   }
@@ -93,8 +100,8 @@ export function locked<Self, Args extends unknown[] = []>(
   options: LockedOptions<Self, Args> & { ifAvailable?: false | undefined },
 ): LockedDecorator<Self, Args>;
 /**
- * With `ifAvailable: true`: one attempt, and no wait. If another caller holds the lock, the call resolves to `undefined`
- * without running the method.
+ * Decorates a method so that it only runs while holding a lock. With `ifAvailable: true`, each call makes a single
+ * attempt instead of waiting, and resolves to `undefined` without running the method if someone else holds the lock.
  */
 export function locked<Self, Args extends unknown[] = []>(
   options: LockedOptions<Self, Args>,
@@ -105,7 +112,7 @@ export function locked<Self, Args extends unknown[] = []>(
   const { name, locks, ...rest } = options;
   if (typeof locks !== "function" && !Object(locks).request)
     throw new LockOptionsError("@locked needs locks, or a function that returns the locks for an instance.");
-  // Refuses wrong options now, and not at the first call.
+  // Validate the options now rather than on the first call.
   if (typeof locks !== "function")
     (locks as Partial<Locks>).wrap?.(() => {}, { name: typeof name === "function" ? () => "" : name, ...rest });
 
@@ -128,7 +135,7 @@ export function locked<Self, Args extends unknown[] = []>(
   }) as LockedDecorator<Self, Args>;
 }
 
-/** The functions that `reflect-metadata` adds to `Reflect`: older decorators store there what a framework looks up. */
+/** The functions that `reflect-metadata` adds to `Reflect`. Legacy decorators use them to store framework metadata. */
 interface Metadata {
   getOwnMetadataKeys?(target: object): unknown[];
   getOwnMetadata(key: unknown, target: object): unknown;
@@ -138,7 +145,7 @@ interface Metadata {
 /** Properties that cannot be copied from one function to another. */
 const OWN_PROPERTIES: readonly unknown[] = ["prototype", "arguments", "caller"];
 
-/** Copies the method's name and length, and what decorators below this one have put on it: frameworks look for them. */
+/** Copies the method's name, length and decorator metadata to its replacement, because frameworks rely on them. */
 function like<Made extends object>(method: object, made: Made): Made {
   for (const key of Reflect.ownKeys(method)) {
     if (OWN_PROPERTIES.includes(key)) continue;

@@ -1,32 +1,33 @@
 /**
- * Publishes events to the channels of `node:diagnostics_channel`.
+ * Publishes lock events to `node:diagnostics_channel`.
  *
  * @module holdfast/diagnostics
  */
 import type { LockEvent } from "./api/events.ts";
 
-/** A channel of {@link DiagnosticsChannels}. */
+/** A channel returned by {@link DiagnosticsChannels.channel}. */
 export interface DiagnosticsChannel {
   /** Whether the channel has subscribers. */
   readonly hasSubscribers: boolean;
-  /** Passes the message to all subscribers. */
+  /** Publishes a message to all subscribers. */
   publish(message: unknown): void;
 }
 
 /** The members of `node:diagnostics_channel` that {@link diagnostics} uses. */
 export interface DiagnosticsChannels {
-  /** Returns the channel of this name, the same one each time. */
+  /** Returns the channel with this name. The same name always returns the same channel. */
   channel(name: string): DiagnosticsChannel;
 }
 
 /**
- * Returns an `onEvent` that publishes each event to a channel of `node:diagnostics_channel`: `holdfast:waiting`,
- * `holdfast:acquired`, `holdfast:renewed`, `holdfast:released`, `holdfast:lost`, `holdfast:failed`. The message is the
- * event. A channel without subscribers gets nothing.
+ * Returns an `onEvent` handler that publishes each event to `node:diagnostics_channel`. The channels are
+ * `holdfast:waiting`, `holdfast:acquired`, `holdfast:renewed`, `holdfast:released`, `holdfast:lost` and
+ * `holdfast:failed`, and the message is the event itself. Channels without subscribers are skipped.
  *
- * @param channels The module itself, for a Node that has it but lacks `process.getBuiltinModule`. Unless given, the library
- *   finds it by that function (Node 20.16 and 22.3, Deno, Bun, Workers with `nodejs_compat`). In a runtime without the
- *   module nothing happens.
+ * @param channels The `node:diagnostics_channel` module. Pass it on Node.js versions that lack
+ *   `process.getBuiltinModule`. By default, the module is loaded with that function, which is available in Node.js
+ *   20.16 and 22.3 or later, Deno, Bun, and Workers with `nodejs_compat`. If the module cannot be loaded, the handler
+ *   does nothing.
  * @example
  * ```ts
  * import { subscribe } from "node:diagnostics_channel";
@@ -41,14 +42,14 @@ export interface DiagnosticsChannels {
 export function diagnostics(channels?: DiagnosticsChannels): (event: LockEvent) => void {
   let found: DiagnosticsChannels | null | undefined = channels;
   return (event) => {
-    // Looks for the module once, at the first event.
+    // Look up the module only once, on the first event.
     if (found === undefined) found = builtIn() ?? null;
     const channel = found?.channel(`holdfast:${event.type}`);
     if (channel?.hasSubscribers) channel.publish(event);
   };
 }
 
-/** Without an import, which would fail in every runtime and bundle that lacks the module. */
+/** Avoids an import, which would fail in any runtime or bundle that lacks the module. */
 function builtIn(): DiagnosticsChannels | undefined {
   const { process } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
   return process?.getBuiltinModule?.("node:diagnostics_channel") as DiagnosticsChannels | undefined;

@@ -1,6 +1,6 @@
 /**
- * Distributed locks: {@link createLocks}, its options, errors and events, and the interface of a transport, which adapters
- * such as `holdfast/ioredis` implement.
+ * Distributed locks for TypeScript. This entry point exports {@link createLocks} with its options, errors and events,
+ * and the `Transport` interface that adapters such as `holdfast/ioredis` implement.
  *
  * @module holdfast
  */

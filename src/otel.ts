@@ -1,5 +1,5 @@
 /**
- * OpenTelemetry spans and metrics. Needs `@opentelemetry/api` 1.9 or later, an optional peer dependency.
+ * OpenTelemetry spans and metrics. Requires the optional peer dependency `@opentelemetry/api` 1.9 or later.
  *
  * @module holdfast/otel
  */
@@ -20,36 +20,48 @@ import { metricsOf } from "./otel/metrics.ts";
 import type { Call, HoldSpan, Recorder } from "./otel/spans.ts";
 import { recorder, within } from "./otel/spans.ts";
 
-/** Options of {@link instrument}. */
+/** Options for {@link instrument}. */
 export interface InstrumentOptions {
-  /** Makes the spans. @default the global provider's when `instrument` is called, under the name `holdfast` */
+  /**
+   * The tracer that creates the spans.
+   * @default the global provider's `holdfast` tracer, obtained when `instrument` is called
+   */
   tracer?: Tracer | undefined;
-  /** Makes the metrics. @default the global provider's at the first use, under the name `holdfast` */
+  /**
+   * The meter that records the metrics.
+   * @default the global provider's `holdfast` meter, obtained on first use
+   */
   meter?: Meter | undefined;
   /**
-   * Turns the name of a lock into the attribute `holdfast.lock.name` of metrics. Return one text for a group of locks, such
-   * as `invoice` for `invoice:42`: each text is a series of its own. If it throws, the metric has no name.
-   * @default none: only spans have the name
+   * Maps a lock name to the `holdfast.lock.name` attribute of metrics. Every distinct value creates a time series, so
+   * keep the cardinality low by grouping locks, for example `invoice` for `invoice:42`. If the function throws or
+   * returns `undefined`, the attribute is omitted.
+   * @default none (only spans include the lock name)
    */
   nameInMetrics?: ((name: string) => string | undefined) | undefined;
-  /** Measures the durations in metrics, which are in seconds. Pass the clock of `createLocks`. @default the platform's */
+  /**
+   * The clock that measures the durations in metrics, which are reported in seconds. Pass the same clock as to
+   * `createLocks`.
+   * @default the platform's clock
+   */
   clock?: Clock | undefined;
 }
 
 /** The result of {@link instrument}. */
 export interface Instrumentation {
-  /** For `createLocks`: counts the events, and adds them to the spans. */
+  /** Pass this to `createLocks`. It counts events and adds them to the spans. */
   onEvent(event: LockEvent): void;
   /**
-   * Returns the same locks with a span and a duration for each wait and each hold. They and their leases behave as before.
+   * Wraps a `Locks` instance so that it records a span and a duration for every wait and every hold. The instance and
+   * its leases otherwise behave the same.
    */
   traced(locks: Locks): Locks;
 }
 
 /**
- * Makes spans and metrics with `@opentelemetry/api`. Each wait is a span `holdfast.wait` and each hold a span
- * `holdfast.hold`, both children of the span that is active at the call. The callback of `request` runs within the span of
- * its hold. `docs/observability.md` lists names, attributes and units.
+ * Instruments locks with OpenTelemetry spans and metrics. Waiting for a lock creates a `holdfast.wait` span, and
+ * holding it creates a `holdfast.hold` span. Both are children of the span that is active when the call is made, and a
+ * `request` callback runs inside its hold span. See `docs/observability.md` for all names, attributes and units.
  *
  * @example
  * ```ts
@@ -59,13 +71,16 @@ export interface Instrumentation {
  *
  * const { onEvent, traced } = instrument();
  * const locks = traced(createLocks(memory(), { onEvent }));
- * await locks.request("invoice:42", (lease) => charge({ invoice: 42, fence: lease.fence }));
+ *
+ * await locks.request("invoice:42", (lease) =>
+ *   charge({ invoice: 42, fence: lease.fence }),
+ * );
  * ```
  */
 export function instrument(options: InstrumentOptions = {}): Instrumentation {
   const { tracer = trace.getTracer("holdfast"), meter, nameInMetrics, clock = platformClock } = options;
   let made: Metrics | undefined;
-  // At the first use: a global meter that is taken before the SDK has started never has an effect.
+  // Created lazily, because a global meter obtained before the SDK has started stays a no-op.
   const measured = () => {
     made ??= metricsOf(meter ?? metrics.getMeter("holdfast"));
     return made;
@@ -77,7 +92,10 @@ export function instrument(options: InstrumentOptions = {}): Instrumentation {
 function traced(locks: Locks, record: Recorder): Locks {
   type Callback = (lease: Lease | null) => unknown;
 
-  /** Passes `ask` a callback that runs in the hold's span. If `ask` never calls it, another caller's result was served. */
+  /**
+   * Passes `ask` a callback that runs inside the hold span. If `ask` never calls it, a single-flight call was served
+   * another caller's result.
+   */
   async function watch<T>(name: Name, callback: Callback, ask: (watched: Callback) => Promise<T>): Promise<T> {
     const parent = context.active();
     const wait = record.wait([name].flat(), parent);
@@ -149,7 +167,7 @@ function traced(locks: Locks, record: Recorder): Locks {
 
 type Name = string | readonly string[];
 
-/** A lease whose methods also end the span. Like the lease itself it has no properties of its own. */
+/** Wraps a lease so that its methods also end the span. Like the lease itself, the wrapper has no own properties. */
 function handle(lease: Lease, call: Call, held: HoldSpan): Lease {
   const inside = within(call, held.inside);
   closeWhenLost(held, lease.signal);
@@ -171,7 +189,7 @@ function handle(lease: Lease, call: Call, held: HoldSpan): Lease {
     release,
     async [Symbol.asyncDispose]() {
       await context.with(inside, () => lease[Symbol.asyncDispose]());
-      // The lease is released already: this returns the same answer without another request.
+      // The lease is already released, so this returns the same result without sending another request.
       await release().catch(() => {});
     },
     handOver() {
@@ -183,12 +201,14 @@ function handle(lease: Lease, call: Call, held: HoldSpan): Lease {
   });
 }
 
-/** A function of its own: a listener that was made where the lease is in scope would keep the lease from being collected. */
+/**
+ * A separate function, because a listener created with the lease in scope would keep it from being garbage collected.
+ */
 function closeWhenLost(held: HoldSpan, signal: Signal): void {
   signal.addEventListener("abort", () => held.close());
 }
 
-/** The hold of a restored lease begins when Redis has confirmed it. */
+/** The hold span of a restored lease starts once the backend has confirmed the lease. */
 function restored(lease: Lease, record: Recorder): Lease {
   const call: Call = { names: [lease.name], sent: 0, renewals: 0 };
   let own: Lease | undefined;

@@ -1,5 +1,5 @@
 /**
- * One lock over several independent servers (Redlock).
+ * Locks across several independent servers (Redlock).
  *
  * @module holdfast/quorum
  */
@@ -13,54 +13,61 @@ import { createQuorumStore } from "./quorum/quorum-store.ts";
 import { Server } from "./quorum/server.ts";
 import { assertTransport } from "./redis/transport-check.ts";
 
-/** Options of {@link quorum}. */
+/** Options for {@link quorum}. */
 export interface QuorumOptions {
   /**
-   * How many stores have to grant a lock: a whole number from the majority up to all. Fewer could grant one lock twice.
-   * @default the majority: half of the stores, rounded down, and one
+   * How many servers must grant a lock: an integer from a majority up to all of them. Fewer than a majority would allow
+   * two holders at the same time.
+   * @default a majority, `Math.floor(stores.length / 2) + 1`
    */
   quorum?: number | undefined;
   /**
-   * The limit on one store's answer, 1 ms or more, never more than `commandTimeout`. A store that answers later counts as
-   * failed, and the library releases what it granted. Callers wait for this limit only if too few other stores answer.
-   * @default a tenth of the ttl, but 100 ms at least
+   * The timeout for each server's response: at least 1 ms, and capped at `commandTimeout`. A server that responds later
+   * counts as failed, and any lock that it granted is released. A call only waits this long if too few of the other
+   * servers respond.
+   * @default a tenth of the TTL, but at least 100 ms
    */
   timeout?: Duration | undefined;
   /**
-   * The longest ttl of any lock over these stores, in any program. A server that has been running for less may have
-   * forgotten a lock, so its grants do not count (the *delayed restart* of Redlock). A call with a longer ttl is refused
-   * with a `LockOptionsError`. 0 or more; `0` if no server ever forgets (`appendonly yes` and `appendfsync always`).
-   * @default the ttl of the call
+   * The longest TTL that any application uses on these servers. A server whose uptime is shorter may have lost a lock
+   * in a restart, so its grants do not count (Redlock's *delayed restart*). A call with a longer TTL fails with a
+   * `LockOptionsError`. Set it to `0` to disable both checks if every server persists all writes (`appendonly yes` and
+   * `appendfsync always`).
+   * @default the TTL of the call
    */
   maxTtl?: Duration | undefined;
 }
 
-/** Several independent stores, for `createLocks` of the same version of holdfast. {@link quorum} makes them one. */
+/**
+ * A group of independent servers, returned by {@link quorum}. Pass it to `createLocks` in place of a transport. Both
+ * functions must come from the same version of holdfast.
+ */
 export interface Quorum {
-  /** How many stores there are. */
+  /** The total number of servers. */
   readonly size: number;
-  /** How many have to grant a lock. */
+  /** The number of servers that must grant a lock. */
   readonly majority: number;
-  /** @internal What `createLocks` makes of it. */
+  /** @internal Called by `createLocks` to create the lock store. */
   open(context: object): object;
 }
 
 /**
- * Makes one transport of several independent Redis servers: a caller holds a lock if a majority of them granted it. So locks
- * still work while a minority of the servers fails.
+ * Combines several independent Redis servers into one backend. A lock is held when a majority of them have granted it,
+ * so locking keeps working while a minority is unavailable.
  *
- * This is Redlock with what was learned since. Each store has its own time limit. The library releases late grants. A
- * renewal restores a lock where it is missing. Grants of a restarted server do not count for a while. A second round trip
- * agrees on the fence. `docs/guarantees.md` says what this promises, and what one server with fences does better.
+ * This is the Redlock algorithm with several additions: each server has its own timeout, late grants are released,
+ * renewals restore the lock on servers that lost it, recently restarted servers do not count, and a second round trip
+ * agrees on the fencing token. See `docs/guarantees.md` for what a quorum guarantees, and when a single server with
+ * fencing tokens is the better choice.
  *
- * After Salvatore Sanfilippo, "Distributed Locks with Redis" (Redlock), and Martin Kleppmann, "How to do distributed
+ * Based on Salvatore Sanfilippo, "Distributed Locks with Redis" (Redlock), and Martin Kleppmann, "How to do distributed
  * locking", 2016.
  *
- * @param stores Transports, of any kind and mixed, each to another server. The servers share nothing, and none is a replica
- *   of another. An odd number makes the best use of them: three or five.
- * @param options How many stores have to grant a lock, and how long each may take.
- * @throws {LockOptionsError} if the list is empty, has a store twice, or has an entry that is not a transport, or if an
- *   option is wrong.
+ * @param stores One transport per server, from any mix of adapters. The servers must be independent, and none may be a
+ *   replica of another. An odd number, such as three or five, makes the best use of them.
+ * @param options The quorum size, the timeout per server, and the maximum TTL.
+ * @throws {LockOptionsError} if the list is empty, contains a duplicate or contains something other than a transport,
+ *   or if an option is invalid.
  * @example
  * ```ts
  * import { Redis } from "ioredis";
@@ -68,7 +75,8 @@ export interface Quorum {
  * import { ioredis } from "holdfast/ioredis";
  * import { quorum } from "holdfast/quorum";
  *
- * const stores = ["redis://red", "redis://green", "redis://blue"].map((url) => ioredis(new Redis(url)));
+ * const urls = ["redis://red", "redis://green", "redis://blue"];
+ * const stores = urls.map((url) => ioredis(new Redis(url)));
  * const locks = createLocks(quorum(stores), { ttl: "10s" });
  * ```
  */

@@ -1,5 +1,5 @@
 /**
- * One caller computes a result, and all others get it.
+ * Deduplicates work across processes: one caller computes a result, and the others receive it.
  *
  * @module holdfast/single-flight
  */
@@ -20,30 +20,38 @@ export { SingleFlightError } from "./single-flight/error.ts";
 export type { SingleFlightOptions };
 
 /**
- * One caller computes the result, and the others get it: those that wait meanwhile, and those that call within `keep`.
+ * Computes a result in one process and shares it with all other callers: those that are waiting while it is computed,
+ * and those that call within `keep` afterward.
  *
- * The computation runs under the lock of this name, which the library renews. The step that releases the lock also stores
- * the result. A caller that lost the lock stores nothing. Every caller gets the result after `encode` and `decode`, also the
- * one that computed it: so you see at the first run that JSON turns a `Date` into a text. **Redis stores the result** for as
- * long as `keep` says, and everyone with access to Redis can read it.
+ * The computation runs while holding the lock `name`, which is renewed automatically. The result is stored atomically
+ * with the release, so a caller that has lost the lock stores nothing. **The result is stored on the backend** for the
+ * duration of `keep`, where anyone with access can read it.
  *
- * @param locks Made by `createLocks` of the same copy of the package.
- * @param name The name of a lock: text of 1 to 1024 bytes in UTF-8. Use it for flights only.
- * @param options How long to store the result, and how to wait for it: `wait` must outlast a computation and the ttl.
- * @param compute Gets the lease: pass on its `signal` and `fence`. If it throws, its own caller gets that error.
- * @returns The result after `decode`. Its type is that of the computed value, but without your own `encode` and `decode` it
- *   has been through JSON: where the type says `Date`, you get a text.
- * @throws {LockTimeoutError} if other callers computed for all of `wait`.
- * @throws {LockLostError} if the lock was lost before Redis stored the result. The error's `result` has it.
- * @throws {LockBackendError} if Redis did not answer, or refused.
+ * Every caller receives the result after `encode` and `decode`, including the caller that computed it. Serialization
+ * problems therefore show up on the first run, rather than only on a cache hit.
+ *
+ * @param locks An instance from `createLocks` in the same copy of the package.
+ * @param name The lock name (1 to 1024 bytes of UTF-8). Do not also use it for ordinary locks.
+ * @param options How long to cache the result and how to wait for it. `wait` must be longer than one computation plus
+ *   the TTL.
+ * @param compute Receives the lease, whose `signal` and `fence` you should pass on to your work. If it throws, the call
+ *   that ran it rejects with that error.
+ * @returns The decoded result. It has the type of the computed value, but by default it has been through JSON, so a
+ *   `Date` arrives as a string even though the type says otherwise.
+ * @throws {LockTimeoutError} if other callers were still computing when `wait` ran out.
+ * @throws {LockLostError} if the lock was lost before the result was stored. The result is in `error.result`.
+ * @throws {LockBackendError} if the backend did not respond or rejected the command.
  * @throws {SingleFlightError} with `onFailure: "fail"`, if another caller's computation failed.
- * @throws {LockOptionsError} if the name or an option is wrong, or `locks` come from another copy of the package.
+ * @throws {LockOptionsError} if the name or an option is invalid, or `locks` comes from another copy of the package.
  * @example
  * ```ts
  * import { singleFlight } from "holdfast/single-flight";
  *
- * const rates = await singleFlight(locks, "rates:EUR", { keep: "1m", wait: "2m" }, ({ signal }) =>
- *   fetchRates("EUR", { signal }),
+ * const rates = await singleFlight(
+ *   locks,
+ *   "rates:EUR",
+ *   { keep: "1m", wait: "2m" },
+ *   ({ signal }) => fetchRates("EUR", { signal }),
  * );
  * ```
  */
@@ -57,16 +65,16 @@ export async function singleFlight<Value, Result = Awaited<Value>>(
 }
 
 /**
- * Deletes the stored result for all callers, so that the next one computes. Call it after you changed the data behind the
- * result. When it resolves, Redis stores no result whose computation began before this call: it waits for a computation
- * under way, and deletes its result, too.
+ * Invalidates the cached result, so that the next `singleFlight` call computes a new one. Call it after changing the
+ * underlying data. If a computation is in progress, this waits for it and deletes its result too. Once it resolves, no
+ * result whose computation started before this call is stored.
  *
- * @param locks Made by `createLocks` of the same copy of the package.
- * @param name The name that `singleFlight` was called with.
- * @param options How to wait for a computation under way.
- * @throws {LockTimeoutError} if other callers computed for all of `wait`. Redis may still store the result then.
- * @throws {LockBackendError} if Redis did not answer, or refused.
- * @throws {LockOptionsError} if the name or an option is wrong, or `locks` come from another copy of the package.
+ * @param locks An instance from `createLocks` in the same copy of the package.
+ * @param name The name that was passed to `singleFlight`.
+ * @param options How to wait for a computation in progress.
+ * @throws {LockTimeoutError} if other callers were still computing when `wait` ran out. The result may still be stored.
+ * @throws {LockBackendError} if the backend did not respond or rejected the command.
+ * @throws {LockOptionsError} if the name or an option is invalid, or `locks` comes from another copy of the package.
  * @example
  * ```ts
  * import { deleteResult } from "holdfast/single-flight";
@@ -81,7 +89,7 @@ export async function deleteResult(
   options?: Omit<AcquireOptions, "fence" | "fair">,
 ): Promise<void> {
   const nothing = { keep: 0, encode: () => "", decode: () => undefined } as const;
-  // Not shared: other callers in this process must not get this empty result.
+  // Not shared, because other callers in this process must not receive this empty result.
   const { call, result, server } = begin(locks, name, { ...options, ...nothing, fresh: true, share: false }, () => {});
   await result;
   if (!call.isUnconfirmed) return;
@@ -89,7 +97,7 @@ export async function deleteResult(
   throw backendError(name, "delete the result of", { ...failure, server, hint: "Call deleteResult again" });
 }
 
-/** Checks the arguments, and begins a call. */
+/** Validates the arguments and starts the call. */
 function begin<Value, Result>(
   locks: Locks,
   name: string,

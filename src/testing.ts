@@ -1,6 +1,5 @@
 /**
- * For tests of code that takes locks: a clock that the test moves, and a network that fails when the test says so.
- * `docs/testing.md` has examples.
+ * Utilities for testing code that uses locks: a virtual clock and fault injection. See `docs/testing.md` for examples.
  *
  * @module holdfast/testing
  */

@@ -1,5 +1,5 @@
 /**
- * The platform's `LockManager` across machines: code written for `navigator.locks` runs on it unchanged.
+ * A distributed implementation of the Web Locks API. Code written for `navigator.locks` runs on it unchanged.
  *
  * @module holdfast/web-locks
  */
@@ -10,10 +10,10 @@ import type { Locks } from "./api/locks.ts";
 import type { RequestOptions } from "./api/options.ts";
 import type { Signal } from "./api/signal.ts";
 
-/** `"exclusive"`: one holder. `"shared"`: any number of holders, and no exclusive one. */
+/** `"exclusive"` allows a single holder. `"shared"` allows any number of holders, but no exclusive one. */
 export type LockMode = "exclusive" | "shared";
 
-/** The lock that a callback gets. */
+/** The lock that is passed to a request's callback. */
 export interface Lock {
   /** The requested name. */
   readonly name: string;
@@ -22,63 +22,84 @@ export interface Lock {
 }
 
 /**
- * Runs while the lock is held: the lock is released when the returned promise has settled. Gets `null` if `ifAvailable` is
- * set and the lock is taken.
+ * Runs while the lock is held. The lock is released when the returned promise settles. Receives `null` if `ifAvailable`
+ * is set and the lock is unavailable.
  */
 export type LockGrantedCallback<T> = (lock: Lock | null) => T;
 
-/** Options of {@link LockManager.request}. */
+/** Options for {@link LockManager.request}. */
 export interface LockOptions {
-  /** Readers (`"shared"`) hold the lock together, a writer alone. @default "exclusive" */
+  /**
+   * Use `"shared"` for readers, which can hold the lock together, and `"exclusive"` for a writer.
+   * @default "exclusive"
+   */
   mode?: LockMode;
-  /** Do not wait: if the lock is taken, the callback gets `null`. @default false */
+  /**
+   * Makes a single attempt instead of waiting. If the lock is unavailable, the callback receives `null`.
+   * @default false
+   */
   ifAvailable?: boolean;
-  /** Takes the lock from its holder, ahead of all waiters. @default false */
+  /**
+   * Takes the lock from its current holder, ahead of all waiters.
+   * @default false
+   */
   steal?: boolean;
-  /** Ends the wait: the request rejects with the signal's reason. Has no effect once the lock is granted. @default none */
+  /**
+   * Cancels the wait, which makes the request reject with `signal.reason`. It has no effect once the lock is acquired.
+   * @default none
+   */
   signal?: Signal;
 }
 
-/** A lock that a request holds or waits for. */
+/** Describes a held lock or a pending request. */
 export interface LockInfo {
   /** The requested name. */
   name: string;
-  /** The requested mode. Missing for a request that waits in another manager, as Redis only counts those. */
+  /**
+   * The requested mode. Absent for a pending request of another manager, because the backend only reports their number.
+   */
   mode?: LockMode;
-  /** The id of the request's {@link LockManager}. Missing where {@link mode} is, and for a holder without `owner` label. */
+  /**
+   * The ID of the {@link LockManager} that made the request. Absent for a pending request of another manager, and for a
+   * holder without an `owner` label.
+   */
   clientId?: string;
 }
 
 /** The result of {@link LockManager.query}. */
 export interface LockManagerSnapshot {
-  /** One entry for each holder of a lock under the prefix of the locks, in any process. */
+  /** One entry for each holder of a lock under the prefix, in any process. */
   held: LockInfo[];
-  /** One entry for each request that waits: first those of this manager, in their order. */
+  /**
+   * One entry for each pending request. This manager's own requests come first, in the order in which they were made.
+   */
   pending: LockInfo[];
 }
 
-/** The interface of the platform's `LockManager`, and assignable to it. */
+/** The `LockManager` interface of the Web Locks API. It is assignable to the platform's own type. */
 export interface LockManager {
   /**
-   * Calls the callback once it has the lock, and releases the lock when the callback's promise has settled.
+   * Acquires the lock, runs the callback, and releases the lock when the callback's promise settles.
    *
-   * @returns The callback's result, or its error, once the lock is released.
-   * @throws {TypeError} if an argument has a wrong type.
-   * @throws {DOMException} `NotSupportedError` if the name begins with `-`, or if options exclude each other; `AbortError`
-   *   if the lock was stolen or lost. Its `cause` is the `LockLostError`, unless this same manager stole the lock.
-   * @throws {LockBackendError} if Redis refused.
+   * @returns A promise that settles with the callback's result or error after the lock has been released.
+   * @throws {TypeError} if an argument has the wrong type.
+   * @throws {DOMException} `NotSupportedError` if the name starts with `-` or the options conflict, and `AbortError` if
+   *   the lock was stolen or lost. The `cause` of an `AbortError` is the `LockLostError`, unless the same manager stole
+   *   the lock.
+   * @throws {LockBackendError} if the backend rejected the command.
    */
   request<T>(name: string, callback: LockGrantedCallback<T>): Promise<Awaited<T>>;
   /**
-   * With options.
+   * Acquires the lock with the given options, runs the callback, and releases the lock when the callback's promise
+   * settles.
    *
-   * @throws the signal's reason if `signal` aborted the wait.
+   * @throws The abort reason if `signal` cancels the wait.
    */
   request<T>(name: string, options: LockOptions, callback: LockGrantedCallback<T>): Promise<Awaited<T>>;
   /**
-   * Resolves to all locks that are held, and all requests that wait. Sends one request for each name.
+   * Lists all held locks and pending requests. It scans the backend's keys and sends one request per lock.
    *
-   * @throws {LockBackendError} if Redis did not answer, or refused.
+   * @throws {LockBackendError} if the backend did not respond or rejected the command.
    */
   query(): Promise<LockManagerSnapshot>;
 }
@@ -94,11 +115,11 @@ interface LockRequest {
 
 const isObject = (value: unknown) => Object(value) === value;
 
-/** Converts the arguments, then checks them, in the order of the specification: Web IDL's conversions come first. */
+/** Converts and then validates the arguments. The specification requires the Web IDL conversions to come first. */
 function readArguments(args: unknown[]): LockRequest {
   if (args.length < 2)
     throw new TypeError("Pass a name and a callback: request(name, callback) or request(name, options, callback).");
-  // A template refuses a symbol, which `String()` would convert.
+  // A template literal throws on a symbol, whereas `String()` would convert it.
   const name = `${args[0]}`;
   const options = args.length > 2 ? args[1] : undefined;
   if (options !== undefined && options !== null && !isObject(options))
@@ -132,13 +153,16 @@ function notSupported(message: string): DOMException {
   return new DOMException(message, "NotSupportedError");
 }
 
-/** The error of a request whose lock was stolen or lost. */
+/** Creates the error for a request whose lock was stolen or lost. */
 function abortError(name: string, cause?: unknown): DOMException {
   const why = cause instanceof Error ? cause.message : `The lock ${JSON.stringify(name)} was stolen.`;
   return Object.defineProperty(new DOMException(why, "AbortError"), "cause", { value: cause });
 }
 
-/** The platform allows any string. What Redis cannot store is escaped behind a `-`, which no requested name begins with. */
+/**
+ * The Web Locks API allows any string. Names that Redis cannot store are escaped and prefixed with `-`, which is
+ * reserved and so cannot collide with a requested name.
+ */
 function keyOf(name: string): string {
   return name && !/\p{Cs}/u.test(name) ? name : `-${JSON.stringify(name).slice(1, -1)}`;
 }
@@ -151,11 +175,11 @@ function nameOf(key: string): string {
   }
 }
 
-/** A request that waits for a lock, or holds one. */
+/** A request that is waiting for a lock or holding it. */
 interface Request {
   readonly name: string;
   readonly mode: LockMode;
-  /** Rejects this request, as another one has taken its lock. */
+  /** Rejects this request because another one has taken its lock. */
   steal(): void;
 }
 
@@ -170,7 +194,7 @@ class Manager implements LockManager {
     this.#clientId = clientId;
   }
 
-  /** Created at the first use, as Workers have no randomness at import. */
+  /** Generated lazily, because Workers do not allow random values at import time. */
   #id(): string {
     this.#clientId ??= btoa(String.fromCharCode(...platformClock.randomBytes(15)));
     return this.#clientId;
@@ -180,11 +204,11 @@ class Manager implements LockManager {
     return new Promise((resolve, reject) => {
       const { name, mode, ifAvailable, steal, signal, callback } = readArguments(args);
       const request: Request = { name, mode, steal: () => reject(abortError(name)) };
-      /** Whether the callback has returned: after that the only possible error is a loss. */
+      /** Whether the callback has returned. After that, the only possible error is a lost lock. */
       let isDone = false;
       const granted = async (lease: Lease | null) => {
         this.#waiting.delete(request);
-        // The signal may have aborted after the reply came.
+        // The signal may have aborted after the response arrived.
         if (signal?.aborted) throw signal.reason;
         if (lease) {
           this.#hold(request);
@@ -211,7 +235,9 @@ class Manager implements LockManager {
     });
   }
 
-  /** Adds a holder. Rejects the holders whose lock it took, as they would learn of that only at their next renewal. */
+  /**
+   * Registers a holder and rejects any that it displaced, which would otherwise not find out until their next renewal.
+   */
   #hold(request: Request): void {
     for (const other of [...this.#holding]) {
       const isBeside = request.mode === "shared" && other.mode === "shared";
@@ -239,21 +265,24 @@ class Manager implements LockManager {
 }
 
 /**
- * Makes a manager with the interface of `navigator.locks` over these locks. Both take the same locks:
- * `locks.request("x", …)` and `lockManager(locks).request("x", …)` exclude each other.
+ * Creates a lock manager with the interface of `navigator.locks`, backed by a `Locks` instance. Both use the same
+ * locks, so `locks.request("x", …)` and `lockManager(locks).request("x", …)` exclude each other.
  *
- * Requests wait until they get the lock, first come, first served, and the library renews a lock while it is held. So the
- * defaults `wait`, `renew`, `maxHold`, `fair` and `owner` of `locks` have no effect here; the others do.
+ * Requests wait indefinitely and are served first come, first served, and locks are renewed for as long as they are
+ * held. The instance's defaults for `wait`, `renew`, `maxHold`, `fair` and `owner` are therefore ignored, but its other
+ * defaults apply. A quorum is not supported, because it has no wait queue.
  *
- * @param options `clientId`: the id that `query` shows for locks of this manager, and `locks.query` as their `owner`. Up to
- *   256 bytes in UTF-8; random unless given.
- * @throws {LockOptionsError} if `locks` are not what `createLocks` returns.
+ * @param options `clientId` identifies this manager in the results of `query`, and appears as the `owner` in
+ *   `locks.query`. At most 256 bytes of UTF-8. Defaults to a random ID.
+ * @throws {LockOptionsError} if `locks` is not a `Locks` instance.
  * @example
  * ```ts
  * import { lockManager } from "holdfast/web-locks";
  *
  * const manager = lockManager(locks);
- * await manager.request("invoice:42", async (lock) => console.log(lock?.name, lock?.mode));
+ * await manager.request("invoice:42", async (lock) => {
+ *   console.log(lock?.name, lock?.mode);
+ * });
  * ```
  */
 export function lockManager(locks: Locks, options?: { clientId?: string | undefined }): LockManager {

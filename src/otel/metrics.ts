@@ -1,18 +1,23 @@
 import type { Attributes, Meter } from "@opentelemetry/api";
 import type { LockEvent } from "../api/events.ts";
 
-/** Records metrics, in the style of the semantic conventions: durations in s, counts in `{things}`. */
+/**
+ * Records metrics following the semantic conventions: durations are in seconds, and counts have units like `{renewal}`.
+ */
 export interface Metrics {
-  /** How long a caller waited, by the outcome. */
+  /** Records how long a caller waited, by outcome. */
   waited(seconds: number, attributes: Attributes): void;
-  /** How long a lock was held, by the outcome. */
+  /** Records how long a lock was held, by outcome. */
   held(seconds: number, attributes: Attributes): void;
-  /** One lock more is held now, or one less. */
+  /** Increments or decrements the number of locks currently held. */
   holding(change: 1 | -1, attributes: Attributes): void;
   event(event: LockEvent, attributes: Attributes): void;
 }
 
-/** Histogram bounds, in seconds. Those of waits are mostly the conventions' bounds for requests; work takes longer. */
+/**
+ * Histogram bucket boundaries, in seconds. Waits mostly use the conventional boundaries for request durations, while
+ * holds need longer ones.
+ */
 const WAITS = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10, 30, 60];
 const HOLDS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600];
 
@@ -30,7 +35,8 @@ export function metricsOf(meter: Meter): Metrics {
   const upDown = (name: string) =>
     meter.createUpDownCounter(name, { description: "Locks currently held.", unit: "{hold}" });
   const active = upDown("holdfast.hold.active");
-  // The same under the name of commit 1e1ffc4, which dashboards may read. The conventions have no plural here.
+  // The same metric under its name in commit 1e1ffc4, which dashboards may still use. The conventions forbid the
+  // plural.
   const activeHolds = upDown("holdfast.active_holds");
   const contentions = counter(
     "holdfast.contentions",

@@ -7,18 +7,18 @@ import type { Lease } from "../api/lease.ts";
 import type { Metrics } from "./metrics.ts";
 
 /**
- * One call, and its hold. The context of the call carries this object, so that events find it. It must not refer to the
- * lease: timers keep the context, and a lease that the program dropped must be collected.
+ * The tracing state of one call and its hold. It is stored in the call's context so that events can find it. It must
+ * not reference the lease, because timers retain the context and a dropped lease must be garbage collected.
  */
 export interface Call {
-  /** Several if they are held as one lock. */
+  /** Has more than one entry for a multi-key lock. */
   names: readonly string[];
-  /** The requests for the names that it has. */
+  /** The number of requests sent for the names acquired so far. */
   sent: number;
   wait?: Span;
   hold?: Span;
   renewals: number;
-  /** How the hold ended, if only an event says so. */
+  /** How the hold ended, as reported by an event. */
   ending?: Ending;
 }
 
@@ -35,13 +35,16 @@ export interface WaitSpan {
   fail(error: unknown): void;
 }
 
-/** The span and the metrics of a lock that is held. */
+/** The span and metrics of a held lock. */
 export interface HoldSpan {
-  /** The context in which the work under the lock runs. */
+  /** The context in which the caller's work runs. */
   inside: Context;
-  /** Ends the hold. If an event said how it ended, that counts, and not `ending`. `error`: the span's, if it has one. */
+  /**
+   * Records the end of the hold. An outcome reported by an event takes precedence over `ending`. `error` is the span's
+   * error, if any.
+   */
   end(ending: Ending, error?: unknown): void;
-  /** The work under the lock is over: ends the span. */
+  /** Ends the span once the caller's work has finished. */
   close(error?: unknown): void;
 }
 
@@ -59,10 +62,10 @@ const REASON = "holdfast.lost.reason";
 
 const ENDS = { TIMEOUT: "timeout", BACKEND: "failed", CLOSED: "closed", OPTIONS: "refused", LOST: "failed" };
 
-/** Several names that are held as one lock have one span. */
+/** A multi-key lock has a single span for all its names. */
 const nameOf = ({ names }: Call) => names.join(", ");
 
-/** A context whose events belong to this call. */
+/** Returns a context whose events are attributed to this call. */
 export function within(call: Call, parent: Context): Context {
   return parent.setValue(CALL, call);
 }
@@ -73,7 +76,7 @@ export function recorder(
   clock: Clock,
   nameInMetrics: (name: string) => string | undefined = () => undefined,
 ): Recorder {
-  /** An error of the user's function must not cost a lock. */
+  /** An error in the user's function must not affect the lock. */
   function grouped(name: string): Attributes {
     try {
       return defined({ [NAME]: nameInMetrics(name) });
@@ -105,7 +108,7 @@ export function recorder(
         inside: within(call, trace.setSpan(parent, wait)),
         settle,
         fail(error) {
-          // An error that is not of this library is the reason of the caller's own signal.
+          // Any error that is not a lock error is the abort reason of the caller's own signal.
           if (isLockError(error) && call.wait) mark(wait, error);
           if (isLockError(error, "TIMEOUT")) call.wait?.setAttribute(ATTEMPTS, call.sent + error.attempts);
           if (isLockError(error)) settle(ENDS[error.code], error);
@@ -160,11 +163,12 @@ export function recorder(
         call.wait?.setAttributes(defined({ [ATTEMPTS]: call.sent + attempts, "holdfast.lock.owner": owner }));
       if (type === "waiting") call.wait?.setAttribute("holdfast.contended", true);
       if (type === "acquired") call.sent += attempts;
-      // While it waits for the last of several names, it renews the others, and may lose them.
+      // There may be no hold yet, because a multi-key call renews and can lose its first names while it waits for the
+      // rest.
       const { hold, names } = call;
       if (!hold) return;
       if (type === "renewed") call.renewals++;
-      // If one of several names is lost or not released, that counts.
+      // For a multi-key lock, a name that was lost or not released determines the outcome.
       if (type === "released" && (names.length === 1 || !call.ending)) call.ending = { outcome: "released" };
       if (type === "lost") call.ending = { outcome: "lost", reason };
       if (type !== "failed" || during === "acquire") return;
@@ -180,12 +184,12 @@ function mark(span: Span, error: unknown): void {
   span.setStatus({ code: SpanStatusCode.ERROR, message: message ?? String(error) });
 }
 
-/** The attribute that spans and durations have for an error. */
+/** Returns the `error.type` attribute for spans and durations. */
 function typeOf(error: unknown): Attributes {
   return error === undefined ? {} : { "error.type": (Object(error) as Partial<Error>).name || "_OTHER" };
 }
 
-/** Reading the fence of a lease without one throws. */
+/** Reading `fence` throws if the lease has no fencing token. */
 function fenceOf(lease: Lease): number | undefined {
   try {
     return lease.fence;

@@ -1,16 +1,17 @@
 /**
- * Another caller's computation failed while this caller waited for it. Only with `onFailure: "fail"`. It is not a
- * `LockError`, as the lock worked. `cause` is the other caller's error, if both shared a wait in one process.
+ * Thrown with `onFailure: "fail"` when another caller's computation fails while this caller is waiting for it. It is
+ * not a `LockError`, because the lock itself worked. If both callers shared a wait in the same process, `cause` is the
+ * other caller's error.
  */
 export class SingleFlightError extends Error {
-  /** The name of the class, which is printed in front of the message. */
+  /** The class name, which is printed before the message. */
   override readonly name = "SingleFlightError";
-  /** Tells this error from others, across copies of the package. */
+  /** Identifies this error, even across copies of the package. */
   readonly code = "FAILED";
-  /** The name of the flight, without the prefix. */
+  /** The name that was passed to `singleFlight`, without the prefix. */
   readonly lockName: string;
 
-  /** @internal Made by the library alone. */
+  /** @internal Only the library constructs this error. */
   constructor(lockName: string, options?: { cause?: unknown }) {
     super(`Another caller failed to compute ${JSON.stringify(lockName)}.`, options);
     this.lockName = lockName;

@@ -2,68 +2,82 @@ import { LockOptionsError } from "../api/errors.ts";
 import type { AcquireOptions, Duration } from "../api/options.ts";
 import { readDuration, rejectOption, unambiguous } from "../core/settings.ts";
 
-/** Options of `singleFlight`, besides those of a lock. A flight always has a fence, and is never `fair`. */
+/**
+ * Options for `singleFlight`, in addition to the usual lock options. `fence` and `fair` do not apply, because a
+ * single-flight call always has a fencing token and never joins the wait queue. `steal`, `mode: "shared"` and a `limit`
+ * above 1 are rejected.
+ */
 export interface SingleFlightOptions<Value, Result> extends Omit<AcquireOptions, "fence" | "fair"> {
   /**
-   * How long Redis stores the result for other callers: 1 ms to 30 days, or a function from the computed value to that, for
-   * example from a token's `expires_in`. `0` stores nothing. A bare number below 1000 is refused, unless a function returns
-   * it. A function should return at least 2 s: waiting callers pause for up to 1 s, and may miss a shorter result. If it
-   * returns more than 30 days, Redis stores the result for 30 days.
+   * How long to cache the result for other callers: from 1 ms to 30 days, or `0` to store nothing. Numbers from 1 to
+   * 999 are rejected as ambiguous, so write `"30s"` or `"250ms"` instead.
+   *
+   * You can also pass a function that derives the duration from the computed value, for example from an access token's
+   * `expires_in`. It may return numbers below 1000, and anything above 30 days is capped. It should return at least 2
+   * seconds, because waiters sleep for up to 1 second and could miss a result that expires sooner.
    */
   keep: Duration | ((value: Value) => Duration);
   /**
-   * Turns the computed value into a text. Redis stores it for as long as `keep` says, so encrypt secrets. If `encode`
-   * throws, the computation has failed.
+   * Serializes the computed value to a string. The string is stored on the backend for the duration of `keep`, so
+   * encrypt any secrets here. If `encode` throws, the computation counts as failed.
    * @default `JSON.stringify`
    */
   encode?: ((value: Value) => string | Promise<string>) | undefined;
-  /** Turns the text into the result, for every caller, also the one that computed it. @default `JSON.parse` */
+  /**
+   * Deserializes the stored string. It runs for every caller, including the one that computed the value.
+   * @default `JSON.parse`
+   */
   decode?: ((text: string) => Result | Promise<Result>) | undefined;
   /**
-   * What waiting callers do if the computation fails. `"retry"`: they try in turn. `"fail"`: they reject with a
-   * `SingleFlightError`. Callers that come later compute in any case.
+   * What waiting callers do if the computation fails. With `"retry"`, they take turns computing. With `"fail"`, they
+   * reject with a `SingleFlightError`. Callers that arrive after the failure always compute again.
    * @default "retry"
    */
   onFailure?: "retry" | "fail" | undefined;
   /**
-   * Accepts only a result whose computation began after this call. However many callers want one, at most one computation is
-   * under way, and one more follows. Callers without `fresh` still get the stored result meanwhile. `keep` should be at
-   * least 2 s.
+   * Accepts only a result whose computation started after this call. However many callers ask for a fresh result, at
+   * most one computation is in progress and one more follows it. Meanwhile, callers without `fresh` still receive the
+   * cached result. `keep` should be at least 2 seconds.
    * @default false
    */
   fresh?: boolean | undefined;
   /**
-   * Accepts or refuses a stored result. One caller computes a refused result again, and no caller gets back a result that it
-   * refused. Not called for a result that this caller computes itself.
-   * @default every result will do
+   * Decides whether a cached result is still usable. If it returns `false`, one caller computes a new result, and a
+   * caller never receives a result that it has rejected. It is not called for a result that this caller computed
+   * itself.
+   * @default accepts every result
    */
   accept?: ((kept: Result) => boolean | Promise<boolean>) | undefined;
   /**
-   * Whether all callers of one process with the same `locks` share one wait. Leave it off where requests of a Worker share
-   * `locks`: a promise of one request never settles for another.
-   * @default true over `ioredis` and `nodeRedis`, false elsewhere
+   * Whether concurrent calls on the same `Locks` instance share one wait, instead of each sending its own requests.
+   * Leave it off if several requests in a Cloudflare Worker share the instance, because a promise that belongs to one
+   * request never settles in another.
+   * @default the transport's `sharesProcess`, which `ioredis`, `nodeRedis` and some `database` clients set
    */
   share?: boolean | undefined;
 }
 
-/** The options that only a flight has, checked, with their defaults. */
+/** The validated single-flight options, with defaults applied. */
 export interface FlightSettings<Value, Result> {
   encode(value: Value): string | Promise<string>;
   decode(text: string): unknown;
   accept(stored: Result): boolean | Promise<boolean>;
-  /** How long Redis stores this value, in milliseconds. */
+  /** How long to store this value, in milliseconds. */
   lifeOf(value: Value): number;
   readonly fresh: boolean;
   readonly share: boolean | undefined;
   /** Whether another caller's failure ends the wait. */
   readonly failing: boolean;
-  /** The longest pause of a waiter, in milliseconds. */
+  /** The maximum delay between a waiter's requests, in milliseconds. */
   readonly pause: number;
 }
 
 export const FLIGHT_OPTIONS: readonly string[] = ["keep", "encode", "decode", "onFailure", "fresh", "accept", "share"];
 const MONTH = 30 * 86_400_000;
-/** The longest pause of a waiter that does not know how long Redis will store the result; `retry` has the same default. */
+/**
+ * The maximum delay for a waiter that does not know how long the outcome will be stored. Matches the default
+ * `retry.max`.
+ */
 const PAUSE = 1000;
 
 const toJson = (value: unknown): string => (value === undefined ? "" : JSON.stringify(value));
@@ -95,13 +109,13 @@ export function readFlight<Value, Result>(options: SingleFlightOptions<Value, Re
     );
   const failing = onFailure === "fail";
   const steady = typeof keep === "function" ? undefined : readKeep(keep);
-  // A waiter must not sleep for as long as Redis stores the result.
+  // A waiter must wake up before the stored result expires.
   const pause = Math.min(steady === undefined ? PAUSE : (steady || MONTH) / 2, failing ? PAUSE : MONTH);
   const lifeOf = (value: Value) => steady ?? readLife((keep as (value: Value) => Duration)(value));
   return { encode, decode, accept, fresh, share, failing, lifeOf, pause };
 }
 
-/** The value is computed already, and may be a token that nobody gets twice: so this refuses as little as possible. */
+/** Lenient on purpose, because the value is already computed and may be irreplaceable, such as a single-use token. */
 function readLife(life: Duration): number {
   return Math.min(MONTH, readDuration("keep", typeof life === "number" ? Math.floor(life) : life, 0, Infinity));
 }

@@ -2,9 +2,9 @@ import type { Clock } from "../api/clock.ts";
 import { platformClock } from "../api/clock.ts";
 
 /**
- * The platform's clock, which takes all time from `Date`. For fake timers that replace `Date` and `setTimeout`, but not
- * `performance.now`, as those of node:test: under them monotonic time stands still, so a wait would never end. Not for
- * production, as a wall clock may jump.
+ * Returns the platform's clock, modified to read monotonic time from `Date` too. Use it with fake timers that replace
+ * `Date` and `setTimeout` but not `performance.now`, such as those of `node:test`. Without it, monotonic time does not
+ * follow the fake timers, so a wait would never time out. Do not use it in production, because the wall clock can jump.
  *
  * @example
  * ```ts

@@ -1,36 +1,42 @@
 import type { Clock, Timer } from "../api/clock.ts";
 
-/** A clock that only the test moves. {@link virtualClock} makes it. */
+/** A clock that only advances when the test tells it to. Create one with {@link virtualClock}. */
 export interface VirtualClock extends Clock {
   /**
-   * Moves the time on by `ms` milliseconds, 0 or more. Runs every timer that comes due, in order, each at its own time;
-   * promises settle in between. Rejects after 200,000 timers, as they would never end.
+   * Advances the clock by `ms` milliseconds (0 or more). Timers that become due fire in order, each at its scheduled
+   * time, and pending promises settle in between. Rejects after 200,000 timers, to catch infinite loops.
    */
   advance(ms: number): Promise<void>;
   /**
-   * Moves the time on from timer to timer until the promise has settled, then settles as the promise did. Rejects if no
-   * timer is left, and after 200,000 timers.
+   * Advances the clock from timer to timer until the promise settles, and then resolves or rejects with its outcome.
+   * Also rejects if no timers are left, or after 200,000 timers.
    */
   runUntilSettled<T>(promise: Promise<T>): Promise<T>;
-  /** Sets the wall clock forward by `ms` milliseconds, or back if negative. Monotonic clock and timers do not notice. */
+  /**
+   * Moves the wall clock forward by `ms` milliseconds, or backward if negative. The monotonic clock and timers are not
+   * affected.
+   */
   jumpWall(ms: number): void;
-  /** Lets `ms` milliseconds pass while nothing runs: a blocked event loop. Due timers run late, at the next `advance`. */
+  /**
+   * Simulates a blocked event loop by advancing the clock `ms` milliseconds without firing timers. Overdue timers fire
+   * on the next `advance` or `runUntilSettled`.
+   */
   block(ms: number): void;
-  /** How many timers are still to fire. */
+  /** The number of timers that have not fired yet. */
   readonly pending: {
-    /** All of them. */
+    /** All pending timers. */
     count: number;
-    /** Timers that would keep a process of Node alive. */
+    /** Pending timers that would keep a Node.js process alive. */
     referenced: number;
-    /** Timers that would not, after `unref()`. */
+    /** Pending timers on which `unref()` was called. */
     unreferenced: number;
   };
 }
 
-/** 2026-11-01. The monotonic clock starts elsewhere, so that a test fails if code takes one for the other. */
+/** 2026-11-01. The monotonic clock has a different origin, so that tests fail if code confuses the two. */
 const EPOCH = 1_793_491_200_000;
 
-/** More timers than any test needs: after so many they would never end. */
+/** More timers than any test needs. Exceeding this indicates an infinite loop. */
 const MANY = 200_000;
 
 interface PendingTimer {
@@ -40,11 +46,12 @@ interface PendingTimer {
 }
 
 /**
- * Makes a clock whose time passes only when the test moves it. So no test waits, and none depends on how busy the machine
- * is. It moves what runs in this process, such as locks over `memory`. A real server keeps its own time.
+ * Creates a clock that only advances when the test tells it to, so tests run without real delays and do not depend on
+ * machine load. It controls time within this process, including the `memory` adapter, but a real server keeps its own
+ * time.
  *
- * @param seed A whole number. Clocks with the same seed make the same random numbers and bytes: the same jitter, the same
- *   tokens.
+ * @param seed An integer, 1 by default. Clocks with the same seed produce the same random values, and therefore the
+ *   same jitter and lock tokens.
  * @example
  * ```ts
  * import assert from "node:assert/strict";
@@ -60,7 +67,7 @@ interface PendingTimer {
  * ```
  */
 export function virtualClock(seed = 1): VirtualClock {
-  // Taken here, so that fake timers which a test installs later do not stop this clock.
+  // Captured now, so that fake timers installed later cannot stall this clock.
   const soon = laterThanPromises();
   let mono = 5_000;
   let wall = EPOCH;
@@ -72,7 +79,7 @@ export function virtualClock(seed = 1): VirtualClock {
     wall += ms;
   }
 
-  /** Of timers that are due at the same time the first that was started, as a `Set` keeps that order. */
+  /** Ties go to the timer that was started first, because a `Set` preserves insertion order. */
   function earliest(): PendingTimer | undefined {
     let first: PendingTimer | undefined;
     for (const timer of timers) if (!first || timer.due < first.due) first = timer;
@@ -93,7 +100,7 @@ export function virtualClock(seed = 1): VirtualClock {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
   }
 
-  /** Resolves when no promise callback is left to run. */
+  /** Resolves once the microtask queue is empty. */
   async function settled(): Promise<void> {
     await new Promise<void>(soon);
   }
@@ -160,8 +167,8 @@ export function virtualClock(seed = 1): VirtualClock {
 }
 
 /**
- * Returns a function that calls back in a later macrotask, after all microtasks. It uses `setImmediate` where there is one,
- * as timers are at least a millisecond late.
+ * Returns a function that schedules a callback as a macrotask, after all microtasks. It prefers `setImmediate`, because
+ * `setTimeout` adds at least a millisecond.
  */
 function laterThanPromises(): (callback: () => void) => unknown {
   const { setImmediate, setTimeout } = globalThis as { setImmediate?: Later; setTimeout: Later };
