@@ -1,46 +1,54 @@
 /**
- * Locks over any client that can send a command.
+ * An adapter for any Redis client that can send raw commands.
  *
  * @module holdfast/command
  */
 import type { Transport, Wakeups } from "../src/api/transport.ts";
 import { scripted } from "./support/scripted.ts";
 
-/** Sends a command, and resolves to Redis' reply. The command is a list of texts: its name, then its arguments. */
+/** Sends a command and resolves to the response from Redis. `args` is the command name followed by its arguments. */
 export type Send = (args: string[]) => Promise<unknown>;
 
-/** Options of {@link command}. */
+/** Options for {@link command}. */
 export interface CommandOptions {
   /**
-   * On a cluster: returns one function for each master, which sends to that master. Only `list()` uses them. Without them
-   * `list()` sees the locks of one server, whichever the client chooses.
+   * For Redis Cluster, returns one send function per primary. Only `list()` uses them. Without this option, `list()`
+   * only sees the locks on whichever node the client picks.
    * @default none
    */
   nodes?: (() => Send[]) | undefined;
   /**
-   * Subscribes to a channel, on a connection of its own, and resolves to a function that ends the subscription. With it
-   * messages wake waiting callers.
-   * @default none: waiting callers poll
+   * Enables pub/sub, so that waiters are notified instead of polling. It must subscribe to the channel on a dedicated
+   * connection and resolve to an unsubscribe function. See {@link Wakeups.listen}.
+   * @default none (waiters poll)
    */
   listen?: Wakeups["listen"] | undefined;
 }
 
 /**
- * Locks over any client that can send a command: Bun's, Deno's, Valkey GLIDE, or your own.
+ * Creates a transport from any Redis client that can send raw commands, such as Bun's, Deno's, Valkey GLIDE or your
+ * own.
  *
- * @param send Sends a command, a list of texts, and resolves to Redis' reply (arrays, texts, integers, `null`). If Redis
- *   replies with an error, `send` must reject with Redis' own message. On a cluster it must send to the server that has the
- *   keys.
- * @param options For a cluster, and for messages.
+ * @param send Sends a command, given as an array of strings, and resolves to the response (arrays, strings, integers or
+ *   `null`). If Redis responds with an error, it must reject with the original error message. On a cluster, it must
+ *   route the command to the node that owns the keys.
+ * @param options Cluster and pub/sub support.
  * @throws {TypeError} if `send` is not a function.
  * @example
  * ```ts
  * import { createLocks } from "holdfast";
  * import { command } from "holdfast/command";
  *
- * createLocks(command(([name = "", ...args]) => bunRedis.send(name, args))); // Bun
- * createLocks(command((args) => glide.customCommand(args))); // Valkey GLIDE
- * createLocks(command(([name = "", ...args]) => denoRedis.sendCommand(name, args))); // Deno
+ * // Bun
+ * createLocks(command(([name = "", ...args]) => bunRedis.send(name, args)));
+ *
+ * // Valkey GLIDE
+ * createLocks(command((args) => glide.customCommand(args)));
+ *
+ * // Deno
+ * createLocks(
+ *   command(([name = "", ...args]) => denoRedis.sendCommand(name, args)),
+ * );
  * ```
  */
 export function command(send: Send, options: CommandOptions = {}): Transport {
@@ -62,13 +70,13 @@ export function command(send: Send, options: CommandOptions = {}): Transport {
   return transport;
 }
 
-/** What engines, clients and Redis say if `send` calls its client wrongly, or returns nothing. */
+/** Matches the errors from JavaScript engines, clients and Redis when `send` misuses its client or returns nothing. */
 const WRONG_CALL =
   /is not (a function|iterable|an object)|Cannot read propert|must be (an array|of type)|Expected this to be|unknown command .\w+,|wrong number of arguments|: undefined$/;
 const CHECK_SEND =
   "Check the function passed to command(): it must take one array and return the reply, as in ([name, ...args]) => client.send(name, args)";
 
-/** The codes that begin Redis' errors, by the names that Valkey GLIDE has for them. */
+/** Maps Valkey GLIDE's error names to Redis error codes. */
 const CODES: Record<string, string> = {
   NoScriptError: "NOSCRIPT",
   PermissionDenied: "NOPERM",
@@ -83,7 +91,7 @@ const CODES: Record<string, string> = {
 
 function inRedisWords(error: unknown): unknown {
   const { message } = Object(error);
-  // Deno's client leaves the protocol's `-` in front of an error.
+  // Deno's client leaves the protocol's leading `-` in the error message.
   const [, words] = /^-([A-Z]+ [\s\S]*)$/.exec(message) ?? [];
   if (words) return new Error(words);
   const [, name = "", said] = /^(?:An error was signalled by the server: - )?(\w+): ([\s\S]*)$/.exec(message) ?? [];

@@ -1,5 +1,5 @@
 /**
- * Locks on Cloudflare without Redis: each name has a Durable Object.
+ * An adapter for Cloudflare Workers that stores each lock in its own Durable Object, so you do not need Redis.
  *
  * @module holdfast/durable-object
  */
@@ -11,19 +11,19 @@ import type { Socket } from "./durable-object/platform.ts";
 import { subscription } from "./durable-object/subscription.ts";
 import { sendVersion1 } from "./durable-object/version-1.ts";
 
-/** The type of a Durable Object that holds a lock, for the types of a binding: `DurableObjectNamespace<LocksObject>`. */
+/** The instance type of the Durable Object class. Use it to type the binding: `DurableObjectNamespace<LocksObject>`. */
 export interface LocksObject {
-  /** Cloudflare's types recognise a class of Durable Objects by this member. It has no value. */
+  /** The brand by which Cloudflare's types recognize a Durable Object class. It does not exist at runtime. */
   readonly __DURABLE_OBJECT_BRAND: never;
 }
 
 /**
- * The class of the Durable Objects that hold the locks, one for each name. Export it from your Worker's main module, and
- * name it in the Worker's configuration. It has nothing for a program to call.
+ * The Durable Object class that stores the locks, with one object per lock. Export it from your Worker's main module
+ * and declare it in the Wrangler configuration. You never call it directly.
  */
 export const LocksObject: new (state: unknown, env?: unknown) => LocksObject = NamedObject;
 
-/** The members of an object's response that the adapter uses. */
+/** The members of a Durable Object's `Response` that the adapter uses. */
 export interface LocksResponse {
   readonly status: number;
   json(): Promise<unknown>;
@@ -31,7 +31,9 @@ export interface LocksResponse {
   readonly webSocket?: unknown;
 }
 
-/** The members of a binding that the adapter uses. A `DurableObjectNamespace` of Cloudflare's types fits. */
+/**
+ * The members of a Durable Object binding that the adapter uses. Cloudflare's `DurableObjectNamespace` satisfies it.
+ */
 export interface LocksNamespace {
   idFromName(name: string): object;
   get(
@@ -45,27 +47,28 @@ export interface LocksNamespace {
   };
 }
 
-/** Options of {@link durableObject}. */
+/** Options for {@link durableObject}. */
 export interface DurableObjectOptions {
   /**
-   * Where Cloudflare creates the object of a name at the name's first use: `"weur"`, `"enam"` and other hints. For a
-   * jurisdiction pass `env.LOCKS.jurisdiction("eu")` as the binding everywhere: in another jurisdiction the same name is
-   * another lock. Local runs have no jurisdictions: pass `env.LOCKS` there.
+   * Where Cloudflare should create a lock's object when the lock is first used, such as `"weur"` or `"enam"`.
    *
+   * To restrict locks to a jurisdiction, pass `env.LOCKS.jurisdiction("eu")` as the binding instead. Do so everywhere,
+   * because the same name in another jurisdiction is a different lock. Jurisdictions are not available in local
+   * development, so pass `env.LOCKS` there.
    * @default near the first caller
    */
   locationHint?: string | undefined;
 }
 
-/** How often a waiter sends a request without a message, in milliseconds: its socket may have ended unnoticed. */
+/** How often a subscribed waiter sends a request, in milliseconds, in case its WebSocket has dropped unnoticed. */
 const INTERVAL = 30_000;
 
 /**
- * Locks in Durable Objects, for Cloudflare Workers without Redis. Everything works as over Redis except `list()`, as no
- * object knows all names.
+ * Creates a transport that stores locks in Cloudflare Durable Objects. It supports everything that Redis does except
+ * `list()`, because each object only knows its own lock.
  *
- * @param binding The binding of the class {@link LocksObject}.
- * @throws {TypeError} if the binding is missing. The message says what to add to the Worker's configuration.
+ * @param binding The Worker's binding for the {@link LocksObject} class.
+ * @throws {TypeError} if the binding is missing. The message shows what to add to the Wrangler configuration.
  * @example
  * ```ts
  * import { createLocks } from "holdfast";
@@ -73,7 +76,8 @@ const INTERVAL = 30_000;
  *
  * export { LocksObject } from "holdfast/durable-object";
  *
- * const locks = createLocks(durableObject(env.LOCKS)); // with { waitUntil: ctx } in a handler
+ * // Inside a handler, also pass { waitUntil: ctx }.
+ * const locks = createLocks(durableObject(env.LOCKS));
  * ```
  */
 export function durableObject(binding: LocksNamespace, { locationHint }: DurableObjectOptions = {}): Transport {
@@ -84,7 +88,7 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
     const object = binding.get(binding.idFromName(key), locationHint ? { locationHint } : undefined);
     const response = await object.fetch(`http://holdfast/${path}`, init).catch(explain);
     if (response.status === 200 || response.status === 101) return response;
-    // An object refuses with 400. Any other status is the platform's, whose reason is plain text.
+    // The object rejects requests with 400. Any other status comes from the platform and has a plain-text body.
     if (response.status !== 400) explain(new Error((await response.text?.()) || `HTTP ${response.status}`));
     const { error, hint, kind = kindOfOlder(error) } = (await response.json()) as Refusal;
     throw Object.assign(refused(error, hint), { kind });
@@ -95,7 +99,7 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
     return (await send(keys[0] as string, operation, { method: "POST", body })).json();
   }
 
-  /** Whether an object has refused version 2. Newer objects serve version 1, too. */
+  /** Whether an object has rejected version 2. Falling back is safe, because newer objects also serve version 1. */
   let isOlderObject = false;
 
   async function callEitherVersion(operation: string, keys: string[], args: string[]): Promise<unknown> {
@@ -138,7 +142,9 @@ interface Refusal {
   kind?: string | undefined;
 }
 
-/** Objects up to 8a1e511 send no `kind`. They are released, so their wording cannot change. */
+/**
+ * Objects up to commit 8a1e511 send no `kind`. Matching on their message is safe, because released code cannot change.
+ */
 const kindOfOlder = (error: string) => (error.startsWith("the object does not know") ? "unknown-operation" : undefined);
 
 const refused = (error: string, hint?: string) => Object.assign(new Error(error), { definitive: true, hint });

@@ -1,5 +1,5 @@
 /**
- * Locks over ioredis.
+ * An adapter for ioredis.
  *
  * @module holdfast/ioredis
  */
@@ -10,69 +10,71 @@ import { closed, NO_MOCK, NO_PREFIX } from "./support/unusable.ts";
 
 /** The members of an ioredis client that the adapter uses. */
 export interface IoredisClient {
-  /** Sends a command, and resolves to Redis' reply. */
+  /** Sends a command and resolves to the response. */
   call(command: string, ...args: string[]): Promise<unknown>;
-  /** The client's own options. */
+  /** The options that the client was created with. */
   options?: {
-    /** Must be empty. */
+    /** Must be empty. Use the `prefix` option of `createLocks` instead. */
     keyPrefix?: string | undefined;
-    /** Whether the client sends the commands of one turn of the event loop together. */
+    /** Whether the client batches the commands issued in one event loop iteration. */
     enableAutoPipelining?: boolean | undefined;
   };
-  /** `end` once the client was closed: then it does not reconnect by itself. */
+  /** The connection status. `"end"` means that the client is closed and will not reconnect by itself. */
   status?: string;
-  /** Makes another client with the same settings, for messages. */
+  /** Creates another client with the same settings, which the adapter uses for pub/sub. */
   duplicate?(...options: never[]): unknown;
 }
 
-/** The members of an ioredis cluster that the adapter uses, beyond those of a client. */
+/** The members of an ioredis `Cluster` that the adapter uses, in addition to those of a client. */
 export interface IoredisCluster extends IoredisClient {
-  /** Returns one client for each master, for `list()`. */
+  /** Returns one client per primary. Used by `list()` and to pick a node for pub/sub. */
   nodes(role: "master"): IoredisClient[];
-  /** Begins a list of commands that are sent together. */
+  /** Starts a pipeline. */
   pipeline(): IoredisPipeline;
 }
 
-/** The members of a pipeline that the adapter uses. */
+/** The members of an ioredis pipeline that the adapter uses. */
 export interface IoredisPipeline {
-  /** Adds a command. */
+  /** Adds a command to the pipeline. */
   call(command: string, ...args: string[]): unknown;
-  /** Sends the commands, and resolves to an error or a reply for each. */
+  /** Sends the commands and resolves to an error or a response for each. */
   exec(): Promise<[error: Error | null, reply: unknown][] | null>;
 }
 
-/** Options of {@link ioredis}. */
+/** Options for {@link ioredis}. */
 export interface IoredisOptions {
   /**
-   * Whether messages wake waiting callers; with `false` they poll. Messages need one more connection for all callers, a
-   * duplicate of the client or of one node of the cluster. The adapter opens it at the first wait, and closes it about 30 s
-   * after the last one. This connection does not keep the process alive.
-   * @default true, where the client can `duplicate()`
+   * Whether to notify waiters through pub/sub. With `false`, they poll. Pub/sub uses one extra connection for all
+   * waiters, duplicated from the client or from one cluster node. It opens on the first wait, closes about 30 seconds
+   * after the last one, and does not keep the process alive.
+   * @default true if the client has `duplicate()`
    */
   wakeups?: boolean | undefined;
 }
 
 /**
- * Locks over a `Redis` or `Cluster` of ioredis 5 or 6. You configure the client, and you close it.
+ * Creates a transport from a `Redis` or `Cluster` client of ioredis 5 or 6. You are responsible for configuring and
+ * closing the client.
  *
- * @param client Connected or not: ioredis connects by itself.
- * @param options Whether messages wake waiting callers.
- * @throws {TypeError} if it is not an ioredis client, or has a `keyPrefix`, which on a cluster would put the keys of one
- *   lock on different nodes: use the `prefix` option of `createLocks`.
+ * @param client The client. It does not have to be connected yet, because ioredis connects automatically.
+ * @param options Whether to use pub/sub.
+ * @throws {TypeError} if `client` is not an ioredis client, or if it has a `keyPrefix`, which would spread a lock's
+ *   keys across cluster nodes. Use the `prefix` option of `createLocks` instead.
  * @example
  * ```ts
  * import { Redis } from "ioredis";
  * import { createLocks } from "holdfast";
  * import { ioredis } from "holdfast/ioredis";
  *
- * const locks = createLocks(ioredis(new Redis(process.env.REDIS_URL ?? "redis://127.0.0.1:6379")));
+ * const redis = new Redis(process.env.REDIS_URL ?? "redis://127.0.0.1:6379");
+ * const locks = createLocks(ioredis(redis));
  * ```
  */
 export function ioredis(client: IoredisClient | IoredisCluster, options?: IoredisOptions): Transport;
 /**
- * For `clients.map(ioredis)`.
+ * Creates a transport with the default options. This overload allows `clients.map(ioredis)`.
  *
- * @param index The position of the client in its array. Has no effect.
+ * @param index The array index that `map` passes. It is ignored.
  */
 export function ioredis(client: IoredisClient | IoredisCluster, index: number): Transport;
 export function ioredis(client: IoredisClient | IoredisCluster, options: IoredisOptions | number = {}): Transport {
@@ -86,12 +88,12 @@ export function ioredis(client: IoredisClient | IoredisCluster, options: Ioredis
   return transport;
 }
 
-/** A client's socket, while it has one. */
+/** Exposes the client's socket, if it currently has one. */
 interface Streaming {
   stream?: { cork(): void; uncork(): void };
 }
 
-/** ioredis looks up each command in lower case, which is quicker if it gets the name in lower case. */
+/** ioredis lowercases every command name to look it up, which is faster if the name is already lowercase. */
 const NAMES: Record<string, string> = { SET: "set", EVAL: "eval", EVALSHA: "evalsha" };
 
 function over(client: IoredisClient | IoredisCluster): Transport {
@@ -107,7 +109,10 @@ function over(client: IoredisClient | IoredisCluster): Transport {
   });
 }
 
-/** Sends the first command of a turn at once, and the others in one write: a write is the dearest part of a command. */
+/**
+ * Sends the first command of a tick immediately and batches the rest into one write, because the socket write is the
+ * most expensive part of a command.
+ */
 function gathering(client: Streaming): () => void {
   let sent = 0;
   let corked: Streaming["stream"];
@@ -117,7 +122,7 @@ function gathering(client: Streaming): () => void {
     corked = undefined;
   };
   return () => {
-    // Not `queueMicrotask`, which fake timers replace: the socket would stay corked.
+    // Avoid `queueMicrotask`, because fake timers replace it and the socket would stay corked.
     if (++sent === 1) void Promise.resolve().then(end);
     else if (sent === 2) {
       corked = client.stream;
@@ -126,7 +131,7 @@ function gathering(client: Streaming): () => void {
   };
 }
 
-/** Before 5.11 a cluster's automatic pipelines take a script's hash for a key, and send the script to the wrong node. */
+/** Before ioredis 5.11, auto-pipelining on a cluster mistakes a script's hash for a key and picks the wrong node. */
 async function callAlone(cluster: IoredisCluster, command: [string]): Promise<unknown> {
   const pipeline = cluster.pipeline();
   pipeline.call(...command);
@@ -136,7 +141,7 @@ async function callAlone(cluster: IoredisCluster, command: [string]): Promise<un
   return reply;
 }
 
-/** The members of a duplicate that the adapter uses. */
+/** The members of a duplicated client that the adapter uses. */
 interface Duplicate {
   connect(): Promise<unknown>;
   subscribe(channel: string): Promise<unknown>;
@@ -146,7 +151,7 @@ interface Duplicate {
   on(event: string, listener: (...args: never[]) => void): unknown;
 }
 
-/** Options for the connection for messages, where those of the user's client would break it. */
+/** Overrides for the subscriber connection, which some of the user's client options would break. */
 const OPTIONS = {
   lazyConnect: true,
   retryStrategy: null,
@@ -160,20 +165,20 @@ const OPTIONS = {
   readOnly: false,
   keyPrefix: "",
   himportFieldsets: undefined,
-  // ioredis 6 would wait for the replies to these CLIENT commands, and lose the error of a server that has too many clients.
+  // ioredis 6 would wait for responses to these CLIENT commands and miss a "max number of clients reached" error.
   disableClientInfo: true,
   maintNotifications: "disabled",
-  // Its connections keep the process alive.
+  // The failover detector's connections would keep the process alive.
   failoverDetector: false,
 };
 
 function subscriber(client: IoredisClient | IoredisCluster, { message, ended }: SubscriberEvents): Subscriber {
-  // A message reaches every node of a cluster: choose one at random.
+  // Messages reach every node of a cluster, so pick one at random.
   const nodes = "nodes" in client ? client.nodes("master") : [client];
   const node = nodes[Math.floor(Math.random() * nodes.length)] as { duplicate(options: object): Duplicate } | undefined;
   if (!node) throw new Error("the cluster client has not discovered any nodes yet");
   const connection = node.duplicate(OPTIONS);
-  // The socket exists a moment after `connect()`. Behind a proxy or Sentinel ioredis makes another one.
+  // The socket is created shortly after `connect()`, and ioredis creates another one behind a proxy or Sentinel.
   const unreference = () => connection.stream?.unref?.();
   connection.on("connect", unreference);
   connection.on("message", message);

@@ -1,5 +1,5 @@
 /**
- * Locks without Redis, within one process: for tests and demos.
+ * An in-memory adapter for tests and demos. Its locks only apply within one process.
  *
  * @module holdfast/memory
  */
@@ -7,39 +7,45 @@ import type { Transport } from "../src/api/transport.ts";
 import { MemoryData } from "./memory/data.ts";
 import { portOf } from "./twins/all.ts";
 
-/** Options of {@link memory}. */
+/** Options for {@link memory}. */
 export interface MemoryOptions {
-  /** The server's clock. Pass the clock of `createLocks`. @default the platform's */
+  /**
+   * The clock of the simulated server. Pass the same clock as to `createLocks`.
+   * @default the platform's clock
+   */
   clock?:
     | {
-        /** Milliseconds since 1970. */
+        /** Returns the milliseconds since the Unix epoch. */
         now(): number;
       }
     | undefined;
 }
 
-/** A key of {@link MemoryTransport.entries}. */
+/** A stored key, as returned by {@link MemoryTransport.entries}. */
 export interface MemoryEntry {
-  /** As in Redis: for a lock the prefix and its name. A key beside it has the last fence. */
+  /**
+   * The same key as in Redis. For a lock, it is the prefix followed by the name. A separate key stores the last fencing
+   * token.
+   */
   key: string;
-  /** As in Redis: for a lock its token. What Redis stores in a sorted set is JSON. */
+  /** The same value as in Redis. For a lock, it is the holder's token. Sorted sets are represented as JSON. */
   value: string;
-  /** Milliseconds until the key expires. */
+  /** The milliseconds until the key expires. */
   pttl: number;
 }
 
-/** A transport without Redis, whose keys a test can read. */
+/** An in-memory transport whose keys can be inspected in tests. */
 export interface MemoryTransport extends Transport {
-  /** All keys that have not expired. */
+  /** Returns all keys that have not expired. */
   entries(): MemoryEntry[];
 }
 
 /**
- * Locks without Redis, for tests and demos. Locks over one `memory()` exclude one another. Those over two `memory()`, or in
- * two processes, do not. It runs the same protocol as Redis, script by script: a test runs random commands on both, and
- * compares them.
+ * Creates an in-memory transport for tests and demos. Locks only exclude each other if they use the same `memory()`
+ * instance, so they do not work across processes. It runs JavaScript ports of the Redis scripts, which are tested
+ * against a real Redis with random commands.
  *
- * @param options The server's clock, for tests.
+ * @param options The clock to use, for tests that control time.
  * @example
  * ```ts
  * import { createLocks } from "holdfast";
@@ -59,9 +65,9 @@ export function memory({ clock }: MemoryOptions = {}): MemoryTransport {
       return "OK";
     },
     async eval(script, keys, args) {
-      const twin = portOf(script);
-      if (!twin) throw new Error("ERR memory() can only run holdfast's own scripts");
-      return twin(data, keys as [string, string], args);
+      const port = portOf(script);
+      if (!port) throw new Error("ERR memory() can only run holdfast's own scripts");
+      return port(data, keys as [string, string], args);
     },
     wakeups: { listen: async (channel, onMessage) => data.listen(channel, onMessage) },
     entries: () => data.keys().map((key) => ({ key, value: data.get(key) as string, pttl: data.pttl(key) })),

@@ -1,5 +1,5 @@
 /**
- * Locks over node-redis, the npm package `redis`.
+ * An adapter for node-redis (the `redis` package on npm).
  *
  * @module holdfast/node-redis
  */
@@ -19,36 +19,38 @@ import { closed, NO_MOCK, NO_PREFIX } from "./support/unusable.ts";
 
 export type { NodeRedisClient, NodeRedisCluster, NodeRedisSentinel };
 
-/** Requests texts, as the user may have set the client to return Buffers. */
+/** Requests string responses, because the user may have configured the client to return Buffers. */
 const TEXTS = { typeMapping: {} };
 
-/** Options of {@link nodeRedis}. */
+/** Options for {@link nodeRedis}. */
 export interface NodeRedisOptions {
   /**
-   * Whether messages wake waiting callers; with `false` they poll. Messages need one more connection for all callers, a
-   * duplicate of the client, of one client of the pool, or of one node of the cluster. The adapter opens it at the first
-   * wait, and closes it about 30 s after the last one. This connection does not keep the process alive.
+   * Whether to notify waiters through pub/sub. With `false`, they poll. Pub/sub uses one extra connection for all
+   * waiters, duplicated from the client, a pooled client or one cluster node. It opens on the first wait, closes about
+   * 30 seconds after the last one, and does not keep the process alive.
    * @default true
    */
   wakeups?: boolean | undefined;
 }
 
 /**
- * Locks over a client, pool, cluster or sentinel of node-redis (the npm package `redis`) 4, 5 or 6. You configure the
- * client, connect it before the first lock, and close it.
+ * Creates a transport from a client, pool, cluster or sentinel of node-redis 4, 5 or 6 (the `redis` package on npm).
+ * You are responsible for configuring the client, connecting it before the first lock, and closing it.
  *
- * @param client From `createClient`, `createClientPool`, `createCluster` or `createSentinel`.
- * @param options Whether messages wake waiting callers.
- * @throws {TypeError} if it is another client, or answers by callbacks (redis 3, `legacyMode`, `legacy()`). Also if it has a
- *   `keyPrefix`, which the client does not put before the keys of a lock: use the `prefix` option of `createLocks`. Also if
- *   it moves between independent servers, as a client of `createMultiDbClient` does.
+ * @param client The result of `createClient`, `createClientPool`, `createCluster` or `createSentinel`.
+ * @param options Whether to use pub/sub.
+ * @throws {TypeError} if `client` is not a node-redis client, uses callbacks (redis 3, `legacyMode` or `legacy()`), or
+ *   fails over between independent servers (`createMultiDbClient`). Also if it has a `keyPrefix`, which the client
+ *   would not apply to lock keys. Use the `prefix` option of `createLocks` instead.
  * @example
  * ```ts
  * import { createClient } from "redis";
  * import { createLocks } from "holdfast";
  * import { nodeRedis } from "holdfast/node-redis";
  *
- * const client = await createClient({ url: process.env.REDIS_URL }).on("error", console.error).connect();
+ * const client = await createClient({ url: process.env.REDIS_URL })
+ *   .on("error", console.error)
+ *   .connect();
  * const locks = createLocks(nodeRedis(client));
  * ```
  */
@@ -57,9 +59,9 @@ export function nodeRedis(
   options?: NodeRedisOptions,
 ): Transport;
 /**
- * For `clients.map(nodeRedis)`.
+ * Creates a transport with the default options. This overload allows `clients.map(nodeRedis)`.
  *
- * @param index The position of the client in its array. Has no effect.
+ * @param index The array index that `map` passes. It is ignored.
  */
 export function nodeRedis(client: NodeRedisClient | NodeRedisCluster | NodeRedisSentinel, index: number): Transport;
 export function nodeRedis(
@@ -80,20 +82,20 @@ export function nodeRedis(
   return transport;
 }
 
-/** Refuses a client over which every lock would fail. */
+/** Throws if locks cannot work with this client. */
 function assertUsable(client: object): void {
   const { sendCommand, isOpen, multi, options, then, _keyPrefix, _mgr } = Object(client);
   if (then) throw new TypeError("nodeRedis() expects a client but got a promise. Add await before connect().");
   if (typeof sendCommand !== "function" || "call" in client) {
     throw new TypeError(`nodeRedis() expects a client, pool, cluster or sentinel from the redis package. ${NO_MOCK}`);
   }
-  // Clients that return promises have `isOpen`.
+  // Only promise-based clients have `isOpen`.
   if (options?.legacyMode || (multi && isOpen === undefined)) {
     throw new TypeError(
       "nodeRedis(): this client uses callbacks. Use createClient() from redis 4 or later, without legacyMode or legacy().",
     );
   }
-  // `createMultiDbClient()` and similar clients have this member.
+  // `_mgr` identifies clients such as those from `createMultiDbClient()`.
   if (_mgr) {
     throw new TypeError(
       "nodeRedis(): this client fails over between independent servers, so two callers could hold the same lock. Use a client for a single server, or quorum() with one client per server.",
@@ -127,7 +129,7 @@ function overCluster(cluster: NodeRedisCluster): Transport {
   };
 }
 
-/** Refuses commands of a client that is not connected, as some versions reject them with unrelated errors. */
+/** Rejects commands while the client is closed, because some versions would fail with a misleading error. */
 function whileOpen(client: { isOpen?: boolean }, send: SendCommand): SendCommand {
   return (args, key) => (client.isOpen === false ? Promise.reject(closed()) : send(args, key));
 }

@@ -1,5 +1,5 @@
 /**
- * Messages that wake waiting callers, over Upstash's server-sent events.
+ * Pub/sub support for the Upstash adapter, using server-sent events.
  *
  * @module holdfast/upstash-subscribe
  */
@@ -20,16 +20,20 @@ interface Reader {
   cancel(): Promise<void>;
 }
 
-/** The first pause before a broken stream is opened again, in milliseconds. Each later one is twice as long, up to 30 s. */
+/**
+ * The initial delay before reopening a dropped stream, in milliseconds. It doubles after each failure, up to 30
+ * seconds.
+ */
 const PAUSE = 250;
 
 /**
- * For the option `subscribe` of `upstash`: messages wake waiting callers, over Upstash's `/subscribe`. Each wait opens a
- * stream of server-sent events, and closes it.
+ * Enables pub/sub over the Upstash REST API, so that waiters are notified instead of polling. Pass this function as the
+ * `subscribe` option of `upstash`. Each wait opens a stream of server-sent events from the `/subscribe` endpoint, and
+ * closes it when the wait ends.
  *
- * If a stream breaks during a wait, the adapter opens it again after 250 ms to 30 s. In a Worker the stream belongs to the
- * request that waits, and counts as one of its subrequests and connections. Your own `fetch` must return the `body` as a
- * stream.
+ * If a stream drops during a wait, it is reopened with exponential backoff, from 250 ms up to 30 seconds. In a
+ * Cloudflare Worker, the stream counts toward the subrequest and connection limits of the waiting request. A custom
+ * `fetch` must return the response `body` as a stream.
  *
  * @example
  * ```ts
@@ -37,14 +41,15 @@ const PAUSE = 250;
  * import { upstash } from "holdfast/upstash";
  * import { subscribe } from "holdfast/upstash-subscribe";
  *
- * const { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token } = env;
+ * const url = env.UPSTASH_REDIS_REST_URL;
+ * const token = env.UPSTASH_REDIS_REST_TOKEN;
  * const locks = createLocks(upstash({ url, token, subscribe }));
  * ```
  */
 export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOptions): Wakeups {
-  /** Resolves when the stream has ended. */
+  /** Resolves when the stream ends. */
   async function stream(channel: string, signal: AbortSignal, onData: (data: string) => void): Promise<void> {
-    // Leaves the colons as they are, as Upstash's own client does.
+    // Leave colons unescaped, as Upstash's own client does.
     const path = encodeURIComponent(channel).replaceAll("%3A", ":");
     const send = (own ?? fetch) as (url: string, init: object) => Promise<Streamed>;
     const response = await send(`${url.replace(/\/$/, "")}/subscribe/${path}`, {
@@ -117,7 +122,7 @@ export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOpt
 
     return new Promise((resolve, reject) => {
       async function follow(): Promise<void> {
-        // Only the first failure rejects. After later ones the caller polls until the stream is back.
+        // Only a failure of the first stream rejects. After a later one, the waiter polls until the stream reconnects.
         let listening = false;
         await once(() => {
           listening = true;

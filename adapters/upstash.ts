@@ -1,5 +1,5 @@
 /**
- * Locks over the Upstash REST API, for runtimes that have `fetch` but no sockets.
+ * An adapter for the Upstash REST API, for runtimes that have `fetch` but no TCP sockets.
  *
  * @module holdfast/upstash
  */
@@ -11,19 +11,24 @@ export type { Fetch, UpstashOptions };
 
 /** The members of an `@upstash/redis` client that the adapter uses. */
 export interface UpstashClient {
-  /** Sends `SET key value NX PX px`, `px` in milliseconds. */
+  /** Sends `SET key value NX PX px`, where `px` is in milliseconds. */
   set(key: string, value: string, options: { nx: true; px: number }): Promise<unknown>;
   /** Sends `EVAL script keys.length ...keys ...args`. */
   eval(script: string, keys: string[], args: string[]): Promise<unknown>;
 }
 
-/** Lets scripts on different keys run side by side. Without it Upstash locks the whole database for each script. */
+/**
+ * Allows scripts on different keys to run concurrently. Without it, Upstash locks the whole database for each script.
+ */
 const KEY_LOCKING = "#!lua flags=allow-key-locking";
 
-/** How Redis refuses that line: 7.0 and later know such lines but not the flag, and earlier versions read it as Lua. */
+/**
+ * Matches the error with which Redis rejects that line. Redis 7.0 and later support shebangs but not this flag, and
+ * earlier versions parse the line as Lua.
+ */
 const UNKNOWN_FLAG = /shebang|unexpected symbol near '#'/i;
 
-/** The variables of the address and the token, as Upstash's console names them, and as Vercel's integration does. */
+/** The environment variables for the URL and token, as named by the Upstash console and by the Vercel integration. */
 const VARIABLES = [
   ["UPSTASH_REDIS_REST_URL", "KV_REST_API_URL"],
   ["UPSTASH_REDIS_REST_TOKEN", "KV_REST_API_TOKEN"],
@@ -31,45 +36,54 @@ const VARIABLES = [
 
 const RAW = ["sendCommand", "customCommand", "send"];
 
-/** The type of {@link upstash}: a function that also has `fromEnv`. */
+/** The type of {@link upstash}: a function with an additional `fromEnv` method. */
 export interface Upstash {
-  /** @param options The address and the token, or an `@upstash/redis` client. */
+  /**
+   * Creates a transport for the Upstash REST API.
+   *
+   * @param options The REST URL and token, or an `@upstash/redis` client.
+   */
   (options: UpstashOptions | UpstashClient): Transport;
   /**
-   * Takes the address and the token from `UPSTASH_REDIS_REST_URL` and `UPSTASH_REDIS_REST_TOKEN`, as Upstash's console names
-   * them, or else from `KV_REST_API_URL` and `KV_REST_API_TOKEN`, as Vercel's integration does.
+   * Creates a transport from environment variables. It reads `UPSTASH_REDIS_REST_URL` and `UPSTASH_REDIS_REST_TOKEN`,
+   * as named by the Upstash console, and falls back to `KV_REST_API_URL` and `KV_REST_API_TOKEN`, as set by the Vercel
+   * integration.
    *
-   * @param env `process.env`, or a Worker's `env`. The library never reads an environment by itself.
-   * @throws {TypeError} if the address or the token is missing or malformed.
+   * @param env `process.env`, or a Worker's `env`. The library never reads the environment on its own.
+   * @throws {TypeError} if the URL or token is missing or malformed.
    * @example
    * ```ts
    * import { createLocks } from "holdfast";
    * import { upstash } from "holdfast/upstash";
    *
-   * const locks = createLocks(upstash.fromEnv(process.env)); // in a Worker: its env
+   * // In a Cloudflare Worker, pass its `env` instead.
+   * const locks = createLocks(upstash.fromEnv(process.env));
    * ```
    */
   fromEnv(env: object): Transport;
 }
 
 /**
- * Locks over the Upstash REST API, with one `fetch` for each command and no other package. Or over an `@upstash/redis`
- * client that you already have.
+ * Creates a transport for the Upstash REST API. Given a URL and token, it sends one `fetch` request per command and
+ * needs no other package. It also accepts an existing `@upstash/redis` client.
  *
- * @throws {TypeError} if the address or the token is malformed, or if it is another kind of client.
+ * @throws {TypeError} if the URL or token is malformed, or if the argument is a different kind of client.
  * @example
  * ```ts
  * import { createLocks } from "holdfast";
  * import { upstash } from "holdfast/upstash";
  *
- * const locks = createLocks(upstash({ url: env.UPSTASH_REDIS_REST_URL, token: env.UPSTASH_REDIS_REST_TOKEN }));
+ * const url = env.UPSTASH_REDIS_REST_URL;
+ * const token = env.UPSTASH_REDIS_REST_TOKEN;
+ * const locks = createLocks(upstash({ url, token }));
  * ```
  */
 export const upstash: Upstash = /* @__PURE__ */ Object.assign(
   (options: UpstashOptions | UpstashClient): Transport => {
     const client = options as Partial<UpstashClient>;
     if (typeof client?.eval === "function" && typeof client.set === "function") {
-      // A raw client has these methods with other arguments: node-redis ignores `nx`, and would grant to every caller.
+      // Other clients have these methods with different signatures. node-redis would ignore `nx` and grant the lock to
+      // every caller.
       if (RAW.some((method) => method in client))
         throw new TypeError("upstash() expects { url, token } or an @upstash/redis client.");
       return keyLocking(client as UpstashClient);
@@ -107,7 +121,7 @@ function overRest(options: UpstashOptions): Transport {
       try {
         return await send(["DELEX", key, "IFEQ", value]);
       } catch (error) {
-        // Older servers lack the command. The caller then releases by a script.
+        // Older servers lack this command, in which case the caller falls back to the release script.
         if (/unknown command|not available/i.test((error as Error).message)) deletes = false;
         throw error;
       }
@@ -115,7 +129,7 @@ function overRest(options: UpstashOptions): Transport {
   };
 }
 
-/** Sends scripts with the flag until a server refuses it, as only Upstash knows it. */
+/** Adds the key-locking flag to scripts until a server rejects it, because only Upstash supports it. */
 function keyLocking(client: UpstashClient): Transport {
   let flagged = true;
   return {
