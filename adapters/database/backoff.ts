@@ -1,4 +1,4 @@
-/** How often a statement, step or transaction is tried while it conflicts with others. */
+/** The maximum number of attempts for a statement, step or transaction that keeps conflicting with others. */
 export const MAX_TRIES = 30;
 
 /** Exponential backoff with full jitter. */

@@ -1,4 +1,4 @@
-// What pg leaves to whoever takes a connection from its pool, and what query builders do not do.
+// The connection handling that pg leaves to users of its pool, and that query builders omit.
 
 export type Send = (...args: unknown[]) => Promise<{ command?: string }>;
 
@@ -27,12 +27,12 @@ export function surviveErrors(emitter: unknown): void {
   Object(emitter).off?.("error", ignore).on("error", ignore);
 }
 
-/** The error of a statement that would run unguarded. */
+/** The error for a statement that would run unguarded. */
 export const ended = (): Error => Object.assign(new Error(ENDED), { code: "HF002" });
 
 /**
- * Lends a connection for one transaction: it refuses statements after the commit or the rollback. When one branch of a
- * Promise.all fails, the others go on, and their statements would run unguarded.
+ * Wraps a connection for one transaction, and rejects statements after the commit or rollback. When one branch of a
+ * Promise.all fails, the others continue, and their statements would run unguarded.
  */
 export function lend<Connection extends object>(connection: Connection, method: keyof Connection): Loan<Connection> {
   let state: "open" | "ending" | "ended" = "open";
@@ -52,16 +52,17 @@ export function lend<Connection extends object>(connection: Connection, method: 
     // A callback that releases the connection out of habit would give an open transaction to the pool's next user.
     if (key === "release") return () => {};
     const member = key === method ? send : Reflect.get(connection, key);
-    // A proxy lacks the private fields.
+    // Methods are bound to the connection because the proxy lacks its private fields.
     return typeof member === "function" ? member.bind(connection) : member;
   }
   return { lent: new Proxy<Connection>(connection, { get }), hasEnded: () => state === "ended" };
 }
 
-/** Lends a connection of the pool, and closes it afterwards if its transaction may still be open. */
+/** Checks out a connection from the pool, and closes it afterwards if its transaction may still be open. */
 export async function borrow(pool: PgPool, work: (lent: PgConnection) => Promise<unknown>): Promise<unknown> {
   const connection = await new Promise<PgConnection>((resolve, reject) =>
-    // If a cut comes right behind the login, pg emits the error before a promise of the pool would resolve.
+    // Uses a callback because, if the connection drops right after authentication, pg emits the error before the pool's
+    // promise would resolve.
     pool.connect((error, connection) => {
       surviveErrors(connection);
       return error ? reject(error) : resolve(connection);

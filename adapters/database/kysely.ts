@@ -9,12 +9,12 @@ interface KyselyConnection {
   executeQuery: Send;
 }
 
-/** Passes the server's messages and the socket's events on to a client of pg. */
+/** Forwards server messages and socket events to a pg client. */
 interface Wire {
   emit(event: string, ...args: unknown[]): boolean;
 }
 
-/** A text as Kysely takes it. */
+/** Wraps raw SQL as a compiled Kysely query. */
 export const compiled = (sql: string): object => ({
   sql,
   parameters: [],
@@ -33,8 +33,9 @@ export async function protect(kysely: BoundKysely): Promise<void> {
 const probed = new WeakSet<KyselyConnection>();
 
 /**
- * Kysely keeps pg's client in a private field, and does not listen for its errors. So this sends a probe as a statement.
- * pg takes the probe for a cursor that failed to start, and passes the client's wire to it. Other drivers run its text.
+ * Kysely keeps the pg client in a private field and does not listen for its errors, so this sends a probe as a
+ * statement. pg treats the probe as a cursor that failed to start, and passes it the client's wire. Other drivers just
+ * run its SQL.
  */
 async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> {
   if (probed.has(connection)) return;
@@ -58,7 +59,10 @@ async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> 
   await connection.executeQuery(compiled(probe)).catch(() => {});
 }
 
-/** A client without a listener throws the error of a cut, within these events of its wire. The next statement reports it. */
+/**
+ * When the connection drops, a client without an error listener throws from these events. The next statement reports
+ * the error.
+ */
 function surviveDisconnect(wire: Wire): void {
   const emit = wire.emit.bind(wire);
   wire.emit = (event, ...args) => {

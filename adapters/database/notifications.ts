@@ -1,7 +1,7 @@
 import type { Wakeups } from "../../src/api/transport.ts";
 import { type Subscriber, type SubscriberEvents, subscriptionsOf, within } from "../support/subscriptions.ts";
 
-/** A pool of pg, which knows how to open one more connection. */
+/** A pg pool, which has what is needed to open a dedicated connection. */
 export interface Notifying {
   options: unknown;
   Client: new (
@@ -15,7 +15,7 @@ export interface Notifying {
   };
 }
 
-/** postgres.js, which has a connection for messages itself, and calls `onListen` whenever it has opened that. */
+/** postgres.js, which manages its own LISTEN connection and calls `onListen` each time it has connected. */
 export interface Listening {
   listen(channel: string, onMessage: (text: string) => void, onListen: () => void): Promise<{ unlisten(): unknown }>;
 }
@@ -24,7 +24,7 @@ type Send = (text: string, values: string[]) => Promise<unknown>;
 
 const ECHO = "holdfast:echo";
 
-/** How long an echo may take, and for how long callers poll if none came, in milliseconds. */
+/** The timeout for the echo, and how long waiters poll if it does not arrive, in milliseconds. */
 const ECHO_LIMIT = 1500;
 const DEAF_FOR = 600_000;
 
@@ -37,7 +37,7 @@ export function overPg(pool: Notifying, send: Send): Wakeups {
     connection.on("error", ended);
     connection.on("end", () => ended(new Error("the connection was closed")));
     let last = connection.connect().then(() => connection.unref?.()) as Promise<unknown>;
-    // pg wants one statement at a time on a connection.
+    // pg expects one statement at a time on a connection.
     const run = (verb: string) => (channel: string) => {
       last = last.then(() => connection.query(`${verb} "${channel.replaceAll('"', '""')}"`));
       return last;
@@ -63,7 +63,7 @@ export function overPostgresJs(sql: Listening, send: Send): Wakeups {
       opened: Promise.resolve(),
       subscribe(channel) {
         let opened = 0;
-        // While a connection was cut, messages were lost.
+        // After a reconnect, an empty message signals that notifications may have been lost.
         const listening = sql.listen(
           channel,
           (text) => message(channel, text),
@@ -78,7 +78,10 @@ export function overPostgresJs(sql: Listening, send: Send): Wakeups {
   });
 }
 
-/** Behind a pooler that shares connections LISTEN succeeds and hears nothing. So each connection has to hear an echo first. */
+/**
+ * Behind a pooler that shares connections, LISTEN succeeds but receives nothing. So each connection must receive an
+ * echo first.
+ */
 function withEcho(client: object, send: Send, connect: (events: SubscriberEvents) => Subscriber): Wakeups {
   let deafUntil = 0;
   const deaf = () => new Error("LISTEN receives no notifications on this connection");
@@ -95,7 +98,7 @@ function withEcho(client: object, send: Send, connect: (events: SubscriberEvents
     async function test(): Promise<void> {
       await subscriber.opened;
       await subscriber.subscribe(ECHO);
-      // Over another connection: a pooler may well bring back what this one sends.
+      // Sent over another connection, because even behind a pooler this one may receive its own notifications.
       await send(`NOTIFY "${ECHO}", 'echo'`, []);
       await within(heard, ECHO_LIMIT).catch(() => {
         deafUntil = Date.now() + DEAF_FOR;

@@ -1,5 +1,5 @@
-// postgres.js 3 sends a transaction's statements also after its end. After a cut they run unguarded on the next
-// connection, or end the process if there is none yet. Version 4 refuses them itself.
+// postgres.js 3 keeps sending a transaction's statements after it has ended. If the connection dropped, they run
+// unguarded on the next connection, or crash the process if there is none yet. Version 4 rejects them itself.
 import { LockOptionsError } from "../../src/api/errors.ts";
 import { ended } from "./connections.ts";
 
@@ -10,15 +10,15 @@ interface Statement extends PromiseLike<unknown> {
   reject(error: Error): void;
 }
 
-/** Outlives its sockets, and serves one transaction after the other. */
+/** Outlives its sockets, and serves one transaction at a time. */
 interface Connection {
   execute(statement: Statement): unknown;
-  /** Is set anew for each transaction, and cleared at its end or its cut. */
+  /** Set to a new value for each transaction, and cleared when it ends or the connection drops. */
   reserved: unknown;
   [CHECKS]?: Checks;
 }
 
-/** For the handlers of guarded transactions: a function that returns the error of a statement that must not be sent. */
+/** Maps each handler of a guarded transaction to a check, which returns an error if the statement must not be sent. */
 type Checks = WeakMap<object, (statement: Statement) => Error | undefined>;
 
 /** A transaction, or a savepoint in it. */
@@ -33,7 +33,10 @@ const CHECKS: unique symbol = /* @__PURE__ */ Symbol("holdfast");
 const END = /^(commit|rollback|prepare transaction ')$/;
 const UNKNOWN = "transaction() cannot guard this version of postgres.js. Update to version 4, or use pg.";
 
-/** Makes a transaction of postgres.js 3 refuse statements after its end, or after a cut. Leaves all others as they are. */
+/**
+ * Makes a postgres.js 3 transaction reject statements once it has ended or its connection has dropped. Ignores other
+ * clients.
+ */
 export async function confine(tx: unknown): Promise<void> {
   // Version 4 added `begin` to a transaction.
   if (!Object(tx).savepoint || Object(tx).begin) return;
@@ -49,7 +52,8 @@ export async function confine(tx: unknown): Promise<void> {
     if (refused) return refused;
     if (END.test(`${strings[0]}`)) end = ended();
     statement.reject = (error) => {
-      // The socket has failed, but not closed yet. After a rollback sent now, the connection would wait for ever for a reply.
+      // The socket has failed but not closed yet. If a rollback were sent now, the connection would wait forever for a
+      // reply.
       if (Object(error).syscall) end = error;
       reject(error);
     };
@@ -58,7 +62,7 @@ export async function confine(tx: unknown): Promise<void> {
 
   function register(sql: Sql): Sql {
     const { file, savepoint } = sql;
-    // Only reads the handler: postgres.js sends no statement that nobody awaits.
+    // This only reads the handler, because postgres.js does not send a statement until it is awaited.
     checks.set(sql.unsafe("").handler, check);
     sql.file = (...args) => {
       const statement = file(...args);
@@ -97,7 +101,7 @@ function checksOf(connection: Connection): Checks {
     const refused = checks.get(statement.handler)?.(statement);
     if (!refused) return execute(statement);
     statement.reject(refused);
-    // Otherwise postgres.js takes the connection for busy.
+    // Otherwise postgres.js considers the connection busy.
     return true;
   };
   return checks;

@@ -32,7 +32,7 @@ export function sqlite(name = "holdfast_locks"): Dialect {
     schema: `${create.join(";\n")};\n`,
     create,
     read: `SELECT ${row} FROM (SELECT 1) LEFT JOIN ${table} ON key = ?`,
-    // A SELECT of SQLite cannot contain a write, so the clients that have replicas route their own reads.
+    // A SQLite SELECT cannot contain a write, so clients that have replicas route their own reads.
     onPrimary: (select) => select,
     reserve: (reservation) => {
       const [sign, orOrdinary] = reservation === "preempting" ? ["-", "OR revision > 0"] : ["", ""];
@@ -45,7 +45,8 @@ WHERE key = ? AND (abs(${NOW} - abs(revision)) >= ${RESERVATION_TTL} ${orOrdinar
     },
     list: `SELECT key FROM ${table} WHERE instr(key, ?) = 1 AND expires >= ${NOW}`,
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table} WHERE lives < ${NOW} LIMIT 100)`,
-    // A statement of SQLite can fail only by a constraint. As a write it also keeps all other writers out until the commit.
+    // A SQLite statement can only be made to fail through a constraint. Being a write, it also blocks other writers
+    // until the commit.
     guard: ({
       keys,
       fence,

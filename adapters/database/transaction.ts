@@ -9,9 +9,9 @@ import { STILL_GUARDED } from "./postgres-guard.ts";
 import { confine } from "./postgres-js.ts";
 import { type Client, methodCheck } from "./query.ts";
 
-/** Options of `transaction`. */
+/** Options for `transaction`. */
 export interface TransactionOptions {
-  /** The isolation level. The guard holds at each. @default that of the connection */
+  /** The isolation level. The guard works at every level. @default the connection's isolation level */
   isolation?: "read committed" | "repeatable read" | "serializable" | undefined;
 }
 
@@ -36,10 +36,10 @@ interface Guarding extends Guarded {
   dialect: Client["dialect"];
 }
 
-/** Sends a text over the connection of a transaction. */
+/** Runs SQL on the transaction's connection. */
 type Run = (text: string) => PromiseLike<unknown>;
 
-/** Runs in a transaction. `hasEnded`: whether the callback has ended it by a method of its client. */
+/** Runs inside a transaction. `hasEnded` reports whether the callback has ended it through a method of its client. */
 type Work = (tx: unknown, run: Run, hasEnded?: () => boolean) => Promise<unknown>;
 
 type Method = (statement: unknown) => PromiseLike<unknown>;
@@ -50,7 +50,7 @@ type Tx = Record<"$executeRawUnsafe" | "unsafe" | "executeQuery" | "raw" | "exec
 };
 type Open = (work?: (tx: Tx) => unknown) => Promise<unknown> & { execute: Open };
 
-/** The members of all clients. Each has a few of them. */
+/** The members of all supported clients. Each client has only some of them. */
 interface Members extends PgPool, Record<"$transaction" | "begin" | "transaction", Open> {
   connection(): { execute(work: (bound: Members & BoundKysely) => unknown): Promise<unknown> };
   isTransaction?: boolean;
@@ -62,7 +62,7 @@ const ROLLED_BACK =
 const UNGUARDED =
   "A COMMIT or ROLLBACK in the callback's SQL ended the guarded transaction, and what followed it ran unguarded. Remove it, or run that SQL under the lock without transaction().";
 
-/** How this client opens a transaction. */
+/** Returns a function that opens a transaction with this client. */
 function openerOf(given: object): (work: Work) => Promise<unknown> {
   const db = given as Members;
   const has = methodCheck(given);
@@ -138,7 +138,7 @@ async function inPg(tx: PgConnection, work: Work): Promise<unknown> {
   }
 }
 
-/** No client notices a COMMIT within a script. After a failed statement most take the rollback for a commit. */
+/** No client notices a COMMIT inside a script, and after a failed statement most mistake the rollback for a commit. */
 async function assertGuarded(run: Run): Promise<void> {
   try {
     await run(STILL_GUARDED);
@@ -146,7 +146,7 @@ async function assertGuarded(run: Run): Promise<void> {
     const code = codeOf(cause);
     if (code === "25P02") throw new Error(ROLLED_BACK, { cause });
     if (code === "42704" || code === "22P02") throw new Error(UNGUARDED);
-    // The loan saw the callback's own commit, such as that of Drizzle's migrator, and has refused all statements since.
+    // `lend` saw the callback's own commit, such as that of Drizzle's migrator, and has rejected all statements since.
     if (code !== "HF002") throw cause;
   }
 }

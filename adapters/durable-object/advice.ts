@@ -1,4 +1,7 @@
-/** Both formats, as a Worker cannot know which one its project has. wrangler refuses exports beside migrations. */
+/**
+ * Shows both formats, because a Worker cannot tell which one its project uses. wrangler rejects exports alongside
+ * migrations.
+ */
 const CONFIGURATION = `Add to your wrangler configuration, in wrangler.jsonc
 
 "durable_objects": { "bindings": [{ "name": "LOCKS", "class_name": "LocksObject" }] },
@@ -16,7 +19,7 @@ type = "durable-object"
 storage = "sqlite"
 # If it has [[migrations]], add one instead of [exports], with tag = "locks" and new_sqlite_classes = ["LocksObject"]`;
 
-/** What a Worker without the class has to add. */
+/** The setup instructions for a Worker that lacks the class. */
 export const SETUP: string = `${CONFIGURATION}
 
 and to the Worker's main module
@@ -24,25 +27,25 @@ and to the Worker's main module
 export { LocksObject } from "holdfast/durable-object";
 `;
 
-/** What a Worker has to add whose class was declared with the older kind of storage, which it keeps for ever. */
+/** The instructions for a Worker whose class was declared with the legacy storage backend, which cannot be changed. */
 const STORAGE = `The class needs SQLite storage, and a deployed class cannot change its storage. Export LocksObject under a second name and use that name below. ${CONFIGURATION}
 `;
 
-/** The shortest pause after an object was overloaded, in milliseconds: quick retries would keep it so. */
+/** The minimum retry delay for an overloaded object, in milliseconds. Faster retries would keep it overloaded. */
 const OVERLOADED = 1000;
 
-/** What to do about an error of the platform. */
+/** How to handle a platform error. */
 interface Advice {
   hint: string;
-  /** Whether the request did not reach the object. */
+  /** Whether the request is known not to have reached the object. */
   definitive?: boolean;
-  /** The shortest pause before a retry, in milliseconds; `Infinity` ends a wait. */
+  /** The minimum retry delay, in milliseconds. `Infinity` ends the wait. */
   retryAfter?: number;
 }
 
 const usedUp = (hint: string): Advice => ({ hint, definitive: true, retryAfter: Infinity });
 
-/** The first match counts. */
+/** The first match wins. */
 const ADVICE: readonly (readonly [RegExp, Advice])[] = [
   [/free tier/i, { hint: "Wait until midnight UTC or upgrade to the paid plan", definitive: true }],
   [
@@ -70,7 +73,7 @@ export function adviceOn(message: string): Advice {
   return ADVICE.find(([pattern]) => pattern.test(message))?.[1] ?? { hint: "Try again later" };
 }
 
-/** Rethrows the platform's error with advice: a request did not reach the object, or the reply got lost. */
+/** Rethrows a platform error with advice. Either the request did not reach the object or the response was lost. */
 export function explain({
   message,
   retryable,

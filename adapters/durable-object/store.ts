@@ -1,21 +1,31 @@
 import { nextTime, type Store } from "../twins/store.ts";
 import type { ObjectState, Socket } from "./platform.ts";
 
-/** What is stored under a key. Later versions read it: test/protocol/compat has one of each. */
+/**
+ * The stored format of a key. Later versions must be able to read it, so test/protocol/compat has an example of each
+ * kind.
+ */
 type Entry = [value: string, expires: number];
 
-/** How long an object outlives its last key, in milliseconds: fences then rest on the clock of another machine. */
+/**
+ * How long an object outlives its last key, in milliseconds. After that, fencing tokens depend only on the clock, which
+ * may be that of another machine.
+ */
 const GRACE = 300_000;
 
 const OPEN = 1;
 
-/** A store in a Durable Object. A key that has expired stays until it is written again, or the object is emptied. */
+/**
+ * A store backed by a Durable Object. An expired key stays in storage until it is overwritten or the object is cleared.
+ */
 export class ObjectStore implements Store {
   readonly #state: ObjectState;
-  /** What was published in the transaction under way: a transaction that fails sends nothing. */
+  /**
+   * The messages published in the current transaction. They are buffered because a failed transaction must send none.
+   */
   #messages: [socket: Socket, message: string][] = [];
   #last = 0;
-  /** When the next alarm rings. */
+  /** When the next alarm fires. */
   #alarm = 0;
 
   constructor(state: ObjectState) {
@@ -25,7 +35,7 @@ export class ObjectStore implements Store {
     });
   }
 
-  /** Runs a step that is stored as a whole, or not at all. Its messages are sent once it is done. */
+  /** Runs a step atomically, and sends its messages after it has committed. */
   transaction<Result>(run: () => Result): Result {
     this.#messages = [];
     const alarm = this.#alarm;
@@ -35,7 +45,7 @@ export class ObjectStore implements Store {
         try {
           socket.send(message);
         } catch {
-          // The socket was closed a moment ago. Its waiter subscribes anew, and sends a request.
+          // The socket has just closed. Its waiter will resubscribe and send a request.
         }
       }
       return result;
@@ -97,25 +107,25 @@ export class ObjectStore implements Store {
     return sockets.length;
   }
 
-  /** Whether a message that begins with this text is about to be sent. */
+  /** Whether a message that starts with this token ID is about to be sent. */
   isNotified(id: string): boolean {
     return this.#messages.some(([, message]) => message.startsWith(id));
   }
 
-  /** Sets the alarm, unless one is set that rings by `latest`: each change is billed. */
+  /** Sets the alarm unless it already fires by `latest`, because every change is billed. */
   setAlarmBy(at: number, latest: number = at + 1000): void {
     if (this.#alarm > Date.now() && this.#alarm <= latest) return;
     this.#alarm = at;
     void this.#state.storage.setAlarm(at);
   }
 
-  /** Deletes everything if the last key expired `GRACE` ago. Otherwise sets the alarm to that time. */
+  /** Deletes everything if the last key expired at least `GRACE` ago. Otherwise sets the alarm for that time. */
   async empty(): Promise<void> {
     const ends = [...this.#state.storage.kv.list()].map(([, entry]) => (entry as Entry)[1]);
     const at = Math.max(0, ...ends) + GRACE;
     if (at > Date.now()) return this.setAlarmBy(at);
     this.#alarm = 0;
-    // With a compatibility date before 2026-02-24 `deleteAll` leaves the data of the alarm.
+    // With a compatibility date before 2026-02-24, `deleteAll` does not delete the alarm.
     await this.#state.storage.deleteAlarm();
     await this.#state.storage.deleteAll();
   }

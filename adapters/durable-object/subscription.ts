@@ -1,11 +1,11 @@
 import type { Socket } from "./platform.ts";
 
-/** Milliseconds before a socket that was cut is opened again: up to this, up to twice this, and so on up to 30 s. */
+/** The maximum delay before the first reconnect, in milliseconds. It doubles with each attempt, up to 30 s. */
 const PAUSE = 250;
 
 /**
- * Hands on what comes over a socket, until the function that it resolves to is called. A deployment cuts all sockets: then it
- * opens another, and says by an empty message that some may have been lost.
+ * Forwards a socket's messages, and resolves to a function that unsubscribes. A deployment drops all sockets, so this
+ * reconnects and then emits an empty message to signal that messages may have been lost.
  */
 export async function subscription(
   onMessage: (message: string) => void,
@@ -37,7 +37,7 @@ export async function subscription(
         () => true,
         () => false,
       );
-      // Without a socket the waiter asks as often as this tries.
+      // Notify after a failed attempt too, so that a waiter without a socket polls at the reconnect rate.
       if (!ended) onMessage("");
       if (connected) return;
     }

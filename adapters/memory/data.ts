@@ -2,11 +2,11 @@ import { nextTime, type Store } from "../twins/store.ts";
 
 interface Entry {
   value: string;
-  /** Epoch milliseconds; the key is gone once the clock is past it, as in Redis. */
+  /** In epoch milliseconds. As in Redis, the key expires once the clock is past this time. */
   expires: number;
 }
 
-/** A store in the memory of this process. Expired keys are dropped as they are met. */
+/** An in-memory store. Expired keys are deleted lazily. */
 export class MemoryData implements Store {
   readonly #now: () => number;
   readonly #entries = new Map<string, Entry>();
@@ -59,7 +59,7 @@ export class MemoryData implements Store {
     return [...this.#entries.keys()].filter((key) => this.#live(key));
   }
 
-  /** Delivers the message in a microtask, to each listener that is still there. Returns the number of listeners. */
+  /** Delivers the message in a microtask to each listener that is still subscribed. Returns the number of listeners. */
   publish(channel: string, message: string): number {
     const listeners = [...(this.#listeners.get(channel) ?? [])];
     for (const listener of listeners) {
@@ -68,7 +68,7 @@ export class MemoryData implements Store {
     return listeners.length;
   }
 
-  /** Returns a function that ends the subscription. */
+  /** Returns a function that unsubscribes. */
   listen(channel: string, onMessage: (message: string) => void): () => void {
     const listener = (message: string) => onMessage(message);
     const listeners = this.#listeners.get(channel) ?? new Set();

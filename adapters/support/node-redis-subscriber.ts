@@ -2,43 +2,43 @@ import type { Subscriber, SubscriberEvents } from "./subscriptions.ts";
 
 /** The members of a node-redis client or pool that the adapter uses. */
 export interface NodeRedisClient {
-  /** False before `connect()`, and after the end. */
+  /** False before `connect()` and after the client has been closed. */
   isOpen?: boolean;
-  /** Sends a command, given as texts, and resolves to Redis' reply; `options` are those of this command. */
+  /** Sends a command as an array of strings and resolves to the reply. `options` apply to this command only. */
   sendCommand(args: string[], options?: object): Promise<unknown>;
-  /** Of a client: another one with the same settings, for messages. */
+  /** Clients only: creates another client with the same settings, which the adapter uses for pub/sub. */
   duplicate?(...options: never[]): unknown;
-  /** Of a pool: lends one of its clients. */
+  /** Pools only: runs a task with one of the pool's clients. */
   execute?(...task: never[]): unknown;
 }
 
 /** The members of a node-redis cluster that the adapter uses. */
 export interface NodeRedisCluster {
-  /** False before `connect()`, and after the end. */
+  /** False before `connect()` and after the cluster has been closed. */
   isOpen?: boolean;
-  /** Sends a command to the server that has this key, or to any if there is none. */
+  /** Sends a command to the node that owns `firstKey`, or to any node if there is no key. */
   sendCommand(firstKey: string | undefined, isReadonly: boolean, args: string[], options?: object): Promise<unknown>;
-  /** The masters, as `list()` needs them. */
+  /** The primary nodes, which `list()` scans. */
   masters: {
-    /** Any text. */
+    /** The node's ID, which can be any string. */
     id: string;
   }[];
-  /** The client of a master, or a promise of it. */
+  /** Returns the client for a primary node, or a promise of it. */
   // biome-ignore lint/suspicious/noExplicitAny: the versions disagree on the types of a node, and of its client
   nodeClient(node: any): any;
 }
 
-/** The members of a node-redis client of Redis Sentinel that the adapter uses. */
+/** The members of a node-redis Sentinel client that the adapter uses. */
 export interface NodeRedisSentinel {
-  /** False before `connect()`, and after the end. */
+  /** False before `connect()` and after the client has been closed. */
   isOpen: boolean;
-  /** Sends a command to the master, or to a replica if it only reads. */
+  /** Sends a command to the primary, or to a replica if it is read-only. */
   sendCommand(isReadonly: boolean, args: string[], options?: object): Promise<unknown>;
-  /** Only clients of Sentinel have it. The adapter does not call it. */
+  /** Identifies a Sentinel client. The adapter does not call it. */
   getMasterNode(): unknown;
-  /** Messages, by a connection that the client makes for them and that follows the master. */
+  /** Subscribes over the client's own pub/sub connection, which follows the primary after a failover. */
   subscribe(channel: string, listener: (message: unknown, channel: unknown) => void): Promise<unknown>;
-  /** Ends that for this listener. */
+  /** Unsubscribes this listener. */
   unsubscribe(channel: string, listener: (message: unknown, channel: unknown) => void): Promise<unknown>;
 }
 
@@ -64,7 +64,7 @@ export function duplicator(
 ): (() => Duplicate | Promise<Duplicate>) | undefined {
   if ("masters" in client) {
     return async () => {
-      // A message reaches every node of a cluster: choose one at random.
+      // A published message reaches every node of a cluster, so any node will do.
       const { masters } = client;
       const node = masters[Math.floor(Math.random() * masters.length)];
       if (!node) throw new Error("the cluster client has not discovered any nodes yet");
@@ -76,7 +76,7 @@ export function duplicator(
   return pool.execute && (async () => (await pool.execute?.(duplicate)) as Duplicate);
 }
 
-/** Overrides options of the user's client that would break a connection for messages. */
+/** Overrides the options of the user's client that would break a pub/sub connection. */
 function duplicate(client: Original): Duplicate {
   return client.duplicate({
     socket: { ...client.options?.socket, reconnectStrategy: false, socketTimeout: undefined },
@@ -85,7 +85,7 @@ function duplicate(client: Original): Duplicate {
     clientSideCache: undefined,
     emitInvalidate: false,
     isolationPoolOptions: undefined,
-    // Pings need a timer, and these notifications a second connection: both would keep the process alive.
+    // Pings need a timer and maintenance notifications need a second connection. Both would keep the process alive.
     pingInterval: undefined,
     maintNotifications: "disabled",
   });
@@ -111,13 +111,13 @@ export function subscriber(
 
   async function close(): Promise<void> {
     closed = true;
-    // Both throw if the connection is closed already.
+    // Both throw if the connection is already closed.
     try {
       await (connection?.destroy ? connection.destroy() : connection?.disconnect());
     } catch {}
   }
 
-  // node-redis loses a listener that subscribes to a channel again before the server has confirmed the UNSUBSCRIBE.
+  // node-redis loses a listener that resubscribes to a channel before the server has confirmed the UNSUBSCRIBE.
   function sendAfterPrevious(send: () => Promise<unknown> | undefined): Promise<unknown> {
     const sent = before.then(send);
     before = sent.catch(() => {});
@@ -133,14 +133,14 @@ export function subscriber(
   };
 }
 
-/** Subscribes over the connection that a client of Sentinel keeps for messages. It follows the master by itself. */
+/** Subscribes over the Sentinel client's own pub/sub connection, which follows the primary automatically. */
 export function sentinelSubscriber(sentinel: NodeRedisSentinel, { message }: SubscriberEvents): Subscriber {
   const channels = new Set<string>();
   const heard = (text: unknown, channel: unknown) => message(channel as string, text as string);
 
   async function unsubscribe(channel: string): Promise<void> {
     channels.delete(channel);
-    // A closed client would connect again for this.
+    // A closed client would reconnect to send this.
     if (sentinel.isOpen) await sentinel.unsubscribe(channel, heard);
   }
 

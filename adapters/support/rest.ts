@@ -1,7 +1,7 @@
 import type { Wakeups } from "../../src/api/transport.ts";
 import { noStore } from "./no-store.ts";
 
-/** The part of `fetch` that the adapter uses. The platform's `fetch` fits. */
+/** The subset of `fetch` that the adapter uses. The global `fetch` satisfies this type. */
 export type Fetch = (
   url: string,
   init: {
@@ -15,26 +15,34 @@ export type Fetch = (
 ) => Promise<{
   /** The HTTP status code. */
   status: number;
-  /** The whole body. */
+  /** Resolves to the response body. */
   text(): Promise<string>;
 }>;
 
-/** How to reach an Upstash database by REST: options of {@link upstash}. */
+/** Options for {@link upstash}: how to connect to an Upstash database over REST. */
 export interface UpstashOptions {
-  /** `UPSTASH_REDIS_REST_URL`: an https address; http only for a loopback address, or with `allowHttp`. */
+  /**
+   * The value of `UPSTASH_REDIS_REST_URL`. It must use HTTPS, unless it is a loopback address or `allowHttp` is set.
+   */
   url: string;
-  /** `UPSTASH_REDIS_REST_TOKEN`. The read-only token is not enough. */
+  /** The value of `UPSTASH_REDIS_REST_TOKEN`. The read-only token does not work. */
   token: string;
-  /** Used instead of the platform's. @default the platform's `fetch`, looked up at each request */
+  /** A custom `fetch` implementation. @default the global `fetch`, looked up on each request */
   fetch?: Fetch | undefined;
-  /** Milliseconds, from 1 up, after which a request is aborted. Redis may have executed it. @default 5000 */
+  /**
+   * The request timeout in milliseconds, at least 1. Redis may still have executed a request that timed out.
+   * @default 5000
+   */
   timeout?: number | undefined;
-  /** Allow `http:` to other machines, which shows the token to the network: for a private one. @default false */
+  /**
+   * Allows `http:` URLs for remote hosts. This sends the token unencrypted, so use it only on a private network.
+   * @default false
+   */
   allowHttp?: boolean | undefined;
   /**
-   * `subscribe` of `holdfast/upstash-subscribe`: a message wakes a caller that waits, over a stream. For runtimes that can
-   * hold a stream open.
-   * @default none: waiting callers poll
+   * Pass `subscribe` from `holdfast/upstash-subscribe` to notify waiters through pub/sub. It needs a runtime that can
+   * keep a streaming response open.
+   * @default none, so waiters poll
    */
   subscribe?: ((options: UpstashOptions) => Wakeups) | undefined;
 }
@@ -61,13 +69,13 @@ function check(options: UpstashOptions): void {
   demand(timeout >= 1, '"timeout" must be at least 1 (in milliseconds)');
 }
 
-/** Sends a command by REST. Marks an error `definitive` if the server executed nothing. */
+/** Returns a function that sends a command over REST. Its errors are `definitive` if the server executed nothing. */
 export function rest(options: UpstashOptions): (command: string[]) => Promise<unknown> {
   check(options);
   const { url, token, timeout = 5000 } = options;
 
   return async (command) => {
-    // Frameworks replace the global `fetch`, so read it at each call. Workers refuse to run it as a method.
+    // Frameworks replace the global `fetch`, so look it up on each call. Workers throw if it is called as a method.
     const send: Fetch = options.fetch ?? fetch;
     const controller = new AbortController();
     const timer = setTimeout(() => controller.abort(), Math.min(timeout, 2 ** 31 - 1));
@@ -96,7 +104,8 @@ function read(status: number, text: string): unknown {
   } catch {}
   const { result, error } = body;
   if (status === 200 && result !== undefined) return result;
-  // A 400 has Redis' own error, with its code in front. Other refusals are the gateway's, which then executes nothing.
+  // A 400 carries an error from Redis, which starts with its code. Other 4xx errors come from the gateway, which has
+  // executed nothing.
   const message =
     status === 400 && error ? `${error}` : `HTTP ${status}: ${error ?? "the response is not from Upstash"}`;
   throw Object.assign(new Error(message), { definitive: !!error && status > 400 && status < 500 });

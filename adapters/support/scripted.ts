@@ -2,13 +2,13 @@ import type { Transport } from "../../src/api/transport.ts";
 import { DELETE_IF } from "../../src/protocol/delete-if.ts";
 import { readRefusal, unconnected } from "./unusable.ts";
 
-/** Sends one command; `key` is the first key it touches, for clients that route by it. */
+/** Sends one command. `key` is the command's first key, for clients that route by key. */
 export type SendCommand = (args: string[], key: string | undefined) => Promise<unknown>;
 
-/** The hashes by script. Texts and not promises, as awaiting a promise would delay each command. */
+/** Caches the hash of each script. It holds strings because awaiting a promise would delay every command. */
 const digests = new Map<string, string>();
 
-/** The SHA-1 of a script, for EVALSHA. Empty where there is no WebCrypto, as on an insecure page. */
+/** The SHA-1 of a script, for EVALSHA. Empty if WebCrypto is unavailable, as it is on an insecure page. */
 async function digest(script: string): Promise<string> {
   const hash = await globalThis.crypto?.subtle?.digest("SHA-1", new TextEncoder().encode(script));
   const sha = hash ? Array.from(new Uint8Array(hash), (byte) => byte.toString(16).padStart(2, "0")).join("") : "";
@@ -16,7 +16,10 @@ async function digest(script: string): Promise<string> {
   return sha;
 }
 
-/** A transport over a function that sends commands. Sends a script by its hash, and whole if the server lacks it. */
+/**
+ * Builds a transport from a function that sends commands. Uses EVALSHA, and falls back to EVAL if the script is not
+ * cached.
+ */
 export function scripted(send: SendCommand): Transport {
   return {
     set: (key, value, { px }) =>
@@ -38,12 +41,14 @@ export function scripted(send: SendCommand): Transport {
   };
 }
 
-/** Adds a release by a script that only compares and deletes, which costs the server half as much as the whole one. */
+/** Adds `deleteIf` as a compare-and-delete script, which costs the server half as much as the full release script. */
 export function withDeleteIf(transport: Transport): Transport {
   return { ...transport, deleteIf: async (key, value) => Number(await transport.eval(DELETE_IF, [key], [value])) };
 }
 
-/** Returns the transports of a cluster's masters. A client that is not connected knows none, so each command then fails. */
+/**
+ * Returns the transports for a cluster's primaries. An unconnected client knows none, so it gets one that always fails.
+ */
 export function primaries(known: Transport[]): Transport[] {
   return known.length ? known : [scripted(() => Promise.reject(unconnected()))];
 }

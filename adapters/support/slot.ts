@@ -8,7 +8,10 @@ export function crc16(bytes: Uint8Array): number {
   return crc;
 }
 
-/** The hash slot of a key by the rules of Redis Cluster: the part between the first `{` and the next `}`, if any. */
+/**
+ * The Redis Cluster hash slot of a key. If the key has a hash tag (between the first `{` and the next `}`), only that
+ * is hashed.
+ */
 export function slotOf(key: string): number {
   const open = key.indexOf("{");
   const close = open < 0 ? -1 : key.indexOf("}", open);
@@ -17,8 +20,8 @@ export function slotOf(key: string): number {
 }
 
 /**
- * A key that a client routes to the same slot. Keys without braces route by themselves; node-redis 4 and 5 mistake the
- * slot of some that have them (`{}x}`), so those are routed by a plain number of the same slot.
+ * Returns a key that clients route to the same slot. node-redis 4 and 5 compute the wrong slot for some keys with
+ * braces, such as `{}x}`, so those are replaced by a number with the same slot.
  */
 export function routingKey(key: string): string {
   if (!key.includes("{")) return key;

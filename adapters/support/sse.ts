@@ -1,4 +1,4 @@
-/** Parses server-sent events from pieces that may be cut anywhere. Calls `onData` for each complete event. */
+/** Parses server-sent events from chunks that may be split anywhere. Calls `onData` for each complete event. */
 export function eventData(onData: (data: string) => void): (piece: string) => void {
   let unread = "";
   let data: string[] = [];

@@ -1,4 +1,4 @@
-/** Advice for a client that gets no messages, by its error. The first match counts. */
+/** Advice for each kind of subscription error. The first match wins. */
 const ADVICE: readonly (readonly [pattern: RegExp, hint: string])[] = [
   [
     /^(NOAUTH|WRONGPASS)/,
@@ -10,7 +10,7 @@ const ADVICE: readonly (readonly [pattern: RegExp, hint: string])[] = [
     /(unknown|unsupported) command/i,
     "This server or proxy does not support SUBSCRIBE. Pass { wakeups: false } to the adapter",
   ],
-  // twemproxy closes the connection at a command that it does not know.
+  // twemproxy closes the connection when it receives an unknown command.
   [
     /closed/i,
     "If a proxy does not support SUBSCRIBE, pass { wakeups: false } to the adapter. Otherwise check maxclients",
@@ -18,15 +18,15 @@ const ADVICE: readonly (readonly [pattern: RegExp, hint: string])[] = [
   [/$/, "Check that Redis accepts another connection from this host (maxclients, URL, firewall)"],
 ];
 
-/** Whether Redis itself refused: its errors begin with a code. Envoy's do not. */
+/** Whether the server rejected the command. Redis errors start with a code, but Envoy's do not. */
 export function isRefusal(error: unknown): boolean {
   return /^([A-Z]+|unsupported command) /.test(textOf(error));
 }
 
 /**
- * The error of a `listen`. Leaves out the client's own error, which may contain the password.
+ * Builds the error that `listen` rejects with. It omits the client's error object, which may contain the password.
  *
- * @param failure The connection's last error, for a listener that only timed out.
+ * @param failure The connection's last error, which explains a timeout.
  */
 export function subscriptionError(error: unknown, failure?: unknown): Error {
   const told = isRefusal(error) ? [error] : [error, failure];
@@ -36,7 +36,7 @@ export function subscriptionError(error: unknown, failure?: unknown): Error {
 }
 
 function textOf(error: unknown): string {
-  // Node's error for several addresses has a code, and no message.
+  // When every address of a host fails, Node's error has a code but no message.
   const { message, code } = Object(error);
   return `${message || code || ""}`;
 }

@@ -18,10 +18,10 @@ const USUAL_RECORD = new RegExp(`^(\\d{${FENCE_LENGTH}}\\+|$)`);
 
 type Member = [member: string, score: number];
 
-/** With less time left a line is written again although nothing changed, in milliseconds. */
+/** An unchanged queue is rewritten once its remaining TTL falls below this many milliseconds. */
 const REFRESH_BELOW = 45_000;
 
-/** A line as a sorted set: first the places, then the addresses by the time at which their places lapse. */
+/** A wait queue as a sorted set: first the queue entries, then the addresses, scored by when their entries expire. */
 export class Queue {
   readonly #data: Store;
   readonly #key: string;
@@ -51,12 +51,12 @@ export class Queue {
     this.#data.set(this.#key, JSON.stringify(this.members), px);
   }
 
-  /** Whether the store refreshes the place of this waiter, so that a request of it has nothing to write. */
+  /** Whether the store keeps this waiter's entry alive, so that its heartbeat need not write anything. */
   isRefreshed(address: string): boolean {
     return !!this.#data.hasSubscriber?.(address) && this.#data.pttl(this.#key) > REFRESH_BELOW;
   }
 
-  /** Removes members. The key goes with the last place. */
+  /** Removes members, and deletes the key when no queue entries remain. */
   leave(...gone: string[]): void {
     if (!gone.some((member) => this.score(member) !== undefined)) return;
     this.members = this.members.filter(([member]) => !gone.includes(member));
@@ -73,11 +73,11 @@ interface Waiter {
   address: string;
   token: string;
   id: string;
-  /** Milliseconds until its place lapses. */
+  /** Milliseconds until its queue entry expires. */
   left: number;
 }
 
-/** The functions that all scripts of a line share, as in Lua. */
+/** The helpers that all queue scripts share, mirroring those in Lua. */
 export class QueueScript {
   readonly queue: Queue;
   readonly now: number;
@@ -109,7 +109,7 @@ export class QueueScript {
     return mint(this.#data, this.#keys[1], this.last, this.entries, idOf(token), this.#recordTtl);
   }
 
-  /** Removes the caller's own place. */
+  /** Removes the caller's own queue entry. */
   leave(): void {
     this.queue.leave(this.entry, idOf(this.token));
   }
@@ -125,7 +125,7 @@ export class QueueScript {
         first = { entry, address, token, id, left };
       else gone.push(entry, id);
     }
-    // All at once, as each write is billed.
+    // Remove them in one write, because every write is billed.
     this.queue.leave(...gone);
     // A subscriber responds within its usual TTL, so slack must not lengthen the wait for one that has died.
     if (first && this.#data.queueSlack && first.address !== first.id) first.left = Math.min(first.left, ENTRY_TTL);
@@ -146,7 +146,7 @@ export class QueueScript {
     return `?${waiter.token}`;
   }
 
-  /** Takes or refreshes the place of a caller that has to wait. */
+  /** Adds or refreshes the queue entry of a caller that has to wait. */
   enqueue(held: string, left: number, [, , , address = "", entryTtl, waited]: string[]): unknown[] {
     const { queue, entry, now } = this;
     if (!entryTtl) return reply("busy", left, "", held);
@@ -205,7 +205,7 @@ export const queueRelease: ScriptPort = (data, keys, args) => {
   const [[first] = []] = script.queue.members;
   script.leave();
   if (ours && keepFor === "0") {
-    // Where Redis grants at once.
+    // Hand over directly under the same conditions as the Lua script.
     const usual = USUAL_RECORD.test(script.last + script.entries) && data.time() > Number(script.last);
     if (first === `${address} ${next}` && usual && !script.entries.includes(idOf(next))) {
       script.queue.leave(first);

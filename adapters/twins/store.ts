@@ -1,23 +1,23 @@
-/** Where the twins of the scripts keep their data: the few commands of Redis that the protocol needs, with its meaning. */
+/** The storage for the script ports: the few Redis commands that the protocol needs, with Redis semantics. */
 export interface Store {
-  /** Microseconds since 1970. Each call in one millisecond answers more than the one before: fences rest on that. */
+  /** Microseconds since 1970. Calls within one millisecond return increasing values, which fencing tokens rely on. */
   time(): number;
   /** The value of a key that has not expired. */
   get(key: string): string | undefined;
-  /** Stores a value for `px` milliseconds. Throws if the store does not take it, and has then changed nothing. */
+  /** Stores a value for `px` milliseconds. If the store rejects the value, it throws and changes nothing. */
   set(key: string, value: string, px: number): void;
   delete(key: string): void;
-  /** Milliseconds until the key expires; -2 for a key that is not there. */
+  /** Milliseconds until the key expires, or -2 if it does not exist. */
   pttl(key: string): number;
-  /** Lengthens the life of a key to `px` milliseconds, and never shortens it. */
+  /** Raises the TTL of a key to `px` milliseconds, but never lowers it. */
   prolong(key: string, px: number): void;
   /** The keys that have not expired. */
   keys(): string[];
-  /** Sends a message to everybody who is subscribed to the channel. */
+  /** Sends a message to all subscribers of the channel. */
   publish(channel: string, message: string): void;
   /**
-   * Whether somebody is subscribed to the channel now. Where a store knows that, a subscriber keeps its place in line for as
-   * long. Absent: a place lapses unless its waiter asks.
+   * Whether the channel currently has a subscriber. If a store implements this, a waiter stays queued for as long as it
+   * is subscribed. Otherwise its queue entry expires unless it sends heartbeats.
    */
   hasSubscriber?(channel: string): boolean;
   /**
@@ -27,7 +27,7 @@ export interface Store {
   readonly queueSlack?: number;
 }
 
-/** The next time in microseconds after `last`, which a store returned before. `now` is in milliseconds. */
+/** Returns the store's next time in microseconds, given the `last` one that it returned. `now` is in milliseconds. */
 export function nextTime(now: number, last: number): number {
   const start = Math.floor(now) * 1000;
   return last >= start && last < start + 999 ? last + 1 : start;
