@@ -205,7 +205,7 @@ export const queueRelease: ScriptPort = (data, keys, args) => {
   const [[first] = []] = script.queue.members;
   script.leave();
   if (ours && keepFor === "0") {
-    // Hand over directly under the same conditions as the Lua script.
+    // As in the Lua script, the reply grants the lock directly to a waiter in the releasing process.
     const usual = USUAL_RECORD.test(script.last + script.entries) && data.time() > Number(script.last);
     if (first === `${address} ${next}` && usual && !script.entries.includes(idOf(next))) {
       script.queue.leave(first);
