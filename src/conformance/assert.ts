@@ -30,7 +30,7 @@ export function includes(text: string, part: string, what: string): void {
   ok(text.includes(part), `${what}: expected ${show(part)} in ${show(text)}`);
 }
 
-/** What a promise rejects with. */
+/** Asserts that a promise rejects, and returns the reason. */
 export async function rejection(promise: Promise<unknown>, what: string): Promise<unknown> {
   let value: unknown;
   try {
@@ -41,7 +41,7 @@ export async function rejection(promise: Promise<unknown>, what: string): Promis
   throw new Error(`${what}: expected a rejection, got ${show(value)}`);
 }
 
-/** The error of the given code that a promise rejects with. */
+/** Asserts that a promise rejects with a lock error of the given code, and returns the error. */
 export async function fails<Code extends LockErrorCode>(
   promise: Promise<unknown>,
   code: Code,

@@ -3,9 +3,9 @@ import type { Paced, Scenario } from "./stage.ts";
 import { sleep, until } from "./time.ts";
 import { tap } from "./wire.ts";
 
-/** `close`, with and without grace. */
+/** `close`, with and without a grace period. */
 export function closing(scenario: Scenario, paced: Paced): void {
-  scenario("close ends waits, and leaves nothing of them behind", async ({ transport, open, others, isFree }) => {
+  scenario("close rejects pending waits and cleans up after them", async ({ transport, open, others, isFree }) => {
     const holder = await others.acquire("a");
     const locks = open(transport);
     const waits = [locks.acquire("a"), locks.request("a", () => {}), locks.acquire("a", { wait: "1h" })];
@@ -16,7 +16,7 @@ export function closing(scenario: Scenario, paced: Paced): void {
     await isFree("a", "after the waits");
   });
 
-  scenario("later calls are refused, and nothing is sent", async ({ transport, open }) => {
+  scenario("calls after close reject without sending a request", async ({ transport, open }) => {
     const wire = tap(transport);
     const locks = open(wire.transport);
     await locks.close();
@@ -32,19 +32,19 @@ export function closing(scenario: Scenario, paced: Paced): void {
     equal(wire.requests.length, 0, "requests sent");
   });
 
-  scenario("close fires the signals of held leases and releases them", async ({ transport, open, isFree }) => {
+  scenario("close aborts the signals of held leases and releases them", async ({ transport, open, isFree }) => {
     const locks = open(transport);
     const lease = await locks.acquire("a");
     const { signal } = lease;
     await locks.close();
-    ok(signal.aborted, "the signal did not fire");
+    ok(signal.aborted, "the signal did not abort");
     const error = await fails(Promise.reject(signal.reason), "LOST", "the signal's reason");
-    equal(error.reason, "closed", "the reason of the loss");
+    equal(error.reason, "closed", "the loss reason");
     equal(lease.held, false, "held");
     await isFree("a", "after close()");
   });
 
-  scenario("a callback that close overtook gets its result back with the loss", async ({ transport, open }) => {
+  scenario("closing during a callback rejects with a loss that carries its result", async ({ transport, open }) => {
     const locks = open(transport);
     let closed: Promise<void> | undefined;
     const request = locks.request("a", async () => {
@@ -53,19 +53,19 @@ export function closing(scenario: Scenario, paced: Paced): void {
       return "done";
     });
     const error = await fails(request, "LOST", "request() during close()");
-    equal(error.reason, "closed", "the reason of the loss");
+    equal(error.reason, "closed", "the loss reason");
     equal(error.result, "done", "result");
   });
 
-  paced("within the grace held leases go on", async ({ transport, open, isTaken, isFree }, ms) => {
+  paced("leases are still renewed during the grace period", async ({ transport, open, isTaken, isFree }, ms) => {
     const locks = open(transport);
     let closed: Promise<void> | undefined;
     const result = locks.request("a", { ttl: ms(1500) }, async (lease) => {
-      // Once nothing is held it has nothing to wait for.
+      // close() resolves as soon as no lock is held, so it does not wait for the whole hour.
       closed = locks.close({ grace: "1h" });
       await sleep(ms(1800));
-      equal(lease.held, true, "held within the grace, after its ttl");
-      await isTaken("a", "within the grace");
+      equal(lease.held, true, "held during the grace period, after its TTL");
+      await isTaken("a", "during the grace period");
       return "done";
     });
     equal(await result, "done", "what request() resolves to");
@@ -73,12 +73,12 @@ export function closing(scenario: Scenario, paced: Paced): void {
     await isFree("a", "after close()");
   });
 
-  scenario("after the grace held leases end", async ({ transport, open, isFree }) => {
+  scenario("leases end when the grace period is over", async ({ transport, open, isFree }) => {
     const locks = open(transport);
     const lease = await locks.acquire("a");
     const { signal } = lease;
     await locks.close({ grace: "200ms" });
-    equal(signal.aborted, true, "whether the signal has fired");
+    equal(signal.aborted, true, "signal.aborted");
     equal(lease.held, false, "held");
     await isFree("a", "after close()");
   });

@@ -4,8 +4,8 @@ import { sleep, stopwatch, until } from "./time.ts";
 import type { Pass, Request } from "./wire.ts";
 import { asIs, first, tap } from "./wire.ts";
 
-/** Holds requests up; `arrive` executes them, later than everything that was sent after them. */
-function heldUp(): { pass: Pass; arrive: () => Promise<void> } {
+/** Holds requests back until `arrive` executes them, so that later requests overtake them. */
+function delayed(): { pass: Pass; arrive: () => Promise<void> } {
   const waiting: Request[] = [];
   return {
     pass: (request) => {
@@ -18,10 +18,10 @@ function heldUp(): { pass: Pass; arrive: () => Promise<void> } {
   };
 }
 
-/** Requests that arrive in another order than they were sent in. */
+/** Requests that arrive out of order. */
 export function stragglers(scenario: Scenario): void {
   scenario(
-    "a shorter extend that arrives behind a longer one does not shorten",
+    "a shorter extend that arrives after a longer one does not lower the TTL",
     async ({ transport, open, others }) => {
       const wire = tap(transport);
       const lease = await open(wire.transport).acquire("a", { ttl: "5s" });
@@ -35,7 +35,7 @@ export function stragglers(scenario: Scenario): void {
     },
   );
 
-  scenario("an extend that arrives behind the release does not bring the lock back", async (stage) => {
+  scenario("an extend that arrives after the release does not restore the lock", async (stage) => {
     const { transport, open, others, isFree } = stage;
     const wire = tap(transport);
     const lease = await open(wire.transport).acquire("a");
@@ -52,10 +52,10 @@ export function stragglers(scenario: Scenario): void {
 
   scenario("a release that overtakes its acquire leaves nothing behind", async (stage) => {
     const { transport, open, others, isFree, waitUntil, cleanedUp } = stage;
-    const late = heldUp();
+    const late = delayed();
     const wire = tap(transport, first(late.pass));
     const options = { wait: "200ms", ttl: "60s", waitUntil };
-    await fails(open(wire.transport).acquire("a", options), "BACKEND", "acquire() without an answer");
+    await fails(open(wire.transport).acquire("a", options), "BACKEND", "acquire() without a response");
     await cleanedUp();
     await late.arrive();
     await isFree("a", "after the late acquire");
@@ -67,42 +67,46 @@ export function stragglers(scenario: Scenario): void {
     await isFree("a", "after the next holder");
   });
 
-  scenario("a give-back that is held up does not free what the retry was granted", async ({ transport, open }) => {
-    const late = heldUp();
+  scenario("a delayed cleanup does not release the lock that a retry acquired", async ({ transport, open }) => {
+    const late = delayed();
     const executedUnanswered: Pass = async (request) => {
       await request();
       return new Promise(() => {});
     };
     const wire = tap(transport, first(executedUnanswered, late.pass));
     const locks = open(wire.transport);
-    await fails(locks.acquire("a", { wait: "200ms", ttl: "500ms" }), "BACKEND", "acquire() without an answer");
-    await until(() => wire.requests.length > 1, "no give-back was sent");
+    await fails(locks.acquire("a", { wait: "200ms", ttl: "500ms" }), "BACKEND", "acquire() without a response");
+    await until(() => wire.requests.length > 1, "no cleanup was sent");
     wire.pass = asIs;
     const lease = await locks.acquire("a", { ttl: "20s" });
     await late.arrive();
-    equal(await lease.verify(), true, "verify() after the give-back arrived");
+    equal(await lease.verify(), true, "verify() after the cleanup arrived");
     equal(await lease.release(), true, "release()");
   });
 
-  scenario("an answer that arrives after the ttl is not a grant", async ({ transport, open, others }) => {
-    const wire = tap(transport);
-    wire.pass = first(async (request) => {
-      const elapsed = stopwatch();
-      const reply = await request();
-      // A command is given up after the ttl. Just before that its answer is late too, by what clocks may differ.
-      await sleep(1965 - elapsed());
-      return reply;
-    });
-    const lease = await open(wire.transport).acquire("a", { ttl: "2s", wait: "1m" });
-    equal(lease.held, true, "held");
-    atMost(lease.remaining(), 2000, "remaining()");
-    ok(wire.requests.length > 1, "an answer was believed that came after the lock had expired");
-    const next = await others.acquire("a");
-    equal(lease.held, false, "held when another was granted the lock");
-    equal(await next.verify(), true, "verify() of the next holder");
-  });
+  scenario(
+    "a reply that arrives after the TTL does not count as an acquisition",
+    async ({ transport, open, others }) => {
+      const wire = tap(transport);
+      wire.pass = first(async (request) => {
+        const elapsed = stopwatch();
+        const reply = await request();
+        // A command times out after the TTL. A reply just before that is also too late, because of the margin for clock
+        // drift.
+        await sleep(1965 - elapsed());
+        return reply;
+      });
+      const lease = await open(wire.transport).acquire("a", { ttl: "2s", wait: "1m" });
+      equal(lease.held, true, "held");
+      atMost(lease.remaining(), 2000, "remaining()");
+      ok(wire.requests.length > 1, "a reply was accepted although the lock had already expired");
+      const next = await others.acquire("a");
+      equal(lease.held, false, "held after another caller acquired the lock");
+      equal(await next.verify(), true, "verify() of the next holder");
+    },
+  );
 
-  scenario("a slow answer is not time that is left", async ({ transport, open }) => {
+  scenario("a slow answer reduces the lease's remaining time", async ({ transport, open }) => {
     const wire = tap(transport);
     wire.pass = first(async (request) => {
       const reply = await request();
@@ -110,24 +114,24 @@ export function stragglers(scenario: Scenario): void {
       return reply;
     });
     const lease = await open(wire.transport).acquire("a", { ttl: "5s" });
-    atMost(lease.remaining(), 4600, "remaining() of a lock of 5 s whose grant took half a second");
+    atMost(lease.remaining(), 4600, "remaining() of a 5 s lock that took 500 ms to acquire");
     equal(await lease.release(), true, "release()");
   });
 
-  scenario("a lease's own requests keep their order", async ({ transport, open, isFree }) => {
+  scenario("a lease's own requests are sent one at a time", async ({ transport, open, isFree }) => {
     const wire = tap(transport);
     const lease = await open(wire.transport).acquire("a", { ttl: "20s" });
-    let under = 0;
+    let inFlight = 0;
     let most = 0;
     wire.pass = async (request) => {
-      most = Math.max(most, ++under);
+      most = Math.max(most, ++inFlight);
       await sleep(20);
-      return request().finally(() => under--);
+      return request().finally(() => inFlight--);
     };
     const calls = [lease.extend("30s"), lease.verify(), lease.extend("40s"), lease.verify(), lease.release()];
     await Promise.allSettled(calls);
     equal(await calls.at(-1), true, "release()");
-    equal(most, 1, "requests of one lease under way at the same time");
+    equal(most, 1, "requests in flight for one lease");
     await isFree("a", "after the release");
   });
 }

@@ -6,8 +6,8 @@ import { replyLost, tap, twice } from "./wire.ts";
 
 const FAIR = { fair: true, wait: "1m" } as const;
 
-/** Requests of which only the first is ever answered, and when it was. */
-function hearsOnce(transport: Transport) {
+/** A wire that responds only to the first request, and a promise that resolves when it has. */
+function respondsOnce(transport: Transport) {
   let tell = () => {};
   const answered = new Promise<void>((resolve) => {
     tell = resolve;
@@ -16,8 +16,8 @@ function hearsOnce(transport: Transport) {
   return { wire, answered };
 }
 
-/** Who waits for a lock in line: one after another, over both clients in turns, behind a holder. */
-async function line({ transport, other, open, locks }: Stage, length: number) {
+/** Acquires a lock and queues `length` waiters behind it one at a time, alternating between the two clients. */
+async function queueWaiters({ transport, other, open, locks }: Stage, length: number) {
   const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
   const served: number[] = [];
   const waits: Promise<void>[] = [];
@@ -32,52 +32,52 @@ async function line({ transport, other, open, locks }: Stage, length: number) {
     const wait = open(wire.transport, FAIR).request("a", () => void served.push(index));
     wait.catch(() => {});
     waits.push(wait);
-    await until(() => answered, "a waiter was not answered");
+    await until(() => answered, "a waiter got no response");
   }
   return { holder, served, waits };
 }
 
-/** `fair: true`: who waits stands in a line in the store. Several stores have no line: there it is refused. */
+/** With `fair: true`, waiters join a wait queue in the backend. A quorum has no queue, so it rejects the option. */
 export function fair(add: Scenario, addPaced: Paced): void {
   const refused = async ({ locks }: Stage) => {
-    await fails(locks.acquire("a", FAIR), "OPTIONS", "acquire() in line, over several stores");
-    await fails(locks.tryAcquire("a", FAIR), "OPTIONS", "tryAcquire() in line, over several stores");
+    await fails(locks.acquire("a", FAIR), "OPTIONS", "acquire() with fair: true on a quorum");
+    await fails(locks.tryAcquire("a", FAIR), "OPTIONS", "tryAcquire() with fair: true on a quorum");
   };
-  const scenario: Scenario = (name, run) => add(name, (stage) => (stage.several ? refused(stage) : run(stage)));
-  const paced: Paced = (name, run) => addPaced(name, (stage, ms) => (stage.several ? refused(stage) : run(stage, ms)));
+  const scenario: Scenario = (name, run) => add(name, (stage) => (stage.isQuorum ? refused(stage) : run(stage)));
+  const paced: Paced = (name, run) => addPaced(name, (stage, ms) => (stage.isQuorum ? refused(stage) : run(stage, ms)));
 
-  // Whoever is too slow to ask for three seconds loses its place: not in three runs of three.
-  paced("who came first is served first, over two clients", async (stage) => {
-    const { holder, served, waits } = await line(stage, 6);
+  // Paced, because a waiter that stalls for three seconds on a slow machine loses its queue entry.
+  paced("waiters on two clients acquire the lock in FIFO order", async (stage) => {
+    const { holder, served, waits } = await queueWaiters(stage, 6);
     await holder.release();
     await Promise.all(waits);
-    equal(served.join(), "0,1,2,3,4,5", "the order in which they were served");
+    equal(served.join(), "0,1,2,3,4,5", "the acquisition order");
   });
 
-  scenario("a free lock is had with one request, and given back with one", async ({ transport, open }) => {
+  scenario("an uncontended lock takes one request to acquire and one to release", async ({ transport, open }) => {
     const wire = tap(transport);
     const lease = await open(wire.transport, FAIR).acquire("a");
     equal(await lease.release(), true, "release()");
     equal(wire.requests.length, 2, "requests sent");
   });
 
-  paced("tryAcquire does not stand in line, and is not served before who does", async (stage) => {
+  paced("tryAcquire neither joins the queue nor overtakes a waiter", async (stage) => {
     const { others, open, transport } = stage;
-    const { holder, served, waits } = await line(stage, 1);
+    const { holder, served, waits } = await queueWaiters(stage, 1);
     const wire = tap(transport);
     equal(await open(wire.transport, FAIR).tryAcquire("a"), null, "tryAcquire() of a held lock");
     equal(wire.requests.length, 1, "requests sent");
     await holder.release();
     const lease = await others.tryAcquire("a", FAIR);
     if (lease) {
-      equal(served.length, 1, "waiters served before tryAcquire() was");
+      equal(served.length, 1, "waiters served before tryAcquire() succeeded");
       await lease.release();
     }
     await Promise.all(waits);
   });
 
-  scenario("who gives up leaves the line to the others", async (stage) => {
-    const { holder, served, waits } = await line(stage, 1);
+  scenario("a waiter that aborts or times out leaves the queue", async (stage) => {
+    const { holder, served, waits } = await queueWaiters(stage, 1);
     const controller = new AbortController();
     const reason = new Error("not wanted");
     const left = stage.locks.acquire("a", { ...FAIR, signal: controller.signal, waitUntil: stage.waitUntil });
@@ -92,62 +92,65 @@ export function fair(add: Scenario, addPaced: Paced): void {
     await Promise.all(waits);
     equal(served.length, 1, "waiters served");
     const lease = await stage.others.tryAcquire("a", FAIR);
-    ok(lease, "a line that everybody has left lets nobody in");
+    ok(lease, "tryAcquire() failed although the queue should be empty");
     await lease.release();
   });
 
   scenario("fair and unfair callers exclude each other", async ({ locks, others }) => {
     const unfair = await others.acquire("a", { fair: false });
-    equal(await locks.tryAcquire("a", FAIR), null, "tryAcquire() in line, of a lock held without one");
+    equal(await locks.tryAcquire("a", FAIR), null, "fair tryAcquire() of a lock held by an unfair caller");
     const wait = locks.acquire("a", FAIR);
     await sleep(100);
     equal(await unfair.release(), true, "release()");
     const lease = await wait;
-    ok(lease.fence > unfair.fence, `the fence ${lease.fence} after ${unfair.fence}`);
-    equal(await others.tryAcquire("a", { fair: false }), null, "tryAcquire() of a lock that is held in line");
-    equal(await lease.release(), true, "release() of the lease that was waited for");
+    ok(lease.fence > unfair.fence, `fencing token ${lease.fence} is not larger than ${unfair.fence}`);
+    equal(await others.tryAcquire("a", { fair: false }), null, "unfair tryAcquire() of a lock held by a fair caller");
+    equal(await lease.release(), true, "release() of the waiter's lease");
   });
 
-  paced("a lock that was handed over is seen, and can be forced", async ({ transport, locks, others, open }) => {
-    const holder = await locks.acquire("a", FAIR);
-    // It never hears of anything after its first answer: it is handed the lock and does not know.
-    const { wire, answered } = hearsOnce(transport);
-    const deaf = open(wire.transport, { ...FAIR, owner: "deaf", commandTimeout: "1s" }).acquire("a", { wait: "2s" });
-    const ended = rejection(deaf, "acquire() of who hears nothing");
-    ended.catch(() => {});
-    await answered;
-    await holder.release();
-    const { held, holders } = await others.query("a");
-    equal(held, true, "held");
-    equal(holders[0]?.owner, "deaf", "the owner that query() tells");
-    ok(holders[0]?.fence && holders[0].fence > holder.fence, "the fence that query() tells is not the next one");
-    equal(await others.tryAcquire("a", { fair: false }), null, "tryAcquire() of a lock that was handed over");
-    equal(await others.forceRelease("a"), true, "forceRelease()");
-    const lease = await others.acquire("a", FAIR);
-    equal(await lease.release(), true, "release()");
-    await ended;
-  });
+  paced(
+    "a lock handed to a waiter shows up in query and can be force-released",
+    async ({ transport, locks, others, open }) => {
+      const holder = await locks.acquire("a", FAIR);
+      // This waiter receives nothing after its first reply, so it never learns that the lock was handed to it.
+      const { wire, answered } = respondsOnce(transport);
+      const deaf = open(wire.transport, { ...FAIR, owner: "deaf", commandTimeout: "1s" }).acquire("a", { wait: "2s" });
+      const ended = rejection(deaf, "acquire() of a waiter that gets no responses");
+      ended.catch(() => {});
+      await answered;
+      await holder.release();
+      const { held, holders } = await others.query("a");
+      equal(held, true, "held");
+      equal(holders[0]?.owner, "deaf", "the owner from query()");
+      ok(holders[0]?.fence && holders[0].fence > holder.fence, "query() did not report a larger fencing token");
+      equal(await others.tryAcquire("a", { fair: false }), null, "tryAcquire() of a lock that was handed over");
+      equal(await others.forceRelease("a"), true, "forceRelease()");
+      const lease = await others.acquire("a", FAIR);
+      equal(await lease.release(), true, "release()");
+      await ended;
+    },
+  );
 
-  scenario("a waiter that died delays the next by a few seconds, and no more", async (stage) => {
+  scenario("a dead waiter delays the next one by only a few seconds", async (stage) => {
     const { transport, locks, others, open } = stage;
     const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
-    const { wire, answered } = hearsOnce(transport);
+    const { wire, answered } = respondsOnce(transport);
     const dead = open(wire.transport, { ...FAIR, commandTimeout: "1s" }).acquire("a");
     dead.catch(() => {});
     await answered;
     const wait = others.acquire("a", FAIR);
     await sleep(100);
     await holder.release();
-    // The place of one who asks each second lapses after three.
+    // The dead waiter's queue entry expires three seconds after its last heartbeat.
     const lease = await wait;
     equal(await lease.release(), true, "release()");
   });
 
   for (const [what, pass] of [
-    ["executed twice", twice],
-    ["lost in every third reply", everyThirdLost],
+    ["every request is executed twice", twice],
+    ["every third reply is lost", everyThirdLost],
   ] as const) {
-    paced(`the order stays when everything is ${what}`, async ({ transport, other, open, locks }) => {
+    paced(`the order is preserved when ${what}`, async ({ transport, other, open, locks }) => {
       const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
       const fences: number[] = [];
       const served: number[] = [];
@@ -157,7 +160,7 @@ export function fair(add: Scenario, addPaced: Paced): void {
         const wire = tap(index % 2 ? other : transport, pass);
         const wait = open(wire.transport, { ...FAIR, commandTimeout: "5s" }).request("a", async (lease) => {
           inside.add(lease);
-          equal([...inside].filter(({ held }) => held).length, 1, "holders at a time");
+          equal([...inside].filter(({ held }) => held).length, 1, "concurrent holders");
           fences.push(lease.fence);
           served.push(index);
           await sleep(20);
@@ -169,8 +172,8 @@ export function fair(add: Scenario, addPaced: Paced): void {
       }
       await holder.release();
       await Promise.all(waits);
-      equal(served.join(), "0,1,2,3", "the order in which they were served");
-      equal(fences.join(), [...fences].sort((a, b) => a - b).join(), "fences in the order of their grants");
+      equal(served.join(), "0,1,2,3", "the acquisition order");
+      equal(fences.join(), [...fences].sort((a, b) => a - b).join(), "fencing tokens in acquisition order");
     });
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The contract of a transport as a suite for any test runner.
+ * A test suite that checks an adapter against the `Transport` contract, in any test runner.
  *
  * @module holdfast/conformance
  */
@@ -9,7 +9,7 @@ import type { Quorum } from "../quorum.ts";
 import { basics } from "./basics.ts";
 import { closing } from "./closing.ts";
 import { stragglers } from "./delayed-requests.ts";
-import { fair as inLine } from "./fair.ts";
+import { fair as fairness } from "./fair.ts";
 import { fencing } from "./fencing.ts";
 import { loss } from "./loss.ts";
 import { lostReplies } from "./lost-replies.ts";
@@ -32,33 +32,36 @@ import { wrapping } from "./wrapping.ts";
 
 export type { Commands };
 
-/** What {@link conformance} needs. */
+/** Options for {@link conformance}. */
 export interface ConformanceOptions {
   /**
-   * The test function of any runner: `test` of Vitest, node:test and Bun, `Deno.test`, or one of your own. Tests may
-   * run side by side (`test.concurrent`), which is much faster: most of them wait. Each takes up to 5 s, and has to be
-   * given a minute for a slow machine. It fails by rejecting.
+   * The test function of your runner: `test` from Vitest, node:test or Bun, `Deno.test`, or your own. Most tests spend
+   * their time waiting, so running them concurrently (`test.concurrent`) is much faster. Each takes up to 5 s, but
+   * allow a minute for slow machines. A test fails by rejecting.
    */
   test: (name: string, fn: () => Promise<void>) => unknown;
   /**
-   * Makes the transport under test. Called when the first test begins, once, and once more for `other`. The clients
-   * are yours to close when all tests are over.
+   * Creates the transport under test. It is called once when the first test starts, and a second time unless you pass
+   * `other`. Close the clients yourself after all tests have finished.
    */
   transport: () => Transport | Promise<Transport>;
-  /** Makes a second client of the same store, which need not be of the same kind. @default `transport` */
+  /** Creates a second transport for the same backend, which may use a different client. @default `transport` */
   other?: (() => Transport | Promise<Transport>) | undefined;
-  /** Put before every key; what follows is different in every run. @default "conformance:" */
+  /** The prefix for every key. The suite appends a random part for each run. @default "conformance:" */
   prefix?: string | undefined;
-  /** What locks are made over, of a transport: a quorum of several in which it is one, say. @default the transport */
+  /**
+   * Wraps a transport before it is passed to `createLocks`, for example to make it part of a quorum.
+   * @default the transport itself
+   */
   compose?: ((transport: Transport) => Transport | Quorum) | undefined;
   /**
-   * Sends a raw command to the same store, by any client. With it a few more tests look at the keys themselves: their
-   * values, their expiry, what happens after SCRIPT FLUSH. @default none
+   * Sends a raw command to the same backend, through any client. This enables a few more tests that inspect the keys
+   * directly: their values, their expiry, and recovery after SCRIPT FLUSH. @default none
    */
   commands?: Commands | undefined;
   /**
-   * Whether the locks of the suite wait in line where a test does not say: what holds without a line holds with one.
-   * Run it once with and once without. @default false
+   * The default for the `fair` option in all tests. The guarantees must hold with and without a wait queue, so run the
+   * suite once with each value. @default false
    */
   fair?: boolean | undefined;
 }
@@ -69,7 +72,7 @@ const THEMES: readonly (readonly [title: string, theme: (scenario: Scenario, pac
   ["refusals", refusals],
   ["basics", basics],
   ["waiting", waiting],
-  ["fair", inLine],
+  ["fair", fairness],
   ["keeping", keeping],
   ["loss", loss],
   ["release", release],
@@ -87,13 +90,13 @@ const THEMES: readonly (readonly [title: string, theme: (scenario: Scenario, pac
 ];
 
 /**
- * The contract as tests: whether locks over a transport do what they promise. Registers about 200 tests and returns.
- * Needs no Node and no assertion library, and leaves nothing in the store that does not expire by itself within hours.
+ * Registers about 200 tests that check whether locks keep their guarantees over your transport. The suite needs neither
+ * Node.js nor an assertion library, and every key that it leaves behind expires within hours.
  *
- * What networks do to requests, the suite does by itself in front of the transport: it loses, repeats, delays and
- * reorders them. The transport has to send each request, and to say what Redis said.
+ * The suite simulates network faults itself, by dropping, duplicating, delaying and reordering requests before they
+ * reach the transport. The transport only has to send each request and return Redis's reply.
  *
- * @param options The runner's test function, and the transport; what else is there makes it stricter.
+ * @param options The runner's test function and the transport. The optional settings make the suite stricter.
  * @example
  * ```ts
  * import { test } from "node:test";
@@ -104,7 +107,7 @@ const THEMES: readonly (readonly [title: string, theme: (scenario: Scenario, pac
  * ```
  * @example
  * ```ts
- * // Where there is no runner.
+ * // Without a test runner.
  * import { conformance } from "holdfast/conformance";
  * import { myAdapter } from "./my-adapter.ts";
  *
@@ -128,11 +131,11 @@ export function conformance({
 }: ConformanceOptions): void {
   const one = once(async () => transport());
   const two = once(async () => (other ?? transport)());
-  // Made by the first test, because Workers have no randomness before a request.
+  // Created by the first test, because Workers cannot generate random values outside a request.
   const run = once(() => `${prefix ?? "conformance:"}${Math.random().toString(36).slice(2)}:`);
   let count = 0;
 
-  /** Each run of a test has a prefix of its own. */
+  /** Every run of a test gets its own prefix. */
   async function onStage(scenario: (stage: Stage) => Promise<void>): Promise<void> {
     return perform(scenario, compose, await one(), await two(), `${run()}${++count}:`, fair);
   }

@@ -3,30 +3,30 @@ import type { Paced, Scenario } from "./stage.ts";
 import { aborted, sleep } from "./time.ts";
 import { asIs, requestLost, tap, unanswered } from "./wire.ts";
 
-/** How a holder learns that it is none any more. */
+/** How a holder finds out that it has lost its lock. */
 export function loss(scenario: Scenario, paced: Paced): void {
-  paced("a forced release fires the signal, once", async ({ locks, others }, ms) => {
+  paced("a forced release aborts the signal once", async ({ locks, others }, ms) => {
     const lease = await locks.acquire("a", { ttl: ms(3000), renew: true });
     let fired = 0;
     lease.signal.addEventListener("abort", () => fired++);
     equal(await others.forceRelease("a"), true, "forceRelease()");
-    await aborted(lease.signal, "the signal did not fire after a forced release");
+    await aborted(lease.signal, "the signal did not abort after a forced release");
     const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
-    equal(error.reason, "taken", "the reason of the loss");
+    equal(error.reason, "taken", "the loss reason");
     equal(lease.held, false, "held");
     equal(await lease.verify(), false, "verify()");
     equal(await fails(lease.extend(), "LOST", "extend()"), error, "what extend() rejects with");
     equal(await lease.release(), false, "release()");
-    equal(fired, 1, "how often the signal fired");
+    equal(fired, 1, "abort events");
   });
 
-  paced("a key that was deleted is noticed by the renewal", async ({ locks, remove }, ms) => {
+  paced("a renewal detects that the key was deleted", async ({ locks, remove }, ms) => {
     const lease = await locks.acquire("a", { ttl: ms(3000), renew: true });
     const { signal } = lease;
     await remove(lease);
-    await aborted(signal, "the signal did not fire after a deletion");
+    await aborted(signal, "the signal did not abort after a deletion");
     const error = await fails(Promise.reject(signal.reason), "LOST", "the signal's reason");
-    equal(error.reason, "deleted", "the reason of the loss");
+    equal(error.reason, "deleted", "the loss reason");
     equal(await lease.release(), false, "release()");
   });
 
@@ -34,20 +34,23 @@ export function loss(scenario: Scenario, paced: Paced): void {
     const lease = await locks.acquire("a", { ttl: "20s" });
     await remove(lease);
     const error = await fails(lease.extend(), "LOST", "extend() of a deleted lock");
-    equal(error.reason, "deleted", "the reason of the loss");
+    equal(error.reason, "deleted", "the loss reason");
     await isFree("a", "after extend()");
   });
 
-  scenario("a lock that another took after a deletion is lost", async ({ locks, others, remove }) => {
-    const lease = await locks.acquire("a", { ttl: "20s" });
-    await remove(lease);
-    const next = await others.acquire("a");
-    equal(await lease.verify(), false, "verify() of the first lease");
-    const error = await fails(lease.extend(), "LOST", "extend() of the first lease");
-    equal(error.reason, "taken", "the reason of the loss");
-    equal(await lease.release(), false, "release() of the first lease");
-    equal(await next.verify(), true, "verify() of the second lease");
-  });
+  scenario(
+    "a lease is lost when its key is deleted and another caller acquires the lock",
+    async ({ locks, others, remove }) => {
+      const lease = await locks.acquire("a", { ttl: "20s" });
+      await remove(lease);
+      const next = await others.acquire("a");
+      equal(await lease.verify(), false, "verify() of the first lease");
+      const error = await fails(lease.extend(), "LOST", "extend() of the first lease");
+      equal(error.reason, "taken", "the loss reason");
+      equal(await lease.release(), false, "release() of the first lease");
+      equal(await next.verify(), true, "verify() of the second lease");
+    },
+  );
 
   scenario("request rejects with the result when the lock was lost during the callback", async ({ locks, others }) => {
     const result = { any: "value" };
@@ -56,18 +59,18 @@ export function loss(scenario: Scenario, paced: Paced): void {
       return result;
     });
     const error = await fails(request, "LOST", "request() whose lock was lost");
-    equal(error.reason, "taken", "the reason of the loss");
+    equal(error.reason, "taken", "the loss reason");
     equal(error.result, result, "result");
     equal(error.lockName, "a", "lockName");
   });
 
-  paced("request rejects with the result when the callback took longer than the lock", async ({ locks }, ms) => {
+  paced("request rejects with the result when the callback outlasts the lock", async ({ locks }, ms) => {
     const request = locks.request("a", { ttl: ms(1000), renew: false }, async ({ signal }) => {
-      await aborted(signal, "the signal did not fire at the deadline");
+      await aborted(signal, "the signal did not abort at the deadline");
       return "done";
     });
     const error = await fails(request, "LOST", "request() without renewal");
-    equal(error.reason, "expired", "the reason of the loss");
+    equal(error.reason, "expired", "the loss reason");
     equal(error.result, "done", "result");
   });
 
@@ -81,27 +84,27 @@ export function loss(scenario: Scenario, paced: Paced): void {
   });
 
   paced(
-    "when another is granted the lock, the lease is not held and its signal has fired",
+    "a lease has ended and aborted its signal before another caller acquires the lock",
     async ({ locks, others }, ms) => {
       const lease = await locks.acquire("a", { ttl: ms(1000) });
       const { signal } = lease;
       await others.acquire("a");
-      equal(lease.held, false, "held when another was granted the lock");
-      ok(signal.aborted, "another was granted the lock, and the signal has not fired");
+      equal(lease.held, false, "held after another caller acquired the lock");
+      ok(signal.aborted, "another caller acquired the lock before the signal aborted");
     },
   );
 
   for (const [what, pass] of [
-    ["are not answered", unanswered],
+    ["hang", unanswered],
     ["fail", requestLost],
   ] as const) {
     paced(`renewals that ${what} lose the lock at the deadline`, async ({ transport, open, others }, ms) => {
       const wire = tap(transport);
       const lease = await open(wire.transport).acquire("a", { ttl: ms(1500), renew: true });
       wire.pass = pass;
-      await aborted(lease.signal, "the signal did not fire");
+      await aborted(lease.signal, "the signal did not abort");
       const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
-      equal(error.reason, "unreachable", "the reason of the loss");
+      equal(error.reason, "unreachable", "the loss reason");
       wire.pass = asIs;
       await others.acquire("a");
       equal(await lease.release(), false, "release()");
@@ -115,15 +118,15 @@ export function loss(scenario: Scenario, paced: Paced): void {
     wire.pass = (request, number) => (number === sent + 1 ? requestLost : asIs)(request, number);
     await sleep(ms(2300));
     equal(lease.held, true, "held");
-    await isTaken("a", "after its first ttl");
+    await isTaken("a", "after its first TTL");
     equal(await lease.release(), true, "release()");
   });
 
-  paced("at maxHold renewal stops and the signal fires", async ({ locks }, ms) => {
+  paced("renewal stops and the signal aborts at maxHold", async ({ locks }, ms) => {
     const lease = await locks.acquire("a", { ttl: ms(1500), renew: true, maxHold: ms(2000) });
-    await aborted(lease.signal, "the signal did not fire at maxHold");
+    await aborted(lease.signal, "the signal did not abort at maxHold");
     const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
-    equal(error.reason, "max-hold", "the reason of the loss");
+    equal(error.reason, "max-hold", "the loss reason");
     equal(lease.held, false, "held");
     await lease.release();
   });

@@ -8,19 +8,19 @@ const LOSSES: readonly (readonly [what: string, pass: Pass])[] = [
   ["the request", requestLost],
 ];
 
-/** One loss is survived by asking again, whether or not it was executed. */
+/** A retry recovers from one lost request or reply, whether or not the request was executed. */
 export function lostReplies(scenario: Scenario): void {
   for (const [what, lost] of LOSSES) {
     for (const fence of [true, false]) {
-      const how = `${what} is lost, ${fence ? "with" : "without"} a fence`;
+      const how = `${what} is lost, ${fence ? "with" : "without"} fencing`;
 
-      scenario(`acquire is granted although ${how}`, async ({ transport, open, others, fair, isTaken, isFree }) => {
+      scenario(`acquire succeeds although ${how}`, async ({ transport, open, others, fair, isTaken, isFree }) => {
         const wire = tap(transport, first(lost));
         const lease = await open(wire.transport, { fence }).acquire("a", { owner: "me", wait: "1m" });
         await isTaken("a", "after acquire()");
         const [holder] = (await others.query("a")).holders;
-        equal(holder?.owner, "me", "the owner in the store");
-        if (fence || !fair) equal(holder?.fence, fence ? lease.fence : undefined, "the fence in the store");
+        equal(holder?.owner, "me", "the owner in the backend");
+        if (fence || !fair) equal(holder?.fence, fence ? lease.fence : undefined, "the fencing token in the backend");
         equal(await lease.verify(), true, "verify()");
         equal(await lease.release(), true, "release()");
         await isFree("a", "after the release");
@@ -30,9 +30,9 @@ export function lostReplies(scenario: Scenario): void {
         const { transport, open, isFree, waitUntil, cleanedUp } = stage;
         const wire = tap(transport, first(lost));
         const call = open(wire.transport, { fence }).tryAcquire("a", { waitUntil });
-        await fails(call, "BACKEND", "tryAcquire() without an answer");
+        await fails(call, "BACKEND", "tryAcquire() without a response");
         await cleanedUp();
-        await isFree("a", "after the clean-up");
+        await isFree("a", "after the cleanup");
       });
 
       scenario(`a lease's requests succeed although ${how}`, async ({ transport, open, others, isFree }) => {
@@ -45,7 +45,7 @@ export function lostReplies(scenario: Scenario): void {
         loseNext();
         await lease.extend("60s");
         atLeast(lease.remaining(), 30_000, "remaining() after extend()");
-        atLeast((await others.query("a")).remaining, 30_000, "milliseconds left in the store");
+        atLeast((await others.query("a")).remaining, 30_000, "milliseconds left in the backend");
         loseNext();
         equal(await lease.verify(), true, "verify()");
         loseNext();
@@ -54,12 +54,13 @@ export function lostReplies(scenario: Scenario): void {
       });
     }
 
-    scenario(`operators' calls succeed although ${what} is lost`, async ({ transport, open, locks, isFree }) => {
+    scenario(`query and forceRelease succeed although ${what} is lost`, async ({ transport, open, locks, isFree }) => {
       await locks.acquire("a", { owner: "me" });
-      // Every third: forceRelease asks in pairs, of which the second would never get through otherwise.
+      // Lose every third, because forceRelease sends requests in pairs and would never finish if every other one were
+      // lost.
       const everyThird: Pass = (request, number) => (number % 3 === 1 ? lost : asIs)(request, number);
       const operator = open(tap(transport, everyThird).transport);
-      equal((await operator.query("a")).holders[0]?.owner, "me", "the owner that query() tells");
+      equal((await operator.query("a")).holders[0]?.owner, "me", "the owner from query()");
       equal(await operator.forceRelease("a"), true, "forceRelease()");
       equal((await operator.query("a")).held, false, "held after forceRelease()");
       await isFree("a", "after forceRelease()");

@@ -2,20 +2,20 @@ import { atLeast, equal, fails, ok } from "./assert.ts";
 import type { Paced, Scenario } from "./stage.ts";
 import { until } from "./time.ts";
 
-/** Values as other libraries write them; some of them mean something to a JSON parser. */
+/** Lock values that other libraries might write. Some of them are valid JSON. */
 const TOKENS = ["6f1d0e2c-3b1a-4f0e-9f53-2d7c8c9c1a55", "12345", "true", "null", "[1]", '{"a":1}', " "];
 
-/** Whatever else locks by `SET key value NX PX` on the same key is excluded, and excludes us. */
+/** holdfast and any library that locks the same key with `SET key value NX PX` exclude each other. */
 export function neighbours(scenario: Scenario, paced: Paced): void {
   for (const token of TOKENS) {
     scenario(
-      `a lock of another library, ${JSON.stringify(token)}, excludes us`,
+      `another library's lock with the value ${JSON.stringify(token)} excludes holdfast`,
       async ({ other, prefix, locks, isTaken }) => {
         equal(await other.set(`${prefix}a`, token, { nx: true, px: 20_000 }), "OK", "their SET NX PX");
         equal(await locks.tryAcquire("a"), null, "tryAcquire()");
-        equal(await locks.tryAcquire("a", { fence: false }), null, "tryAcquire() without a fence");
+        equal(await locks.tryAcquire("a", { fence: false }), null, "tryAcquire() with fence: false");
         const error = await fails(locks.acquire("a", { maxAttempts: 2 }), "TIMEOUT", "acquire()");
-        equal(error.holder, undefined, "the label of a holder that has none");
+        equal(error.holder, undefined, "error.holder for a holder without a label");
         const { held, holders } = await locks.query("a");
         equal(held, true, "held");
         equal(holders[0]?.owner, undefined, "owner");
@@ -28,28 +28,31 @@ export function neighbours(scenario: Scenario, paced: Paced): void {
   }
 
   for (const fence of [true, false]) {
-    scenario(`we exclude another library, ${fence ? "with" : "without"} a fence`, async ({ other, prefix, locks }) => {
-      const theirs = () => other.set(`${prefix}a`, "theirs", { nx: true, px: 20_000 });
-      const lease = await locks.acquire("a", { fence });
-      equal(await theirs(), null, "their SET NX PX while we hold the lock");
-      await lease.extend("40s");
-      equal(await theirs(), null, "their SET NX PX after extend()");
-      equal(await lease.release(), true, "release()");
-      equal(await theirs(), "OK", "their SET NX PX after the release");
-      equal(await lease.release(), true, "a second release()");
-      equal(await theirs(), null, "their SET NX PX while they hold the lock");
-      await locks.forceRelease("a");
-    });
+    scenario(
+      `holdfast excludes another library, ${fence ? "with" : "without"} fencing`,
+      async ({ other, prefix, locks }) => {
+        const theirs = () => other.set(`${prefix}a`, "theirs", { nx: true, px: 20_000 });
+        const lease = await locks.acquire("a", { fence });
+        equal(await theirs(), null, "their SET NX PX while we hold the lock");
+        await lease.extend("40s");
+        equal(await theirs(), null, "their SET NX PX after extend()");
+        equal(await lease.release(), true, "release()");
+        equal(await theirs(), "OK", "their SET NX PX after the release");
+        equal(await lease.release(), true, "a second release()");
+        equal(await theirs(), null, "their SET NX PX while they hold the lock");
+        await locks.forceRelease("a");
+      },
+    );
   }
 
-  scenario("we wait for another library's lock to expire", async ({ other, prefix, locks }) => {
+  scenario("acquire waits for another library's lock to expire", async ({ other, prefix, locks }) => {
     await other.set(`${prefix}a`, "theirs", { nx: true, px: 300 });
     const lease = await locks.acquire("a", { wait: "1m", ttl: "20s" });
     equal(await lease.verify(), true, "verify()");
     atLeast(lease.remaining(), 5000, "remaining()");
   });
 
-  paced("another library's lock is not ours to extend or release", async ({ other, prefix, locks }, ms) => {
+  paced("an expired lease does not release another library's lock", async ({ other, prefix, locks }, ms) => {
     const lease = await locks.acquire("a", { ttl: ms(1000) });
     const theirs = () => other.set(`${prefix}a`, "theirs", { nx: true, px: 20_000 });
     await until(async () => (await theirs()) === "OK", "our lock did not expire");

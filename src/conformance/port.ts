@@ -7,17 +7,20 @@ import { tap } from "./wire.ts";
 const put = (transport: Transport, key: string, px: number, value = "somebody") =>
   transport.set(key, value, { nx: true, px });
 
-/** The two calls by themselves: what fails here explains what fails further down. */
+/** Tests the transport's methods in isolation. A failure here usually explains failures in the other groups. */
 export function port(scenario: Scenario): void {
-  scenario('set answers "OK" for a free key and null for a taken one', async ({ transport, other, prefix, locks }) => {
-    equal(await put(transport, `${prefix}a`, 20_000), "OK", "set() of a free key");
-    equal(await put(transport, `${prefix}a`, 20_000, "another"), null, "set() of a taken key");
-    equal(await put(other, `${prefix}a`, 20_000), null, "set() of a taken key by a second client");
-    equal(await put(transport, `${prefix}b`, 20_000), "OK", "set() of a second free key");
-    for (const name of ["a", "b"]) await locks.forceRelease(name);
-  });
+  scenario(
+    'set returns "OK" for a new key and null for an existing one',
+    async ({ transport, other, prefix, locks }) => {
+      equal(await put(transport, `${prefix}a`, 20_000), "OK", "set() of a new key");
+      equal(await put(transport, `${prefix}a`, 20_000, "another"), null, "set() of an existing key");
+      equal(await put(other, `${prefix}a`, 20_000), null, "set() of an existing key by a second client");
+      equal(await put(transport, `${prefix}b`, 20_000), "OK", "set() of a second new key");
+      for (const name of ["a", "b"]) await locks.forceRelease(name);
+    },
+  );
 
-  scenario("set's px is how many milliseconds the key lives", async ({ transport, prefix, locks }) => {
+  scenario("set uses px as the TTL in milliseconds", async ({ transport, prefix, locks }) => {
     const elapsed = stopwatch();
     await put(transport, `${prefix}a`, 5000);
     const { remaining } = await locks.query("a");
@@ -26,7 +29,7 @@ export function port(scenario: Scenario): void {
     ok(remaining >= 5000 - elapsed() - 200, `a key that was set with px: 5000 has only ${remaining} ms left`);
   });
 
-  scenario("a key that was set is gone after px", async ({ transport, prefix, locks }) => {
+  scenario("a key expires after px milliseconds", async ({ transport, prefix, locks }) => {
     try {
       await put(transport, `${prefix}a`, 100);
       await until(async () => !(await locks.query("a")).held, "the key with px: 100 did not expire");
@@ -37,7 +40,7 @@ export function port(scenario: Scenario): void {
   });
 
   scenario(
-    "set stores the value as it is, and eval brings it back",
+    "set stores the value unchanged, and eval reads it back",
     async ({ transport, other, prefix, locks, open }) => {
       for (const [index, label] of [
         "plain",
@@ -54,59 +57,59 @@ export function port(scenario: Scenario): void {
         equal(snapshot.holders[0]?.owner, label, "the label inside a value that was set");
         ok(
           await locks.restore({ name, token }).release(),
-          `the value ${JSON.stringify(token)} did not come through unchanged`,
+          `the value ${JSON.stringify(token)} was not stored unchanged`,
         );
       }
     },
   );
 
-  scenario("eval brings back arrays, of texts and integers", async ({ transport, open }) => {
+  scenario("eval returns arrays of strings and integers", async ({ transport, open }) => {
     const replies: unknown[] = [];
     const { transport: tapped } = tap(transport, async (request) => {
       const reply = await request();
       replies.push(reply);
       return reply;
     });
-    // What is wrong with the reply is said below.
+    // Ignore the error, because the assertions below describe a bad reply more precisely.
     const query = open(tapped).query("a");
     query.catch(() => {});
-    await until(() => replies.length, "no reply came");
+    await until(() => replies.length, "no reply arrived");
     const [reply] = replies;
     const shown = JSON.stringify(reply);
-    ok(Array.isArray(reply), `eval() of a script that returns an array answered ${shown}, which is none`);
+    ok(Array.isArray(reply), `eval() must return the script's array, but returned ${shown}`);
     const entries = reply.every((entry) => typeof entry === "string" || Number.isSafeInteger(entry));
-    ok(entries, `eval() of a script that returns texts and integers answered ${shown}`);
+    ok(entries, `eval() must return the script's strings and integers, but returned ${shown}`);
   });
 
-  scenario("eval rejects when the server refuses the script", async ({ transport, prefix }) => {
-    const error = await rejection(transport.eval("this is no Lua", [`${prefix}a`], []), "eval() of what is no script");
+  scenario("eval rejects when the script is invalid", async ({ transport, prefix }) => {
+    const error = await rejection(transport.eval("this is no Lua", [`${prefix}a`], []), "eval() of an invalid script");
     ok(
       error instanceof Error && error.message,
-      "eval() of what is no script has to reject with an Error that has a message",
+      "eval() of an invalid script must reject with an Error that has a message",
     );
   });
 
-  scenario("requests at the same time get their own answers", async ({ transport, prefix, locks }) => {
+  scenario("concurrent requests get their own replies", async ({ transport, prefix, locks }) => {
     const keys = Array.from({ length: 10 }, (_, index) => String(index));
     for (const key of keys.filter((_, index) => index % 2)) await put(transport, prefix + key, 20_000);
     const answers = await Promise.all(keys.map((key) => put(transport, prefix + key, 20_000)));
     const snapshots = await Promise.all(keys.map((key) => locks.query(key)));
     for (const [index, key] of keys.entries()) {
-      equal(answers[index], index % 2 ? null : "OK", `the answer to set() ${key} of 10 at the same time`);
-      equal(snapshots[index]?.held, true, `whether the key of set() ${key} is there`);
+      equal(answers[index], index % 2 ? null : "OK", `the reply to concurrent set() ${key} of 10`);
+      equal(snapshots[index]?.held, true, `whether the key of set() ${key} exists`);
     }
     await Promise.all(keys.map((key) => locks.forceRelease(key)));
   });
 
-  scenario("deleteIf, where there is one, deletes only the value that it was given", async (stage) => {
+  scenario("deleteIf, if implemented, deletes the key only if the value matches", async (stage) => {
     const { transport, prefix, isTaken, isFree } = stage;
-    // Wrong answers are caught; an error is not, since the core then asks by script.
+    // A wrong reply fails the test. An error does not, because the library then falls back to the script.
     const deleteIf = async (value: string) => transport.deleteIf?.(`${prefix}a`, value).catch(() => undefined);
     const lease = await stage.locks.acquire("a");
-    ok((await deleteIf("somebody")) !== 1, "deleteIf() of another value answered 1");
-    ok((await deleteIf(lease.token.slice(0, -1))) !== 1, "deleteIf() of the beginning of the value answered 1");
+    ok((await deleteIf("somebody")) !== 1, "deleteIf() of another value returned 1");
+    ok((await deleteIf(lease.token.slice(0, -1))) !== 1, "deleteIf() of a prefix of the value returned 1");
     await isTaken("a", "deleteIf() of another value");
-    if ((await deleteIf(lease.token)) === 1) await isFree("a", "deleteIf() answered 1");
-    else await isTaken("a", "deleteIf() did not answer 1");
+    if ((await deleteIf(lease.token)) === 1) await isFree("a", "deleteIf() returned 1");
+    else await isTaken("a", "deleteIf() did not return 1");
   });
 }

@@ -3,24 +3,24 @@ import type { Scenario } from "./stage.ts";
 import { stopwatch } from "./time.ts";
 import { tap } from "./wire.ts";
 
-/** Sends a command, and resolves to the reply: texts, integers, `null`. On a cluster, routed by its key. */
+/** Sends a raw command and resolves to its reply: a string, an integer or `null`. On a cluster, route it by its key. */
 export type Commands = (args: string[]) => Promise<unknown>;
 
 const COMPARE_AND_DELETE =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
 
-/** What is in the store, seen without this library. */
+/** Inspects the backend directly, bypassing the library. */
 export function raw(scenario: Scenario, commands: Commands): void {
-  scenario("the key is the prefix and the name, its value the token", async ({ locks, prefix }) => {
+  scenario("the key is the prefix plus the name, and its value is the token", async ({ locks, prefix }) => {
     for (const fence of [true, false]) {
       const lease = await locks.acquire("a", { fence, owner: "me" });
       equal(await commands(["GET", `${prefix}a`]), lease.token, "the value of the key");
       await lease.release();
-      equal(await commands(["EXISTS", `${prefix}a`]), 0, "how many keys there are after the release");
+      equal(await commands(["EXISTS", `${prefix}a`]), 0, "EXISTS after the release");
     }
   });
 
-  scenario("the key expires with the ttl", async ({ locks, prefix }) => {
+  scenario("the key has the lock's TTL", async ({ locks, prefix }) => {
     for (const fence of [true, false]) {
       const elapsed = stopwatch();
       const lease = await locks.acquire("a", { fence, ttl: "20s" });
@@ -33,7 +33,7 @@ export function raw(scenario: Scenario, commands: Commands): void {
     }
   });
 
-  scenario("whatever is left of a lock expires", async ({ transport, open, locks }) => {
+  scenario("every key that a lock leaves behind has a TTL", async ({ transport, open, locks }) => {
     const wire = tap(transport);
     const tapped = open(wire.transport);
     for (const name of ["a", "b"]) await tapped.request(name, () => {});
@@ -42,27 +42,27 @@ export function raw(scenario: Scenario, commands: Commands): void {
     await tapped.forceRelease("a");
     const kept = await tapped.acquire("c", { minHold: "2s" });
     await kept.release();
-    ok(wire.keys.size >= 3, "no keys were named in requests");
+    ok(wire.keys.size >= 3, "the requests used fewer than 3 keys");
     for (const key of wire.keys) {
       const left = Number(await commands(["PTTL", key]));
-      ok(left >= 0 || left === -2, `the key ${JSON.stringify(key)} has the PTTL ${left}: it would stay for ever`);
+      ok(left >= 0 || left === -2, `the key ${JSON.stringify(key)} has a PTTL of ${left}, so it would never expire`);
     }
   });
 
-  scenario("fences grow although their counter was lost", async ({ transport, open, prefix }) => {
+  scenario("fencing tokens increase even if their counter is lost", async ({ transport, open, prefix }) => {
     const wire = tap(transport);
     const locks = open(wire.transport);
     let last = 0;
     for (let turn = 0; turn < 3; turn++) {
       const lease = await locks.acquire("a");
-      ok(lease.fence > last, `${lease.fence} after ${last}`);
+      ok(lease.fence > last, `fencing token ${lease.fence} is not larger than ${last}`);
       last = lease.fence;
       await lease.release();
       for (const key of wire.keys) if (key !== `${prefix}a`) await commands(["DEL", key]);
     }
   });
 
-  scenario("scripts that the server forgot are sent again", async ({ locks, isFree }) => {
+  scenario("scripts are sent again after SCRIPT FLUSH", async ({ locks, isFree }) => {
     const forget = () => commands(["SCRIPT", "FLUSH"]);
     await forget();
     const lease = await locks.acquire("a");
@@ -76,7 +76,7 @@ export function raw(scenario: Scenario, commands: Commands): void {
     equal(await lease.release(), true, "release()");
     await forget();
     equal(await locks.forceRelease("a"), false, "forceRelease()");
-    await isFree("a", "after all");
+    await isFree("a", "at the end");
   });
 
   scenario("another library's compare-and-delete frees its own lock, not ours", async ({ locks, prefix, isTaken }) => {
@@ -92,15 +92,15 @@ export function raw(scenario: Scenario, commands: Commands): void {
     equal(await lease.release(), true, "release()");
   });
 
-  scenario("a key that an operator deleted by hand is a lost lock", async ({ locks, prefix }) => {
+  scenario("a key that an operator deletes makes the holder lose the lock", async ({ locks, prefix }) => {
     const lease = await locks.acquire("a");
     await commands(["DEL", `${prefix}a`]);
     equal(await lease.verify(), false, "verify()");
     const error = await fails(lease.extend(), "LOST", "extend()");
-    equal(error.reason, "deleted", "the reason of the loss");
+    equal(error.reason, "deleted", "the loss reason");
   });
 
-  scenario("a lock without expiry is held for ever, until it is freed by force", async ({ locks, prefix }) => {
+  scenario("a lock without expiry stays held until it is force-released", async ({ locks, prefix }) => {
     await commands(["SET", `${prefix}a`, "by hand"]);
     equal(await locks.tryAcquire("a"), null, "tryAcquire()");
     const { held, remaining } = await locks.query("a");
@@ -110,18 +110,18 @@ export function raw(scenario: Scenario, commands: Commands): void {
     equal((await locks.query("a")).held, false, "held after forceRelease()");
   });
 
-  scenario("a key that is no lock is reported, and left alone", async ({ locks, prefix }) => {
+  scenario("a key that has the wrong type is reported and left unchanged", async ({ locks, prefix }) => {
     await commands(["HSET", `${prefix}a`, "field", "value"]);
     try {
       for (const fence of [true, false]) {
-        // No waiting helps: it does not wait.
+        // Retrying cannot help, so this fails immediately despite the long wait.
         const call = locks.acquire("a", { fence, wait: "1h" });
         const error = await fails(call, "BACKEND", "acquire() of a key that is a hash");
         includes(error.message, "WRONGTYPE", "the message of acquire()");
       }
       const error = await fails(locks.query("a"), "BACKEND", "query() of a key that is a hash");
       includes(error.message, "WRONGTYPE", "the message of query()");
-      equal(await commands(["HGET", `${prefix}a`, "field"]), "value", "what the hash holds");
+      equal(await commands(["HGET", `${prefix}a`, "field"]), "value", "the hash's value");
     } finally {
       await commands(["DEL", `${prefix}a`]);
     }

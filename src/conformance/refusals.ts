@@ -34,10 +34,10 @@ const REFUSED: Record<string, readonly unknown[]> = {
   tll: ["30s"],
 };
 
-/** What cannot be right is refused before anything is sent. */
+/** Invalid options are rejected before anything is sent. */
 export function refusals(scenario: Scenario): void {
   for (const [option, values] of Object.entries(REFUSED)) {
-    scenario(`${option} that cannot be right is refused, and nothing is sent`, async ({ transport, open }) => {
+    scenario(`an invalid ${option} option is rejected without sending a request`, async ({ transport, open }) => {
       const wire = tap(transport);
       const locks = open(wire.transport);
       for (const value of values) {
@@ -55,7 +55,7 @@ export function refusals(scenario: Scenario): void {
     });
   }
 
-  scenario("an option that is undefined was not given", async ({ locks }) => {
+  scenario("an undefined option uses its default", async ({ locks }) => {
     const nothing = Object.fromEntries(
       Object.keys(REFUSED)
         .filter((key) => key !== "tll")

@@ -3,25 +3,25 @@ import type { Paced, Scenario } from "./stage.ts";
 import { sleep, until } from "./time.ts";
 import { requestLost, tap } from "./wire.ts";
 
-/** Giving a lock back, and keeping its name for a while. */
+/** Releasing a lock, and `minHold`. */
 export function release(scenario: Scenario, paced: Paced): void {
   scenario("a released lock is free", async ({ locks, others, isFree }) => {
     const lease = await locks.acquire("a");
     equal(await lease.release(), true, "release()");
     const { held, kept, holders, remaining } = await others.query("a");
-    ok(!held && !kept && holders.length === 0 && remaining === 0, "query() of a released lock does not say free");
+    ok(!held && !kept && holders.length === 0 && remaining === 0, "query() did not report a released lock as free");
     await isFree("a", "after the release");
   });
 
-  scenario("a second release answers the same, and does nothing", async ({ locks, others }) => {
+  scenario("release is idempotent", async ({ locks, others }) => {
     const lease = await locks.acquire("a");
-    equal((await Promise.all([lease.release(), lease.release()])).join(), "true,true", "two releases at the same time");
+    equal((await Promise.all([lease.release(), lease.release()])).join(), "true,true", "two concurrent releases");
     const next = await others.acquire("a");
     equal(await lease.release(), true, "a third release");
-    equal(await next.verify(), true, "verify() of the next owner's lease");
+    equal(await next.verify(), true, "verify() of the next holder's lease");
   });
 
-  scenario("a released lease can do nothing more", async ({ transport, open, isFree }) => {
+  scenario("a released lease cannot be extended or verified", async ({ transport, open, isFree }) => {
     const wire = tap(transport);
     const lease = await open(wire.transport).acquire("a");
     await lease.release();
@@ -44,7 +44,7 @@ export function release(scenario: Scenario, paced: Paced): void {
     const lost = await cut.acquire("b");
     wire.pass = refused;
     await lost[Symbol.asyncDispose]();
-    equal(failures.join(), "release", "what onEvent was told to have failed");
+    equal(failures.join(), "release", "the failures reported to onEvent");
     equal(await locks.forceRelease("b"), true, "forceRelease()");
   });
 
@@ -58,7 +58,7 @@ export function release(scenario: Scenario, paced: Paced): void {
     equal(await locks.forceRelease("a"), true, "forceRelease()");
   });
 
-  paced("release says when the outcome stays unknown", async ({ transport, open }, ms) => {
+  paced("release rejects if its outcome is unknown", async ({ transport, open }, ms) => {
     const wire = tap(transport);
     const lease = await open(wire.transport).acquire("a", { ttl: ms(1000) });
     wire.pass = requestLost;
@@ -66,7 +66,7 @@ export function release(scenario: Scenario, paced: Paced): void {
   });
 
   for (const fence of [true, false]) {
-    paced(`minHold keeps the name after the release, ${fence ? "with" : "without"} a fence`, async (stage, ms) => {
+    paced(`minHold keeps the lock after the release, ${fence ? "with" : "without"} fencing`, async (stage, ms) => {
       const { transport, open, others, isTaken } = stage;
       const wire = tap(transport);
       const locks = open(wire.transport, { minHold: ms(2500), fence });
@@ -90,23 +90,23 @@ export function release(scenario: Scenario, paced: Paced): void {
       atMost(
         (await others.query("a")).remaining,
         Math.max(0, kept.remaining - 100),
-        "milliseconds left after a second copy",
+        "milliseconds left after a duplicate release",
       );
       const next = await others.acquire("a", { ttl: "20s" });
       for (const request of releases) await request();
-      equal(await next.verify(), true, "verify() of the next owner after a third copy");
-      atMost((await others.query("a")).remaining, 20_000, "milliseconds left of the next owner's lock");
+      equal(await next.verify(), true, "verify() of the next holder after another duplicate release");
+      atMost((await others.query("a")).remaining, 20_000, "milliseconds left of the next holder's lock");
     });
   }
 
-  scenario("minHold that is over keeps nothing", async ({ locks, isFree }) => {
+  scenario("a release after minHold frees the lock immediately", async ({ locks, isFree }) => {
     const lease = await locks.acquire("a", { minHold: "100ms", ttl: "20s" });
     await sleep(120);
     equal(await lease.release(), true, "release()");
     await isFree("a", "after minHold");
   });
 
-  paced("minHold keeps the name of a holder that crashed", async ({ transport, open, locks, isTaken }, ms) => {
+  paced("minHold keeps the lock after its holder crashes", async ({ transport, open, locks, isTaken }, ms) => {
     const wire = tap(transport);
     await open(wire.transport).acquire("a", { ttl: "200ms", minHold: ms(2000) });
     wire.pass = refused;
@@ -117,7 +117,7 @@ export function release(scenario: Scenario, paced: Paced): void {
   });
 }
 
-/** A refusal that says that nothing was run, so that nobody asks again. */
+/** Fails with a definitive error, so that the library does not retry. */
 async function refused(): Promise<never> {
   throw Object.assign(new Error("conformance: refused"), { definitive: true });
 }

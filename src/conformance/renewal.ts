@@ -4,9 +4,9 @@ import type { Paced, Scenario } from "./stage.ts";
 import { aborted, sleep, stopwatch, until } from "./time.ts";
 import { tap } from "./wire.ts";
 
-/** `request`, and the renewal that keeps a lock alive. */
+/** `request` and automatic renewal. */
 export function keeping(scenario: Scenario, paced: Paced): void {
-  scenario("request passes the callback's result through, and frees the lock", async ({ locks, isTaken, isFree }) => {
+  scenario("request returns the callback's result and releases the lock", async ({ locks, isTaken, isFree }) => {
     const result = { any: "value" };
     let lease: Lease | undefined;
     const returned = await locks.request("a", async (held) => {
@@ -17,13 +17,13 @@ export function keeping(scenario: Scenario, paced: Paced): void {
     });
     equal(returned, result, "what request() resolves to");
     equal(lease?.held, false, "held after the callback");
-    equal(lease?.signal.aborted, false, "whether the signal of a released lease has aborted");
+    equal(lease?.signal.aborted, false, "signal.aborted after the release");
     await isFree("a", "after the callback");
     equal(await locks.request("a", () => 42), 42, "what request() resolves to for a callback that is not async");
     equal(await locks.request("a", () => undefined), undefined, "what request() resolves to for no value");
   });
 
-  scenario("request passes the callback's error through, and frees the lock", async ({ locks, isFree }) => {
+  scenario("request rethrows the callback's error and releases the lock", async ({ locks, isFree }) => {
     const error = new Error("the callback's");
     const thrown = locks.request("a", () => {
       throw error;
@@ -35,7 +35,7 @@ export function keeping(scenario: Scenario, paced: Paced): void {
     await isFree("a", "after the callback rejected");
   });
 
-  scenario("request takes options and keeps their order of precedence", async ({ open, transport }) => {
+  scenario("options passed to request override the defaults", async ({ open, transport }) => {
     const locks = open(transport, { owner: "default", ttl: "20s" });
     await locks.request("a", { owner: undefined }, (lease) => equal(lease.owner, "default", "owner"));
     await locks.request("a", { owner: "own" }, (lease) => equal(lease.owner, "own", "owner"));
@@ -48,38 +48,38 @@ export function keeping(scenario: Scenario, paced: Paced): void {
     await locks.request("a", { ttl: ms(1000) }, async (lease) => {
       const { fence } = lease;
       await sleep(ms(2050));
-      equal(lease.held, true, "held after two ttls");
-      equal(lease.signal.aborted, false, "whether the signal has aborted");
-      equal(lease.fence, fence, "the fence after renewals");
-      await isTaken("a", "after two ttls");
+      equal(lease.held, true, "held after two TTLs");
+      equal(lease.signal.aborted, false, "signal.aborted");
+      equal(lease.fence, fence, "the fencing token after renewals");
+      await isTaken("a", "after two TTLs");
     });
-    atLeast(events.filter((type) => type === "renewed").length, 2, "renewals in two ttls");
+    atLeast(events.filter((type) => type === "renewed").length, 2, "renewals in two TTLs");
     await isFree("a", "after the callback");
   });
 
-  paced("acquire renews only when told to", async ({ locks, isTaken }, ms) => {
+  paced("acquire renews only with renew: true", async ({ locks, isTaken }, ms) => {
     const renewed = await locks.acquire("a", { ttl: ms(1200), renew: true });
     const left = await locks.acquire("b", { ttl: ms(1200) });
-    await aborted(left.signal, "the signal of a lease without renewal did not fire");
+    await aborted(left.signal, "the signal of a lease without renewal did not abort");
     equal(left.held, false, "held without renewal");
     await sleep(ms(300));
     equal(renewed.held, true, "held with renewal");
-    await isTaken("a", "after its ttl");
+    await isTaken("a", "after its TTL");
     equal(await renewed.release(), true, "release()");
   });
 
-  paced("a ttl of 100 ms is renewed at most about four times a ttl", async ({ transport, open }, ms) => {
+  paced("a ttl of 100 ms is renewed at most about four times per TTL", async ({ transport, open }, ms) => {
     const wire = tap(transport);
     const lease = await open(wire.transport).acquire("a", { ttl: `${ms(100)}ms`, renew: true });
     const before = wire.requests.length;
     const elapsed = stopwatch();
     await sleep(ms(600));
     atMost(wire.requests.length - before, (4 * elapsed()) / ms(100) + 2, `renewals in ${Math.round(elapsed())} ms`);
-    // Such a short lock may be lost on a slow machine, and its release fail.
+    // On a slow machine such a short lock may be lost, and `release` could then reject.
     await lease[Symbol.asyncDispose]();
   });
 
-  paced("nothing is sent once a request is over", async ({ transport, open }, ms) => {
+  paced("nothing is sent after request has resolved", async ({ transport, open }, ms) => {
     const wire = tap(transport);
     const locks = open(wire.transport);
     await locks.request("a", { ttl: ms(1500) }, () => sleep(ms(700)));
@@ -103,19 +103,19 @@ export function keeping(scenario: Scenario, paced: Paced): void {
     equal(wire.requests.length, after, "requests sent later");
   });
 
-  scenario("events tell what happened, without the token", async ({ transport, open }) => {
+  scenario("events report the name and owner but not the token", async ({ transport, open }) => {
     const events: LockEvent[] = [];
     const locks = open(transport, { owner: "me", onEvent: (event) => void events.push(event) });
     const token = await locks.request("a", ({ token }) => token);
-    equal(events.map(({ type }) => type).join(), "acquired,released", "events of an undisturbed request");
+    equal(events.map(({ type }) => type).join(), "acquired,released", "events of an uncontended request");
     ok(
       events.every(({ name, owner }) => name === "a" && owner === "me"),
-      "each event has the name and the owner",
+      "an event lacks the name or the owner",
     );
     ok(!JSON.stringify(events).includes(token.slice(0, 23)), "an event contains the token");
   });
 
-  scenario("an onEvent that throws harms nothing", async ({ transport, open }) => {
+  scenario("an error thrown by onEvent does not affect the call", async ({ transport, open }) => {
     const locks = open(transport, {
       onEvent() {
         throw new Error("the handler's own");

@@ -6,7 +6,7 @@ import { sleep, until } from "./time.ts";
 
 const KEEP = { keep: "10m" } as const;
 
-/** Runs that say which they are. The first two last until they are told to end. */
+/** A computation that returns its run number. The first two runs block until `end` is called. */
 function runs(): { run: () => Promise<number>; begun: () => number; end: () => void } {
   let count = 0;
   let ended = 0;
@@ -18,23 +18,23 @@ function runs(): { run: () => Promise<number>; begun: () => number; end: () => v
   return { run, begun: () => count, end: () => void ended++ };
 }
 
-/** One caller computes, and the others get its result. */
+/** One caller computes the result, and the others share it. */
 export function flights(scenario: Scenario, paced: Paced): void {
-  scenario("one caller computes, and all that wait or come later get its result", async ({ locks, others }) => {
+  scenario("one caller computes, and concurrent and later callers get its result", async ({ locks, others }) => {
     const { run, begun, end } = runs();
     const calls = [locks, others, locks, others].map((each) => singleFlight(each, "x", KEEP, run));
-    await until(begun, "nobody computes");
+    await until(begun, "no computation started");
     end();
     equal((await Promise.all(calls)).join(), "1,1,1,1", "the results");
     equal(await singleFlight(others, "x", KEEP, run), 1, "the result of a later call");
     equal(begun(), 1, "computations");
   });
 
-  paced("fresh: a run that began before the call is not for it, and one more serves all", async (stage, ms) => {
+  paced("fresh: callers ignore a run that started earlier, and share the next one", async (stage, ms) => {
     await servesLater(stage, ms(200), async () => {});
   });
 
-  scenario("accept: a refused result is computed again once, and nobody gets it back", async ({ locks, others }) => {
+  scenario("accept: a rejected result is recomputed once and never returned", async ({ locks, others }) => {
     await singleFlight(locks, "x", KEEP, () => "revoked");
     let refreshed = 0;
     const options = { ...KEEP, accept: (kept: string) => kept !== "revoked" };
@@ -49,15 +49,15 @@ export function flights(scenario: Scenario, paced: Paced): void {
   scenario("deleteResult: the next caller computes", async ({ locks, others }) => {
     await singleFlight(locks, "x", KEEP, () => "old");
     await deleteResult(others, "x");
-    // It lives for a millisecond yet.
+    // The deletion takes effect after a millisecond.
     await sleep(20);
     equal(await singleFlight(locks, "x", KEEP, () => "new"), "new", "the result after deleteResult()");
   });
 }
 
-/** The same where Redis evicts the record of the name meanwhile. */
+/** Tests `fresh` when Redis evicts the lock's record during a computation. */
 export function evictedFlights(paced: Paced, commands: Commands): void {
-  paced("fresh: the record of the name is gone while a run is under way", async (stage, ms) => {
+  paced("fresh: callers ignore an earlier run even if the lock's record is evicted", async (stage, ms) => {
     await servesLater(stage, ms(200), async () => {
       ok(await commands(["DEL", `fence.7t5:${stage.prefix}x`]), "there was no record");
     });
@@ -68,14 +68,14 @@ async function servesLater({ locks, others }: Stage, ask: number, meanwhile: () 
   const { run, begun, end } = runs();
   const options = { ...KEEP, fresh: true };
   const under = singleFlight(locks, "x", options, run);
-  await until(begun, "nobody computes");
+  await until(begun, "no computation started");
   await meanwhile();
   const later = [others, locks, others].map((each) => singleFlight(each, "x", options, run));
-  // Each of them has to ask once.
+  // Give each of them time to send its first request.
   await sleep(ask);
   end();
   equal(await under, 1, "the result of the first caller");
-  await until(() => begun() === 2, "nobody computes again");
+  await until(() => begun() === 2, "no second computation started");
   end();
-  equal((await Promise.all(later)).join(), "2,2,2", "the results of callers that came during the first run");
+  equal((await Promise.all(later)).join(), "2,2,2", "the results of callers that arrived during the first run");
 }

@@ -3,47 +3,49 @@ import { createLocks } from "../index.ts";
 import type { Quorum } from "../quorum.ts";
 import { ok } from "./assert.ts";
 
-/** What one test gets. Its prefix is its own, so that tests run side by side and names repeat. */
+/** The fixture for one test. It has its own prefix, so tests can run concurrently and reuse lock names. */
 export interface Stage {
   readonly transport: Transport;
-  /** A second client of the same store. */
+  /** A second transport for the same backend. */
   readonly other: Transport;
   readonly prefix: string;
-  /** Whether who does not say otherwise waits in line. A line needs a fence for every grant, asked for or not. */
+  /**
+   * The default for the `fair` option. With a wait queue, every grant gets a fencing token, even with `fence: false`.
+   */
   readonly fair: boolean;
-  /** Whether the locks are over several stores. */
-  readonly several: boolean;
-  /** Over `transport`. */
+  /** Whether the locks use a quorum. */
+  readonly isQuorum: boolean;
+  /** Locks that use `transport`. */
   readonly locks: Locks;
-  /** Over `other`. */
+  /** Locks that use `other`. */
   readonly others: Locks;
-  /** Locks over a transport, usually a tapped one, that are closed when the test is over. */
+  /** Creates locks over a transport, usually a tapped one, and closes them when the test ends. */
   open(transport: Transport, options?: LocksOptions): Locks;
-  /** Collects the clean-ups of calls that were given it as `waitUntil`. */
+  /** Pass this as the `waitUntil` option to collect a call's background cleanup. */
   readonly waitUntil: (promise: Promise<unknown>) => void;
-  /** Resolves when the clean-ups so far are over. */
+  /** Resolves when all cleanups collected so far have finished. */
   cleanedUp(): Promise<void>;
-  /** Asserts that the name can be had now, and gives it back. */
+  /** Asserts that the lock can be acquired now, and releases it again. */
   isFree(name: string, what: string): Promise<void>;
-  /** Asserts that the name cannot be had now. */
+  /** Asserts that the lock cannot be acquired now. */
   isTaken(name: string, what: string): Promise<void>;
-  /** Removes the key of a lock as a program would that knows nothing of this library. */
+  /** Deletes the key of a lock, as an application that does not use holdfast would. */
   remove(lease: Lease): Promise<void>;
 }
 
-/** How a theme adds its tests. */
+/** Registers a test. */
 export type Scenario = (name: string, run: (stage: Stage) => Promise<void>) => void;
 
 /**
- * How a theme adds a test that fails on a machine which is too slow for its times. It is then run again with all of them
- * tripled by `ms`, and tripled again; what is wrong fails every time.
+ * Registers a timing-sensitive test. If it fails, it is retried with the durations passed to `ms` multiplied by 3 and
+ * then by 9, so that a slow machine passes but a real bug fails every time.
  */
 export type Paced = (name: string, run: (stage: Stage, ms: (normal: number) => number) => Promise<void>) => void;
 
-/** Polls often, so that a test does not wait for long; and does not give up on a slow machine. */
+/** Poll often to keep the tests fast, and use long timeouts to tolerate slow machines. */
 const DEFAULTS: LocksOptions = { retry: { min: 10, max: 120 }, wait: "1m", commandTimeout: "1m" };
 
-/** Runs one test, and ends everything that it began. */
+/** Runs one test, and closes all locks that it created. */
 export async function perform(
   run: (stage: Stage) => Promise<void>,
   make: (transport: Transport) => Transport | Quorum,
@@ -67,7 +69,7 @@ export async function perform(
       other,
       prefix,
       fair,
-      several: "majority" in make(transport),
+      isQuorum: "majority" in make(transport),
       locks,
       others,
       open,
@@ -77,16 +79,16 @@ export async function perform(
       },
       async isFree(name, what) {
         const lease = await others.tryAcquire(name);
-        ok(lease, `${what}: the lock ${JSON.stringify(name)} should be free, and is taken`);
+        ok(lease, `${what}: the lock ${JSON.stringify(name)} should be free, but is held`);
         await lease.release();
       },
       async isTaken(name, what) {
         const lease = await others.tryAcquire(name);
-        ok(!lease, `${what}: the lock ${JSON.stringify(name)} was granted a second time`);
+        ok(!lease, `${what}: the lock ${JSON.stringify(name)} should be held, but was acquired again`);
       },
       async remove({ name, token }) {
-        // Without a fence a release is a bare compare-and-delete.
-        ok(await others.restore({ name, token }, { fence: false }).release(), `the key of ${name} was not there`);
+        // Without a fencing token, a release is a plain compare-and-delete.
+        ok(await others.restore({ name, token }, { fence: false }).release(), `the key of ${name} did not exist`);
       },
     });
   } finally {

@@ -1,24 +1,24 @@
 import { ok } from "./assert.ts";
 
-/** For what surely comes, on the slowest machine: no test is about how long it takes. */
-const PATIENCE = 25_000;
+/** The timeout of `until`, in milliseconds. It suits the slowest machine, because no test measures speed. */
+const TIMEOUT = 25_000;
 
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Milliseconds since it was made. */
+/** Returns a function that reports the elapsed milliseconds. */
 export function stopwatch(): () => number {
   const start = performance.now();
   return () => performance.now() - start;
 }
 
-/** Waits for something that another task is about to bring about. */
+/** Polls until the condition is true, and fails with the message `what` on timeout. */
 export async function until(happened: () => unknown, what: string): Promise<void> {
   const elapsed = stopwatch();
   while (!(await happened())) {
-    ok(elapsed() < PATIENCE, `waited ${PATIENCE} ms in vain: ${what}`);
-    // Often at first, and then no oftener than it can matter: each look may be a request.
+    ok(elapsed() < TIMEOUT, `timed out after ${TIMEOUT} ms: ${what}`);
+    // Back off, because each check may send a request.
     await sleep(Math.min(100, 5 + elapsed() / 5));
   }
 }

@@ -4,7 +4,7 @@ import type { Paced, Scenario, Stage } from "./stage.ts";
 import { sleep, stopwatch, until } from "./time.ts";
 import { asIs, first, requestLost, tap, unanswered } from "./wire.ts";
 
-/** A wait for a lock that is held, which sleeps for longer than any test takes. */
+/** Starts waiting for a held lock, with a retry delay that is longer than any test. */
 async function asleep({ transport, open, others }: Stage, controller: AbortController) {
   const holder = await others.acquire("a");
   const wire = tap(transport);
@@ -12,11 +12,11 @@ async function asleep({ transport, open, others }: Stage, controller: AbortContr
   const locks = open(wire.transport, { onEvent: ({ type }) => events.push(type), retry: () => 3_600_000 });
   const wait = locks.acquire("a", { wait: "1h", signal: controller.signal });
   wait.catch(() => {});
-  await until(() => events.includes("waiting"), "no event said that the caller waits");
+  await until(() => events.includes("waiting"), "no waiting event was emitted");
   return { holder, wire, locks, wait };
 }
 
-/** How a caller waits, and how it stops. */
+/** Waiting, timeouts and cancellation. */
 export function waiting(scenario: Scenario, paced: Paced): void {
   scenario("tryAcquire of a held lock is null, after one request", async ({ transport, open, others }) => {
     await others.acquire("a");
@@ -35,7 +35,7 @@ export function waiting(scenario: Scenario, paced: Paced): void {
     equal(wire.requests.length, 3, "requests sent for both");
   });
 
-  scenario("wait: 0 is one attempt", async ({ transport, open, others }) => {
+  scenario("wait: 0 is a single attempt", async ({ transport, open, others }) => {
     await others.acquire("a");
     const wire = tap(transport);
     const error = await fails(open(wire.transport).acquire("a", { wait: 0 }), "TIMEOUT", "acquire() without a wait");
@@ -43,7 +43,7 @@ export function waiting(scenario: Scenario, paced: Paced): void {
     equal(wire.requests.length, 1, "requests sent");
   });
 
-  paced("a wait ends when the time is over, and says who has the lock", async (stage, ms) => {
+  paced("a wait times out with an error that names the holder", async (stage, ms) => {
     const { transport, open, others, waitUntil, cleanedUp, isFree } = stage;
     const holder = await others.acquire("a", { owner: "the holder" });
     const wire = tap(transport);
@@ -53,12 +53,12 @@ export function waiting(scenario: Scenario, paced: Paced): void {
     atLeast(error.waited, 300, "waited");
     atMost(error.waited, elapsed() + 1, "waited");
     atLeast(error.attempts, 2, "attempts");
-    atMost(error.attempts, wire.requests.length, "attempts, of the requests sent");
+    atMost(error.attempts, wire.requests.length, "attempts, compared with the requests sent");
     equal(error.holder, "the holder", "holder");
     equal(error.lockName, "a", "lockName");
     equal(await holder.release(), true, "release() of the holder");
     await cleanedUp();
-    await isFree("a", "after the wait that was given up");
+    await isFree("a", "after the timeout");
   });
 
   scenario("no sleep follows the last attempt", async ({ locks, others }) => {
@@ -72,7 +72,7 @@ export function waiting(scenario: Scenario, paced: Paced): void {
     await others.acquire("a", { ttl: "5m" });
     const call = locks.acquire("a", { maxAttempts: 3, wait: "5s" });
     const { attempts = 0 } = await fails(call, "TIMEOUT", "acquire() with three attempts");
-    // A waiter in line may sleep until it is woken.
+    // A queued waiter may sleep until it is notified.
     if (fair) atMost(attempts, 3, "attempts");
     else equal(attempts, 3, "attempts");
   });
@@ -102,7 +102,7 @@ export function waiting(scenario: Scenario, paced: Paced): void {
     });
   }
 
-  scenario("a signal that was aborted before sends nothing", async ({ transport, open }) => {
+  scenario("an already aborted signal rejects without sending a request", async ({ transport, open }) => {
     const wire = tap(transport);
     const locks = open(wire.transport);
     const reason = new Error("not wanted");
@@ -114,7 +114,7 @@ export function waiting(scenario: Scenario, paced: Paced): void {
     equal(wire.requests.length, 0, "requests sent");
   });
 
-  scenario("an abort ends a sleep at once, with the signal's reason", async (stage) => {
+  scenario("an abort interrupts the retry delay and rejects with the signal's reason", async (stage) => {
     const controller = new AbortController();
     const { holder, wait, wire, locks } = await asleep(stage, controller);
     const reason = { any: "value" };
@@ -124,7 +124,7 @@ export function waiting(scenario: Scenario, paced: Paced): void {
     await locks.close();
     const sent = wire.requests.length;
     await stage.isFree("a", "after the abort");
-    equal(wire.requests.length, sent, "requests sent in the end");
+    equal(wire.requests.length, sent, "total requests sent");
   });
 
   scenario("an abort during a request leaves nothing behind", async (stage) => {
@@ -138,31 +138,34 @@ export function waiting(scenario: Scenario, paced: Paced): void {
     controller.abort(reason);
     equal(await rejection(call, "acquire()"), reason, "what acquire() rejects with");
     await cleanedUp();
-    atLeast(wire.requests.length, 2, "requests sent, a clean-up among them");
+    atLeast(wire.requests.length, 2, "requests sent, including the cleanup");
     await wire.requests[0]?.();
-    await isFree("a", "when the request arrived after its own clean-up");
+    await isFree("a", "when the request arrived after its own cleanup");
   });
 
   scenario("wait bounds the call when a request hangs", async (stage) => {
     const { transport, open, waitUntil, cleanedUp, isFree } = stage;
     const wire = tap(transport, first(unanswered));
     const patient = { wait: "300ms", ttl: "24h", commandTimeout: "1h", waitUntil } as const;
-    await fails(open(wire.transport).acquire("a", patient), "BACKEND", "acquire() without an answer");
+    await fails(open(wire.transport).acquire("a", patient), "BACKEND", "acquire() without a response");
     await cleanedUp();
     await wire.requests[0]?.();
-    await isFree("a", "when the request arrived after all");
+    await isFree("a", "after the delayed request arrived");
   });
 
-  scenario("a wait in which nothing was answered is an outage, not a timeout", async ({ transport, open, isFree }) => {
-    const wire = tap(transport, requestLost);
-    const locks = open(wire.transport, { commandTimeout: "1s" });
-    const error = await fails(locks.acquire("a", { wait: "200ms" }), "BACKEND", "acquire() without a connection");
-    atLeast(error.errors.length, 1, "errors");
-    await fails(locks.tryAcquire("a"), "BACKEND", "tryAcquire() without a connection");
-    await fails(locks.query("a"), "BACKEND", "query() without a connection");
-    wire.pass = asIs;
-    await isFree("a", "after the outage");
-  });
+  scenario(
+    "a wait that gets no response fails with a backend error, not a timeout",
+    async ({ transport, open, isFree }) => {
+      const wire = tap(transport, requestLost);
+      const locks = open(wire.transport, { commandTimeout: "1s" });
+      const error = await fails(locks.acquire("a", { wait: "200ms" }), "BACKEND", "acquire() without a connection");
+      atLeast(error.errors.length, 1, "errors");
+      await fails(locks.tryAcquire("a"), "BACKEND", "tryAcquire() without a connection");
+      await fails(locks.query("a"), "BACKEND", "query() without a connection");
+      wire.pass = asIs;
+      await isFree("a", "after the outage");
+    },
+  );
 
   scenario("ifAvailable calls the callback with null when the lock is held", async ({ locks, others }) => {
     const holder = await others.acquire("a");

@@ -1,27 +1,27 @@
 import type { Transport } from "../index.ts";
 
-/** Sends one request of a wire. Called again, it sends the same request again. */
+/** Sends one recorded request. Calling it again sends a duplicate. */
 export type Request = () => Promise<unknown>;
 
-/** What becomes of a request: the default sends it and hands back the reply. `number` counts from 1. */
+/** Decides what happens to a request. The default sends it and returns the reply. `number` starts at 1. */
 export type Pass = (request: Request, number: number) => Promise<unknown>;
 
-/** A transport that can be listened to, and cut. */
+/** A transport wrapper that records requests and injects faults. */
 export interface Wire {
   readonly transport: Transport;
-  /** Every request in the order in which it was made, whatever became of it. */
+  /** Every request in the order in which it was made, whether or not it was delivered. */
   readonly requests: Request[];
-  /** Every key that a request named. */
+  /** Every key that a request has used. */
   readonly keys: Set<string>;
   pass: Pass;
 }
 
 export const asIs: Pass = (request) => request();
 
-/** A network that carries everything, for as long as it takes, without an answer. */
+/** The request hangs forever. */
 export const unanswered: Pass = () => new Promise(() => {});
 
-/** Executes it; the reply is lost. */
+/** The request is executed, but its reply is lost. */
 export const replyLost: Pass = async (request) => {
   await request();
   throw new Error("conformance: the reply was lost");
@@ -32,23 +32,23 @@ export const requestLost: Pass = async () => {
   throw new Error("conformance: the request was lost");
 };
 
-/** Executes it twice and answers what the second execution did, as a proxy or a runtime that re-sends does. */
+/** Executes the request twice and returns the second reply, like a proxy or runtime that retries. */
 export const twice: Pass = async (request) => {
   await request();
   return request();
 };
 
-/** The first request passes in one way, all later ones in another. */
+/** Applies `pass` to the first request and `later` to all others. */
 export function first(pass: Pass, later: Pass = asIs): Pass {
   return (request, number) => (number === 1 ? pass : later)(request, number);
 }
 
-/** The same transport, whose releases are scripts even where it has something cheaper for them. */
+/** Removes `deleteIf` from a transport, so that it always releases with the script. */
 export function byScript({ deleteIf, ...transport }: Transport): Transport {
   return transport;
 }
 
-/** Puts a wire in front of a transport. */
+/** Wraps a transport in a `Wire`. */
 export function tap(inner: Transport, pass: Pass = asIs): Wire {
   const requests: Request[] = [];
   const keys = new Set<string>();

@@ -4,7 +4,7 @@ import type { Scenario } from "./stage.ts";
 /** `wrap` and `withOptions`. */
 export function wrapping(scenario: Scenario): void {
   scenario(
-    "a wrapped function runs under the lock, with its this and its arguments",
+    "a wrapped function runs under the lock, with the same this and arguments",
     async ({ locks, isTaken, isFree }) => {
       const account = {
         balance: 40,
@@ -37,7 +37,7 @@ export function wrapping(scenario: Scenario): void {
     let inside = 0;
     const once = locks.wrap(
       async () => {
-        equal(++inside, 1, "calls inside at the same time");
+        equal(++inside, 1, "concurrent calls");
         await Promise.resolve();
         inside--;
       },
@@ -46,14 +46,14 @@ export function wrapping(scenario: Scenario): void {
     await Promise.all([once(), once(), once()]);
   });
 
-  scenario("a wrapped function's error passes through", async ({ locks, isFree }) => {
+  scenario("a wrapped function's error is rethrown", async ({ locks, isFree }) => {
     const error = new Error("the function's");
     const failing = locks.wrap(() => Promise.reject(error), { name: "a" });
     equal(await rejection(failing(), "the wrapped function"), error, "what the wrapped function rejects with");
     await isFree("a", "after the error");
   });
 
-  scenario("options of wrap are checked when it is called", async ({ locks }) => {
+  scenario("wrap validates its options and the computed name", async ({ locks }) => {
     await fails((async () => locks.wrap(() => {}, { name: "a", ttl: 30 }))(), "OPTIONS", "wrap() with ttl: 30");
     const nameless = locks.wrap(() => {}, { name: () => "" });
     await fails(nameless(), "OPTIONS", "a wrapped function whose name is empty");
@@ -64,10 +64,10 @@ export function wrapping(scenario: Scenario): void {
     const inner = locks.withOptions({ owner: "inner" });
     const lease = await inner.acquire("a");
     equal(lease.owner, "inner", "the owner");
-    ok(lease.remaining() <= 20_000, "the other defaults stay");
-    equal(await locks.tryAcquire("a"), null, "tryAcquire() through the locks that it was made of");
+    ok(lease.remaining() <= 20_000, "the other defaults were not inherited");
+    equal(await locks.tryAcquire("a"), null, "tryAcquire() through the parent locks");
     await lease.release();
-    await locks.request("b", ({ owner }) => equal(owner, "outer", "the owner of the locks that it was made of"));
+    await locks.request("b", ({ owner }) => equal(owner, "outer", "the owner of the parent locks"));
     await inner.close();
     await fails(locks.acquire("a"), "CLOSED", "acquire() after either was closed");
     equal((await others.query("a")).held, false, "held");

@@ -6,7 +6,7 @@ import { conformance } from "../../../src/conformance/index.ts";
 import type { Transport } from "../../../src/index.ts";
 import { createLocks } from "../../../src/index.ts";
 
-/** Runs the suite, or some of its tests, and tells what failed and why. */
+/** Runs the suite, or the tests that match `only`, and returns the name and message of each failure. */
 async function failures(transport: () => Transport, only = /^/): Promise<string[]> {
   const chosen: { name: string; fn: () => Promise<void> }[] = [];
   conformance({ test: (name, fn) => only.test(name) && chosen.push({ name, fn }), transport });
@@ -31,12 +31,12 @@ const twice: Wrong = (inner) => ({
   eval: (...args) => inner.eval(...args).then(() => inner.eval(...args)),
 });
 
-const FREE_AND_TAKEN = 'port: set answers "OK" for a free key and null for a taken one';
-const ITS_MILLISECONDS = "port: set's px is how many milliseconds the key lives";
-const AS_IT_IS = "port: set stores the value as it is, and eval brings it back";
-const ARRAYS = "port: eval brings back arrays, of texts and integers";
+const SET_NX = 'port: set returns "OK" for a new key and null for an existing one';
+const SET_PX = "port: set uses px as the TTL in milliseconds";
+const VALUE_UNCHANGED = "port: set stores the value unchanged, and eval reads it back";
+const ARRAYS = "port: eval returns arrays of strings and integers";
 
-const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, saying: RegExp])[] = [
+const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, message: RegExp])[] = [
   [
     "ignores nx",
     (inner) => ({
@@ -45,54 +45,54 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, s
         return inner.set(key, value, options);
       },
     }),
-    FREE_AND_TAKEN,
-    /set\(\) of a taken key: expected null, got "OK"/,
+    SET_NX,
+    /set\(\) of an existing key: expected null, got "OK"/,
   ],
   [
-    "answers OK whatever happened",
+    "always returns OK",
     (inner) => ({ set: async (...args) => (await inner.set(...args)) ?? "OK" }),
-    FREE_AND_TAKEN,
-    /set\(\) of a taken key: expected null, got "OK"/,
+    SET_NX,
+    /set\(\) of an existing key: expected null, got "OK"/,
   ],
-  ["sends everything twice", twice, FREE_AND_TAKEN, /set\(\) of a free key: expected "OK", got null/],
+  ["sends everything twice", twice, SET_NX, /set\(\) of a new key: expected "OK", got null/],
   [
-    "loses px",
+    "ignores px",
     (inner) => ({ set: (key, value) => inner.set(key, value, { nx: true, px: 1e12 }) }),
-    ITS_MILLISECONDS,
+    SET_PX,
     /px: 5000 has \d+ ms left/,
   ],
   [
     "shortens px",
     (inner) => ({ set: (key, value, { px }) => inner.set(key, value, { nx: true, px: px / 5 }) }),
-    ITS_MILLISECONDS,
+    SET_PX,
     /px: 5000 has only \d+ ms left/,
   ],
   [
-    "cuts values at a line break",
+    "truncates values at a line break",
     (inner) => ({ set: (key, value, options) => inner.set(key, value.split(/[\r\n]/)[0] as string, options) }),
-    AS_IT_IS,
+    VALUE_UNCHANGED,
     /expected "two\\nlines/,
   ],
   [
     "writes Latin-1",
     (inner) => ({ set: (key, value, options) => inner.set(key, value.replace(/[^\0-\xff]/g, "?"), options) }),
-    AS_IT_IS,
+    VALUE_UNCHANGED,
     /expected "naïve ☃ 🔒", got "naïve \?/,
   ],
   [
     "swallows errors as null",
     (inner) => ({ eval: (...args) => inner.eval(...args).catch(() => null) }),
-    "port: eval rejects when the server refuses the script",
+    "port: eval rejects when the script is invalid",
     /expected a rejection, got null/,
   ],
   [
-    "rejects with texts",
+    "rejects with strings",
     (inner) => ({ eval: (...args) => inner.eval(...args).catch((error) => Promise.reject(error.message)) }),
-    "port: eval rejects when the server refuses the script",
-    /has to reject with an Error/,
+    "port: eval rejects when the script is invalid",
+    /must reject with an Error/,
   ],
   [
-    "answers with what another request was told",
+    "returns the reply to another request",
     (inner) => {
       let last: unknown = null;
       return {
@@ -103,19 +103,19 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, s
         },
       };
     },
-    "port: requests at the same time get their own answers",
-    /the answer to set\(\) \d+ of 10/,
+    "port: concurrent requests get their own replies",
+    /the reply to concurrent set\(\) \d+ of 10/,
   ],
   [
-    "makes JSON of arrays",
+    "returns arrays as JSON",
     (inner) => ({ eval: async (...args) => JSON.stringify(await inner.eval(...args)) }),
     ARRAYS,
-    /returns an array answered "\[/,
+    /script's array, but returned "\[/,
   ],
   [
-    "puts a prefix before the keys of set alone",
+    "prefixes keys only in set",
     (inner) => ({ set: (key, value, options) => inner.set(`app:${key}`, value, options) }),
-    "neighbours: we exclude another library, with a fence",
+    "neighbours: holdfast excludes another library, with fencing",
     /their SET NX PX while we hold the lock: expected null, got "OK"/,
   ],
   [
@@ -125,17 +125,17 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, s
         return (await createLocks(inner, { prefix: "" }).forceRelease(key)) ? 1 : 0;
       },
     }),
-    "port: deleteIf, where there is one, deletes only the value that it was given",
-    /deleteIf\(\) of another value answered 1/,
+    "port: deleteIf, if implemented, deletes the key only if the value matches",
+    /deleteIf\(\) of another value returned 1/,
   ],
   [
-    "says that it deleted, and did not",
+    "reports a deletion without deleting",
     () => ({ deleteIf: async () => 1 }),
     "release: a released lock is free",
-    /query\(\) of a released lock does not say free/,
+    /query\(\) did not report a released lock as free/,
   ],
   [
-    "remembers answers",
+    "caches replies",
     (inner) => {
       const known = new Map<string, unknown>();
       return {
@@ -146,28 +146,28 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, s
         },
       };
     },
-    "operators: query tells who has a lock, and changes nothing",
+    "operators: query reports the holder without changing the lock",
     /held: expected true, got false/,
   ],
 ];
 
-test.concurrent.each(WRONG)("an adapter that %s is caught", async (_, wrong, caughtBy, saying) => {
+test.concurrent.each(WRONG)("the suite catches an adapter that %s", async (_, wrong, caughtBy, message) => {
   const inner = memory();
   const [failure, ...others] = await failures(
     () => ({ set: inner.set, eval: inner.eval, ...wrong(inner) }),
     exactly(caughtBy),
   );
   expect(others).toEqual([]);
-  expect(failure).toMatch(saying);
+  expect(failure).toMatch(message);
 });
 
-test.concurrent("two clients of different stores are caught", async () => {
-  expect((await failures(() => memory(), exactly(FREE_AND_TAKEN))).join()).toMatch(
+test.concurrent("the suite catches two clients that use different backends", async () => {
+  expect((await failures(() => memory(), exactly(SET_NX))).join()).toMatch(
     /by a second client: expected null, got "OK"/,
   );
 });
 
-test.concurrent("a client that cannot be made fails every test, with its reason", async () => {
+test.concurrent("every test fails with the original error if the transport cannot be created", async () => {
   const refused = () => {
     throw new Error("no address");
   };
@@ -178,7 +178,7 @@ test.concurrent("a client that cannot be made fails every test, with its reason"
 
 const ODD: readonly (readonly [what: string, odd: Wrong])[] = [
   [
-    "reads texts of digits as numbers",
+    "parses numeric strings as numbers",
     (inner) => ({
       async eval(...args) {
         const parse = (text: unknown) => (typeof text === "string" && /^\d+$/.test(text) ? Number(text) : text);
@@ -187,7 +187,7 @@ const ODD: readonly (readonly [what: string, odd: Wrong])[] = [
     }),
   ],
   [
-    "answers numbers as texts",
+    "returns numbers as strings",
     (inner) => ({
       async eval(...args) {
         return ((await inner.eval(...args)) as unknown[]).map(String);
@@ -195,7 +195,7 @@ const ODD: readonly (readonly [what: string, odd: Wrong])[] = [
     }),
   ],
   [
-    "parses texts as JSON, like @upstash/redis",
+    "parses strings as JSON, like @upstash/redis",
     (inner) => {
       const parse = (text: unknown) => {
         try {
@@ -214,7 +214,7 @@ test.concurrent.each(ODD)("an adapter that %s passes", async (_, odd) => {
   expect(await failures(() => ({ set: inner.set, eval: inner.eval, ...odd(inner) }))).toEqual([]);
 });
 
-test.concurrent("an adapter that sends everything twice makes no lock unsafe all the same", async () => {
+test.concurrent("locks stay safe over an adapter that sends every request twice", async () => {
   const inner = memory();
   const themes = /^(names|basics|keeping|release|closing|wrapping|replays|stragglers|lost replies|malformed replies):/;
   expect(await failures(() => twice(inner) as Transport, themes)).toEqual([]);
