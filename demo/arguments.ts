@@ -1,28 +1,28 @@
 import type { Source } from "./connection.ts";
 
-export const USAGE = `Five workers want one lock. One of them crashes, one freezes until its lock has expired.
+export const USAGE = `Five workers compete for a lock. One crashes, and one stalls past its TTL.
 
 usage: npm run demo [-- options]
 
-  --redis [url]   over a real Redis, each worker a process of its own
-                  (the address from REDIS_URL, if none is given here)
-  --upstash       over the Upstash REST API, each worker a process of its own
+  --redis [url]   use Redis, with one process per worker
+                  (default URL: REDIS_URL)
+  --upstash       use the Upstash REST API, with one process per worker
                   (UPSTASH_REDIS_REST_URL and UPSTASH_REDIS_REST_TOKEN)
-  --memory        in one process, without Redis
-  --name <name>   the name of the lock, by default a new one for each run
-  --help          this text
+  --memory        run in one process, without Redis
+  --name <name>   lock name (default: a random name)
+  --help          show this help
 
-Without options: over Redis if REDIS_URL is set, else in memory.`;
+By default the demo uses Redis if REDIS_URL is set, and otherwise memory.`;
 
 export interface Choice {
   source: Source | { kind: "memory" };
   name: string;
 }
 
-/** What the command line cannot mean. */
+/** Invalid command-line arguments. */
 export class UsageError extends Error {}
 
-/** @returns `undefined` if help is asked for. */
+/** @returns `undefined` for `--help`. */
 export function readArguments(args: readonly string[], env: NodeJS.ProcessEnv, fresh: string): Choice | undefined {
   const sources: Choice["source"][] = [];
   let name = fresh;
@@ -34,9 +34,10 @@ export function readArguments(args: readonly string[], env: NodeJS.ProcessEnv, f
     if (arg === "--help" || arg === "-h") return undefined;
     if (arg === "--memory") sources.push({ kind: "memory" });
     else if (arg === "--upstash") sources.push(rest(env));
-    else if (arg === "--redis") sources.push(redis(value() ?? env.REDIS_URL, "--redis needs an address, or REDIS_URL"));
+    else if (arg === "--redis")
+      sources.push(redis(value() ?? env.REDIS_URL, "--redis needs a URL, unless REDIS_URL is set"));
     else if (arg === "--name") name = value() || refuse("--name needs a name");
-    else refuse(arg.startsWith("-") ? `There is no option ${arg}` : "Only options are expected");
+    else refuse(arg.startsWith("-") ? `Unknown option ${arg}` : "The demo takes no positional arguments");
   }
   if (sources.length > 1) refuse("Choose one of --redis, --upstash and --memory");
   return { name, source: sources[0] ?? (env.REDIS_URL ? redis(env.REDIS_URL, "") : { kind: "memory" }) };
@@ -45,7 +46,7 @@ export function readArguments(args: readonly string[], env: NodeJS.ProcessEnv, f
 function redis(url: string | undefined, missing: string): Source {
   if (!url) return refuse(missing);
   if (!/^rediss?:$/.test(URL.parse(url)?.protocol ?? ""))
-    refuse("The address of Redis looks like redis://localhost:6379");
+    refuse("Invalid Redis URL. Expected one such as redis://localhost:6379");
   return { kind: "redis", url };
 }
 

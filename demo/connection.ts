@@ -3,30 +3,30 @@ import { ioredis } from "../adapters/ioredis.ts";
 import { upstash } from "../adapters/upstash.ts";
 import type { Transport } from "../src/index.ts";
 
-/** Which Redis, and by which wire. */
+/** Which Redis to use, and over which protocol. */
 export type Source = { kind: "redis"; url: string } | { kind: "upstash" };
 
 export interface Connection {
   transport: Transport;
-  /** Rejects when the connection has ended: then there is nothing to wait for. */
+  /** Rejects when the connection drops, so that the demo stops waiting. */
   lost: Promise<never>;
   close(): void;
 }
 
-/** Where it leads, without what must not be shown. */
+/** Describes the server without revealing credentials. */
 export function address(source: Source): string {
   if (source.kind === "redis") return `Redis at ${new URL(source.url).host || "localhost"}`;
-  return `Upstash at ${URL.parse(process.env.UPSTASH_REDIS_REST_URL ?? "")?.host ?? "an address that is no URL"}`;
+  return `Upstash at ${URL.parse(process.env.UPSTASH_REDIS_REST_URL ?? "")?.host ?? "an invalid URL"}`;
 }
 
-/** @throws with a sentence for the terminal if nobody answers. */
+/** @throws An error with a printable message if the server is unreachable. */
 export async function connect(source: Source): Promise<Connection> {
   try {
     const connection = source.kind === "redis" ? await byTcp(source.url) : byRest();
     await connection.transport.eval("return 1", [], []);
     return connection;
   } catch (error) {
-    throw error instanceof TypeError ? error : new Error(`${address(source)} does not answer: ${reason(error)}`);
+    throw error instanceof TypeError ? error : new Error(`Could not connect to ${address(source)}: ${reason(error)}`);
   }
 }
 
@@ -45,13 +45,13 @@ async function byTcp(url: string): Promise<Connection> {
     throw reported ?? error;
   });
   const lost = once(client, "end").then(() => {
-    throw new Error(`${address({ kind: "redis", url })} ended the connection`);
+    throw new Error(`${address({ kind: "redis", url })} closed the connection`);
   });
   lost.catch(() => {});
   return { transport: ioredis(client), lost, close: () => client.disconnect() };
 }
 
-/** A connection that was refused on every address of a name is an AggregateError without a message. */
+/** When every address of a host refuses the connection, Node throws an AggregateError without a message. */
 function reason(error: unknown): string {
   const { message, cause, errors, code } = error as Error & { errors?: Error[]; code?: string };
   const deeper = errors?.[0] ?? (cause as Error | undefined)?.cause;

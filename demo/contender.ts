@@ -3,10 +3,10 @@ import { type Clock, createLocks, isLockError, type Lease, type Transport } from
 import { type Happening, now, type Report } from "./events.ts";
 import type { FencedResource } from "./resource.ts";
 
-/** How fast it all goes. Durations in milliseconds. */
+/** The demo's timing. Durations are in milliseconds. */
 export interface Pace {
   ttl: number;
-  /** A job is this many writes, each after a step of work: long enough to be renewed on the way. */
+  /** The number of writes in a job, each after one step of work. A job is long enough to need a renewal. */
   steps: number;
   step: number;
 }
@@ -19,11 +19,11 @@ export interface Part {
   resource: FencedResource;
   report: Report;
   sleep(ms: number): Promise<unknown>;
-  /** Where the contender's time can be made to stand still. */
+  /** A clock that the demo can pause. */
   clock?: Clock;
 }
 
-/** Does its job once under the lock, however often it has to begin again. */
+/** Completes one job under the lock, and starts over whenever the lock is lost. */
 export async function contend(part: Part): Promise<void> {
   const { name, owner, pace, transport, clock } = part;
   const tell = (what: Happening) => part.report({ ...what, who: owner, at: now() });
@@ -66,8 +66,8 @@ async function job(lease: Lease, part: Part, tell: (what: Happening) => void): P
     await sleep(pace.step);
     const late = !lease.held;
     if (late && !signal.aborted) await once(signal, "abort");
-    // Code that heeds its signal ends here. This write goes out all the same, like one that was already on its way when
-    // its process was stopped: then only the resource can tell.
+    // Code that checks its signal would stop here. We write anyway, to simulate a write that was already in flight when
+    // the process was paused. Only the resource can reject such a write.
     const { accepted, seen } = await resource.write(fence, `step ${step} of ${owner}`);
     tell(accepted ? { type: "written", fence } : { type: "refused", fence, seen });
     if (late || !accepted) return;

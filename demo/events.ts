@@ -1,7 +1,7 @@
-/** What a contender does, in the order in which it can happen, and what the director does to it. */
+/** What a contender does, in the order in which it can happen, followed by what the scenario does to it. */
 export type Happening =
   | { type: "waiting" }
-  /** `until` is the lease's own deadline, on the clock of {@link now}. */
+  /** `until` is the lease's deadline, on the clock of {@link now}. */
   | { type: "granted"; fence: number; until: number }
   | { type: "renewed"; until: number }
   | { type: "written"; fence: number }
@@ -17,7 +17,7 @@ export type DemoEvent = Happening & { who: string; at: number };
 
 export type Report = (event: DemoEvent) => void;
 
-/** Milliseconds on the machine's monotonic clock, which every process on it reads alike. */
+/** Milliseconds on the machine's monotonic clock, which all processes share. */
 export function now(): number {
   return Number(process.hrtime.bigint()) / 1e6;
 }

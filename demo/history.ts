@@ -1,17 +1,17 @@
 import type { DemoEvent } from "./events.ts";
 
-/** One holding of the lock, in milliseconds of the common clock. */
+/** One acquisition of the lock. Times are in milliseconds on the shared clock. */
 export interface Grant {
   who: string;
   fence: number;
-  /** 1 for the first. */
+  /** Starts at 1. */
   number: number;
   from: number;
-  /** When it was granted, or last renewed. */
+  /** When it was acquired or last renewed. */
   since: number;
-  /** Since when nobody was at work under it. */
+  /** When its holder stopped working. */
   idle: number;
-  /** When it ended: by its release, or at the deadline of a lease that was not released. */
+  /** When it was released or, failing that, when it expired. */
   to: number;
   renewals: number;
   end: "released" | "lost" | "killed" | "open";
@@ -19,14 +19,14 @@ export interface Grant {
 
 export interface Verdict {
   grants: number;
-  /** Pairs of holdings that have a moment in common. */
+  /** The number of pairs of acquisitions that overlap in time. */
   overlaps: number;
   refused: number;
-  /** Whether every grant has a larger fence than the one before. */
+  /** Whether every acquisition has a larger fencing token than the one before. */
   ordered: boolean;
 }
 
-/** Reads the holdings out of the events, which are in order of time. */
+/** Reconstructs the acquisitions from events in chronological order. */
 export function grantsOf(events: readonly DemoEvent[]): Grant[] {
   const grants: Grant[] = [];
   const current = new Map<string, Grant>();
@@ -56,7 +56,9 @@ export function grantsOf(events: readonly DemoEvent[]): Grant[] {
   return grants;
 }
 
-/** A lease counts up to its own deadline even when its holder is dead or stopped: nobody may be let in earlier. */
+/**
+ * A lease lasts until its deadline even if its holder is dead or paused, so nobody may acquire the lock before then.
+ */
 function apply(grant: Grant, event: DemoEvent): void {
   if (event.type === "renewed") {
     grant.renewals++;

@@ -4,7 +4,7 @@ import type { Pace } from "./contender.ts";
 import type { DemoEvent } from "./events.ts";
 import { judge } from "./history.ts";
 import { oneProcess } from "./one-process.ts";
-import { painter, wantsColour } from "./paint.ts";
+import { painter, wantsColor } from "./paint.ts";
 import { processes } from "./processes.ts";
 import { showProgress } from "./progress.ts";
 import { drawReport, lastLine } from "./report.ts";
@@ -12,23 +12,23 @@ import { OWNERS, play } from "./scenario.ts";
 import type { Stage } from "./stage.ts";
 
 const NEAR: Pace = { ttl: 600, steps: 5, step: 130 };
-/** A renewal needs its round trip over the internet. */
+/** Slower, because each renewal makes a round trip over the internet. */
 const FAR: Pace = { ttl: 1000, steps: 4, step: 150 };
 
 async function stageFor({ source, name }: Choice): Promise<Stage> {
   if (source.kind === "memory") return oneProcess(NEAR);
-  if (process.platform === "win32") throw new Error("Windows cannot stop a process and let it go on: use --memory.");
+  if (process.platform === "win32") throw new Error("Windows cannot pause and resume a process. Use --memory.");
   return processes(source, `${name}:resource:${randomBytes(4).toString("hex")}`, source.kind === "redis" ? NEAR : FAR);
 }
 
 /** @returns the exit code. */
 async function run(choice: Choice): Promise<number> {
   const { stdout, env } = process;
-  const paint = painter(wantsColour(stdout, env));
+  const paint = painter(wantsColor(stdout, env));
   const stage = await stageFor(choice);
   const events: DemoEvent[] = [];
   try {
-    console.log(`${OWNERS.length} workers want one lock. One of them will crash, another will freeze.`);
+    console.log(`${OWNERS.length} workers compete for one lock. One will crash, and another will stall.`);
     console.log(`A lock expires ${stage.pace.ttl} ms after its last renewal.\n${stage.description}\n`);
     const hide = stdout.isTTY ? showProgress(stdout, events, paint) : () => {};
     await play(stage, choice.name, events).finally(hide);
@@ -42,7 +42,7 @@ async function run(choice: Choice): Promise<number> {
   return right ? 0 : 1;
 }
 
-// So that `exit` handlers run, which end the processes.
+// Exit explicitly so that the `exit` handlers run and kill the child processes.
 for (const [signal, code] of [
   ["SIGINT", 130],
   ["SIGTERM", 143],

@@ -3,24 +3,24 @@ import { type Grant, grantsOf } from "./history.ts";
 import type { Stage } from "./stage.ts";
 
 interface Story {
-  /** The holding that the event belongs to: the last one of its contender. */
+  /** The acquisition that the event belongs to, which is its contender's latest. */
   grant: Grant;
-  /** The holding before that one. */
+  /** The previous acquisition, by any contender. */
   before: Grant | undefined;
-  /** "#3", or the fence itself if no grant has it. */
+  /** Formats a fencing token as "#3", or in full if no acquisition has it. */
   short(fence: number): string;
   stage: Stage;
-  /** Whether there was a lost lease before, of the same contender. */
+  /** Whether this contender has already lost a lease. */
   again: boolean;
 }
 
-/** What happened, in plain words: one line for each thing worth telling. */
+/** Describes each notable event in one line. */
 export function narrate(events: readonly DemoEvent[], stage: Stage): string[] {
   const grants = grantsOf(events);
   const begin = (events[0] as DemoEvent).at;
   const waiting = new Set(events.filter(({ type }) => type === "waiting").map(({ who }) => who));
   const short = (fence: number) => `#${grants.find((grant) => grant.fence === fence)?.number ?? fence}`;
-  const lines: string[] = [`0.00 s  ${list([...waiting].sort())} all want the lock`];
+  const lines: string[] = [`0.00 s  ${list([...waiting].sort())} request the lock`];
   for (const event of events) {
     const mine = grants.filter(({ who, from }) => who === event.who && from <= event.at);
     const grant = mine.at(-1);
@@ -35,10 +35,10 @@ export function narrate(events: readonly DemoEvent[], stage: Stage): string[] {
 function tell(event: DemoEvent, { grant, before, short, stage, again }: Story): string | undefined {
   switch (event.type) {
     case "granted": {
-      const taken = `gets the lock${again ? " again" : ""} (${short(event.fence)})`;
+      const taken = `${again ? "reacquires" : "acquires"} the lock (${short(event.fence)})`;
       if (!before || before.end === "released") return taken;
-      const last = `${before.who}'s ${before.renewals ? "renewal" : "grant"}`;
-      return `${taken}, which expired ${Math.round(event.at - before.since)} ms after ${last}`;
+      const last = `${before.who} ${before.renewals ? "renewed it" : "got it"}`;
+      return `${taken}: it expired ${Math.round(event.at - before.since)} ms after ${last}`;
     }
     case "released": {
       const renewals = `${grant.renewals} ${grant.renewals === 1 ? "renewal" : "renewals"}`;
@@ -52,10 +52,10 @@ function tell(event: DemoEvent, { grant, before, short, stage, again }: Story): 
       return "learns that it has lost the lock: lease.signal aborts";
     case "written":
       return grant.end === "lost" && event.at > grant.to
-        ? `writes late with token ${short(event.fence)}: accepted, as nobody has written since`
+        ? `writes with stale token ${short(event.fence)}: accepted, no newer holder has written`
         : undefined;
     case "refused":
-      return `still writes, with token ${short(event.fence)}: refused, as ${short(event.seen)} has written`;
+      return `writes with stale token ${short(event.fence)}: rejected because ${short(event.seen)} has written`;
     default:
       return undefined;
   }

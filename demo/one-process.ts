@@ -5,7 +5,9 @@ import { inMemory } from "./resource.ts";
 import type { Contender, Stage } from "./stage.ts";
 import { StoppableClock } from "./stoppable-clock.ts";
 
-/** Everything in this process, without Redis. A contender whose clock has stopped for ever is a crashed one. */
+/**
+ * Runs all contenders in this process, without Redis. A crash is simulated by stopping the contender's clock for good.
+ */
 export function oneProcess(pace: Pace): Stage {
   const transport = memory();
   const resource = inMemory();
@@ -35,12 +37,12 @@ export function oneProcess(pace: Pace): Stage {
   }
 
   return {
-    description: "No Redis: all of it is in memory.",
+    description: "Running in memory, without Redis.",
     pace,
     words: {
       killed: "crashes and never releases the lock",
-      stopped: "freezes and cannot renew the lock",
-      woken: "wakes up and goes on where it was",
+      stopped: "stalls and cannot renew the lock",
+      woken: "resumes where it left off",
     },
     prepare: async (name, owners, report) => owners.map((owner) => contender(name, owner, report)),
     async close() {

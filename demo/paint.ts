@@ -13,13 +13,13 @@ const STYLES = {
   strong: "bold",
 } as const;
 
-/** Whether this terminal wants colours: https://no-color.org */
-export function wantsColour(stream: { isTTY?: boolean }, env: NodeJS.ProcessEnv): boolean {
+/** Whether to use colors. See https://no-color.org */
+export function wantsColor(stream: { isTTY?: boolean }, env: NodeJS.ProcessEnv): boolean {
   return stream.isTTY === true && !env.NO_COLOR && env.TERM !== "dumb";
 }
 
-export function painter(colour: boolean): Paint {
-  if (!colour) return (_look, text) => text;
+export function painter(color: boolean): Paint {
+  if (!color) return (_look, text) => text;
   return (look, text) => {
     if (look === "plain") return text;
     return styleText([STYLES[look]].flat() as Parameters<typeof styleText>[0], text, { validateStream: false });

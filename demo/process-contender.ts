@@ -1,19 +1,19 @@
-// One contender in a process of its own. Its parent is at the other end of the IPC channel.
+// Runs one contender as a child process, which talks to its parent over IPC.
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type Source } from "./connection.ts";
 import { contend, type Pace } from "./contender.ts";
 import type { DemoEvent } from "./events.ts";
 import { inRedis } from "./resource.ts";
 
-/** From the parent: what to do, then when to begin. */
+/** A message from the parent: first the configuration, then the signal to start. */
 export type Order =
   | { type: "prepare"; name: string; owner: string; pace: Pace; source: Source; key: string }
   | { type: "go" };
 
-/** To the parent. */
+/** A message to the parent. */
 export type Message = { type: "ready" } | { type: "event"; event: DemoEvent } | { type: "failed"; message: string };
 
-/** Resolves when it is on its way; what was said before then is, too. */
+/** Resolves once this message and all earlier ones have been sent. */
 const say = (message: Message) => new Promise((resolve) => process.send?.(message, resolve));
 const go = new Promise<void>((resolve) => {
   process.on("message", (order: Order) => order.type === "go" && resolve());
@@ -42,5 +42,5 @@ process.on("message", (order: Order) => {
   });
 });
 
-// Without its parent it has nobody to play for: also when it is the parent that was killed.
+// Exit when the IPC channel closes, which also happens if the parent is killed.
 process.on("disconnect", () => process.exit());

@@ -9,16 +9,16 @@ import type { Contender, Stage } from "./stage.ts";
 
 const PROGRAM = new URL("./process-contender.ts", import.meta.url);
 
-/** Each contender is a process of its own, and is killed and stopped by signals. */
+/** Runs each contender in its own process, and kills or pauses it with signals. */
 export async function processes(source: Source, key: string, pace: Pace): Promise<Stage> {
   const connection = await connect(source);
   const resource = inRedis(connection.transport, key);
-  /** Each with what settles when it has ended and all that it said has arrived. */
+  /** Maps each child to a promise that settles once it has exited and all of its messages have arrived. */
   const children = new Map<ChildProcess, Promise<unknown>>();
   const end = () => {
     for (const child of children.keys()) child.kill("SIGKILL");
   };
-  // A stopped process would outlive its parent.
+  // A paused process would otherwise outlive its parent.
   process.once("exit", end);
 
   async function contender(name: string, owner: string, report: Report): Promise<Contender> {
@@ -26,7 +26,7 @@ export async function processes(source: Source, key: string, pace: Pace): Promis
     const gone = Promise.all([once(child, "exit"), once(child, "disconnect")]).finally(() => children.delete(child));
     children.set(child, gone);
     let failure: string | undefined;
-    const early = () => failure ?? `${owner} ended before its job was done, by ${child.signalCode ?? child.exitCode}`;
+    const early = () => failure ?? `${owner} exited before finishing its job (${child.signalCode ?? child.exitCode})`;
     let done = false;
     const ready = new Promise<void>((resolve) => {
       child.on("message", (message: Message) => {
@@ -59,12 +59,12 @@ export async function processes(source: Source, key: string, pace: Pace): Promis
   }
 
   return {
-    description: `Each worker is a process, over ${address(source)}.`,
+    description: `Each worker is a process that uses ${address(source)}.`,
     pace,
     words: {
       killed: "is killed by SIGKILL and never releases the lock",
-      stopped: "is frozen by SIGSTOP and cannot renew the lock",
-      woken: "is woken by SIGCONT and goes on where it was",
+      stopped: "is paused by SIGSTOP and cannot renew the lock",
+      woken: "receives SIGCONT and resumes where it left off",
     },
     prepare: (name, owners, report) => Promise.all(owners.map((owner) => contender(name, owner, report))),
     async close() {
@@ -72,7 +72,7 @@ export async function processes(source: Source, key: string, pace: Pace): Promis
       const ended = [...children.values()];
       end();
       await Promise.allSettled(ended);
-      // Where it cannot be removed it expires.
+      // If this fails, the key expires anyway.
       await resource.remove().catch(() => {});
       connection.close();
     },

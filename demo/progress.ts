@@ -9,7 +9,7 @@ interface Screen {
 
 const CLEAR = "\r\x1b[K";
 
-/** Keeps one line of the terminal up to date with what is going on; the returned function takes it away. */
+/** Shows a live status line in the terminal. Returns a function that removes it. */
 export function showProgress(screen: Screen, events: readonly DemoEvent[], paint: Paint): () => void {
   const timer = setInterval(() => {
     const line = progressLine(events, now()).slice(0, (screen.columns ?? 80) - 1);
@@ -34,6 +34,6 @@ export function progressLine(events: readonly DemoEvent[], at: number): string {
 function state({ who, number, idle, to, end }: Grant, at: number): string {
   if (end === "released" || at > to) return "the lock is free";
   return at > idle
-    ? `${who} is gone, its lock #${number} has ${Math.ceil(to - at)} ms left`
+    ? `${who} is unresponsive, lock #${number} expires in ${Math.ceil(to - at)} ms`
     : `${who} holds the lock, #${number}`;
 }

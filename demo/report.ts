@@ -5,7 +5,7 @@ import type { Paint } from "./paint.ts";
 import type { Stage } from "./stage.ts";
 import { drawLegend, drawTimeline } from "./timeline.ts";
 
-/** The drawing, what it means, what happened and when, and the fences. */
+/** The timeline, its legend, the narration and the fencing tokens. */
 export function drawReport(events: readonly DemoEvent[], stage: Stage, columns: number, paint: Paint): string {
   const fences = grantsOf(events).map(({ number, fence, who }) => `#${number}  ${fence}  ${who}`);
   return [
@@ -21,9 +21,9 @@ export function drawReport(events: readonly DemoEvent[], stage: Stage, columns: 
   ].join("\n");
 }
 
-/** "6 times granted, never to two at once; 1 late write refused." */
+/** "6 acquisitions, no overlaps; 1 stale write rejected." */
 export function lastLine({ grants, overlaps, refused, ordered }: Verdict): string {
-  const together = overlaps === 0 ? "never to two at once" : `${overlaps} times TO TWO AT ONCE`;
-  const writes = `${refused} late ${refused === 1 ? "write" : "writes"} refused`;
-  return `${grants} times granted, ${together}; ${writes}${ordered ? "" : "; tokens OUT OF ORDER"}.`;
+  const together = overlaps === 0 ? "no overlaps" : `${overlaps} OVERLAPPING`;
+  const writes = `${refused} stale ${refused === 1 ? "write" : "writes"} rejected`;
+  return `${grants} acquisitions, ${together}; ${writes}${ordered ? "" : "; tokens OUT OF ORDER"}.`;
 }

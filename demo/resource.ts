@@ -2,11 +2,11 @@ import type { Transport } from "../src/index.ts";
 
 export interface Answer {
   accepted: boolean;
-  /** The largest fence that the resource has seen. */
+  /** The largest fencing token that the resource has seen. */
   seen: number;
 }
 
-/** Something worth protecting: it refuses, in one atomic step, a write whose fence is smaller than one it has seen. */
+/** The protected resource. It atomically rejects a write whose fencing token is smaller than one that it has seen. */
 export interface FencedResource {
   write(fence: number, value: string): Promise<Answer>;
   remove(): Promise<void>;
@@ -24,14 +24,14 @@ export function inMemory(): FencedResource {
   };
 }
 
-/** KEYS the resource; ARGV fence, value, life in ms. Answers: accepted or not, the largest fence. */
+/** KEYS: the resource. ARGV: fencing token, value, TTL in ms. Returns the outcome and the largest token seen. */
 const WRITE = `
 local seen = string.match(redis.call('GET', KEYS[1]) or '0', '^%d+')
 if tonumber(ARGV[1]) < tonumber(seen) then return { 'refused', seen } end
 redis.call('SET', KEYS[1], ARGV[1] .. ' ' .. ARGV[2], 'PX', ARGV[3])
 return { 'accepted', ARGV[1] }`;
 
-/** In case nobody is left to remove it, milliseconds. */
+/** The resource's TTL in milliseconds, in case the demo exits without removing it. */
 const LIFE = 60_000;
 
 export function inRedis(transport: Transport, key: string): FencedResource {

@@ -4,14 +4,14 @@ import type { Contender, Stage } from "./stage.ts";
 
 export const OWNERS: string[] = ["ada", "ben", "cleo", "dan", "eve"];
 
-/** Longer than any run: then something hangs. Milliseconds. */
-const PATIENCE = 30_000;
+/** In milliseconds. A run that takes longer than this has hung. */
+const TIMEOUT = 30_000;
 
 /**
- * Sends the contenders off and directs what befalls them. The first that gets the lock
- * crashes. The second is stopped, and goes on only when a later holder has written.
+ * Starts the contenders and injects the failures. The first holder crashes. The second is paused, and resumes only
+ * after a later holder has written.
  *
- * @param events Filled while it runs, in the order of arrival.
+ * @param events Receives the events as they arrive.
  */
 export async function play(stage: Stage, name: string, events: DemoEvent[]): Promise<void> {
   let holder: string | undefined;
@@ -21,7 +21,7 @@ export async function play(stage: Stage, name: string, events: DemoEvent[]): Pro
   const contenders = await stage.prepare(name, OWNERS, (event) => {
     events.push(event);
     if (event.type === "granted") holder = event.who;
-    // On a busy machine one may lose the lock by itself: it is left alone.
+    // On a busy machine a contender may lose the lock without our help. Leave it alone in that case.
     if (event.type === "lost" && holder === event.who) holder = undefined;
     if (event.type === "written" && holder === event.who) direct(event.who, event.fence);
   });
@@ -45,16 +45,16 @@ export async function play(stage: Stage, name: string, events: DemoEvent[]): Pro
     }
   }
 
-  const patience = new AbortController();
-  const late = sleep(PATIENCE, undefined, { signal: patience.signal }).then(() => {
-    throw new Error(`The contenders were not done after ${PATIENCE / 1000} s.`);
+  const timeout = new AbortController();
+  const late = sleep(TIMEOUT, undefined, { signal: timeout.signal }).then(() => {
+    throw new Error(`The workers did not finish within ${TIMEOUT / 1000} s.`);
   });
   try {
     await Promise.race([Promise.all(contenders.map((contender) => contender.go())), late]);
   } finally {
     late.catch(() => {});
-    patience.abort();
-    // They arrive from several processes: order them by the clock that all of them share.
+    timeout.abort();
+    // Events arrive from several processes, so sort them by the shared clock.
     events.sort((a, b) => a.at - b.at);
   }
 }

@@ -3,24 +3,24 @@ import type { Report } from "./events.ts";
 
 /** Where the contenders run. */
 export interface Stage {
-  /** "Each worker is a process, over Redis at localhost:6379." */
+  /** "Each worker is a process that uses Redis at localhost:6379." */
   readonly description: string;
   readonly pace: Pace;
-  /** What its kill, stop and wake are called. */
+  /** How the narration describes `kill`, `stop` and `wake`. */
   readonly words: { killed: string; stopped: string; woken: string };
-  /** Resolves when every contender is ready and waits for `go`. */
+  /** Resolves when every contender is ready for `go`. */
   prepare(name: string, owners: string[], report: Report): Promise<Contender[]>;
-  /** Ends every contender that is left, and removes what they worked on. */
+  /** Stops the remaining contenders and removes the resource. */
   close(): Promise<void>;
 }
 
 export interface Contender {
   readonly owner: string;
-  /** Settles when it has finished its job, or was killed. */
+  /** Settles when the contender has finished its job or was killed. */
   go(): Promise<void>;
-  /** It does nothing any more, and nobody cleans up after it. */
+  /** Simulates a crash, without any cleanup. */
   kill(): void;
-  /** It stands still until it is woken, and does not know. */
+  /** Pauses the contender, without its knowledge, until `wake` is called. */
   stop(): void;
   wake(): void;
 }

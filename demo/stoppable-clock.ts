@@ -9,8 +9,8 @@ interface Pending {
 }
 
 /**
- * A clock for one contender among several in one process. Stopped, it is to the contender what SIGSTOP is to a process:
- * time goes on and none of its timers fires; when it goes on, those that are overdue fire at once, the oldest first.
+ * A clock that simulates SIGSTOP for one of several contenders in a process. While it is stopped, time passes but no
+ * timers fire. When it resumes, overdue timers fire immediately, oldest first.
  */
 export class StoppableClock implements Clock {
   readonly #pending = new Set<Pending>();

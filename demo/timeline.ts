@@ -16,7 +16,7 @@ const MARKS: { [type in DemoEvent["type"]]?: [text: string, look: Look] } = {
   refused: ["⊘", "bad"],
 };
 
-/** One row for each contender, in the order of their first grants. */
+/** Draws one row per contender, in the order of their first acquisitions. */
 export function drawTimeline(events: readonly DemoEvent[], columns: number, paint: Paint): string {
   const grants = grantsOf(events);
   const owners = [...new Set([...grants, ...events].map(({ who }) => who))];
@@ -37,7 +37,7 @@ export function drawTimeline(events: readonly DemoEvent[], columns: number, pain
   return [...rows, ...axis(end - begin, label, width, paint)].join("\n");
 }
 
-/** Columns are half open, so that two holdings share one only if they overlap. */
+/** Column ranges are half-open, so two acquisitions share a column only if they overlap. */
 function draw(
   events: DemoEvent[],
   grants: Grant[],
@@ -71,7 +71,7 @@ function draw(
   return cells;
 }
 
-/** Neighbours of one look in one stroke. */
+/** Paints each run of cells with the same style in one call. */
 function paintRow(cells: Cell[], paint: Paint): string {
   const strokes: Cell[] = [];
   const { length } = cells
@@ -99,22 +99,21 @@ function axis(length: number, label: number, width: number, paint: Paint): strin
   return [ticks, numbers].map((line) => paint("faint", " ".repeat(label) + line.join("").trimEnd()));
 }
 
-/** What the signs mean. */
 export function drawLegend(paint: Paint): string {
   const signs: [string, Look, string][][] = [
     [
       ["░", "faint", "waits"],
-      ["█", "good", "works, holding the lock with token #n"],
+      ["█", "good", "works, holding the lock with fencing token #n"],
     ],
     [
       ["✗", "bad", "crashes"],
-      ["⏸", "warn", "freezes"],
-      ["▒", "warn", "still locked, until the lock expires"],
-      ["·", "faint", "still frozen"],
+      ["⏸", "warn", "stalls"],
+      ["▒", "warn", "lock held until it expires"],
+      ["·", "faint", "still stalled"],
     ],
     [
       ["!", "warn", "learns that it has lost the lock"],
-      ["⊘", "bad", "its late write is refused"],
+      ["⊘", "bad", "its stale write is rejected"],
     ],
   ];
   return signs.map((line) => line.map(([sign, look, means]) => `${paint(look, sign)} ${means}`).join("   ")).join("\n");

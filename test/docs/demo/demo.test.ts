@@ -9,7 +9,7 @@ import { startRestServer } from "../../support/rest-server.ts";
 
 const MAIN = fileURLToPath(new URL("../../../demo/main.ts", import.meta.url));
 
-/** As `npm run demo` does it. Variables of whoever runs the tests do not reach it. */
+/** Starts the demo as `npm run demo` does, without the environment variables that would change its behavior. */
 function start(args: string[], env: Record<string, string> = {}) {
   const clean = Object.entries(process.env).filter(([key]) => !/REDIS|NODE_OPTIONS|VITEST|COLOR/.test(key));
   const child = spawn(process.execPath, [MAIN, ...args], { env: { ...Object.fromEntries(clean), ...env } });
@@ -18,12 +18,14 @@ function start(args: string[], env: Record<string, string> = {}) {
   return { child, run };
 }
 
-/** What every run has to show, whatever the wire: one dies, one is stopped, and nobody holds what another holds. */
+/**
+ * Checks what every run must show on any backend: one worker crashes, one stalls, and no two hold the lock together.
+ */
 function expectTheStory({ code, out, err }: Awaited<ReturnType<typeof start>["run"]>): void {
   expect({ code, err }).toEqual({ code: 0, err: "" });
   const lines = out.trimEnd().split("\n");
   const [, grants, refused] =
-    /^(\d+) times granted, never to two at once; (\d+) late writes? refused\.$/.exec(lines.at(-1) ?? "") ?? [];
+    /^(\d+) acquisitions, no overlaps; (\d+) stale writes? rejected\.$/.exec(lines.at(-1) ?? "") ?? [];
   // Four finish, one crashes, one loses its first lease.
   expect(Number(grants)).toBeGreaterThanOrEqual(6);
   expect(Number(refused)).toBeGreaterThanOrEqual(1);
@@ -36,20 +38,27 @@ function expectTheStory({ code, out, err }: Awaited<ReturnType<typeof start>["ru
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
 }
 
-test.each(["memory", "TCP", "REST"])("in %s: one crashes, one freezes, nothing overlaps", async (wire) => {
-  if (wire === "memory") return expectTheStory(await start([]).run);
-  const name = `--name=${inject("redisPrefix")}demo-${wire}`;
-  if (wire === "TCP") return expectTheStory(await start(["--redis", inject("redisUrl"), name]).run);
-  const rest = await startRestServer({ redisUrl: inject("redisUrl") });
-  onTestFinished(() => rest.close());
-  const env = { UPSTASH_REDIS_REST_URL: rest.url, UPSTASH_REDIS_REST_TOKEN: rest.token };
-  expectTheStory(await start(["--upstash", name], env).run);
-  const refused = await start(["--upstash"], { ...env, UPSTASH_REDIS_REST_TOKEN: "secret" }).run;
-  expect(refused).toMatchObject({ code: 1, out: "", err: expect.stringMatching(/^Upstash at \S+ .*HTTP 401/) });
-  expect(refused.err).not.toContain("secret");
-});
+test.each(["memory", "TCP", "REST"])(
+  "over %s, one worker crashes, one stalls, and no acquisitions overlap",
+  async (wire) => {
+    if (wire === "memory") return expectTheStory(await start([]).run);
+    const name = `--name=${inject("redisPrefix")}demo-${wire}`;
+    if (wire === "TCP") return expectTheStory(await start(["--redis", inject("redisUrl"), name]).run);
+    const rest = await startRestServer({ redisUrl: inject("redisUrl") });
+    onTestFinished(() => rest.close());
+    const env = { UPSTASH_REDIS_REST_URL: rest.url, UPSTASH_REDIS_REST_TOKEN: rest.token };
+    expectTheStory(await start(["--upstash", name], env).run);
+    const refused = await start(["--upstash"], { ...env, UPSTASH_REDIS_REST_TOKEN: "secret" }).run;
+    expect(refused).toMatchObject({
+      code: 1,
+      out: "",
+      err: expect.stringMatching(/^Could not connect to Upstash at \S+ .*HTTP 401/),
+    });
+    expect(refused.err).not.toContain("secret");
+  },
+);
 
-test("who is let in before the deadline of another is counted as an overlap", () => {
+test("an acquisition before the previous holder's deadline counts as an overlap", () => {
   const granted = (at: number, who: string, fence: number) =>
     ({ type: "granted", at, who, fence, until: at + 300 }) as const;
   const after = (at: number) =>
@@ -58,7 +67,7 @@ test("who is let in before the deadline of another is counted as an overlap", ()
   expect(judge([granted(0, "ada", 11), granted(400, "ben", 10)]).ordered).toBe(false);
 });
 
-test("an interrupted demo takes its processes with it", async () => {
+test("an interrupted demo kills its child processes", async () => {
   const redis = await startRedis();
   const client = respClient(redis.url);
   const connections = async () => text(await client.send("CLIENT", "LIST")).match(/^id=/gm)?.length;
@@ -74,16 +83,16 @@ test("an interrupted demo takes its processes with it", async () => {
   }
 });
 
-test("what cannot run says why", async () => {
-  const [away, unknown] = await Promise.all([
+test("an unreachable server and an unknown option are reported clearly", async () => {
+  const [unreachable, unknown] = await Promise.all([
     start(["--redis"], { REDIS_URL: "redis://:secret@127.0.0.1:1" }).run,
     start(["--bogus"]).run,
   ]);
-  const refused = "Redis at 127.0.0.1:1 does not answer: connect ECONNREFUSED 127.0.0.1:1\n";
-  expect(away).toEqual({ code: 1, out: "", err: refused });
+  const refused = "Could not connect to Redis at 127.0.0.1:1: connect ECONNREFUSED 127.0.0.1:1\n";
+  expect(unreachable).toEqual({ code: 1, out: "", err: refused });
   expect(unknown).toMatchObject({
     code: 2,
     out: "",
-    err: expect.stringMatching(/^There is no option --bogus\.\n[\s\S]*\nusage: /),
+    err: expect.stringMatching(/^Unknown option --bogus\.\n[\s\S]*\nusage: /),
   });
 });
