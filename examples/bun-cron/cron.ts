@@ -1,11 +1,11 @@
-// One tick. Every host's crontab starts it in the same minute; one of them does the work.
+// One scheduled run. Every host's crontab starts this script in the same minute, and only one of them does the work.
 import { RedisClient } from "bun";
 import { createLocks, isLockError } from "holdfast";
 import { command } from "holdfast/command";
 import { sendDigest } from "./digest.ts";
 
 const job = Bun.env.JOB ?? "digest";
-// A tick that does not reach Redis fails soon: the next one comes in a minute.
+// Fail fast if Redis is unreachable, because the next run starts in a minute.
 const redis = new RedisClient(Bun.env.REDIS_URL ?? "redis://127.0.0.1:6379", { maxRetries: 3 });
 const locks = createLocks(
   command(([name = "", ...args]) => redis.send(name, args)),
@@ -14,7 +14,7 @@ const locks = createLocks(
 process.once("SIGTERM", () => locks.close());
 
 try {
-  // A host whose clock is late by less than minHold finds the name taken and does not run this tick again.
+  // A host whose clock is behind by less than minHold finds the lock still held, and skips this run.
   await locks.request(
     `cron:${job}`,
     { ifAvailable: true, ttl: "1m", minHold: "50s", maxHold: "10m" },

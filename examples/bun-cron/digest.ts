@@ -1,4 +1,4 @@
-/** What must not be sent twice. */
+/** The side effect that must not happen twice. */
 export async function sendDigest(visits: number, signal: AbortSignal): Promise<void> {
   const response = await fetch(Bun.env.CHAT_WEBHOOK_URL ?? "http://127.0.0.1:9000", {
     method: "POST",

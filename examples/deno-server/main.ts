@@ -1,4 +1,4 @@
-// Receives webhooks. Their sender repeats each one until it is answered, and every copy may reach another instance.
+// Receives webhooks. The sender retries each one until it succeeds, and each delivery may reach a different instance.
 import { createLocks, isLockError } from "holdfast";
 import { nodeRedis } from "holdfast/node-redis";
 import { createClient } from "redis";
@@ -21,7 +21,7 @@ async function receive(request: Request): Promise<Response> {
 }
 
 function unavailable(error: unknown): Response {
-  // Busy, lost, an outage: not answered with 2xx, so that the sender comes again.
+  // After a timeout, a lost lock or an outage, respond with an error so that the sender retries.
   console.error(isLockError(error) ? `${error.code}: ${error.message}` : error);
   return new Response("come again\n", { status: 503, headers: { "retry-after": "5" } });
 }

@@ -1,4 +1,4 @@
-/** The side effect: a parcel leaves. The warehouse can refuse a fence that is smaller than one it has seen. */
+/** The side effect: ships a parcel. The warehouse can use the fencing token to reject a stale holder. */
 export async function ship(order: string, { fence, signal }: { fence: number; signal: AbortSignal }): Promise<void> {
   const response = await fetch(Deno.env.get("WAREHOUSE_URL") ?? "http://127.0.0.1:9000", {
     method: "POST",

@@ -1,11 +1,13 @@
-// Copy this file. It guards one key in Redis, which may be another Redis than the one with the locks.
+// Copy this file into your project. It protects one Redis key, which can be on a different server from the locks.
 
-/** Anything that can run a script in Redis: holdfast's transports to it, `ioredis(client)` say, and an `@upstash/redis` client. */
+/**
+ * Anything that can run a Redis script: a holdfast transport such as `ioredis(client)`, or an `@upstash/redis` client.
+ */
 export interface Scripts {
   eval(script: string, keys: string[], args: string[]): Promise<unknown>;
 }
 
-/** A write that came with a smaller fence than the key has seen: its holder had lost the lock, and did not know. */
+/** The key has already seen a larger fencing token, which means that this holder has lost the lock. */
 export class StaleFenceError extends Error {
   override readonly name = "StaleFenceError";
   readonly fence: number;
@@ -19,12 +21,12 @@ export class StaleFenceError extends Error {
 }
 
 /**
- * Compares and writes in one step. The value and the fence share a hash, so that one cannot be lost without the other.
- * Both fences are numbers of at most 16 digits: exact in Lua, whose numbers are doubles.
+ * Compares and writes atomically. The value and the fencing token share a hash, so neither can be lost without the
+ * other. Fencing tokens have at most 16 digits and are exact in Lua, whose numbers are doubles.
  *
- * KEYS the key
- * ARGV the fence, the value
- * answers: { '1' written or '0' refused, the largest fence seen }
+ * KEYS: the key
+ * ARGV: the fencing token, the value
+ * Returns: { '1' if written or '0' if rejected, the largest fencing token seen }
  */
 const WRITE = `
 local seen = redis.call('HGET', KEYS[1], 'fence') or '0'
@@ -32,14 +34,14 @@ if tonumber(ARGV[1]) < tonumber(seen) then return { '0', '=' .. seen } end
 redis.call('HSET', KEYS[1], 'fence', ARGV[1], 'value', ARGV[2])
 return { '1', '=' .. ARGV[1] }`;
 
-/** Tells the value and shows the fence to the key, so that whoever is older can no longer write. */
+/** Returns the value and records the fencing token, so that earlier holders can no longer write. */
 const READ = `
 local seen = redis.call('HGET', KEYS[1], 'fence') or '0'
 if tonumber(ARGV[1]) < tonumber(seen) then return { '0', '=' .. seen } end
 redis.call('HSET', KEYS[1], 'fence', ARGV[1])
 return { '1', '=' .. ARGV[1], '=' .. (redis.call('HGET', KEYS[1], 'value') or '') }`;
 
-/** A key that accepts no write of an earlier holder after a later holder's first. */
+/** A key that rejects earlier holders once a later holder has used it. */
 export class FencedKey {
   readonly #scripts: Scripts;
   readonly #key: string;
@@ -49,16 +51,16 @@ export class FencedKey {
     this.#key = key;
   }
 
-  /** @throws {StaleFenceError} if somebody with a larger fence was here before; nothing was written then. */
+  /** @throws {StaleFenceError} if the key has seen a larger fencing token. Nothing is written in that case. */
   async write(fence: number, value: string): Promise<void> {
     await this.#run(WRITE, fence, value);
   }
 
   /**
-   * The value, or an empty text. Read before you write: from here on the key refuses every earlier holder, so that
-   * nothing of theirs comes between your reading and your writing.
+   * Returns the value, or an empty string if there is none. From then on the key rejects all earlier holders, so none
+   * of them can write between your read and your write.
    *
-   * @throws {StaleFenceError} if somebody with a larger fence was here before.
+   * @throws {StaleFenceError} if the key has seen a larger fencing token.
    */
   async read(fence: number): Promise<string> {
     return this.#run(READ, fence);

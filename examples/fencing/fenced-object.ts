@@ -1,7 +1,7 @@
-// Copy this file. It guards one object in a store with conditional writes: R2 as it is here; S3 and others have the same
-// by `If-Match` and `If-None-Match: *`.
+// Copy this file into your project. It protects one object in a store that has conditional writes. It works with R2 as
+// is. S3 and others offer the same through `If-Match` and `If-None-Match: *`.
 
-/** What is used of an R2 bucket, a Worker's binding say. */
+/** The methods of an R2 bucket that this file uses. A Worker's binding has them. */
 export interface Bucket {
   head(key: string): Promise<{ etag: string; customMetadata?: Record<string, string> | undefined } | null>;
   put(
@@ -15,11 +15,11 @@ export interface Bucket {
 }
 
 /**
- * Writes the object unless somebody with a larger fence has. The store cannot compare fences, but it can compare
- * versions: so the fence is read with the version, and the write is for that version only. Whoever wrote in between
- * makes it fail, and then the fence is looked at again.
+ * Writes the object unless a holder with a larger fencing token already has. The store can compare ETags but not
+ * fencing tokens, so this reads both and makes the write conditional on the ETag. If another write gets in between, it
+ * checks the token again.
  *
- * @returns Whether it was written; false: this holder is stale.
+ * @returns True if the object was written, or false if this holder is stale.
  */
 export async function writeFenced(bucket: Bucket, key: string, value: string, fence: number): Promise<boolean> {
   for (;;) {

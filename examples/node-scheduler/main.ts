@@ -8,9 +8,10 @@ const every = Number(process.env.EVERY_MS ?? 60_000);
 const redis = new Redis(process.env.REDIS_URL ?? "redis://127.0.0.1:6379").on("error", console.error);
 const locks = createLocks(ioredis(redis), { commandTimeout: "2s", owner: `${hostname()}:${process.pid}` });
 
-/** What a scheduler calls: node-cron, croner, Bree, or the timer below. */
+/** Call this from any scheduler: node-cron, croner, Bree, or the timer below. */
 async function tick(): Promise<void> {
-  // The nearest tick: what this clock calls it, if it is wrong by less than half of the time between two.
+  // Round to the nearest scheduled time, so that hosts agree on the name if their clocks are off by less than half the
+  // interval.
   const name = new Date(Math.round(Date.now() / every) * every).toISOString();
   const options = { ifAvailable: true, minHold: every * 2 } as const;
   try {
@@ -24,7 +25,7 @@ async function tick(): Promise<void> {
   }
 }
 
-/** On the minute of this machine's clock. */
+/** Schedules the next run for the start of the next interval on this machine's clock. */
 function schedule(): NodeJS.Timeout {
   return setTimeout(
     () => {

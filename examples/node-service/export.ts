@@ -2,7 +2,7 @@ import type { Lease } from "holdfast";
 
 const BATCHES = 10;
 
-/** A long job in small steps. Each step is the chance to notice that the lock is gone, and to stop. */
+/** A long job in small batches, so that it can stop between them if the lock is lost. */
 export async function exportCustomer(customer: string, lease: Lease): Promise<number> {
   let rows = 0;
   for (let batch = 0; batch < BATCHES; batch++) {

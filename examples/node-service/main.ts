@@ -9,12 +9,12 @@ const redis = new Redis(process.env.REDIS_URL ?? "redis://127.0.0.1:6379").on("e
 const locks = createLocks(ioredis(redis), { ttl: "30s", maxHold: "30m", owner: `${hostname()}:${process.pid}` });
 
 function reply(response: ServerResponse, status: number, text: string): void {
-  // A connection that is kept alive would hold up the end by the keep-alive timeout.
+  // An open keep-alive connection would delay the shutdown until it times out.
   if (!server.listening) response.setHeader("connection", "close");
   response.writeHead(status).end(text);
 }
 
-/** POST /exports/7 exports customer 7, unless an instance is doing that at the moment. */
+/** POST /exports/7 exports customer 7, unless an instance is already doing so. */
 const server = createServer(async (request, response) => {
   const [, customer] = /^\/exports\/([^/]+)$/.exec(request.url ?? "") ?? [];
   if (request.method !== "POST" || !customer) return reply(response, 404, "POST /exports/7\n");
@@ -36,7 +36,8 @@ server.listen(Number(process.env.PORT ?? 3000), () => console.log("listening", s
 process.once("SIGTERM", async () => {
   const drained = new Promise((resolve) => server.close(resolve));
   console.log("draining");
-  // Exports that run may end, and keep their lock for that; after the grace their signal fires and the lock is released.
+  // Running exports keep their locks during the grace period. After that, their signals abort and the locks are
+  // released.
   await locks.close({ grace: process.env.GRACE ?? "20s" });
   await drained;
   await redis.quit().catch(() => redis.disconnect());

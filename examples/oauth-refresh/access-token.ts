@@ -7,8 +7,8 @@ import { askProvider, type Token } from "./provider.ts";
 import { readRefreshToken, writeRefreshToken } from "./tokens.ts";
 
 /**
- * The access token that all instances share. One of them refreshes it when it is about to expire, or when the provider refused
- * it: give that token to the function, and you get another.
+ * Returns a function that gets the access token shared by all instances. One instance refreshes it shortly before it
+ * expires. If the provider rejects a token, pass that token to the function to get a new one.
  */
 export function sharedAccessToken(redis: Redis, provider: string): (refused?: string) => Promise<string> {
   const locks = createLocks(ioredis(redis), {
@@ -27,7 +27,7 @@ export function sharedAccessToken(redis: Redis, provider: string): (refused?: st
     };
     const { access_token } = await singleFlight(locks, `oauth:${provider}`, options, async ({ fence, signal }) => {
       const old = await readRefreshToken(redis, provider);
-      signal.throwIfAborted(); // the read may have waited through an outage
+      signal.throwIfAborted(); // the read may have been delayed by an outage
       const { refresh_token = old, ...token } = await askProvider(old);
       await writeRefreshToken(redis, provider, refresh_token, fence);
       return token;

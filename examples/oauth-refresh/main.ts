@@ -1,9 +1,9 @@
-// A service that calls the provider's API for its visitors. Run as many instances as you like.
+// A service that calls the provider's API for its clients. You can run any number of instances.
 import { createServer } from "node:http";
 import { Redis } from "ioredis";
 import { sharedAccessToken } from "./access-token.ts";
 
-// The write of a new refresh token must outlast an outage: by default ioredis drops it after twenty retries.
+// The write of a new refresh token must survive an outage, but by default ioredis drops it after 20 retries.
 const redis = new Redis(process.env.REDIS_URL ?? "redis://127.0.0.1:6379", { maxRetriesPerRequest: null });
 redis.on("error", console.error);
 const accessToken = sharedAccessToken(redis, process.env.PROVIDER ?? "acme");
@@ -15,7 +15,7 @@ function ask(token: string): Promise<Response> {
 async function profile(): Promise<{ status: number; text: string }> {
   const token = await accessToken();
   let answer = await ask(token);
-  // The provider revoked it before its time. However many requests find that, one refreshes.
+  // The provider revoked the token early. However many requests notice that, only one refreshes it.
   if (answer.status === 401) answer = await ask(await accessToken(token));
   return { status: answer.status, text: await answer.text() };
 }
@@ -25,7 +25,7 @@ const server = createServer(async (_request, response) => {
     console.error(error);
     return { status: 503, text: "no access at the moment\n" };
   });
-  // A connection that is kept alive would hold up the end by the keep-alive timeout.
+  // An open keep-alive connection would delay the shutdown until it times out.
   if (!server.listening) response.setHeader("connection", "close");
   response.writeHead(status).end(text);
 });
@@ -33,6 +33,6 @@ const server = createServer(async (_request, response) => {
 server.listen(Number(process.env.PORT ?? 3000), () => console.log("listening", server.address()));
 
 process.once("SIGTERM", () => {
-  // A refresh that is under way belongs to a request: when all are answered, nothing holds the lock.
+  // Every refresh belongs to a request, so the lock is released by the time all requests have finished.
   server.close(() => redis.disconnect());
 });

@@ -1,12 +1,12 @@
 export interface Token {
   access_token: string;
-  /** Seconds. */
+  /** In seconds. */
   expires_in: number;
 }
 
 /**
- * The refresh of RFC 6749, section 6. Not given the lease's signal: once it is sent, the old refresh token is used up,
- * and to drop the answer would be to lose the new one.
+ * Refreshes the token as in RFC 6749, section 6. It deliberately ignores the lease's signal: sending the request uses
+ * up the old refresh token, so aborting it would lose the new one.
  */
 export async function askProvider(refreshToken: string): Promise<Token & { refresh_token?: string }> {
   const response = await fetch(process.env.TOKEN_URL ?? "http://127.0.0.1:9000/token", {

@@ -9,7 +9,7 @@ const connectionString = process.env.DATABASE_URL;
 if (!connectionString) throw new Error("Set DATABASE_URL, such as postgres://user:password@host/database.");
 
 const db = new Pool({ connectionString }).on("error", console.error);
-// The locks have a pool of their own, so that no renewal waits behind the program's transactions.
+// The locks get their own pool, so that renewals never wait behind the application's transactions.
 const lockPool = new Pool({ connectionString, max: 2 });
 const store = database(lockPool);
 const locks = createLocks(store, { ttl: process.env.LOCK_TTL ?? "30s" });
@@ -20,11 +20,11 @@ const applied = await locks.request("migrations", { wait: "1h", maxHold: "1h" },
 );
 console.log(`applied ${applied} migrations`);
 
-/** POST /invoices/42/pay pays invoice 42, unless it is paid. */
+/** POST /invoices/42/pay pays invoice 42, unless it is already paid. */
 const server = createServer(async (request, response) => {
   const [, digits] = /^\/invoices\/(\d{1,9})\/pay$/.exec(request.url ?? "") ?? [];
   if (request.method !== "POST" || !digits) return response.writeHead(404).end("POST /invoices/42/pay\n");
-  // 042 and 42 are one invoice, so they need one lock.
+  // 042 and 42 are the same invoice, so they must use the same lock.
   const id = Number(digits);
   try {
     const outcome = await locks.request(`invoice:${id}`, (lease) => store.transaction(db, lease, (tx) => pay(tx, id)));

@@ -7,7 +7,7 @@ const MIGRATIONS = [
   "INSERT INTO invoices (id, cents) VALUES (42, 1999), (43, 500)",
 ];
 
-/** Applies the migrations that the database lacks, and returns their number. Two at once would fail. */
+/** Applies the pending migrations and returns how many there were. Concurrent calls would fail. */
 export async function migrate(tx: PoolClient): Promise<number> {
   await tx.query("CREATE TABLE IF NOT EXISTS migrations (version integer PRIMARY KEY)");
   const { rows: applied } = await tx.query("SELECT version FROM migrations");

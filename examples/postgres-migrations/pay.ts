@@ -1,6 +1,6 @@
 import type { PoolClient } from "pg";
 
-/** Reads, decides and writes: two at once would pay twice. Only statements on `tx` are guarded, none on the pool. */
+/** Without the lock, concurrent calls would pay twice. Only statements on `tx` are guarded, not those on the pool. */
 export async function pay(tx: PoolClient, id: number): Promise<"paid" | "already paid" | "no such invoice"> {
   const [invoice] = (await tx.query("SELECT cents, paid FROM invoices WHERE id = $1", [id])).rows;
   if (!invoice) return "no such invoice";

@@ -1,4 +1,4 @@
-/** What must not be sent twice. */
+/** The side effect that must not happen twice. */
 export async function sendDigest(env: Env, tick: string, signal: AbortSignal): Promise<void> {
   const response = await fetch(env.CHAT_WEBHOOK_URL, {
     method: "POST",

@@ -5,9 +5,9 @@ import { sendDigest } from "./digest.ts";
 export default {
   async scheduled(controller: ScheduledController, env: Env, ctx: ExecutionContext): Promise<void> {
     const locks = createLocks(upstash.fromEnv(env), { owner: "digest-worker", waitUntil: ctx, commandTimeout: "2s" });
-    // The platform says which tick this is, the same to everyone: no clock is asked.
+    // scheduledTime is the same for every delivery of this run, so the name does not depend on a local clock.
     const tick = new Date(controller.scheduledTime).toISOString();
-    // The name is this tick's alone, so it may be kept for long: whatever comes late, or again after a failure, finds it.
+    // The name is unique to this run, so minHold can be long. Late deliveries and retries then find the lock held.
     const options = { ifAvailable: true, ttl: "1m", minHold: "1h" };
     await locks.request(`cron:digest:${tick}`, options, async (lease) => {
       if (lease === null) return console.log(`${tick} is somebody else's`);

@@ -1,4 +1,4 @@
-/** What is used of the platform; `npx wrangler types` writes all of it. */
+/** The Workers types that this example uses. `npx wrangler types` generates the full set. */
 interface ScheduledController {
   readonly scheduledTime: number;
   readonly cron: string;

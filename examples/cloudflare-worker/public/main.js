@@ -14,15 +14,15 @@ const settings = new URLSearchParams(location.search);
 // Pages with the same name compete for one lock.
 if (!settings.has("name")) settings.set("name", Math.random().toString(36).slice(2));
 
-/** So many requests are there at a time. */
+/** The number of concurrent requests. */
 const REQUESTS = 5;
-/** So many requests join until the visitor presses a button: a forgotten page must not send them forever. */
+/** How many requests start before the user has to press a button, so that a forgotten page does not run forever. */
 const BUDGET = 60;
 let budget = BUDGET;
 let requests = [];
 const fences = [];
 const buttons = ["dead", "offline"].map((id) => document.getElementById(id));
-/** The id of the button that the visitor has pressed, until a holder is cut off. */
+/** The ID of the button that the user pressed, until a holder has been disconnected. */
 let fate;
 
 const those = (...states) => requests.filter(({ state }) => states.includes(state));
@@ -50,7 +50,7 @@ function join() {
 
 const on = {
   granted(request, { fence }) {
-    // A fence has 16 digits: the page shows its rank.
+    // A fencing token has 16 digits, so the page shows its rank instead.
     fences.push(fence);
     request.number = fences.sort((a, b) => a - b).indexOf(fence) + 1;
     request.shape.textContent = request.number;
@@ -99,7 +99,8 @@ function draw() {
   const waiting = those("waiting");
   for (const [place, { shape }] of waiting.entries()) shape.style.setProperty("--place", place);
   const [holder] = those("holding", "dead", "offline");
-  // Between two holders fewer requests than all wait, for an instant.
+  // During a handover there is briefly no holder. Keep showing the lock as held, unless none or all of the requests
+  // wait.
   const empty = { 0: "free", [REQUESTS]: "taken" }[waiting.length] ?? "holding";
   lock.className = holder?.state ?? empty;
   lock.dataset.label = LABELS[lock.className];
@@ -115,7 +116,7 @@ function countDown(until) {
   else if (those("waiting").length === 0) those("dead").forEach(remove);
 }
 
-/** Lets no request join, closes those that wait, and reconnects those that are offline. */
+/** Stops starting requests, closes the waiting ones, and reconnects those that are offline. */
 function end(reason) {
   news.textContent = reason;
   budget = 0;
@@ -129,7 +130,7 @@ function end(reason) {
 
 for (const button of buttons) {
   button.addEventListener("click", () => {
-    // Not `disabled`, which would take the focus away.
+    // Uses ariaDisabled because a `disabled` button would lose the focus.
     if (fate || button.ariaDisabled === "true") return;
     budget = BUDGET;
     fate = button.id;

@@ -3,7 +3,7 @@ import { read, write } from "./ledger.ts";
 import { pay } from "./payments.ts";
 import { transportFor } from "./store.ts";
 
-/** POST /orders/:id/charge, which any number of callers may send at once, and send again. */
+/** Handles POST /orders/:id/charge. Clients may send it concurrently and retry it. */
 export async function charge(order: string, env: Env, ctx: ExecutionContext): Promise<Response> {
   const earlier = await read(env.LEDGER, order);
   if (earlier?.receipt) return Response.json({ receipt: earlier.receipt });
@@ -11,9 +11,9 @@ export async function charge(order: string, env: Env, ctx: ExecutionContext): Pr
   const locks = createLocks(transportFor(env), {
     owner: "charge-worker",
     ttl: "15s",
-    wait: "5s", // short on purpose: behind a slow or dead holder the client gets a 409, and retries
-    maxAttempts: 10, // a Worker on the free plan may send 50 requests, those of the charge included
-    waitUntil: ctx, // a client that goes away must not cut a charge in two
+    wait: "5s", // deliberately short: if the holder is slow or dead, the client gets a 409 and retries
+    maxAttempts: 10, // the free plan allows 50 subrequests, including those for the charge
+    waitUntil: ctx, // finish the charge even if the client disconnects
   });
   try {
     return await locks.request(`order:${order}`, async ({ fence, signal }) => {
@@ -21,7 +21,7 @@ export async function charge(order: string, env: Env, ctx: ExecutionContext): Pr
       if (entry?.receipt) return Response.json({ receipt: entry.receipt });
       if (!(await write(env.LEDGER, order, fence, null))) return refused(409, "a later holder has this order");
 
-      // A Worker's clock moves with I/O, and that write was some: a lease that is over is known to be over here.
+      // A Worker's clock only advances on I/O. The write above was I/O, so this check detects an expired lease.
       signal.throwIfAborted();
       const receipt = await pay(env, order, signal);
       if (!(await write(env.LEDGER, order, fence, receipt))) return refused(409, "a later holder has this order");

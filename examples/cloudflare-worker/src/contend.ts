@@ -4,8 +4,9 @@ import { write } from "./ledger.ts";
 import { transportFor } from "./store.ts";
 
 /**
- * GET /contend: one request of the page. It waits for the lock, works while it holds it, and writes to the database. Over its
- * WebSocket it reports each step, and the page takes it offline: Redis or the object then receives nothing from it.
+ * Handles GET /contend, one of the demo page's requests. It acquires the lock, does some work and writes to the
+ * database, reporting each step over a WebSocket. The page can take it offline, which stops its requests from reaching
+ * the backend.
  */
 export function contend(request: Request, url: URL, env: Env): Response {
   if (request.headers.get("upgrade") !== "websocket") return new Response("This is a WebSocket.\n", { status: 426 });
@@ -51,7 +52,7 @@ export function contend(request: Request, url: URL, env: Env): Response {
     await new Promise((resolve) => setTimeout(resolve, work));
     await online;
     holds = undefined;
-    // Even if the lease is over: the database refuses the fence of an earlier holder.
+    // Write even if the lease has expired, to show that the database rejects a stale fencing token.
     const accepted = await write(env.LEDGER, `page:${name}`, lease.fence, null);
     tell(accepted ? "written" : "refused", { fence: lease.fence });
   });

@@ -17,7 +17,7 @@ export async function read(db: D1Database, id: string): Promise<Entry | null> {
   return (await table(db)).prepare("SELECT fence, receipt FROM ledger WHERE id = ?").bind(id).first<Entry>();
 }
 
-/** Writes unless a later holder has written: the comparison and the write are one statement. */
+/** Writes unless a later holder already has. One statement compares and writes, so the check is atomic. */
 export async function write(db: D1Database, id: string, fence: number, receipt: string | null): Promise<boolean> {
   const statement = (await table(db)).prepare(
     `INSERT INTO ledger (id, fence, receipt) VALUES (?1, ?2, ?3)

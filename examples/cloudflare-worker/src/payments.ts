@@ -1,6 +1,6 @@
 /**
- * Charges through the provider at PAYMENTS_URL. The idempotency key covers what no lock can: a holder that charged and
- * died before it wrote the receipt.
+ * Charges the order through the provider at PAYMENTS_URL. The idempotency key covers a case that no lock can: a holder
+ * that crashes after the charge but before storing the receipt.
  */
 export async function pay(env: Env, order: string, signal: AbortSignal): Promise<string> {
   if (!env.PAYMENTS_URL) return `pretended-${crypto.randomUUID()}`;

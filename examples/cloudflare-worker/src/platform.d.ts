@@ -1,4 +1,4 @@
-// What this example uses of the types of Workers. `npx wrangler types` writes all of them.
+// The Workers types that this example uses. `npx wrangler types` generates the full set.
 interface ExecutionContext {
   waitUntil(promise: Promise<unknown>): void;
 }
@@ -31,6 +31,6 @@ interface Env {
   LOCKS: import("holdfast/durable-object").LocksNamespace;
   UPSTASH_REDIS_REST_URL?: string;
   UPSTASH_REDIS_REST_TOKEN?: string;
-  /** Where charges go. Without it they are only pretended. */
+  /** The payment provider's URL. Without it, charges are simulated. */
   PAYMENTS_URL?: string;
 }

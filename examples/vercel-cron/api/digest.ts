@@ -4,12 +4,12 @@ import { sendDigest } from "./_digest.ts";
 
 const locks = createLocks(upstash.fromEnv(process.env), { commandTimeout: "2s", owner: "api/digest" });
 
-/** Called by Vercel's cron at each tick, perhaps twice, and by whoever has the secret. */
+/** Vercel Cron calls this for each scheduled run, sometimes twice. Anyone who has the secret can call it too. */
 export async function GET(request: Request): Promise<Response> {
   const { CRON_SECRET } = process.env;
   if (!CRON_SECRET || request.headers.get("authorization") !== `Bearer ${CRON_SECRET}`)
     return new Response("Unauthorized\n", { status: 401 });
-  // Longer than deliveries of one tick lie apart, shorter than from one tick to the next.
+  // minHold is longer than the gap between duplicate deliveries, and shorter than the interval between runs.
   return locks.request("cron:digest", { ifAvailable: true, minHold: "12h" }, async (lease) => {
     if (lease === null) return new Response("This tick has been run\n");
     await sendDigest(lease.signal);

@@ -5,7 +5,7 @@ import { upstash } from "holdfast/upstash";
 import { after } from "next/server";
 import { summarize } from "./summarize";
 
-// Made at the first request: `next build` imports this file too, where there may be no environment.
+// Created on the first request, because `next build` also imports this file and may lack the environment variables.
 let clients: { redis: Redis; locks: Locks } | undefined;
 function connect() {
   clients ??= {
@@ -27,7 +27,7 @@ export async function POST(_request: Request, { params }: { params: Promise<{ id
   const cached = await redis.get<string>(key);
   if (cached !== null) return Response.json({ summary: cached, made: false });
   try {
-    // `after` keeps the function alive until the call and its clean-up have ended.
+    // `after` keeps the function alive until the call and its cleanup have finished.
     return await locks.withOptions({ waitUntil: after }).request(key, async (lease) => {
       const meanwhile = await redis.get<string>(key);
       if (meanwhile !== null) return Response.json({ summary: meanwhile, made: false });

@@ -1,4 +1,4 @@
-/** The work worth doing once: a model that takes seconds and bills each call. */
+/** The expensive work: a model call that takes seconds and is billed each time. */
 export async function summarize(id: string, signal: AbortSignal): Promise<string> {
   const response = await fetch(`${process.env.SUMMARIZER_URL}/${encodeURIComponent(id)}`, {
     method: "POST",
