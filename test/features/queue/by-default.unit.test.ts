@@ -2,18 +2,18 @@ import { describe, expect, test } from "vitest";
 import type { LocksOptions } from "../../../src/index.ts";
 import { inOrder, line, type Way } from "../../support/queue.ts";
 
-/** Callers who say nothing about `fair`. */
+/** Options for callers that do not set `fair`. */
 const DEFAULT = { fair: undefined };
 const NOPERM = new Error("NOPERM User app has no permissions to access one of the keys used as arguments");
 
-/** Somebody holds the lock, and another has waited for it for so long. */
+/** Sets up a holder and a waiter that has already waited for `ms` milliseconds. */
 async function waited(ms: number, way: Way, its: Way = way, options: LocksOptions = {}) {
   const all = await line(way, DEFAULT);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process(options, its);
   const wait = waiter.locks.acquire("x");
   await all.clock.advance(ms);
-  /** How long it takes from the release until the other has it. */
+  /** Releases the lock and returns how long the waiter takes to acquire it. */
   async function served(): Promise<number> {
     const began = all.clock.monotonic();
     await holder.release();
@@ -26,14 +26,14 @@ async function waited(ms: number, way: Way, its: Way = way, options: LocksOption
   return { all, waiter, served };
 }
 
-describe("whoever finds the lock taken, where messages can wake it,", () => {
-  test("has it at the moment of its release", async () => {
+describe("with pub/sub, a caller that finds the lock held", () => {
+  test("acquires it as soon as it is released", async () => {
     const { all, served } = await waited(500, "listening together");
     expect(all.standing()).toHaveLength(1);
     expect(await served()).toBe(0);
   });
 
-  test("goes on before who gave it back in the same process: what that one does next would delay it", async () => {
+  test("resumes before a releasing caller in the same process, whose next steps could delay it", async () => {
     const all = await line("listening together", DEFAULT);
     const { locks } = all.process({ renew: true });
     const first = await locks.acquire("x");
@@ -45,18 +45,18 @@ describe("whoever finds the lock taken, where messages can wake it,", () => {
     expect(order).toEqual(["next", "first"]);
   });
 
-  test("polls if it says fair: false", async () => {
+  test("polls if it sets fair: false", async () => {
     const { all, waiter, served } = await waited(500, "listening together", undefined, { fair: false });
     expect(all.standing()).toEqual([]);
     await served();
     expect(waiter.network.sent("line-acquire")).toBe(0);
   });
 
-  test("asks at once though the message is there before the answer that it stands in line", async () => {
+  test("retries immediately if it is notified before the response that says it is queued", async () => {
     const all = await line("listening together", DEFAULT);
     const waiter = all.process({ renew: true });
     const others = all.process();
-    // It goes on listening for a while after a first wait.
+    // The process stays subscribed for a while after its first wait.
     const first = await others.locks.acquire("x");
     const [earlier] = await inOrder(all.clock, [() => waiter.locks.acquire("x")]);
     await first.release();
@@ -69,14 +69,14 @@ describe("whoever finds the lock taken, where messages can wake it,", () => {
     await all.clock.advance(100);
     await second.release();
     const lease = await all.clock.runUntilSettled(wait);
-    // Two answers: that it stands in line, and the grant.
+    // Two responses: one says that it is queued, and one grants the lock.
     expect(all.clock.monotonic() - began).toBe(2 * 200);
     await lease.release();
     await all.nothingLeft();
   });
 });
 
-test("who listens at another node of a cluster has its turn, although PUBLISH counts it nowhere", async () => {
+test("a waiter subscribed on another cluster node keeps its turn, although PUBLISH does not count it", async () => {
   const all = await line("listening together", DEFAULT);
   const holder = await all.process().locks.acquire("x");
   const far = all.process();
@@ -89,8 +89,8 @@ test("who listens at another node of a cluster has its turn, although PUBLISH co
   expect(all.served).toEqual(["far", "near"]);
 });
 
-describe("a caller that polls", () => {
-  test("stands in line after a second, if the lock may go from holder to holder without being free", async () => {
+describe("a polling caller", () => {
+  test("joins the queue after a second if the lock can pass between holders without becoming free", async () => {
     const { all, waiter, served } = await waited(950, "listening together", "polling");
     expect(waiter.network.sent("line-acquire")).toBe(0);
     await all.clock.advance(2000);
@@ -98,20 +98,23 @@ describe("a caller that polls", () => {
     await served();
   });
 
-  test.each([5, 50])("of %i in line all have the lock in order, within one pause and 25 ms each", async (count) => {
-    const all = await line("polling", { ...DEFAULT, wait: "10s" });
-    const holder = await all.process({}, "listening together").locks.acquire("x");
-    const turns = Array.from({ length: count }, (_, at) => all.turn(all.process(), `${at}`, 1));
-    await all.clock.advance(3000);
-    const standing = all.standing().map((token) => token.split(" ")[1]);
-    const began = all.clock.monotonic();
-    await holder.release();
-    await all.clock.runUntilSettled(Promise.all(turns));
-    expect(all.served).toEqual(standing);
-    expect(all.clock.monotonic() - began).toBeLessThan(1000 + 25 * count);
-  });
+  test.each([5, 50])(
+    "in a queue of %i is served in order, within one polling interval plus 25 ms per waiter",
+    async (count) => {
+      const all = await line("polling", { ...DEFAULT, wait: "10s" });
+      const holder = await all.process({}, "listening together").locks.acquire("x");
+      const turns = Array.from({ length: count }, (_, at) => all.turn(all.process(), `${at}`, 1));
+      await all.clock.advance(3000);
+      const standing = all.standing().map((token) => token.split(" ")[1]);
+      const began = all.clock.monotonic();
+      await holder.release();
+      await all.clock.runUntilSettled(Promise.all(turns));
+      expect(all.served).toEqual(standing);
+      expect(all.clock.monotonic() - began).toBeLessThan(1000 + 25 * count);
+    },
+  );
 
-  test("pauses for as long as retry says, and its place lasts until its next request", async () => {
+  test("waits as long as retry specifies, and its queue entry lasts until its next request", async () => {
     const { all, waiter, served } = await waited(30_000, "listening together", "polling", { retry: () => 6000 });
     await all.clock.advance(20_000);
     const [before, last] = waiter.network.calls.slice(-2);
@@ -120,7 +123,7 @@ describe("a caller that polls", () => {
     expect(await served()).toBeLessThanOrEqual(6000);
   });
 
-  test("with fair: true sends fewer than six requests for a turn among ten", async () => {
+  test("with fair: true sends fewer than six requests per acquisition among ten contenders", async () => {
     const all = await line("polling");
     const processes = Array.from({ length: 10 }, () => all.process());
     const loops = processes.map(async (process) => {
@@ -131,7 +134,7 @@ describe("a caller that polls", () => {
     expect(processes.flatMap(({ network }) => network.calls).length / 50).toBeLessThan(6);
   });
 
-  test("has its turn, although others take the lock whenever it is free", async () => {
+  test("is not starved by callers that acquire the lock whenever it is free", async () => {
     const all = await line("listening together", DEFAULT);
     const busy = all.process();
     let over = false;
@@ -150,14 +153,14 @@ describe("a caller that polls", () => {
     await all.nothingLeft();
   });
 
-  test("stands in no line where all others poll", async () => {
+  test("does not join the queue if all other callers poll", async () => {
     const { waiter, served } = await waited(5000, "polling");
     await served();
     expect(waiter.network.sent("line-acquire")).toBe(0);
   });
 });
 
-test("who may not use lines polls, and is refused once a second", async () => {
+test("a process without permission to use the queue polls, and tries the queue only once a second", async () => {
   const all = await line("listening together", DEFAULT);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process();
@@ -176,7 +179,7 @@ test("who may not use lines polls, and is refused once a second", async () => {
 test.each([
   [true, ["line-acquire", "acquire"]],
   [false, ["set", "line-acquire", "acquire"]],
-])("with fence: %s a caller that Redis refuses the line sends one request more", async (fence, sent) => {
+])("with fence: %s, a caller that is denied access to the queue sends one extra request", async (fence, sent) => {
   const all = await line("listening together", DEFAULT);
   await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process();

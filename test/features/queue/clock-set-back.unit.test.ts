@@ -5,7 +5,7 @@ import { inOrder, line } from "../../support/queue.ts";
 import { sleep } from "../../support/unit.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
 
-test("after the server's clock was set back, a holder that dies blocks a contended name for its ttl, not for the hour", async () => {
+test("after the server clock is set back an hour, a crashed holder blocks a contended lock only for its TTL", async () => {
   const clock = virtualClock();
   let set = 0;
   const store = memory({ clock: { now: () => clock.now() + set } });
@@ -29,7 +29,7 @@ test("after the server's clock was set back, a holder that dies blocks a contend
         one.holds = false;
       });
   };
-  // The line is never empty.
+  // Two callers per process, so that the queue is never empty.
   for (const one of [...processes, ...processes]) work(one).catch(() => {});
   await clock.advance(5000);
   set = -3_600_000;
@@ -41,13 +41,13 @@ test("after the server's clock was set back, a holder that dies blocks a contend
   expect(store.entries().find(({ key }) => key === "lock:hot")?.pttl).toBeLessThanOrEqual(10_000);
 });
 
-test("after the server's clock was set back, a waiter that dies as it is handed the lock blocks it for 3 s, not for the hour", async () => {
+test("after the server clock is set back an hour, a waiter that crashes during a handoff blocks the lock for only 3 s", async () => {
   const all = await line("listening together", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process();
   await inOrder(all.clock, [() => waiter.locks.acquire("x")]);
   all.jump(-3_600_000);
-  // The waiter keeps its place by the new time.
+  // The waiter refreshes its queue entry using the new time.
   await all.clock.advance(2000);
   waiter.die();
   await holder.release();
@@ -55,7 +55,7 @@ test("after the server's clock was set back, a waiter that dies as it is handed 
   expect(all.lock()?.pttl).toBeLessThanOrEqual(3000);
 });
 
-test("after the server's clock was set back, released places of a shared lock hold nothing", async () => {
+test("after the server clock is set back, a released permit stays released", async () => {
   const all = await line("listening together", { fair: undefined });
   const { locks } = all.process();
   const [first, second] = [await locks.acquire("x", { limit: 2 }), await locks.acquire("x", { limit: 2 })];

@@ -12,7 +12,7 @@ noUnhandledRejections();
 
 const { "Valkey GLIDE": _, ...LISTENERS } = CLUSTERS;
 
-// It belongs to this file alone, because connections are counted, and a node is stopped.
+// This file needs its own cluster, because it counts connections and stops a node.
 let cluster: RedisCluster;
 beforeAll(async () => {
   cluster = await startOwnCluster();
@@ -24,17 +24,17 @@ async function ask(server: RedisServer, ...command: string[]) {
   return client.send(...command).finally(() => client.close());
 }
 
-/** For each node, how many connections of it listen, or did last. */
+/** Counts the connections on each node that are subscribed or have just unsubscribed. */
 async function listening(servers = cluster.servers, pattern = / sub=[1-9]|cmd=unsubscribe/): Promise<number[]> {
   const lists = await Promise.all(servers.map(async (server) => text(await ask(server, "CLIENT", "LIST"))));
   return lists.map((list) => list.split("\n").filter((line) => pattern.test(line)).length);
 }
 const sum = (counts: number[]) => counts.reduce((all, one) => all + one, 0);
 
-describe.each(Object.entries(LISTENERS))("%s over a Cluster", (_name, connect) => {
-  test("one connection to any node hears what is published at each", async () => {
+describe.each(Object.entries(LISTENERS))("%s on a Cluster", (_name, connect) => {
+  test("a single connection receives messages published on any node", async () => {
     const { transport, again = () => transport, close } = await connect(cluster.nodes);
-    // Its slot is in the last third of the Cluster, that of the second in the first.
+    // The first channel's slot is in the last third of the Cluster, and the second channel's is in the first third.
     const channels = ["{a}:1", "{b}:2"];
     const { onMessage, heard } = ear();
     const stops = await Promise.all(channels.map((channel) => (again().wakeups as Wakeups).listen(channel, onMessage)));
@@ -56,9 +56,9 @@ describe.each(Object.entries(LISTENERS))("%s over a Cluster", (_name, connect) =
   });
 });
 
-test("a node that goes away: each client listens at another", async () => {
+test("when a node goes down, its subscribers move to another node", async () => {
   const connected = await Promise.all(
-    // Four of each, so that some are at the node that stops.
+    // Four clients of each kind, so that some subscribe on the node that is stopped.
     Object.values(LISTENERS).flatMap((connect) => Array.from({ length: 4 }, () => connect(cluster.nodes))),
   );
   const ears = connected.map(() => ear());

@@ -3,19 +3,19 @@ import type { Lease } from "../../../src/index.ts";
 import { inOrder, line, WAYS, type Way } from "../../support/queue.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
-/** For how long one who died may delay the others, in milliseconds. */
+/** The longest time that a crashed waiter may delay the others, in milliseconds. */
 const LONGEST: Record<Way, number> = { polling: 11_000, listening: 3000, "listening together": 3000 };
-/** The longest pause between two polls of who stands further back. */
+/** The longest polling interval of a waiter further back in the queue. */
 const POLL: Record<Way, number> = { polling: 5000, listening: 1000, "listening together": 1000 };
 
-describe.each(WAYS)("%s: those who die cost one lapse, and a crowd one poll more", (way) => {
+describe.each(WAYS)("%s: crashed waiters cost one queue entry expiry, plus one poll if there are many", (way) => {
   test.each([
     [1, 0],
     [1, 500],
     [1, 4000],
     [1, 40_000],
     [20, 30_000],
-  ])("%i of them, who have waited for %i ms", async (count, waited) => {
+  ])("%i crashed after waiting for %i ms", async (count, waited) => {
     const all = await line(way, { renew: true });
     const holder = await all.process().locks.acquire("x", { ttl: "10s" });
     const processes = Array.from({ length: count + 1 }, () => all.process());
@@ -31,7 +31,7 @@ describe.each(WAYS)("%s: those who die cost one lapse, and a crowd one poll more
 });
 
 test.each([0, 1000, 2500, 4000])(
-  "a waiter that died %i ms before the release costs the rest of its 3 s",
+  "a waiter that crashed %i ms before the release delays the next one only for the rest of its 3 s",
   async (ago) => {
     const all = await line("listening together", { fair: undefined });
     const holder = await all.process().locks.acquire("x", { ttl: "1m" });
@@ -46,7 +46,7 @@ test.each([0, 1000, 2500, 4000])(
   },
 );
 
-test.each(WAYS)("%s: who stood still when it was handed the lock is next once it goes on", async (way) => {
+test.each(WAYS)("%s: a waiter that stalls during a handoff is next once it resumes", async (way) => {
   const all = await line(way);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const still = all.process({ commandTimeout: "500ms" });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { inOrder, type Line, line, type Process } from "../../support/queue.ts";
 
-/** Redis forgets everything but the lock. */
+/** Deletes everything in Redis except the lock key. */
 async function forgetLine(all: Line): Promise<void> {
   const { value = "", pttl: px = 0 } = all.lock() ?? {};
   all.flush();
@@ -9,13 +9,13 @@ async function forgetLine(all: Line): Promise<void> {
 }
 
 test.each<[string, (all: Line) => void]>([
-  ["their process stood still for 4 s", ({ clock }) => clock.block(4000)],
-  ["Redis forgot the line", (all) => all.flush()],
-])("those who waited before %s are served before a caller that comes 5 s later", async (_, happens) => {
+  ["their process stalled for 4 s", ({ clock }) => clock.block(4000)],
+  ["Redis lost the queue", (all) => all.flush()],
+])("callers that were waiting before %s are served before one that arrives 5 s later", async (_, happens) => {
   const all = await line("listening together", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const busy = all.process();
-  // The line is an old one: hundreds have had a place in it.
+  // Make the queue an old one, which hundreds of waiters have passed through.
   await inOrder(
     all.clock,
     Array.from({ length: 300 }, () => () => busy.locks.acquire("x", { wait: 200 })),
@@ -38,7 +38,7 @@ test.each<[string, (all: Line) => void]>([
   await all.nothingLeft();
 });
 
-test("Redis forgot the line and the first reply since then is lost: the order is back after 5 s", async () => {
+test("the order is restored within 5 s if Redis loses the queue and the next response is lost too", async () => {
   const all = await line("listening together", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const [early, late] = [all.process(), all.process()];
@@ -62,7 +62,7 @@ test("Redis forgot the line and the first reply since then is lost: the order is
   await all.nothingLeft();
 });
 
-test("somebody deletes the line, and the first waiter finds the lock free: the order stays", async () => {
+test("the order is preserved if the queue is deleted and the first waiter finds the lock free", async () => {
   const all = await line("listening together", { fair: undefined });
   const early = all.process();
   await all.process().locks.acquire("x", { ttl: "900ms" });
@@ -78,7 +78,7 @@ test("somebody deletes the line, and the first waiter finds the lock free: the o
   await all.nothingLeft();
 });
 
-test("Redis forgot the line, and a later caller of the process is next there: the order is back after 5 s", async () => {
+test("the order is restored within 5 s if Redis loses the queue and a later caller from the same process joins first", async () => {
   const all = await line("listening together", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const early = all.process();
@@ -92,7 +92,7 @@ test("Redis forgot the line, and a later caller of the process is next there: th
   await all.nothingLeft();
 });
 
-test("a process keeps its places although another of its callers is first every time that one could ask", async () => {
+test("a process keeps its queue entries even if its first waiter changes before every heartbeat", async () => {
   const all = await line("listening together", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const processes = [all.process(), all.process()];

@@ -1,6 +1,6 @@
 /**
- * A process that waited in line, was woken by a message, and has nothing more to do. Takes the package of a client, the
- * address of Redis, a name, and perhaps the port of a sentinel.
+ * A process that waits in the queue, is notified, and then has nothing left to do. Arguments: the client's package
+ * name, the Redis URL, a lock name, and optionally a Sentinel port.
  */
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
@@ -16,7 +16,7 @@ async function connect() {
     return { transport: ioredis(redis), close: () => redis.disconnect() };
   }
   const { createClient } = (await import(client)) as typeof import("redis");
-  // Its pings are a timer, which a connection for messages must not have.
+  // `pingInterval` starts a timer, which the pub/sub connection must not inherit.
   const redis = await createClient({ url, pingInterval: 1000 }).connect();
   return { transport: nodeRedis(redis), close: () => redis.disconnect() };
 }
@@ -39,7 +39,7 @@ const listening = new Promise<void>((resolve) => {
 const locks = createLocks(transport, { fair: true, ttl: "1m", wait: "1m" });
 const lease = await locks.acquire(name);
 const next = locks.acquire(name);
-// Nothing but the wait keeps the process alive meanwhile.
+// Only the pending wait keeps the process alive here.
 await listening;
 await lease.release();
 await (await next).release();

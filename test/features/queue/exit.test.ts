@@ -9,7 +9,10 @@ vi.setConfig({ testTimeout: 60_000 });
 
 const script = fileURLToPath(new URL("exit-child.ts", import.meta.url));
 
-/** How the process ends, after what it printed; it is killed if it stays, before what lingers for 30 s is over. */
+/**
+ * Returns the child's output and exit status. Kills a child that does not exit, before its idle subscription would end
+ * after 30 s.
+ */
 async function run(client: string, ...sentinel: string[]): Promise<unknown> {
   const name = `${inject("redisPrefix")}exit:${client}`;
   const child = spawn(process.execPath, [script, client, inject("redisUrl"), name, ...sentinel], {
@@ -27,15 +30,18 @@ async function run(client: string, ...sentinel: string[]): Promise<unknown> {
 }
 
 test.each(["ioredis5", "ioredis", "redis4", "redis5", "redis"])(
-  "a process over %s ends by itself while a subscription lingers that nobody needs any more",
+  "an idle subscription does not keep the process alive with %s",
   async (client) => {
     expect(await run(client)).toEqual({ printed: "done", ended: 0 });
   },
 );
 
-test.each(["ioredis5", "ioredis"])("so does one over %s that asks a sentinel about failovers", async (client) => {
-  const master = await startRedis();
-  const sentinel = await startSentinel(master);
-  expect(await run(client, `${sentinel.port}`)).toEqual({ printed: "done", ended: 0 });
-  await Promise.all([sentinel.stop(), master.stop()]);
-});
+test.each(["ioredis5", "ioredis"])(
+  "an idle subscription does not keep the process alive with %s and Sentinel failover detection",
+  async (client) => {
+    const master = await startRedis();
+    const sentinel = await startSentinel(master);
+    expect(await run(client, `${sentinel.port}`)).toEqual({ printed: "done", ended: 0 });
+    await Promise.all([sentinel.stop(), master.stop()]);
+  },
+);

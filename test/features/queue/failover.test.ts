@@ -27,7 +27,10 @@ function locksOver(transport: Transport): Locks {
   return locks;
 }
 
-/** Callers compete until each has held the lock five times and `enough` is true. Returns the most holders at once. */
+/**
+ * Runs competing callers until each has held the lock five times and `enough` is true. Returns the highest number of
+ * concurrent holders.
+ */
 async function takeTurns(name: string, all: Locks[], enough = async () => true): Promise<number> {
   const turns = all.map(() => 0);
   let inside = 0;
@@ -48,10 +51,8 @@ async function takeTurns(name: string, all: Locks[], enough = async () => true):
   return most;
 }
 
-describe.concurrent("one holder at a time, and everybody has turns, where PUBLISH does not count who listens:", () => {
-  test("after a planned failover behind one address, which leaves subscriptions at the old master", async ({
-    task,
-  }) => {
+describe.concurrent("the lock stays exclusive and no caller starves when PUBLISH does not count the subscribers", () => {
+  test("after a planned failover behind one address leaves the subscriptions on the old primary", async ({ task }) => {
     const old = await startRedis({ args: ["--repl-diskless-sync-delay", "0"] });
     cleanUps.push(() => old.stop());
     const master = await startRedis({ args: ["--replicaof", old.host, `${old.port}`] });
@@ -74,7 +75,7 @@ describe.concurrent("one holder at a time, and everybody has turns, where PUBLIS
     expect(await takeTurns(task.id, all)).toBe(1);
   });
 
-  test("on a Cluster, over an adapter without nodes()", async ({ task }) => {
+  test("on a Cluster, with an adapter that has no nodes()", async ({ task }) => {
     const all = Array.from({ length: 5 }, () => {
       const client = new Cluster(inject("clusterNodes")).on("error", () => {});
       cleanUps.push(() => client.disconnect());
@@ -85,41 +86,44 @@ describe.concurrent("one holder at a time, and everybody has turns, where PUBLIS
   });
 });
 
-describe.concurrent.each(["ioredis 6", "node-redis 6"])("%s: a process has turns, and subscribes again,", (kind) => {
-  async function connected(address: string): Promise<Transport> {
-    const { transport, close } = await (LISTENERS[kind] as Connect)(address);
-    cleanUps.push(async () => void (await close()));
-    return transport;
-  }
+describe.concurrent.each(["ioredis 6", "node-redis 6"])(
+  "%s: a process keeps acquiring the lock and resubscribes",
+  (kind) => {
+    async function connected(address: string): Promise<Transport> {
+      const { transport, close } = await (LISTENERS[kind] as Connect)(address);
+      cleanUps.push(async () => void (await close()));
+      return transport;
+    }
 
-  test("when the network dropped its subscription and told nobody", async ({ task }) => {
-    const { hostname, port } = new URL(url);
-    const way = await startTcpProxy(Number(port), hostname);
-    cleanUps.push(() => way.close());
-    const { wakeups } = await connected(way.url);
-    const all = [locksOver(await connected(url)), locksOver({ ...(await connected(url)), wakeups: wakeups! })];
-    await takeTurns(task.id, all);
-    way.forget();
-    const before = way.accepted;
-    await takeTurns(task.id, all, async () => way.accepted > before);
-  });
+    test("after the network silently drops its subscription", async ({ task }) => {
+      const { hostname, port } = new URL(url);
+      const way = await startTcpProxy(Number(port), hostname);
+      cleanUps.push(() => way.close());
+      const { wakeups } = await connected(way.url);
+      const all = [locksOver(await connected(url)), locksOver({ ...(await connected(url)), wakeups: wakeups! })];
+      await takeTurns(task.id, all);
+      way.forget();
+      const before = way.accepted;
+      await takeTurns(task.id, all, async () => way.accepted > before);
+    });
 
-  test("when its user may not subscribe for a while", async ({ task }) => {
-    const user = `turns-${randomBytes(6).toString("hex")}`;
-    const permit = (...rules: string[]) => askOnce(url, "ACL", "SETUSER", user, ...rules);
-    await permit("on", ">secret", "~*", "&*", "+@all");
-    cleanUps.push(async () => void (await askOnce(url, "ACL", "DELUSER", user)));
-    const all = [locksOver(await connected(url)), locksOver(await connected(url.replace("//", `//${user}:secret@`)))];
-    const subscribed = async () =>
-      (await askOnce(url, "CLIENT", "LIST"))
-        .split("\n")
-        .some((line) => / sub=1 .* user=/.test(line) && line.includes(user));
-    await takeTurns(task.id, all, subscribed);
-    // The server closes the user's subscribed connections.
-    await permit("resetchannels");
-    expect(await subscribed()).toBe(false);
-    await takeTurns(task.id, all);
-    await permit("&*");
-    await takeTurns(task.id, all, subscribed);
-  });
-});
+    test("after its user temporarily loses permission to subscribe", async ({ task }) => {
+      const user = `turns-${randomBytes(6).toString("hex")}`;
+      const permit = (...rules: string[]) => askOnce(url, "ACL", "SETUSER", user, ...rules);
+      await permit("on", ">secret", "~*", "&*", "+@all");
+      cleanUps.push(async () => void (await askOnce(url, "ACL", "DELUSER", user)));
+      const all = [locksOver(await connected(url)), locksOver(await connected(url.replace("//", `//${user}:secret@`)))];
+      const subscribed = async () =>
+        (await askOnce(url, "CLIENT", "LIST"))
+          .split("\n")
+          .some((line) => / sub=1 .* user=/.test(line) && line.includes(user));
+      await takeTurns(task.id, all, subscribed);
+      // The server closes the user's subscribed connections.
+      await permit("resetchannels");
+      expect(await subscribed()).toBe(false);
+      await takeTurns(task.id, all);
+      await permit("&*");
+      await takeTurns(task.id, all, subscribed);
+    });
+  },
+);

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Transport, Wakeups } from "../../../src/index.ts";
 import { faulty } from "../../../src/testing.ts";
 
-describe("messages through faulty()", () => {
+describe("pub/sub through faulty()", () => {
   function stage() {
     const listeners = new Set<(message: string) => void>();
     const wakeups: Wakeups = {
@@ -25,7 +25,7 @@ describe("messages through faulty()", () => {
     };
   }
 
-  test("messages pass, and without wakeups behind it there are none", async () => {
+  test("messages are forwarded, and wakeups is undefined if the wrapped adapter has none", async () => {
     const { listen, publish, heard } = stage();
     const stop = await listen();
     publish("1");
@@ -35,7 +35,7 @@ describe("messages through faulty()", () => {
     expect(faulty({ set: async () => "OK", eval: async () => null }).wakeups).toBeUndefined();
   });
 
-  test("lose: the message never arrives; delay: it arrives at clear(), unless nobody listens any more", async () => {
+  test("lose drops a message, and delay holds it until clear() unless the listener has stopped", async () => {
     const { network, listen, publish, heard } = stage();
     const stop = await listen();
     network.next("lose", { on: "message" });
@@ -52,7 +52,7 @@ describe("messages through faulty()", () => {
     expect(heard).toEqual(["in time", "late"]);
   });
 
-  test("listen fails, hangs or loses its reply, and leaves no listener; other requests do not meet that, nor the reverse", async () => {
+  test("a listen that fails, hangs or loses its response leaves no listener, and its faults are separate from those of commands", async () => {
     const { network, listen, listeners } = stage();
     network.next("fail");
     (await listen())();
@@ -72,7 +72,7 @@ describe("messages through faulty()", () => {
     ["fail", { on: "message" }],
     ["lose", { on: "acquire" }],
     ["delay", { on: "listen" }],
-  ] as const)("%s with %j is refused", (fault, options) => {
+  ] as const)("%s with %j is rejected", (fault, options) => {
     expect(() => stage().network.next(fault, options)).toThrow("lose and delay apply only to messages");
   });
 });

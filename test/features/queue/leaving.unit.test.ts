@@ -4,7 +4,7 @@ import { inOrder, type Line, line, type Process, WAYS } from "../../support/queu
 
 const ENOUGH = new Error("not wanted any more");
 
-/** Three who stand in line behind a holder; the middle one gives up. */
+/** Queues three waiters behind a holder. The middle one will give up. */
 async function three(all: Line, middle: AcquireOptions) {
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const leaver = all.process();
@@ -17,15 +17,15 @@ async function three(all: Line, middle: AcquireOptions) {
   return { holder, leaver, waits };
 }
 
-/** Why one gives up: its options, what its wait rejects with, and what happens to it. */
+/** Each reason to give up: the waiter's options, the expected error, and an optional action that triggers it. */
 const REASONS: [string, AcquireOptions, object, ((leaver: Process) => Promise<void>)?][] = [
-  ["when its time is over", { wait: "3s" }, { code: "TIMEOUT", lockName: "x" }],
-  ["when its time is over, without a fence", { wait: "3s", fence: false }, { code: "TIMEOUT" }],
-  ["when its attempts are used up", { maxAttempts: 1 }, { code: "TIMEOUT", attempts: 1 }],
+  ["when it times out", { wait: "3s" }, { code: "TIMEOUT", lockName: "x" }],
+  ["when it times out, with fence: false", { wait: "3s", fence: false }, { code: "TIMEOUT" }],
+  ["when it reaches maxAttempts", { maxAttempts: 1 }, { code: "TIMEOUT", attempts: 1 }],
   ["when its locks are closed", {}, { code: "CLOSED" }, ({ locks }) => locks.close()],
 ];
 
-describe.each(WAYS)("%s: who gives up leaves the line", (way) => {
+describe.each(WAYS)("%s: a waiter leaves the queue", (way) => {
   test.each(REASONS)("%s", async (_, options, reason, happens) => {
     const all = await line(way);
     const { holder, leaver, waits } = await three(all, options);
@@ -56,13 +56,13 @@ describe.each(WAYS)("%s: who gives up leaves the line", (way) => {
     expect(all.standing()).toEqual([]);
   });
 
-  test("by an abort, and hands on what it was handed while it left", async () => {
+  test("when it is aborted, and passes on a lock that was handed to it in the meantime", async () => {
     const all = await line(way, { renew: true });
     const controller = new AbortController();
     const { holder, leaver, waits } = await three(all, { signal: controller.signal });
     await holder.release();
     const first = await all.clock.runUntilSettled(waits[0]);
-    // What it is told, and what it asks, is late.
+    // The waiter receives no notifications, and its requests are delayed.
     leaver.hear = () => {};
     leaver.network.treat = ({ command }) => (command === "line-acquire" ? { arrives: 5000 } : undefined);
     await first.release();

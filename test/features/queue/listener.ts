@@ -1,6 +1,6 @@
 import { until } from "../../support/redis-process.ts";
 
-/** What was heard so far, and the end of a wait for more. */
+/** Records received messages, and lets a test wait for a specific one. */
 export interface Ear {
   heard: string[];
   onMessage(message: string): void;

@@ -7,7 +7,7 @@ import { QueueEntry } from "../../../src/queue/queue-entry.ts";
 import type { Caller } from "../../../src/redis/store.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
 
-/** a and b wait for the lock x, and c for y. The subscription ends with the last waiter. */
+/** Waiters a and b wait for lock x, and c waits for lock y. The subscription ends when the last waiter leaves. */
 async function waiting({ confirms = true } = {}) {
   const clock = virtualClock();
   const subscriptions = new Set<(message: string) => void>();
@@ -29,7 +29,7 @@ async function waiting({ confirms = true } = {}) {
   function publish(message: string): void {
     for (const onMessage of subscriptions) onMessage(message);
   }
-  /** Lets time pass. Returns the ids of the waiters that were woken since the last call. */
+  /** Advances the clock, and returns the IDs of the waiters that were woken since the last call. */
   async function wokenAfter(ms: number): Promise<string> {
     await clock.advance(ms);
     return woken.splice(0).join("");
@@ -40,7 +40,7 @@ async function waiting({ confirms = true } = {}) {
   return { ...waiters, local, clock, subscriptions, join, publish, wokenAfter };
 }
 
-test("all waiters share one subscription, and the last to leave ends it and all timers", async () => {
+test("all waiters share one subscription, which ends with all timers when the last waiter leaves", async () => {
   const { a, b, c, local, clock, subscriptions } = await waiting();
   for (const waiter of [a, b, c]) {
     expect(subscriptions.size).toBe(1);
@@ -50,7 +50,7 @@ test("all waiters share one subscription, and the last to leave ends it and all 
   expect(clock.pending.count).toBe(0);
 });
 
-test("a message wakes the waiter that it names, and no other", async () => {
+test("a notification wakes only the waiter that it names", async () => {
   const { a, b, publish, wokenAfter } = await waiting();
   publish("stranger 7");
   publish("b 8");
@@ -58,23 +58,23 @@ test("a message wakes the waiter that it names, and no other", async () => {
   expect([a.wasNotified, b.wasNotified]).toEqual([false, true]);
 });
 
-test("when messages may have been lost, the first waiter of each name is woken", async () => {
+test("the first waiter for each lock is woken when notifications may have been lost", async () => {
   const { publish, wokenAfter } = await waiting();
   publish("");
   expect(await wokenAfter(0)).toBe("ac");
 });
 
-test("a process forgets a name with its last waiter", async () => {
+test("a process drops its local queue for a lock when the last waiter leaves", async () => {
   const { a, b, local, join, publish, wokenAfter } = await waiting();
   local.remove(a);
   local.remove(b);
   join("d", "x");
-  // Names are woken in the order in which the process learned them.
+  // Local queues are woken in the order in which they were created.
   publish("");
   expect(await wokenAfter(0)).toBe("cd");
 });
 
-test("a heartbeat comes a second after the last reply to the first waiter of its name", async () => {
+test("the heartbeat is due one second after the last response to the first waiter for a lock", async () => {
   const { a, b, local, clock, wokenAfter } = await waiting();
   await clock.advance(300);
   local.add(a);
@@ -84,21 +84,21 @@ test("a heartbeat comes a second after the last reply to the first waiter of its
   expect(await wokenAfter(1)).toBe("a");
 });
 
-test("the first waiter leaves before its heartbeat: the next one sleeps until then", async () => {
+test("if the first waiter leaves before its heartbeat, the next one sleeps until it is due", async () => {
   const { a, local, wokenAfter } = await waiting();
   local.remove(a);
   expect(await wokenAfter(999)).toBe("");
   expect(await wokenAfter(1)).toBe("bc");
 });
 
-test("the first waiter leaves while its heartbeat is due: the next one is woken at once", async () => {
+test("if the first waiter leaves when its heartbeat is due, the next one is woken immediately", async () => {
   const { a, local, wokenAfter } = await waiting();
   await wokenAfter(1000);
   local.remove(a);
   expect(await wokenAfter(0)).toBe("b");
 });
 
-test("without a subscription the next waiter takes over the polling, only when the first one leaves", async () => {
+test("without a subscription, the next waiter takes over polling only when the first one leaves", async () => {
   const { a, b, local, join, wokenAfter } = await waiting({ confirms: false });
   join("d", "x");
   local.remove(b);

@@ -4,8 +4,8 @@ import { LISTENERS } from "../../support/clients.ts";
 import { startRedis } from "../../support/redis-server.ts";
 import { respClient, text } from "../../support/resp.ts";
 
-test("a release looks at few of 5,000 waiters that died, and the first who can have the lock gets it", async () => {
-  // Its commands are counted.
+test("a release inspects only a few of 5,000 dead waiters, and a live caller still acquires the lock", async () => {
+  // A dedicated server, because the test counts its commands.
   const server = await startRedis();
   onTestFinished(() => server.stop());
   const { transport, close } = await LISTENERS["ioredis 6"](server.url);

@@ -4,17 +4,17 @@ import { inOrder, line, type Process } from "../../support/queue.ts";
 
 const NOPERM = new Error("NOPERM User app has no permissions to access one of the keys used as arguments");
 
-/** The subscriptions of a process, as its server and the network treat them. */
+/** Lets a test break a process's subscriptions, as the server or the network would. */
 function subscriptionsOf({ network }: Process) {
   const { listen } = network.wakeups as Wakeups;
   const open = new Set<{ end(): void; deaf: boolean }>();
   const its = {
     refused: false,
-    /** The server closes them, and counts them no more. */
+    /** The server closes the subscriptions and stops counting them. */
     cut() {
       for (const each of open) each.end();
     },
-    /** The network drops them. The server does not know, and counts them. */
+    /** The network drops the subscriptions. The server does not notice, and still counts them. */
     drop() {
       for (const each of open) each.deaf = true;
     },
@@ -35,22 +35,26 @@ type Fault = (its: ReturnType<typeof subscriptionsOf>, process: Process) => void
 
 test.each<[string, "at first" | "later", Fault]>([
   ["its subscriptions fail for 20 s", "at first", (its) => Object.assign(its, { refused: true })],
-  ["its subscription is cut", "later", (its) => its.cut()],
-  ["its subscription is cut and new ones fail for 20 s", "later", (its) => Object.assign(its, { refused: true }).cut()],
+  ["the server closes its subscription", "later", (its) => its.cut()],
+  [
+    "its subscription is closed and new ones fail for 20 s",
+    "later",
+    (its) => Object.assign(its, { refused: true }).cut(),
+  ],
   ["the network drops its subscription silently", "later", (its) => its.drop()],
   [
-    "Redis refuses it the line for 20 s",
+    "Redis denies it access to the queue for 20 s",
     "later",
     (_, { network }) => {
       network.treat = ({ command }) => (/^line-/.test(command) ? { refuses: NOPERM } : undefined);
     },
   ],
-])("a process keeps having turns, and soon hears of them by messages again, when %s", async (_, when, fault) => {
+])("a process keeps acquiring the lock, and is soon notified again, when %s", async (_, when, fault) => {
   const all = await line("listening together", { fair: undefined });
   const processes = [all.process(), all.process(), all.process()] as const;
   const [deaf] = processes;
   const its = subscriptionsOf(deaf);
-  /** How many turns each of the three processes has in so many seconds: 20 a second are to be had. */
+  /** Counts each process's acquisitions over `seconds`. The lock allows 20 per second in total. */
   async function turns(seconds: number): Promise<number[]> {
     all.served.length = 0;
     await all.clock.advance(seconds * 1000);
@@ -77,7 +81,7 @@ test.each<[string, "at first" | "later", Fault]>([
   await all.nothingLeft();
 });
 
-test("a waiter that gets the lock without a message loses a second at most, and its process subscribes anew", async () => {
+test("a waiter that misses its notification loses at most a second, and its process resubscribes", async () => {
   const all = await line("listening together", { fair: undefined });
   const waiter = all.process();
   const its = subscriptionsOf(waiter);
@@ -96,7 +100,7 @@ test("a waiter that gets the lock without a message loses a second at most, and 
   await all.nothingLeft();
 });
 
-test("a process whose messages Redis does not count hands the lock to its own waiter first", async () => {
+test("a process whose subscription Redis does not count still hands the lock to its own earlier waiter first", async () => {
   const all = await line("listening together", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const uncounted = all.process();
@@ -120,7 +124,7 @@ test("a process whose messages Redis does not count hands the lock to its own wa
   await all.nothingLeft();
 });
 
-test("one refusal of the line delays a caller by a few seconds at most", async () => {
+test("being denied access to the queue once delays a caller by at most a few seconds", async () => {
   const all = await line("listening together", { fair: undefined });
   const others = [all.process(), all.process()];
   const refused = all.process();
@@ -141,7 +145,7 @@ test("one refusal of the line delays a caller by a few seconds at most", async (
   await all.nothingLeft();
 });
 
-test("onEvent learns once, during acquire, why a process cannot subscribe, with advice that helps", async () => {
+test("a failure to subscribe is reported to onEvent once, during acquire, with relevant advice", async () => {
   const all = await line("listening together", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const failed: LockEvent[] = [];
@@ -160,7 +164,7 @@ test("onEvent learns once, during acquire, why a process cannot subscribe, with 
   expect(message).toMatch(/^Could not subscribe .* on the server of this test/);
 });
 
-test("a reader that misses its message, after its reply was overtaken, delays a writer by 3 s and has its turn in 5 s", async () => {
+test("a reader with a delayed response and a lost notification delays a writer by 3 s and acquires within 5 s", async () => {
   const all = await line("listening together");
   const [holder, deaf] = [all.process(), all.process()];
   deaf.hear = () => {};

@@ -12,7 +12,7 @@ interface Pair {
   wait: Promise<Lease>;
 }
 
-/** A waiter that hears of its turn 600 ms after a poll. */
+/** Sets up a holder and a waiter that will be notified 600 ms after its last poll. */
 async function pair(way: (typeof LISTENING)[number], options: object = {}): Promise<Pair> {
   const all = await line(way, { renew: true, ...options });
   const holder = await all.process().locks.acquire("x", { ttl: "1m", renew: false });
@@ -24,7 +24,7 @@ async function pair(way: (typeof LISTENING)[number], options: object = {}): Prom
 
 describe.each(LISTENING)("%s", (way) => {
   test.each([true, false])(
-    "a message makes its waiter ask once, and Redis grants the whole ttl (renew: %s)",
+    "a notified waiter sends one request and is granted the full TTL (renew: %s)",
     async (renew) => {
       const { all, holder, waiter, wait } = await pair(way, { renew });
       const asked = waiter.network.calls.length;
@@ -40,26 +40,23 @@ describe.each(LISTENING)("%s", (way) => {
 
   test.each([
     ["the request", BLACK_HOLE],
-    ["the reply", LOST_REPLY],
-  ])(
-    "%s that follows a message is lost: the waiter asks again, and nobody else has the lock first",
-    async (_, lost) => {
-      const { all, holder, waiter, wait } = await pair(way, { commandTimeout: "1s" });
-      const next = all.turn(all.process(), "next");
-      await all.clock.advance(1);
-      let count = 0;
-      waiter.network.treat = ({ command }) => (command === "line-acquire" && !count++ ? lost : undefined);
-      await holder.release();
-      const lease = await all.clock.runUntilSettled(wait);
-      expect(all.served).toEqual([]);
-      expect(covered(all, lease)).toBe(true);
-      await lease.release();
-      await all.clock.runUntilSettled(next);
-      await all.nothingLeft();
-    },
-  );
+    ["the response", LOST_REPLY],
+  ])("if %s after a notification is lost, the waiter retries and keeps its turn", async (_, lost) => {
+    const { all, holder, waiter, wait } = await pair(way, { commandTimeout: "1s" });
+    const next = all.turn(all.process(), "next");
+    await all.clock.advance(1);
+    let count = 0;
+    waiter.network.treat = ({ command }) => (command === "line-acquire" && !count++ ? lost : undefined);
+    await holder.release();
+    const lease = await all.clock.runUntilSettled(wait);
+    expect(all.served).toEqual([]);
+    expect(covered(all, lease)).toBe(true);
+    await lease.release();
+    await all.clock.runUntilSettled(next);
+    await all.nothingLeft();
+  });
 
-  test("a message that comes twice, for another, of an earlier grant, or is garbage, makes nobody a holder", async () => {
+  test("duplicate, misdirected, stale and malformed notifications never grant the lock", async () => {
     const { all, holder, waiter, wait } = await pair(way);
     const [token = ""] = all.standing();
     const sent = waiter.network.sent("line-acquire");
@@ -77,7 +74,7 @@ describe.each(LISTENING)("%s", (way) => {
     await all.clock.advance(300);
     expect(granted).toBe(false);
     expect(holder.held).toBe(true);
-    // Those of an earlier grant made it ask, and no more.
+    // The stale notifications only made the waiter send a request.
     expect(waiter.network.sent("line-acquire") - sent).toBeLessThanOrEqual(3);
 
     waiter.hear = (message, deliver) => {
@@ -94,7 +91,7 @@ describe.each(LISTENING)("%s", (way) => {
     expect(all.clock.pending.count).toBe(0);
   });
 
-  test("what was said before listening had begun is asked for then", async () => {
+  test("a waiter retries once subscribed, so it does not miss a release that happened before then", async () => {
     const all = await line(way, { renew: true });
     const holder = await all.process().locks.acquire("x", { ttl: "1m" });
     const waiter = all.process();
@@ -118,8 +115,8 @@ describe.each(LISTENING)("%s", (way) => {
   });
 });
 
-describe("several of one process", () => {
-  test("a message is lost: the reply to the next request wakes the caller that was handed the lock", async () => {
+describe("several waiters in one process", () => {
+  test("if a notification is lost, the response to the next request wakes the waiter that was handed the lock", async () => {
     const { all, holder, waiter, wait } = await pair("listening together");
     waiter.hear = () => {};
     const other = all.turn(all.process(), "of another process");
@@ -134,7 +131,7 @@ describe("several of one process", () => {
     await all.nothingLeft();
   });
 
-  test("listen on when nobody waits any more, for half a minute, but not beyond close", async () => {
+  test("stay subscribed for 30 s after the last wait, or until close()", async () => {
     const all = await line("listening together", { renew: true });
     let refused = 1;
     const listening = new Set<string>();
@@ -163,7 +160,7 @@ describe("several of one process", () => {
     const one = ear();
     await both(one);
     expect(listening.size).toBe(0);
-    // Who could not listen tries again.
+    // A process that failed to subscribe tries again.
     await both(one);
     await all.clock.advance(200);
     const [session] = listening;
@@ -196,7 +193,10 @@ describe("several of one process", () => {
   });
 });
 
-/** A lock that was handed to a waiter who died before it asked, a lease of that waiter's token, and the next in line. */
+/**
+ * Hands the lock to a waiter that crashed before it could confirm. Returns a lease restored from that waiter's token,
+ * and the next waiter in the queue.
+ */
 async function handedOver() {
   const all = await line("listening", { renew: true });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
@@ -212,8 +212,8 @@ async function handedOver() {
   return { all, lease, next, token };
 }
 
-describe("a lock that was handed over and not yet confirmed", () => {
-  test.each([true, false])("is nobody else's, and who waits in vain is told whose it is (fair: %s)", async (fair) => {
+describe("a lock that was handed to a waiter but is not yet confirmed", () => {
+  test.each([true, false])("cannot be acquired by others, and a timeout names its owner (fair: %s)", async (fair) => {
     const { all } = await handedOver();
     const { locks } = all.process({ fair });
     expect(await locks.tryAcquire("x")).toBe(null);
@@ -221,14 +221,14 @@ describe("a lock that was handed over and not yet confirmed", () => {
     await expect(all.clock.runUntilSettled(wait)).rejects.toMatchObject({ code: "TIMEOUT", holder: "second" });
   });
 
-  test("taken by force goes to the next in line", async () => {
+  test("goes to the next waiter when it is force-released", async () => {
     const { all, lease, next, token } = await handedOver();
     expect(await all.process({ fair: false }).locks.forceRelease("x")).toBe(true);
     expect((await all.clock.runUntilSettled(next)).token).toBe(token);
     expect(await lease.verify()).toBe(false);
   });
 
-  // A process of ab04b0e begins to work with such a lock, and confirms it by its first renewal.
+  // A process running commit ab04b0e starts work with such a lock, and confirms it with its first renewal.
   test.each(["verify", "extend"] as const)("is confirmed by %s", async (how) => {
     const { all, lease } = await handedOver();
     await lease[how]();
@@ -239,7 +239,7 @@ describe("a lock that was handed over and not yet confirmed", () => {
     expect(lease.held).toBe(true);
   });
 
-  test("is handed on when it is released", async () => {
+  test("goes to the next waiter when it is released", async () => {
     const { lease, next, token } = await handedOver();
     expect(await lease.release()).toBe(true);
     expect((await next).token).toBe(token);

@@ -17,22 +17,22 @@ afterAll(async () => {
 
 const tokenOf = (letter: string) => `t${letter.repeat(22)}`;
 
-/** Takes the lock or a place, as the process that listens to a channel. */
+/** Acquires the lock or joins the queue, acting as a process that is subscribed to a channel. */
 function ask(letter: string, number = ""): Promise<unknown> {
   const keys = ["lock:x", "fence.7t5:lock:x", "queue.b0v5:lock:x"];
   const args = [tokenOf(letter), "60000", "60000", `holdfast:${letter}`, "10000", number, "1", "0"];
   return redis.send("EVAL", QUEUE_ACQUIRE, "3", ...keys, ...args);
 }
 
-/** How a server refuses to write, and how that ends. */
+/** Ways to make the server reject writes: the config option, and the values that turn the fault on and off. */
 const TROUBLES: [what: string, option: string, on: string, off: string][] = [
-  ["refuses nothing", "maxmemory", "0", "0"],
-  ["is full", "maxmemory", "1", "0"],
+  ["accepts writes", "maxmemory", "0", "0"],
+  ["is out of memory", "maxmemory", "1", "0"],
   ["has too few replicas", "min-replicas-to-write", "1", "0"],
 ];
 
 test.each(TROUBLES)(
-  "the first in line is handed a free lock, and hears of it, where Redis %s",
+  "a free lock is never handed to the first waiter without a notification when Redis %s",
   async (_, option, on, off) => {
     await redis.send("FLUSHALL");
     const { messages, stop } = await listen("holdfast:b");
@@ -53,7 +53,7 @@ test.each(TROUBLES)(
   },
 );
 
-/** What is said on a channel, up to a message of our own. */
+/** Subscribes to a channel. `messages()` publishes an end marker and returns everything received before it. */
 async function listen(channel: string): Promise<{ messages(): Promise<string[]>; stop(): void }> {
   const { Redis } = await import("ioredis");
   const client = new Redis(server.url);

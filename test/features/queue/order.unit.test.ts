@@ -4,7 +4,7 @@ import { inOrder, type Line, line, type Process, WAYS, type Way } from "../../su
 
 const NAMES = [..."abcdefgh"];
 
-/** All of them want the lock, one after another, from some processes in turns; resolves when each has had it. */
+/** Queues all callers in order, round-robin across `count` processes. Resolves when each has held the lock. */
 async function everyone(all: Line, count: number, hold?: number): Promise<Process[]> {
   const processes = Array.from({ length: count }, () => all.process());
   const turn = (who: string, index: number) => () => all.turn(processes[index % count] as Process, who, hold);
@@ -18,7 +18,7 @@ describe.each(WAYS)("%s", (way) => {
     [{ fence: false }, 20],
     [{ ttl: "2s" }, 1500],
     [{ ttl: "100ms" }, 250],
-  ])("who came first is served first, from one process or many: %o, held for %i ms", async (options, hold) => {
+  ])("waiters are served in FIFO order, within and across processes: %o, held for %i ms", async (options, hold) => {
     const all = await line(way, { renew: true, ...options });
     await everyone(all, 3, hold);
     expect(all.served).toEqual(NAMES);
@@ -26,7 +26,7 @@ describe.each(WAYS)("%s", (way) => {
     expect(all.clock.pending.count).toBe(0);
   });
 
-  test("minHold hands nothing over, and the order stays", async () => {
+  test("a release within minHold does not hand off the lock, and the order is preserved", async () => {
     const all = await line(way, { minHold: "2s", ttl: "3s" });
     const began = all.clock.monotonic();
     const turns = await inOrder(
@@ -40,7 +40,7 @@ describe.each(WAYS)("%s", (way) => {
     expect(all.clock.monotonic() - began).toBeGreaterThanOrEqual(4000);
   });
 
-  test("a key that was deleted is had by the first in line, within a poll", async () => {
+  test("the first waiter acquires the lock within one poll after its key is deleted", async () => {
     const all = await line(way);
     const holder = await all.process().locks.acquire("x", { ttl: "1h" });
     const turns = await inOrder(
@@ -61,41 +61,42 @@ test.each<[Way, number]>([
   ["listening", 100],
   ["listening together", 100],
   ["listening together", 700],
-])("%s: a name that minHold keeps for %i ms is granted as soon as it is free", async (way, minHold) => {
+])("%s: a lock with a minHold of %i ms is granted as soon as it is free", async (way, minHold) => {
   const all = await line(way, { minHold });
   const began = all.clock.monotonic();
   await everyone(all, 3, 5);
-  // Seven holders keep it before the last has it.
+  // Seven holders each keep the lock for minHold before the last one acquires it.
   expect(all.clock.monotonic() - began).toBeLessThanOrEqual(7 * (minHold + 10));
   expect(all.served).toEqual(NAMES);
 });
 
-// Who listens alone asks once more when that has begun; together they do that once.
+// A waiter with its own subscription sends one extra request once it is subscribed. Waiters that share a subscription
+// send only one between them.
 test.each<[Way, number, number]>([
   ["listening", 2, 4 * 8],
   ["listening together", 2, 3 * 8 + 3],
   ["listening together", 1, 2 * 8 + 1],
 ])(
-  "%s: a waiter has the lock at once by one request, or by a release of its process: %i processes",
+  "%s: a handoff is immediate and takes one request, or none within a process: %i processes",
   async (way, count, most) => {
     const all = await line(way, { renew: true });
     const began = all.clock.monotonic();
     const processes = await everyone(all, count, 5);
-    // Eight holds, one after another, from a millisecond after the first was begun.
+    // Eight consecutive holds, starting one millisecond after the first call.
     expect(all.clock.monotonic() - began).toBeLessThanOrEqual(1 + 8 * 5);
     expect(processes.flatMap(({ network }) => network.calls).length).toBeLessThanOrEqual(most);
     if (count === 1) expect(processes[0]?.messages).toEqual([]);
   },
 );
 
-test("nothing is published where nobody listens", async () => {
+test("nothing is published when no waiter is subscribed", async () => {
   const all = await line("polling");
   const bystander = all.process({}, "listening together");
   await everyone(all, 8);
   expect(bystander.messages).toEqual([]);
 });
 
-test("a query says how many stand in line, by the same request", async () => {
+test("query() reports the number of waiters without an extra request", async () => {
   const all = await line("polling");
   const { locks, network } = all.process();
   expect(await locks.query("x")).toMatchObject({ held: false, waiting: 0 });

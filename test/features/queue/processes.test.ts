@@ -11,7 +11,7 @@ import { type RespClient, respClient } from "../../support/resp.ts";
 import { type RestServer, startRestServer } from "../../support/rest-server.ts";
 import type { Order, Said } from "./waiter.ts";
 
-/** Longer than anything here takes on a busy machine. */
+/** Longer than any step here takes, even on a busy machine. */
 const PATIENCE = 45_000;
 const KINDS = ["ioredis 6", "node-redis 6", "REST"];
 const script = fileURLToPath(new URL("./waiter.ts", import.meta.url));
@@ -21,7 +21,7 @@ interface Waiter {
   said: Said[];
   send(order: Order): void;
   kill(signal: NodeJS.Signals): void;
-  /** Ends it, and resolves when it has. */
+  /** Kills the process and resolves when it has exited. */
   killed(): Promise<void>;
 }
 
@@ -68,7 +68,7 @@ async function start(kind: string): Promise<Waiter> {
 
 const standing = async (name: string) => Number(await redis.send("ZCOUNT", `queue.b0v5:${prefix}${name}`, "0", "1e12"));
 
-/** Sends an order, and waits until it stands in line behind those before. */
+/** Sends an order to a process, and waits until its caller has joined the queue. */
 async function stands(waiter: Waiter, order: Order): Promise<void> {
   const before = await standing(order.name);
   waiter.send(order);
@@ -83,7 +83,7 @@ async function heard(from: Waiter[], id: string, event: Said["event"]): Promise<
   return found() as Said;
 }
 
-/** Who held the lock, in order; fails if two did at a time, or a later one had a smaller fence. */
+/** Returns the holders in order. Fails if two overlapped, or if a later one had a smaller fencing token. */
 function turns(from: Waiter[], name: string): string[] {
   const said = from.flatMap((waiter) => waiter.said).filter(({ id }) => id.startsWith(`${name}-`));
   const granted = said.filter(({ event }) => event === "granted").sort((a, b) => (a.fence ?? 0) - (b.fence ?? 0));
@@ -96,7 +96,7 @@ function turns(from: Waiter[], name: string): string[] {
 }
 
 describe.concurrent("across processes and clients", { timeout: 3 * PATIENCE }, () => {
-  test("first come, first served, one at a time", async () => {
+  test("waiters are served one at a time in FIFO order", async () => {
     const name = "order";
     const holder = await locks.acquire(name);
     const ids = [..."abcdefghi"].map((letter) => `${name}-${letter}`);
@@ -107,7 +107,7 @@ describe.concurrent("across processes and clients", { timeout: 3 * PATIENCE }, (
     expect(turns(waiters, name)).toEqual(ids);
   });
 
-  test("a holder that is killed: its ttl and not less, and then the first in line", async () => {
+  test("a killed holder keeps the lock for its full TTL, and then the first waiter acquires it", async () => {
     const name = "holder";
     const doomed = await start("ioredis 6");
     doomed.send({ id: "doomed", name, hold: 60_000, options: { ttl: "2s" } });
@@ -125,7 +125,7 @@ describe.concurrent("across processes and clients", { timeout: 3 * PATIENCE }, (
   });
 
   test.each(["ioredis 6", "REST"])(
-    "one that is stopped when it is handed the lock (%s), and then killed",
+    "the queue moves on if a waiter (%s) is paused during a handoff and then killed",
     async (kind) => {
       const name = `handed ${kind}`;
       const doomed = await start(kind);
@@ -141,14 +141,14 @@ describe.concurrent("across processes and clients", { timeout: 3 * PATIENCE }, (
     },
   );
 
-  test("one that is stopped for longer than its place lasts waits again when it goes on", async () => {
+  test("a waiter that is paused until its queue entry expires waits again when it resumes", async () => {
     const name = "stopped";
     const stopped = await start("node-redis 6");
     const holder = await locks.acquire(name);
     await stands(stopped, { id: `${name}-first`, name, hold: 5 });
     await stands(waiters[0] as Waiter, { id: `${name}-next`, name, hold: 500 });
     stopped.kill("SIGSTOP");
-    // It is handed the lock, and does not know until its time is over.
+    // The paused waiter is handed the lock, but does not find out until the handoff has expired.
     await holder.release();
     await heard(waiters, `${name}-next`, "granted");
     stopped.kill("SIGCONT");

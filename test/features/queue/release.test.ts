@@ -1,4 +1,4 @@
-/** Steps of QUEUE_RELEASE that the comparison with its twin does not show. */
+/** Covers the steps of QUEUE_RELEASE that the comparison with its JavaScript port does not reach. */
 import { randomUUID } from "node:crypto";
 import { Redis } from "ioredis";
 import { expect, inject, onTestFinished, test } from "vitest";
@@ -6,7 +6,7 @@ import { QUEUE_ACQUIRE, QUEUE_RELEASE } from "../../../src/protocol/queue-script
 
 const id = (letter: string) => `t${letter.repeat(22)}`;
 
-/** In a real Redis a holds a lock, and c and b, subscribers of two processes, wait in this order. */
+/** On a real Redis, a holds a lock while c and then b wait for it, each subscribed from its own process. */
 async function waiting() {
   const [redis, subscriber] = [new Redis(inject("redisUrl")), new Redis(inject("redisUrl"))];
   onTestFinished(() => {
@@ -24,17 +24,17 @@ async function waiting() {
   for (const letter of "acb") await run(QUEUE_ACQUIRE, letter, 60_000, "11000", "", "");
   return {
     lapse: (letter: string) => redis.zincrby(line, -11_001, address(letter)),
-    /** Returns the lock's new value, and the ids of the waiters that got a message. */
+    /** Returns the lock's new value and the IDs of the waiters that were notified. */
     async release(letter: string, keepFor = 0) {
       await run(QUEUE_RELEASE, letter, keepFor);
-      // Its reply comes after the messages.
+      // The response to PING arrives after any pending messages.
       await subscriber.ping();
       return { value: await redis.get(lock), woken: messages.map((message) => message.split(" ")[0]) };
     },
   };
 }
 
-test("a release hands the lock to the first place that has not lapsed", async () => {
+test("a release hands the lock to the first queue entry that has not expired", async () => {
   const { lapse, release } = await waiting();
   await lapse("c");
   expect(await release("a")).toEqual({ value: `?${id("b")}:`, woken: [id("b")] });

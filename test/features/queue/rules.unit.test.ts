@@ -1,4 +1,4 @@
-/** Without these rules a heartbeat would still bring each waiter its turn, so the tests measure time and requests. */
+/** Without these rules the heartbeat would still serve every waiter, so the tests measure time and requests. */
 import { expect, test, vi } from "vitest";
 import type { AcquireOptions, Wakeups } from "../../../src/index.ts";
 import { inOrder, type Line, line, type Way } from "../../support/queue.ts";
@@ -15,7 +15,7 @@ async function timeUntil({ clock }: Line, wait: Promise<unknown> | undefined): P
   return clock.monotonic() - began;
 }
 
-test("the reply to a release grants the lock to a waiter of its process, which sends nothing more", async () => {
+test("the response to a release grants the lock to a waiter in the same process, without another request", async () => {
   const { all, process, holder } = await held();
   const [wait] = await inOrder(all.clock, [() => process.locks.acquire("x")]);
   const listen = vi.spyOn(process.network.wakeups as Wakeups, "listen");
@@ -26,7 +26,7 @@ test("the reply to a release grants the lock to a waiter of its process, which s
   expect(listen).not.toHaveBeenCalled();
 });
 
-test("a caller that releases and requests again does not pass a slower waiter", async () => {
+test("a caller that releases and immediately reacquires does not overtake a slower waiter", async () => {
   const { all, process, holder } = await held();
   const slow = all.process();
   const turns = await inOrder(all.clock, [() => all.turn(slow, "waiter")]);
@@ -36,14 +36,14 @@ test("a caller that releases and requests again does not pass a slower waiter", 
   expect(all.served).toEqual(["waiter", "again"]);
 });
 
-test("the first waiter has the lock when minHold ends", async () => {
+test("the first waiter acquires the lock when minHold ends", async () => {
   const { all, holder } = await held({ minHold: 200 });
   const [wait] = await inOrder(all.clock, [() => all.process().locks.acquire("x")]);
   await holder.release();
   expect(await timeUntil(all, wait)).toBeLessThan(210);
 });
 
-test("the first waiter gives up: the next one has the lock when it expires", async () => {
+test("if the first waiter gives up, the next one acquires the lock when it expires", async () => {
   const { all } = await held({ ttl: "400ms" });
   const [, next] = await inOrder(all.clock, [
     () => all.process().locks.acquire("x", { wait: 100 }),
@@ -52,7 +52,7 @@ test("the first waiter gives up: the next one has the lock when it expires", asy
   expect(await timeUntil(all, next)).toBeLessThan(410);
 });
 
-test("the first waiter polls behind a holder that will publish no message", async () => {
+test("the first waiter polls if the holder will not publish a notification", async () => {
   const { all, holder } = await held({}, "polling");
   const [wait] = await inOrder(all.clock, [() => all.process().locks.acquire("x")]);
   await holder.release();

@@ -22,19 +22,19 @@ import { ear } from "./listener.ts";
 vi.setConfig({ testTimeout: 60_000 });
 noUnhandledRejections();
 
-// The subscribing connection must not inherit options that a program sets for its commands.
+// The pub/sub connection must not inherit options that an application sets for its commands.
 const BRITTLE = { enableOfflineQueue: false, maxRetriesPerRequest: 0, commandTimeout: 1000, socketTimeout: 1000 };
 const CLIENTS: Record<string, Connect> = {
   ...LISTENERS,
-  "ioredis 6, with options that suit commands": async (address, connectionName) => {
+  "ioredis 6, with fail-fast command options": async (address, connectionName) => {
     const options = { ...BRITTLE, connectionName, lazyConnect: true, autoResubscribe: false };
     const client = new Redis(address, options).on("error", () => {});
-    // On a busy machine the handshake may take longer than a command may, and is tried again.
+    // On a busy machine the handshake can exceed the command timeout, and the client then retries it.
     client.connect().catch(() => {});
     await until(async () => client.status === "ready", "it does not connect");
     return { transport: ioredis(client), close: () => client.disconnect() };
   },
-  "node-redis 6, with options that suit commands": async (address, name) => {
+  "node-redis 6, with fail-fast command options": async (address, name) => {
     const { hostname: host, port, username, password } = new URL(address);
     const options = { socket: { host, port: Number(port) }, username, password, name, disableOfflineQueue: true };
     const client = await createClient(options)
@@ -53,7 +53,7 @@ beforeAll(async () => {
 });
 afterAll(() => redis.close());
 
-/** Waits for a first reply. A command may time out while other tests block the event loop. */
+/** Waits for the first response, retrying because a command can time out while other tests block the event loop. */
 const connected = (transport: Transport) =>
   until(
     () =>
@@ -64,7 +64,7 @@ const connected = (transport: Transport) =>
     "the client did not connect",
   );
 
-/** A client with named connections, functions to inspect them, and two channels of its own. */
+/** Creates a client with named connections, helpers to inspect them, and two unique channels. */
 async function stage(connect: Connect, through = url) {
   const name = `wakeups-${randomBytes(6).toString("hex")}`;
   const { transport, again = () => transport, close } = await connect(through, name);
@@ -77,7 +77,7 @@ async function stage(connect: Connect, through = url) {
   const { listen: listenOnce } = transport.wakeups as Wakeups;
   return {
     listenOnce,
-    // On a busy machine a subscription may take longer than one listen waits.
+    // Retry, because on a busy machine subscribing can take longer than the timeout of `listen`.
     listen: async (...what: Parameters<Wakeups["listen"]>) => {
       const again = (error: Error) => {
         if (!error.message.includes("no response within")) throw error;
@@ -99,9 +99,9 @@ async function stage(connect: Connect, through = url) {
   };
 }
 
-// One client after another: making a connection blocks the event loop, which counts against the limit of every `listen`.
+// Test one client at a time, because connecting blocks the event loop, which counts against every `listen` timeout.
 describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
-  test.concurrent("a message that is published after listen has resolved arrives; after stop none does", async () => {
+  test.concurrent("messages are delivered from the time listen resolves until stop is called", async () => {
     const { listen, publish, subscribers, channels, close } = await stage(connect);
     const [one, two] = [ear(), ear()];
     const [stop, stopTwo] = await Promise.all([listen(channels[0], one.onMessage), listen(channels[0], two.onMessage)]);
@@ -131,7 +131,7 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     await close();
   });
 
-  test.concurrent("who listens again before the client knows that it was unsubscribed hears what is published", async () => {
+  test.concurrent("resubscribing before an unsubscribe is confirmed still receives messages", async () => {
     const { hostname, port } = new URL(url);
     const proxy = await startTcpProxy(Number(port), hostname);
     const { listen, publish, subscribers, channels, close } = await stage(connect, proxy.url);
@@ -148,9 +148,9 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     await proxy.close();
   });
 
-  test.concurrent("one connection for all channels, made on first need, closed with the last", async () => {
+  test.concurrent("all channels share one connection, which opens on first use and closes with the last listener", async () => {
     const { listen, connections, listening, subscribers, publish, channels, close } = await stage(connect);
-    // A pool may open more for its commands, at any time.
+    // A pool can open more connections for its commands at any time.
     const closed = async (id: string | undefined) =>
       until(async () => !(await connections()).includes(id), "the connection was not closed");
     expect(await listening()).toEqual([]);
@@ -181,7 +181,7 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     await close();
   });
 
-  test.concurrent("transports over the same client share the connection, as when each request makes its own", async () => {
+  test.concurrent("adapters for the same client share the connection, such as when each request creates its own", async () => {
     const { again, listening, publish, subscribers, channels, close } = await stage(connect);
     const ears = Array.from({ length: 5 }, () => ear());
     const stops = await Promise.all(
@@ -199,7 +199,7 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     await close();
   });
 
-  test.concurrent("a connection over which a message did not come is replaced once, with every subscription", async () => {
+  test.concurrent("a connection that missed a message is replaced once, and all subscriptions are restored", async () => {
     const { listen, connections, listening, subscribers, publish, channels, close } = await stage(connect);
     const [first, second, third] = [ear(), ear(), ear()];
     const stops = [await listen(channels[0], first.onMessage), await listen(channels[1], second.onMessage)];
@@ -224,7 +224,7 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     await close();
   });
 
-  test.concurrent("a connection that was killed is made again, with every subscription", async () => {
+  test.concurrent("a killed connection is reopened, and all subscriptions are restored", async () => {
     const { listen, kill, connections, listening, subscribers, publish, channels, close } = await stage(connect);
     const [first, second] = [ear(), ear()];
     const stops = [await listen(channels[0], first.onMessage), await listen(channels[1], second.onMessage)];
@@ -243,9 +243,9 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
   });
 });
 
-// Each of these tests waits for the limit of 5 s, so all clients run at once.
+// Each of these tests waits for the 5 s timeout, so all clients run concurrently.
 describe.concurrent.each(Object.entries(CLIENTS))("%s", (_, connect) => {
-  test("the server is away: listen rejects after a time, or resolves when the server is back", async () => {
+  test("while the server is down, listen times out, or resolves if the server comes back", async () => {
     const { hostname, port } = new URL(url);
     const proxy = await startTcpProxy(Number(port), hostname);
     const { listen, listenOnce, publish, channels, close } = await stage(connect, proxy.url);
@@ -274,7 +274,7 @@ describe.concurrent.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     await proxy.close();
   });
 
-  test("the server hangs: listen rejects after a time, and leaves nothing", async () => {
+  test("while the server hangs, listen times out and leaves no connection open", async () => {
     const { hostname, port } = new URL(url);
     const proxy = await startTcpProxy(Number(port), hostname);
     const { listenOnce, transport, channels, close } = await stage(connect, proxy.url);
@@ -290,8 +290,8 @@ describe.concurrent.each(Object.entries(CLIENTS))("%s", (_, connect) => {
   });
 });
 
-test("a confirmation that came while the event loop was blocked counts, though the time for it is over", async () => {
-  // Shortens the limit from 5 s to 50 ms.
+test("a confirmation that arrives while the event loop is blocked is accepted, even after the timeout", async () => {
+  // Shorten the timeout from 5 s to 50 ms.
   const { setTimeout: original } = globalThis;
   const timers = vi
     .spyOn(globalThis, "setTimeout")
@@ -320,7 +320,7 @@ test("a confirmation that came while the event loop was blocked counts, though t
   (await listening)();
 });
 
-test("a connection that broke is not made again when nobody listens any more", async () => {
+test("a dropped connection is not reopened if no listeners remain", async () => {
   let made = 0;
   let breaks = () => {};
   const { listen } = subscriptions(({ ended }) => {
@@ -336,7 +336,7 @@ test("a connection that broke is not made again when nobody listens any more", a
   expect(made).toBe(1);
 });
 
-test("the connection closes at once when its last listener stops", async () => {
+test("the connection closes immediately when its last listener stops", async () => {
   let open = 0;
   const { listen } = subscriptions(() => {
     open++;
@@ -349,7 +349,7 @@ test("the connection closes at once when its last listener stops", async () => {
   expect(open).toBe(0);
 });
 
-test("without wakeups, and over a client that cannot be duplicated, there are none", async () => {
+test("pub/sub is disabled with wakeups: false, or if the client cannot be duplicated", async () => {
   const client = { call: async () => "OK", duplicate: () => client };
   expect(ioredis(client).wakeups).toBeDefined();
   expect(ioredis(client, { wakeups: false }).wakeups).toBeUndefined();
@@ -363,7 +363,7 @@ test("without wakeups, and over a client that cannot be duplicated, there are no
   expect(command(client.call, { listen }).wakeups?.listen).toBe(listen);
 });
 
-/** A server for one test, and `set` for the rules of its user "it". */
+/** Starts a server for one test. `set` changes the ACL rules of its user "it". */
 async function ownServer({ onTestFinished }: TestContext) {
   const server = await startRedis();
   const admin = respClient(server.url);
@@ -376,41 +376,41 @@ async function ownServer({ onTestFinished }: TestContext) {
 }
 type Own = Awaited<ReturnType<typeof ownServer>>;
 
-describe("a listener that cannot subscribe learns why, and what to do; the next one tries again:", () => {
+describe("a failed subscription reports the cause and a hint, and the next listener retries:", () => {
   const password = "Redis no longer accepts this client's password";
   const explained = tableUnder(read("docs/troubleshooting.md"), "Messages do not come").flatMap(([messages = ""]) =>
     [...messages.matchAll(/`(.+?)(?: …)?`/g)].map(([, words]) => words as string),
   );
   const causes = {
-    "a password that was replaced": {
+    "a changed password": {
       before: ({ set }: Own) => set("&*", "resetpass", ">secret"),
       breaks: ({ set }: Own) => set("resetpass", ">another"),
       message: /^WRONGPASS .*: pub\/sub is unavailable, so waiters fall back to polling$/,
       hint: password,
     },
-    "a user that was disabled": {
+    "a disabled user": {
       before: ({ set }: Own) => set("&*", "resetpass", ">secret"),
       breaks: ({ set }: Own) => set("off"),
       message: /^WRONGPASS /,
       hint: password,
     },
-    "a password that the server has got": {
+    "a server that now requires a password": {
       before: ({ admin }: Own) => admin.send("CONFIG", "SET", "requirepass", ""),
       breaks: ({ admin }: Own) => admin.send("CONFIG", "SET", "requirepass", "secret"),
       anonymous: true,
       message: /^NOAUTH /,
       hint: password,
     },
-    "a user without channels": {
+    "a user without channel permissions": {
       before: ({ set }: Own) => set("resetpass", ">secret", "resetchannels"),
       breaks: async () => {},
       message: /^NOPERM .*channel/,
       hint: "Grant this user the ACL permissions +publish +subscribe +unsubscribe &holdfast:*",
     },
-    "a server that is full": {
+    "a server that has reached maxclients": {
       before: ({ set }: Own) => set("&*", "resetpass", ">secret"),
       breaks: ({ admin }: Own) => admin.send("CONFIG", "SET", "maxclients", "1"),
-      // A client that still writes when the server closes the connection may never read why.
+      // A client that is still writing when the server closes the connection may never read the error.
       message: /^(ERR max number of clients reached|no response within 5000 ms, .+): pub\/sub is unavailable/,
       hint: "maxclients",
     },
@@ -429,7 +429,7 @@ describe("a listener that cannot subscribe learns why, and what to do; the next 
       const error = await listen("holdfast:it", () => {}).catch((thrown) => thrown);
       expect(error, name).toMatchObject({ message: expect.stringMatching(message) });
       expect(error.hint).toContain(hint);
-      // ioredis 6 may not read the error of a full server.
+      // ioredis 6 may not read the error from a server that has reached maxclients.
       const isOfRedis = /^[A-Z]+ /.test(error.message);
       expect(isOfRedis && !explained.some((words) => error.message.startsWith(words)), error.message).toBe(false);
       expect(inspect(error, { depth: null, showHidden: true })).not.toContain("secret");
@@ -442,7 +442,7 @@ describe("a listener that cannot subscribe learns why, and what to do; the next 
     }
   });
 
-  test("rights that were taken away for a while", async (context) => {
+  test("permissions that are temporarily revoked", async (context) => {
     const { server, admin, set } = await ownServer(context);
     await set("allchannels", "resetpass", ">secret");
     const lives = Object.values(CLIENTS).map(async (connect) => {
@@ -455,7 +455,7 @@ describe("a listener that cannot subscribe learns why, and what to do; the next 
     // Redis closes the connections that are subscribed.
     await set("resetchannels");
     for (const { listen } of all) {
-      // Until the client notices, its subscription seems to stand.
+      // The subscription appears to be active until the client notices.
       const error = () =>
         listen("holdfast:it", () => {}).then(
           (stop) => stop(),
@@ -491,7 +491,7 @@ describe("a listener that cannot subscribe learns why, and what to do; the next 
   });
 });
 
-test("the connection asks for nothing but messages, whatever the client is set to", async () => {
+test("the pub/sub connection only subscribes, regardless of the client's options", async () => {
   const { hostname, port } = new URL(url);
   let sent = "";
   const proxy = await startTcpProxy(Number(port), hostname, (bytes, direction) => {
@@ -500,7 +500,7 @@ test("the connection asks for nothing but messages, whatever the client is set t
   const options = { url: proxy.url, isolationPoolOptions: { min: 2 }, emitInvalidate: true };
   for (const client of [createClient4(options), createClient(options)]) {
     await client.on("error", () => {}).connect();
-    // Lets a pool of version 4 open its minimum of connections.
+    // Give the node-redis 4 pool time to open its minimum number of connections.
     await client.ping();
     const before = proxy.accepted;
     sent = "";
@@ -514,7 +514,7 @@ test("the connection asks for nothing but messages, whatever the client is set t
   await proxy.close();
 });
 
-test("waits that end before the subscription stands do not each open a connection", async () => {
+test("waits that end before the subscription is ready do not each open a connection", async () => {
   const { hostname, port } = new URL(url);
   const proxy = await startTcpProxy(Number(port), hostname);
   const { transport, close } = await LISTENERS["ioredis 6"](proxy.url);

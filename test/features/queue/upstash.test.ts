@@ -41,14 +41,14 @@ async function stage(options: Partial<Parameters<typeof upstash>[0]> = {}, more:
   };
 }
 
-test("it is off unless asked for, and over a client of @upstash/redis there is none", async () => {
+test("pub/sub is opt-in, and is not available with an @upstash/redis client", async () => {
   const rest = { url: "https://example.upstash.io", token: "secret" };
   expect(upstash(rest).wakeups).toBeUndefined();
   expect(upstash({ ...rest, subscribe }).wakeups).toBeDefined();
   expect(upstash(new UpstashRedis(rest)).wakeups).toBeUndefined();
 });
 
-/** What is heard of a stream that comes in these pieces. */
+/** Returns the messages parsed from a stream that arrives in these chunks. */
 async function read(...pieces: string[]): Promise<string[]> {
   const body = new ReadableStream<Uint8Array>({
     start(stream) {
@@ -65,7 +65,7 @@ async function read(...pieces: string[]): Promise<string[]> {
   return heard.slice(0, -1);
 }
 
-test("events are read whatever ends their lines, and wherever they are cut", async () => {
+test("events are parsed with any line ending and any chunk boundary", async () => {
   const [one, two] = ["data: message,c,a,b\r\ndata: more\r\n\r\n", "data:message,c,1\r\rid: 7\ndata: message,c,2\n\n"];
   const text = `: ping\r\n${one}event: message\n\n data: no\n${two}`;
   const whole = ["a,b\nmore", "1", "2"];
@@ -75,7 +75,7 @@ test("events are read whatever ends their lines, and wherever they are cut", asy
   for (const heard of await Promise.all(cuts)) expect(heard).toEqual(whole);
 });
 
-test("they are read where there is no global Request, as in Jest's jsdom", async () => {
+test("events are parsed without a global Request, as in Jest's jsdom", async () => {
   vi.stubGlobal("Request", undefined);
   try {
     expect(await read("data: message,c,1\n\n")).toEqual(["1"]);
@@ -85,7 +85,7 @@ test("they are read where there is no global Request, as in Jest's jsdom", async
 });
 
 describe.concurrent("over server-sent events", () => {
-  test("a message that is published after listen has resolved arrives; after stop none does, and no stream is left", async () => {
+  test("messages are delivered from the time listen resolves until stop closes the stream", async () => {
     const { listen, channel, publish, streams, closed, asked } = await stage();
     const { onMessage, hears, heard } = ear();
     const stop = await listen(channel, onMessage);
@@ -100,7 +100,7 @@ describe.concurrent("over server-sent events", () => {
     expect(asked()).toBe(1);
   });
 
-  test("each listen has a stream of its own, which belongs to whoever began it", async () => {
+  test("each listen call has its own stream, which stops independently", async () => {
     const { listen, channel, streams, closed } = await stage();
     const [one, two] = [ear(), ear()];
     const stops = [await listen(channel, one.onMessage), await listen(channel, two.onMessage)];
@@ -115,7 +115,7 @@ describe.concurrent("over server-sent events", () => {
     await closed();
   });
 
-  test("a stream over which a message did not come is closed, and the next listen opens another", async () => {
+  test("a stream that missed a message is closed, and the next listen opens a new one", async () => {
     const { listen, channel, publish, streams, asked } = await stage();
     const { onMessage, hears } = ear();
     const stop = await listen(channel, () => {});
@@ -132,7 +132,7 @@ describe.concurrent("over server-sent events", () => {
     stopAgain();
   });
 
-  test("characters that are cut apart, comments, and what is meant for others", async () => {
+  test("split multi-byte characters are decoded, and comments and other channels are ignored", async () => {
     const { listen, channel, streams, closed } = await stage();
     const { onMessage, hears, heard } = ear();
     const stop = await listen(channel, onMessage);
@@ -148,7 +148,7 @@ describe.concurrent("over server-sent events", () => {
   });
 
   test.each(["complete", "broken"] as const)(
-    "a stream that ends (%s) is opened again, as long as somebody listens",
+    "a stream that ends (%s) is reopened while it has a listener",
     async (how) => {
       const { listen, channel, publish, server, streams, opened, closed, asked } = await stage();
       const { onMessage, hears } = ear();
@@ -180,7 +180,7 @@ describe.concurrent("over server-sent events", () => {
     ["dropRequest", "fetch failed"],
     ["stall", "no response within 300 ms"],
     ["stallBody", "no response within 300 ms"],
-  ] as const)("what answers no stream (%s) is an error, told at once, and not asked again", async (fault, message) => {
+  ] as const)("listen rejects without retrying if the response is not a stream (%s)", async (fault, message) => {
     const { listen, channel, server, asked } = await stage(/^stall/.test(fault) ? { timeout: 300 } : {});
     server.faults.next(fault);
     await expect(listen(channel, () => {})).rejects.toThrow(message);
@@ -188,7 +188,7 @@ describe.concurrent("over server-sent events", () => {
     expect(asked()).toBe(1);
   });
 
-  test("a fetch of one's own is used, and must give a stream", async () => {
+  test("a custom fetch is used, and must return a stream", async () => {
     const asked: string[] = [];
     const own = (async (url: string, init: RequestInit) => {
       asked.push(`${init.method} ${new URL(url).pathname} ${new Headers(init.headers).get("accept")}`);

@@ -1,6 +1,6 @@
 /**
- * A process that waits in line for locks. Each line of its input is an {@link Order}; it says what became of it, a line
- * for each event. Arguments: the name of its client, the address, the token of REST, the prefix.
+ * A process that queues for locks. It reads one {@link Order} per line from stdin, and prints one line per event.
+ * Arguments: the client name, the URL, the REST token and the key prefix.
  */
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,7 +8,7 @@ import type { AcquireOptions } from "../../../src/index.ts";
 import { createLocks } from "../../../src/index.ts";
 import { CLIENTS, type Connect, REST } from "../../support/clients.ts";
 
-/** Takes the lock in line, holds it for so many milliseconds, and releases it. */
+/** Tells the process to queue for a lock, hold it for `hold` milliseconds, and release it. */
 export interface Order {
   id: string;
   name: string;
@@ -16,7 +16,7 @@ export interface Order {
   options?: AcquireOptions;
 }
 
-/** What it says. The times are by the wall clock: just after the grant, just before the release. */
+/** An event that the process prints. `at` is the wall-clock time just after acquiring or just before releasing. */
 export interface Said {
   id: string;
   event: "ready" | "granted" | "released" | "failed";
