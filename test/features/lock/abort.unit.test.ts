@@ -5,7 +5,7 @@ import { LOST_REPLY } from "../../support/wire.ts";
 
 const REASON = { why: "the user left" };
 
-test("abort while sleeping ends the wait at once; the token is given back, nothing is left", async () => {
+test("aborting between attempts ends the wait immediately, releases the token and leaves nothing behind", async () => {
   const { clock, locks, rival, network, store } = bench();
   const lease = await rival.acquire("x");
   const controller = new AbortController();
@@ -28,10 +28,10 @@ test("abort while sleeping ends the wait at once; the token is given back, nothi
 });
 
 test.each([
-  ["executed, its answer on the way", { answers: 1000 }],
-  ["executed, its answer lost", LOST_REPLY],
+  ["executed, with its response in flight", { answers: 1000 }],
+  ["executed, with its response lost", LOST_REPLY],
   ["still on its way to the server", { arrives: 1000 }],
-])("abort during a request that is %s", async (_, treatment) => {
+])("aborting cleans up a request that is %s", async (_, treatment) => {
   const promises: Promise<unknown>[] = [];
   const { clock, locks, network, store } = bench({ waitUntil: (promise) => void promises.push(promise) });
   network.treat = ({ command }) => (command === "acquire" ? treatment : undefined);
@@ -44,7 +44,7 @@ test.each([
   expect(clock.monotonic()).toBe(at);
   expect(promises).toHaveLength(1);
   await clock.advance(30_000);
-  // A reply that comes after the clean-up causes another.
+  // A response that arrives after the cleanup triggers a second one.
   const again = treatment === LOST_REPLY ? [] : ["release"];
   expect(network.calls.map(({ command }) => command)).toEqual(["acquire", "release", ...again]);
   expect(lockKeys(store)).toEqual([]);
@@ -52,7 +52,7 @@ test.each([
   expect(getEventListeners(controller.signal, "abort")).toHaveLength(0);
 });
 
-test("after the grant the signal has no effect, and no listener stays on it", async () => {
+test("once the lock is acquired, the signal has no effect and no listener remains on it", async () => {
   const { clock, locks } = bench();
   const controller = new AbortController();
   const lease = await locks.acquire("x", { signal: controller.signal });

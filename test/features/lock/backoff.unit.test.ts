@@ -3,7 +3,9 @@ import type { AcquireOptions } from "../../../src/index.ts";
 import { createLocks } from "../../../src/index.ts";
 import { bench, rejection } from "../../support/bench.ts";
 
-/** The pauses between the attempts of a wait in vain, in milliseconds, if every random number is this one. */
+/**
+ * Returns the delays in milliseconds between the attempts of a failing wait, with the random number fixed at `random`.
+ */
 async function pauses(attempts: number, random: number, retry?: AcquireOptions["retry"]): Promise<number[]> {
   const { clock, network, rival } = bench();
   await rival.acquire("x", { ttl: "24h" });
@@ -14,7 +16,7 @@ async function pauses(attempts: number, random: number, retry?: AcquireOptions["
   return at.slice(1).map((each, index) => Math.round(each - (at[index] as number)));
 }
 
-test("by default the delays grow by an eighth, and half of each is random", async () => {
+test("by default, delays grow by an eighth per attempt with 50% jitter", async () => {
   expect(await pauses(5, 0.5)).toEqual([100, 112, 125, 140]);
   expect(await pauses(3, 0)).toEqual([50, 56]);
   expect(await pauses(3, 1)).toEqual([150, 168]);
@@ -32,13 +34,13 @@ test("with full jitter a delay is drawn from nearly 0 to twice the mean, and nev
   expect(await pauses(7, 0.9, DOUBLING)).toEqual([90, 180, 360, 720, 1000, 1000]);
 });
 
-test("jitter is the random part of the delay, and factor how fast it grows", async () => {
+test("jitter sets the random part of the delay, and factor sets its growth", async () => {
   const retry = { min: 100, factor: 3, jitter: 0.2, max: 10_000 };
   expect(await pauses(4, 0, retry)).toEqual([80, 240, 720]);
   expect(await pauses(4, 1, retry)).toEqual([120, 360, 1080]);
 });
 
-test("any delay becomes one that does not spin", async () => {
+test("tiny and invalid delays are raised to 5 ms to prevent a busy loop", async () => {
   for (const delay of [0, -5, 4.9, Number.NaN, Number.NEGATIVE_INFINITY, undefined, "soon", {}])
     expect(await pauses(4, 0.5, () => delay as number), String(delay)).toEqual([5, 5, 5]);
   expect(await pauses(4, 0, { ...DOUBLING, min: 0 })).toEqual([5, 5, 5]);

@@ -5,7 +5,7 @@ import { DOWN, LOADING } from "../../support/unit.ts";
 import { LOST_REPLY } from "../../support/wire.ts";
 
 describe("a wait that ends without the lock", () => {
-  test("is an outage when Redis never answered", async () => {
+  test("is a backend error if Redis never responded", async () => {
     const { clock, locks, network } = bench();
     network.treat = () => DOWN;
     const error = await clock.runUntilSettled(rejection(locks.acquire("x")));
@@ -13,7 +13,7 @@ describe("a wait that ends without the lock", () => {
     expect(network.sent("acquire")).toBeGreaterThan(5);
   });
 
-  test("is a timeout when Redis said once that another holds it, whether before the outage or after", async () => {
+  test("is a timeout if Redis reported another holder once, before or after the outage", async () => {
     for (const answered of [1, 6]) {
       const { clock, locks, rival, network } = bench();
       await rival.acquire("x", { owner: "job 7" });
@@ -32,10 +32,10 @@ describe("a wait that ends without the lock", () => {
   });
 });
 
-describe("a wait that is shorter than an answer of Redis'", () => {
+describe("a wait that is shorter than a round trip to Redis", () => {
   const SLOW = { arrives: 300, answers: 300 };
 
-  test("is an outage, and says so", async () => {
+  test("is a backend error that says the wait was too short", async () => {
     const { clock, locks, rival, network } = bench();
     await rival.acquire("x");
     network.treat = () => SLOW;
@@ -43,7 +43,7 @@ describe("a wait that is shorter than an answer of Redis'", () => {
     expect(error).toMatchObject({ code: "BACKEND", message: expect.stringContaining("too short for a round trip") });
   });
 
-  test("is a timeout once an earlier answer said that another has it", async () => {
+  test("is a timeout if an earlier response reported another holder", async () => {
     const { clock, locks, rival, network } = bench();
     await rival.acquire("x", { owner: "job 7" });
     network.treat = ({ nth }) => (nth > 1 ? SLOW : undefined);
@@ -53,7 +53,7 @@ describe("a wait that is shorter than an answer of Redis'", () => {
 });
 
 describe("tryAcquire", () => {
-  test("is null after one request and no sleep when another holds the lock", async () => {
+  test("returns null after one request, without sleeping, if the lock is held", async () => {
     const { clock, locks, rival, network } = bench();
     await rival.acquire("x");
     const began = clock.monotonic();
@@ -68,8 +68,8 @@ describe("tryAcquire", () => {
   test.each([
     ["the server is down", DOWN],
     ["the server is not ready", LOADING],
-    ["the connection broke", { throws: new Error("socket hang up") }],
-    ["the answer is lost", LOST_REPLY],
+    ["the connection drops", { throws: new Error("socket hang up") }],
+    ["the response is lost", LOST_REPLY],
   ])("rejects when %s, and leaves nothing behind", async (what, treatment) => {
     const { clock, locks, network, store } = bench();
     network.treat = ({ command }) => (command === "acquire" ? treatment : undefined);
@@ -77,7 +77,7 @@ describe("tryAcquire", () => {
     expect(error).toBeInstanceOf(LockBackendError);
     await clock.advance(0);
     expect(network.sent("acquire")).toBe(1);
-    // A refused connection proves nothing: the client may have tried before, and lost the answer.
+    // A refused connection proves nothing, because the client may have sent the command earlier and lost the response.
     expect(network.sent("release")).toBe(what === "the server is not ready" ? 0 : 1);
     expect(lockKeys(store)).toEqual([]);
     expect(clock.pending.count).toBe(0);
@@ -85,7 +85,7 @@ describe("tryAcquire", () => {
 });
 
 test.each(["NOSCRIPT No matching script. Please use EVAL.", "READONLY You can't write against a read only replica."])(
-  "an error that passes is waited out: %s",
+  "a transient error is retried: %s",
   async (text) => {
     const { clock, locks, network } = bench();
     network.treat = ({ nth }) => (nth <= 3 ? { refuses: new Error(text) } : undefined);
@@ -97,7 +97,7 @@ test.each(["NOSCRIPT No matching script. Please use EVAL.", "READONLY You can't 
 test.each([
   ...["", "0", "-1", "1.5", "9007199254740993"].map((fence) => [["granted", 30_000, fence, "="]]),
   ...["soon", null, 1.5, -1].map((left) => [["granted", left, "1", "="]]),
-])("a malformed reply is no grant: %j", async (says) => {
+])("a malformed response does not grant the lock: %j", async (says) => {
   const { clock, locks, network, store } = bench();
   network.treat = ({ command }) => (command === "acquire" ? { says } : undefined);
   expect(await rejection(locks.tryAcquire("x"))).toMatchObject({ code: "BACKEND" });
@@ -106,7 +106,7 @@ test.each([
   expect(lockKeys(store)).toEqual([]);
 });
 
-test("a page of list() that is none is an outage, after it was asked for again", async () => {
+test("list() retries a malformed page, then rejects with a backend error", async () => {
   for (const says of ["<html>502</html>", [], ["0", "=lock:x"], [["=0"]], null]) {
     const { clock, locks, network } = bench();
     network.treat = ({ command }) => (command === "scan" ? { says } : undefined);

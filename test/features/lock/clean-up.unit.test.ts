@@ -4,9 +4,9 @@ import { BLACK_HOLE, LOST_REPLY, type Treatment } from "../../support/wire.ts";
 
 test.each<[string, Treatment]>([
   ["does not arrive", BLACK_HOLE],
-  ["is broken off", { intercepted: "<html>502</html>" }],
-  ["meets a server that is loading", { refuses: new Error("LOADING Redis is loading the dataset in memory") }],
-])("a clean-up that %s is tried again until it is answered", async (_, treatment) => {
+  ["gets a proxy's error page", { intercepted: "<html>502</html>" }],
+  ["reaches a server that is still loading", { refuses: new Error("LOADING Redis is loading the dataset in memory") }],
+])("a cleanup that %s is retried until it gets a response", async (_, treatment) => {
   const { clock, locks, network, store, events } = bench({ commandTimeout: "1s" });
   network.treat = ({ command, nth }) =>
     command === "acquire" ? LOST_REPLY : command === "release" && nth <= 3 ? treatment : undefined;

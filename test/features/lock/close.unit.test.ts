@@ -7,7 +7,7 @@ import { virtualClock } from "../../support/virtual-clock.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
 describe("close", () => {
-  test("rejects waiting and later calls, and leaves nothing", async () => {
+  test("rejects pending and later calls, and leaves nothing behind", async () => {
     const { clock, locks, rival, store, network } = bench();
     const held = await rival.acquire("x");
     const waits = [rejection(locks.acquire("x")), rejection(locks.request("x", () => "never"))];
@@ -35,7 +35,7 @@ describe("close", () => {
     expect(clock.pending.count).toBe(0);
   });
 
-  test("fires the signal of held leases and releases them", async () => {
+  test("aborts the signals of held leases and releases them", async () => {
     const { clock, locks, store, events } = bench();
     const leases = [await locks.acquire("x", { renew: true }), await locks.acquire("y")];
     const signals = leases.map(({ signal }) => signal);
@@ -47,7 +47,7 @@ describe("close", () => {
     expect(clock.pending.count).toBe(0);
   });
 
-  test("settles though nothing is answered, after the time of a few commands", async () => {
+  test("settles within a few command timeouts if the backend never responds", async () => {
     const promises: Promise<unknown>[] = [];
     const waitUntil = (promise: Promise<unknown>) => void promises.push(promise);
     const { clock, locks, network } = bench({ commandTimeout: "2s", waitUntil });
@@ -64,7 +64,7 @@ describe("close", () => {
     expect(clock.pending.count).toBe(0);
   });
 
-  test("ends a release that is under way, after the time of one command", async () => {
+  test("ends an in-flight release after one command timeout", async () => {
     const { clock, locks, network } = bench({ commandTimeout: "1s" });
     const lease = await locks.acquire("x", { ttl: "1h" });
     network.treat = () => DOWN;
@@ -77,7 +77,7 @@ describe("close", () => {
     expect(clock.pending.count).toBe(0);
   });
 
-  test("ends a clean-up between its two commands, where the transport compares and deletes in one", async () => {
+  test("ends a cleanup between its two commands if the adapter has deleteIf", async () => {
     const hang = () => new Promise<never>(() => {});
     const clock = virtualClock();
     const locks = createLocks({ set: hang, eval: hang, deleteIf: hang }, { clock, commandTimeout: "1s" });
@@ -88,7 +88,7 @@ describe("close", () => {
     expect(clock.pending.count).toBe(0);
   });
 
-  test("leaves no timer of a renewal that was under way when its lease ended", async () => {
+  test("leaves no timer from a renewal that was in flight when its lease ended", async () => {
     const { clock, locks, network } = bench();
     await locks.acquire("x", { renew: true, ttl: "300ms", maxHold: 320 });
     network.treat = () => BLACK_HOLE;
@@ -97,7 +97,7 @@ describe("close", () => {
     expect(clock.pending.count).toBe(0);
   });
 
-  test("leaves no timer of a renewal that late timers kept under way beyond the release", async () => {
+  test("leaves no timer from a renewal that outlasted the release because timers fired late", async () => {
     const { clock, network } = bench();
     let lateness = 0;
     const timer: typeof clock.timer = (ms, callback) => clock.timer(ms + lateness, callback);
@@ -113,13 +113,13 @@ describe("close", () => {
     expect(clock.pending.count).toBe(0);
   });
 
-  test.each(["before", "while"])(
-    "a restored lease that is verified %s it closes is not held and not renewed",
+  test.each(["after", "during"])(
+    "a restored lease that is verified %s close() is neither held nor renewed",
     async (when) => {
       const { clock, locks, rival, network } = bench();
       const lease = locks.restore((await rival.acquire("x")).handOver(), { renew: true });
       network.treat = () => ({ arrives: 100 });
-      const verified = when === "while" ? lease.verify() : undefined;
+      const verified = when === "during" ? lease.verify() : undefined;
       await clock.runUntilSettled(locks.close());
       expect(await clock.runUntilSettled(verified ?? lease.verify())).toBe(false);
       expect(lease.held).toBe(false);
@@ -129,8 +129,8 @@ describe("close", () => {
   );
 });
 
-describe("however much is under way", () => {
-  test.each([70, 200])("%i leases are all ended and released, those that were renewed often too", async (count) => {
+describe("close with many active leases", () => {
+  test.each([70, 200])("ends and releases all %i leases, including those renewed many times", async (count) => {
     const { clock, locks, store } = bench({ renew: true });
     const leases: Lease[] = [];
     for (let n = 0; n < count; n++) {
@@ -144,7 +144,7 @@ describe("however much is under way", () => {
     expect(clock.pending.count).toBe(0);
   });
 
-  test("with grace it waits for every job, however old its lease is", async () => {
+  test("with grace waits for every callback, regardless of the age of its lease", async () => {
     const { clock, locks, store } = bench();
     const old = Array.from({ length: 60 }, (_, n) => locks.request(`old ${n}`, () => sleep(clock, 120_000)));
     await clock.advance(40_000);
@@ -157,7 +157,7 @@ describe("however much is under way", () => {
     expect([lockKeys(store), clock.pending.count]).toEqual([[], 0]);
   });
 
-  test("a lease that was handed over is not its own any more: it stays for whoever restores it", async () => {
+  test("leaves a handed-over lease held, so that another process can restore it", async () => {
     const { clock, locks, rival, store } = bench();
     const handedOver = (await locks.acquire("x", { renew: true })).handOver();
     await clock.runUntilSettled(locks.close());
@@ -167,8 +167,8 @@ describe("however much is under way", () => {
   });
 });
 
-describe.each(WAYS)("%s: whenever it closes, and its client ends right after it", (way) => {
-  test("no name stays locked by a caller who was handed the lock meanwhile", async () => {
+describe.each(WAYS)("%s: closing at any moment and then disconnecting the client", (way) => {
+  test("never leaves the lock held by a waiter that was just handed it", async () => {
     for (let closes = 0; closes <= 60; closes += 3) {
       const all = await line(way, { fair: undefined, renew: true });
       const one = all.process();

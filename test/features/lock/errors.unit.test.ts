@@ -5,7 +5,7 @@ import { bench, rejection } from "../../support/bench.ts";
 
 const { isLockError, LockError } = holdfast;
 
-/** One of each, as users get them. */
+/** Triggers one error of each type through the public API. */
 async function everyError(): Promise<Record<holdfast.LockErrorCode, unknown>> {
   const { clock, locks, rival, network } = bench();
   await rival.acquire("x", { owner: "rival" });
@@ -24,7 +24,7 @@ async function everyError(): Promise<Record<holdfast.LockErrorCode, unknown>> {
   return { TIMEOUT: timeout, LOST: lost, BACKEND: backend, OPTIONS: options, CLOSED: closed };
 }
 
-test("each error has its class, name, code and fields, and isLockError knows it by its code", async () => {
+test("each error has its class, name, code and fields, and isLockError matches it by code", async () => {
   const errors = await everyError();
   for (const [code, error] of Object.entries(errors)) {
     const name = `Lock${code[0]}${code.slice(1).toLowerCase()}Error`;
@@ -52,7 +52,9 @@ describe("another copy of the package", () => {
     knows(error, "CLOSED"),
   ];
 
-  /** An error as a copy in another realm makes it: its classes, its Error and its Symbol are not ours. */
+  /**
+   * Creates an error as a copy of the package in another realm would, with that realm's own classes, Error and Symbol.
+   */
   const make = `(names) => {
     const brands = names.map((name) => Symbol.for(name));
     const error = Object.assign(new Error("from there"), { code: "LOST", reason: "taken" });
@@ -60,7 +62,7 @@ describe("another copy of the package", () => {
     return error;
   }`;
 
-  test("in another realm: its errors are known, though instanceof says no", async () => {
+  test("in another realm: isLockError recognizes its errors, although instanceof does not", async () => {
     const { LOST } = await everyError();
     const brands = Object.getOwnPropertySymbols(LOST).map((symbol) => Symbol.keyFor(symbol));
     expect(brands.every((brand) => typeof brand === "string")).toBe(true);
@@ -70,7 +72,7 @@ describe("another copy of the package", () => {
     expect(isLockError(runInNewContext('Object.assign(new Error("x"), { code: "LOST" })'))).toBe(false);
   });
 
-  test("loaded twice in this one: either knows the other's errors", async () => {
+  test("in the same realm: isLockError recognizes the other copy's errors", async () => {
     vi.resetModules();
     const copy: typeof holdfast = await import("../../../src/index.ts");
     expect(copy.LockLostError).not.toBe(holdfast.LockLostError);
@@ -87,9 +89,9 @@ const unreadable = {
 };
 
 test.each([
-  ["a message that is a symbol", { message: Symbol("m") }],
-  ["a message that throws", unreadable],
-])("a client that throws %s is an outage like any other, also during a renewal", async (_, thrown) => {
+  ["a symbol as its message", { message: Symbol("m") }],
+  ["a message getter that throws", unreadable],
+])("a client error with %s is treated as a normal backend error, including during a renewal", async (_, thrown) => {
   const { clock, locks, network, events } = bench();
   const lease = await locks.acquire("x", { renew: true, ttl: "3s" });
   network.treat = () => ({ refuses: thrown });
@@ -99,7 +101,7 @@ test.each([
   expect(events.find(({ type }) => type === "lost")).toMatchObject({ reason: "unreachable" });
 });
 
-test("an ended lease says how it ended", async () => {
+test("errors from an ended lease say how it ended", async () => {
   const { locks } = bench();
   const released = await locks.acquire("x");
   await released.release();

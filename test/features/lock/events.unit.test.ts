@@ -5,7 +5,7 @@ import { BLACK_HOLE } from "../../support/wire.ts";
 
 const DENIED = { refuses: new Error("NOAUTH") };
 
-test("a lock that was waited for, renewed and released: each event once, in order, with its fields", async () => {
+test("waiting, acquiring, renewing and releasing emit their events in order, with the right fields", async () => {
   const { clock, locks, rival, events } = bench({ ttl: "9s", owner: "me" });
   const held = await rival.acquire("x");
   const waiting = locks.acquire("x", { renew: true, retry: () => 1000 });
@@ -24,7 +24,7 @@ test("a lock that was waited for, renewed and released: each event once, in orde
   ]);
 });
 
-test("a lock that was lost says so once, with the reason and the error, and is not released", async () => {
+test("a lost lock emits one lost event with the reason and the error, and no released event", async () => {
   const { clock, locks, events } = bench({ owner: "me" });
   const lease = await locks.acquire("x");
   await clock.advance(60_000);
@@ -36,7 +36,9 @@ test("a lock that was lost says so once, with the reason and the error, and is n
   expect(events[1]?.error).toBe(error);
 });
 
-/** What fails, and for each failure since when, in milliseconds, and the number of the attempt. */
+/**
+ * Each failing operation, with the phase, elapsed milliseconds and attempt number of every event that it should emit.
+ */
 const FAILURES: [string, (all: Bench) => Promise<void>, [during: string, ms: number, attempts: number][]][] = [
   [
     "acquire",
@@ -84,7 +86,7 @@ const FAILURES: [string, (all: Bench) => Promise<void>, [during: string, ms: num
   ],
 ];
 
-test.each(FAILURES)("what failed says during what: %s", async (_, happen, expected) => {
+test.each(FAILURES)("a failed event names the operation: %s", async (_, happen, expected) => {
   const all = bench({ owner: "me" });
   await happen(all);
   const error = expect.objectContaining({ code: "BACKEND", lockName: "x" });
@@ -93,24 +95,27 @@ test.each(FAILURES)("what failed says during what: %s", async (_, happen, expect
   );
 });
 
-test("request tells of a loss that it learns of by its release, once, before it rejects with it", async () => {
+test("request emits one lost event before rejecting if its release detects the loss", async () => {
   const { locks, rival, events } = bench();
   const error = await rejection(locks.request("x", () => rival.forceRelease("x")));
   expect(error).toMatchObject({ code: "LOST", reason: "taken", result: true });
   expect(events.map(({ type, reason }) => reason ?? type)).toEqual(["acquired", "taken"]);
 });
 
-test.each(["max-hold", "closed"])("what was lost by %s is still given back, and says so", async (reason) => {
-  const { locks, clock, events } = bench();
-  const held = locks.request("x", { ttl: "5s", maxHold: "5s" }, () => sleep(clock, 6000));
-  await clock.advance(1000);
-  if (reason === "closed") await locks.close();
-  expect(await clock.runUntilSettled(rejection(held))).toMatchObject({ code: "LOST", reason });
-  const told = events.filter(({ type }) => type !== "renewed").map((event) => event.reason ?? event.type);
-  expect(told).toEqual(["acquired", reason, "released"]);
-});
+test.each(["max-hold", "closed"])(
+  "a lock lost with reason %s is still released, and emits released",
+  async (reason) => {
+    const { locks, clock, events } = bench();
+    const held = locks.request("x", { ttl: "5s", maxHold: "5s" }, () => sleep(clock, 6000));
+    await clock.advance(1000);
+    if (reason === "closed") await locks.close();
+    expect(await clock.runUntilSettled(rejection(held))).toMatchObject({ code: "LOST", reason });
+    const told = events.filter(({ type }) => type !== "renewed").map((event) => event.reason ?? event.type);
+    expect(told).toEqual(["acquired", reason, "released"]);
+  },
+);
 
-test("an event is told as it happens: before the next line runs", async () => {
+test("events are emitted synchronously", async () => {
   const order: string[] = [];
   const { locks, clock } = bench({ onEvent: ({ type }) => void order.push(type) });
   await locks.request("x", () => void order.push("the callback"));
@@ -122,7 +127,7 @@ test("an event is told as it happens: before the next line runs", async () => {
   expect(order.at(-1)).toBe("lost");
 });
 
-test("what answers its caller is no event, whether it fails or not", async () => {
+test("operations that report directly to their caller emit no events, even if they fail", async () => {
   const { locks, network, events } = bench();
   const lease = await locks.acquire("x");
   const asks = [
@@ -138,7 +143,7 @@ test("what answers its caller is no event, whether it fails or not", async () =>
   expect(events.map(({ type }) => type)).toEqual(["acquired"]);
 });
 
-test("nor is a wait that was aborted, or that its locks ended, whatever it was about", async () => {
+test("a wait ended by an abort or by close() emits no further event, whether sleeping or in flight", async () => {
   const { locks, rival, clock, network, events } = bench();
   await rival.acquire("x");
   network.treat = ({ nth }) => (nth > 2 ? { arrives: 1000 } : undefined);
@@ -167,9 +172,9 @@ test.each([
   ["throws", failing],
   ["rejects", async () => failing()],
   ["never settles", () => new Promise(() => {})],
-  // biome-ignore lint/suspicious/noThenProperty: that is the case
+  // biome-ignore lint/suspicious/noThenProperty: the test needs a thenable
   ["returns a thenable that throws", () => ({ then: failing })],
-])("an onEvent that %s changes nothing", async (_, onEvent) => {
+])("an onEvent handler that %s does not affect the lock", async (_, onEvent) => {
   const unhandled: unknown[] = [];
   const note = (reason: unknown) => unhandled.push(reason);
   process.on("unhandledRejection", note);

@@ -3,7 +3,7 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
 
-test("fences grow although the server's clock goes back", async () => {
+test("fencing tokens increase even if the server clock goes backward", async () => {
   const clock = virtualClock();
   let ahead = 0;
   const locks = createLocks(memory({ clock: { now: () => clock.now() + ahead } }), { clock });

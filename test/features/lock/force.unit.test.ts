@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { bench, lockKeys, rejection } from "../../support/bench.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
-test("a name that changes hands faster than it can be freed is given up after the time of one command", async () => {
+test("forceRelease gives up after one command timeout if the lock keeps changing holders", async () => {
   const { clock, locks, rival, network } = bench({ commandTimeout: "1s" });
   network.treat = ({ command }) => {
-    // The rival hands it on between the question and the take-over.
+    // The lock gets a new holder between the query and the takeover.
     if (command === "force") void rival.forceRelease("x").then(() => rival.acquire("x"));
     return { arrives: 20, answers: 20 };
   };
@@ -19,10 +19,10 @@ test("a name that changes hands faster than it can be freed is given up after th
 });
 
 test.each([
-  ["the release after it is not answered", "release", LOST_REPLY],
-  ["the release after it does not arrive", "release", BLACK_HOLE],
-  ["the take-over is executed and not answered", "force", LOST_REPLY],
-] as const)("leaves no holder that nobody is, when %s", async (_, command, treatment) => {
+  ["its release gets no response", "release", LOST_REPLY],
+  ["its release does not arrive", "release", BLACK_HOLE],
+  ["the takeover is executed but its response is lost", "force", LOST_REPLY],
+] as const)("forceRelease leaves no orphaned lock when %s", async (_, command, treatment) => {
   const { clock, locks, rival, network, store } = bench({ commandTimeout: "1s" });
   await rival.acquire("x", { ttl: "10m" });
   network.treat = (call) => (call.command === command ? treatment : undefined);
@@ -32,7 +32,7 @@ test.each([
   expect(lockKeys(store)).toEqual([]);
 });
 
-test("the old holder of a freed lock is not told that another caller has it", async () => {
+test("the previous holder of a force-released lock is told that forceRelease may be the cause", async () => {
   const { clock, locks, rival } = bench();
   const lease = await locks.acquire("x");
   await clock.runUntilSettled(rival.forceRelease("x"));

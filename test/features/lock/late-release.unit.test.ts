@@ -5,7 +5,7 @@ import { line } from "../../support/queue.ts";
 import { DOWN } from "../../support/unit.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
-test("a result that Redis refuses to take does not keep the lock", async () => {
+test("the lock is released even if Redis refuses to store the result", async () => {
   const { locks, network, store, events } = bench();
   const refuses = Object.assign(new Error("ERR max request size exceeded"), { definitive: true });
   network.treat = ({ command }) => (command === "land" ? { refuses } : undefined);
@@ -17,7 +17,7 @@ test("a result that Redis refuses to take does not keep the lock", async () => {
   );
 });
 
-test("a release without a fence, where messages are heard, is true when its answer was lost and asked for again", async () => {
+test("with pub/sub and fence: false, a release that is retried after a lost response returns true", async () => {
   const { clock, process } = await line("listening together", { fair: undefined, fence: false });
   const { locks, network } = process();
   const lease = await locks.acquire("x");
@@ -28,11 +28,11 @@ test("a release without a fence, where messages are heard, is true when its answ
 
 test.each([
   ["30s", "hangs", BLACK_HOLE],
-  ["30s", "refuses", DOWN],
+  ["30s", "refuses connections", DOWN],
   ["24h", "hangs", BLACK_HOLE],
-  ["24h", "refuses", DOWN],
+  ["24h", "refuses connections", DOWN],
 ])(
-  "with a ttl of %s the result is there after one commandTimeout when Redis %s at the release",
+  "with a TTL of %s, request returns its result after one commandTimeout if Redis %s during the release",
   async (ttl, _, away) => {
     const { clock, locks, store, network } = bench({ commandTimeout: "2s" });
     let returned = 0;
@@ -44,7 +44,7 @@ test.each([
     expect(await clock.runUntilSettled(call)).toBe("receipt");
     expect(clock.monotonic() - returned).toBe(2000);
 
-    // The release goes on, and keeps no process alive.
+    // The release continues in the background without keeping the process alive.
     await clock.advance(10_000);
     expect([lockKeys(store), clock.pending.referenced]).toEqual([["lock:x"], 0]);
     network.treat = () => undefined;

@@ -6,13 +6,13 @@ import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
 const HOUR = 3_600_000;
 
-/** Frees the lock behind its holder's back, as if its key had been lost. */
+/** Frees the lock without its holder knowing, as if the key had been lost. */
 async function lose({ rival }: Bench, lease: Lease): Promise<void> {
   expect(await rival.restore({ name: lease.name, token: lease.token }).release()).toBe(true);
 }
 
-describe("on the next line, before any await, a lease is over", () => {
-  test.each([[true], [false]])("after an event loop that was blocked past its deadline (renew: %s)", async (renew) => {
+describe("a lease reports its expiry synchronously", () => {
+  test.each([[true], [false]])("after the event loop was blocked past its deadline (renew: %s)", async (renew) => {
     const { clock, locks } = bench();
     const lease = await locks.acquire("x", { renew });
     clock.block(29_690);
@@ -22,7 +22,7 @@ describe("on the next line, before any await, a lease is over", () => {
     expect(lease.signal.reason).toMatchObject({ code: "LOST", reason: "expired" });
   });
 
-  test("after the wall clock jumped forward, and it stays over when that jumps back", async () => {
+  test("after the wall clock jumps forward, even if it then jumps back", async () => {
     const { clock, locks } = bench();
     const lease = await locks.acquire("x");
     clock.jumpWall(HOUR);
@@ -33,7 +33,7 @@ describe("on the next line, before any await, a lease is over", () => {
     expect(await rejection(lease.extend())).toBeInstanceOf(LockLostError);
   });
 
-  test("by the monotonic clock when the wall clock jumped back", async () => {
+  test("using the monotonic clock if the wall clock jumps back", async () => {
     const { clock, locks } = bench();
     const lease = await locks.acquire("x");
     const at = aborts({ clock }, lease);
@@ -66,7 +66,7 @@ describe("the signal", () => {
     },
   );
 
-  test("has fired already when it is first read after the loss", async () => {
+  test("is already aborted if it is first read after the loss", async () => {
     const { clock, locks } = bench();
     const lease = await locks.acquire("x");
     await clock.advance(31_000);
@@ -75,8 +75,8 @@ describe("the signal", () => {
   });
 });
 
-describe("the reason is", () => {
-  test.each(["verify", "extend"])("known at once to %s", async (how) => {
+describe("the reason for a loss is", () => {
+  test.each(["verify", "extend"])("reported immediately by %s", async (how) => {
     const all = bench();
     const lease = await all.locks.acquire("x");
     await all.rival.forceRelease("x");
@@ -85,7 +85,7 @@ describe("the reason is", () => {
     expect(lease.signal.reason).toMatchObject({ reason: "taken" });
   });
 
-  test("max-hold when the automatic renewal ends; the key is left to its ttl", async () => {
+  test("max-hold when automatic renewal ends, and the key is left to expire", async () => {
     const all = bench();
     const began = all.clock.monotonic();
     const lease = await all.locks.acquire("x", { ttl: "9s", maxHold: "60s", renew: true });
@@ -98,7 +98,7 @@ describe("the reason is", () => {
     expect(all.clock.pending.count).toBe(0);
   });
 
-  test("not max-hold where nothing renews, nor before an explicit extend has run out", async () => {
+  test("not max-hold without automatic renewal, or before an explicit extend runs out", async () => {
     const all = bench();
     const manual = await all.locks.acquire("x", { ttl: "30s", maxHold: "30s" });
     for (let turn = 0; turn < 10; turn++) {
@@ -118,7 +118,7 @@ describe("the reason is", () => {
 });
 
 describe("release", () => {
-  test("of an expired lock is false, no error, and never frees the next owner's", async () => {
+  test("of an expired lock returns false and never frees the next holder's lock", async () => {
     const { clock, locks, rival } = bench();
     const lease = await locks.acquire("x");
     await clock.advance(31_000);
@@ -128,7 +128,7 @@ describe("release", () => {
     expect(await next.verify()).toBe(true);
   });
 
-  test("is true when its answer was lost and asked for again, or when it was sent twice", async () => {
+  test("returns true if it is retried after a lost response, or delivered twice", async () => {
     for (const treatment of [LOST_REPLY, { twice: true }]) {
       const { clock, locks, network, store } = bench();
       network.treat = ({ command, nth }) => (command === "release" && nth === 1 ? treatment : undefined);
@@ -138,7 +138,7 @@ describe("release", () => {
     }
   });
 
-  test("of a lease without a fence, whose fence cannot be read", async () => {
+  test("works with fence: false, although reading the fencing token throws", async () => {
     const { locks, store } = bench();
     const lease = await locks.acquire("x", { fence: false });
     expect(() => lease.fence).toThrow(/fence: false/);
@@ -147,7 +147,7 @@ describe("release", () => {
   });
 });
 
-test("a deletion that nothing has noticed looks to a release like an earlier copy of itself", async () => {
+test("release cannot distinguish an unnoticed key deletion from its own duplicate, and returns true", async () => {
   const all = bench();
   const lease = await all.locks.acquire("x");
   await lose(all, lease);
@@ -158,13 +158,13 @@ test("a deletion that nothing has noticed looks to a release like an earlier cop
   expect(await noticed.release()).toBe(false);
 });
 
-test("verify() takes one commandTimeout at most, although it sends two commands for a lock that was deleted", async () => {
+test("verify() takes at most one commandTimeout, although it sends two commands for a deleted lock", async () => {
   const { clock, locks, network, rival } = bench({ ttl: "1m", commandTimeout: "5s" });
   const lease = await locks.acquire("a", { fence: false });
   await rival.forceRelease("a");
   network.treat = ({ nth }) => (nth === 1 ? { answers: 4000 } : BLACK_HOLE);
   const began = clock.monotonic();
-  // The first reply says that the lock is gone, the second would say why.
+  // The first response says that the lock is gone, and the second would say why.
   expect(await clock.runUntilSettled(lease.verify())).toBe(false);
   expect(clock.monotonic() - began).toBeLessThanOrEqual(5000);
 });

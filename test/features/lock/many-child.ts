@@ -6,7 +6,7 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 
-/** Passed with each call, so an instance stays on the heap while the locks refer to its call. */
+/** Passed to each call, so an instance stays on the heap for as long as the library references that call. */
 class Caller {
   waitUntil(): void {}
 }

@@ -24,7 +24,7 @@ async function looks(call: () => Promise<unknown>): Promise<number> {
   return count;
 }
 
-test("one more lock costs the same beside 10,000 others, whatever their exact number", async () => {
+test("acquiring one more lock costs the same with 2 or about 10,000 other locks held", async () => {
   const clock = virtualClock();
   const timer = clock.timer.bind(clock);
   let timers = 0;
@@ -48,7 +48,7 @@ test("one more lock costs the same beside 10,000 others, whatever their exact nu
   expect([...costs]).toHaveLength(1);
 });
 
-test("a loop that never lets the event loop turn keeps nothing", async () => {
+test("a loop that never yields to the event loop retains no finished calls", async () => {
   const child = fileURLToPath(new URL("many-child.ts", import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [child]);
   const retained = Object.entries(JSON.parse(stdout));

@@ -5,16 +5,16 @@ import { BLACK_HOLE, type Treatment } from "../../support/wire.ts";
 const refused = (text: string, more: object = {}) => ({ refuses: Object.assign(new Error(text), more) });
 const http = (text: string) => refused(text, { definitive: true });
 
-/** What a new user sees, and the words without which it would not help: what happened, then what to do. */
+/** Failures that a new user is likely to hit, and the words that the message needs: what happened, then what to do. */
 const CASES: [string, Treatment, RegExp][] = [
   ["Redis is down", refused("", { code: "ECONNREFUSED" }), /ECONNREFUSED.*running/],
   ["the host does not exist", refused("getaddrinfo ENOTFOUND redis.example"), /ENOTFOUND redis\.example.*URL/],
-  ["nothing answers", BLACK_HOLE, /Redis did not respond within \d+ ms.*running.*\./],
+  ["the server does not respond", BLACK_HOLE, /Redis did not respond within \d+ ms.*running.*\./],
   ["no password", refused("NOAUTH Authentication required."), /NOAUTH.*password/],
   ["a wrong REST token", http("HTTP 401: Unauthorized"), /401.*token/],
   ["too many requests", http("HTTP 429: Too Many Requests"), /429.*(later|poll less)/i],
   ["a replica", refused("READONLY You can't write against a read only replica."), /READONLY.*primary/],
-  ["a proxy's page", { says: "<html>502 Bad Gateway</html>" }, /unexpected response.*502/],
+  ["a proxy's error page", { says: "<html>502 Bad Gateway</html>" }, /unexpected response.*502/],
 ];
 
 test.each(CASES)("%s: the message says what happened and what to do", async (_, treatment, expected) => {
@@ -28,7 +28,7 @@ test.each(CASES)("%s: the message says what happened and what to do", async (_, 
   expect(error.message.length).toBeLessThan(400);
 });
 
-test.each([{}, { fence: false }])("a server that is not Redis has its own name in errors (%o)", async (options) => {
+test.each([{}, { fence: false }])("errors use the backend's own name if it is not Redis (%o)", async (options) => {
   const { clock, locks, network } = bench();
   Object.assign(network, { server: "The Durable Object", treat: () => BLACK_HOLE });
   const error = (await clock.runUntilSettled(rejection(locks.acquire("x", { wait: "1m", ...options })))) as Error;
@@ -37,7 +37,7 @@ test.each([{}, { fence: false }])("a server that is not Redis has its own name i
   );
 });
 
-test("the lock is held: who has it, how long was waited, what to do", async () => {
+test("a timeout names the holder, the time waited and what to do", async () => {
   const { clock, locks, rival } = bench();
   await rival.acquire("invoice:42", { owner: "worker 7" });
   const error = (await clock.runUntilSettled(rejection(locks.acquire("invoice:42", { wait: "2s" })))) as Error;
@@ -49,7 +49,7 @@ test.each([
   ["taken", /it was taken by another caller or force-released/],
   ["max-hold", /maxHold.*extend/],
   ["closed", /close\(\)/],
-])("the lock is lost (%s): why, and what to look for", async (reason, expected) => {
+])("a lost lock (%s) reports why, and what to check", async (reason, expected) => {
   const { clock, locks, rival } = bench({ ttl: "9s" });
   const lease = await locks.acquire("invoice:42", { renew: reason !== "expired", maxHold: "30s" });
   if (reason === "taken") await rival.forceRelease("invoice:42");
@@ -60,7 +60,7 @@ test.each([
   expect(lease.signal.reason.message).toMatch(expected);
 });
 
-test("other methods say what they were asked", async () => {
+test("errors from other methods name the operation that failed", async () => {
   const { clock, locks, network } = bench();
   const lease = await locks.acquire("x");
   network.treat = () => ({ refuses: new Error("NOAUTH Authentication required.") });
@@ -76,7 +76,7 @@ test("other methods say what they were asked", async () => {
   }
 });
 
-test("an attempt that the end of the wait cut short does not hide what those before it were told", async () => {
+test("a final attempt that is cut short by the wait does not hide the error from earlier attempts", async () => {
   const { clock, locks, network } = bench();
   const end = clock.monotonic() + 2000;
   network.treat = ({ at }) =>

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Locks } from "../../../src/index.ts";
 import { bench, rejection } from "../../support/bench.ts";
 
-/** What JavaScript lets through, or a cast. */
+/** The API without types, as it can be called from JavaScript or through a cast. */
 type Anything = Record<keyof Locks, (...args: unknown[]) => Promise<unknown>>;
 
 const { signal } = new AbortController();
@@ -10,12 +10,12 @@ const ran = () => expect.unreachable("it was called without a lock");
 
 test.each<[string, (locks: Anything) => unknown, RegExp]>([
   [
-    "options behind the callback",
+    "options after the callback",
     (locks) => locks.request("x", ran, { ttl: "1m" }),
     /request\(name, options, callback\)/,
   ],
   ["no callback", (locks) => locks.request("x"), /"callback" must be a function, but got undefined/],
-  ["no callback, but options", (locks) => locks.request("x", { ttl: "1m" }), /"callback" must be a function/],
+  ["options without a callback", (locks) => locks.request("x", { ttl: "1m" }), /"callback" must be a function/],
   ["a callback for acquire", (locks) => locks.acquire("x", ran), /last argument of request.*type Function/],
   ["a callback for tryAcquire", (locks) => locks.tryAcquire("x", ran), /last argument of request.*type Function/],
   ["a signal as the options", (locks) => locks.acquire("x", signal), /options is of type AbortSignal/],
@@ -29,9 +29,9 @@ test.each<[string, (locks: Anything) => unknown, RegExp]>([
   ["a callback for restore", (locks) => locks.restore({ name: "x", token: "t" }, ran), /options is of type Function/],
   ["no name", (locks) => locks.query(), /^The lock name must be .*"invoice:42", but got undefined/],
   ["an empty name", (locks) => locks.request("", ran), /1 to 1024 bytes.*"invoice:42", but got ""/],
-  ["half a character in the name", (locks) => locks.acquire("\ud83d"), /must be a well-formed string/],
+  ["a lone surrogate in the name", (locks) => locks.acquire("\ud83d"), /must be a well-formed string/],
   [
-    "a controller for its signal",
+    "an AbortController as the signal",
     (locks) => locks.acquire("x", { signal: new AbortController() }),
     /be an AbortSignal.*AbortController/,
   ],
@@ -43,14 +43,14 @@ test.each<[string, (locks: Anything) => unknown, RegExp]>([
   ],
   ["nothing to wrap", (locks) => locks.wrap({ name: "x" }, ran), /wrap\(\) must be a function, but got an object/],
   ["wrap without a name", (locks) => locks.wrap(ran), /^The lock name .* got undefined/],
-])("%s: refused with what to do, and nothing is sent", async (_, call, message) => {
+])("%s is rejected with advice, and nothing is sent", async (_, call, message) => {
   const { locks, network } = bench();
   const made = (async () => call(locks as unknown as Anything))();
   expect(await rejection(made)).toMatchObject({ code: "OPTIONS", message: expect.stringMatching(message) });
   expect(network.calls).toEqual([]);
 });
 
-test("a timeout says that this process holds the lock, and that a call inside its callback waits for itself", async () => {
+test("a timeout points out a possible nested call if this process holds the lock", async () => {
   const { clock, locks, rival } = bench({ wait: "1s" });
   const itself = {
     code: "TIMEOUT",
@@ -64,7 +64,7 @@ test("a timeout says that this process holds the lock, and that a call inside it
   expect(other).toMatchObject({ code: "TIMEOUT", message: expect.not.stringMatching(/itself/) });
 });
 
-test("the reason of a signal passes through a nested wait as it is", async () => {
+test("a nested wait rejects with the signal's reason unchanged", async () => {
   const { clock, locks } = bench();
   const controller = new AbortController();
   const reason = await clock.runUntilSettled(
@@ -76,7 +76,7 @@ test("the reason of a signal passes through a nested wait as it is", async () =>
   expect(await clock.runUntilSettled(nested)).toBe(reason);
 });
 
-test("a method that was taken from its object is refused as waitUntil, what works alone is not called before", async () => {
+test("an unbound method is rejected as waitUntil, and validation does not call a standalone function", async () => {
   class Context {
     readonly #promises: unknown[] = [];
     waitUntil(promise: unknown): void {

@@ -5,7 +5,7 @@ import { bench, rejection } from "../../support/bench.ts";
 const TOKEN = `t${"a".repeat(22)}`;
 
 test.each(["fence.7t5:", "queue.b0v5:", "result.qdb:", "shared.nla:"])(
-  "a key that begins with %s is refused",
+  "a key that starts with %s is rejected",
   async (auxiliary) => {
     const refused = { code: "OPTIONS", message: expect.stringMatching(/fence\.7t5:/) };
     expect(await rejection(bench({ prefix: "" }).locks.acquire(`${auxiliary}x`))).toMatchObject(refused);
@@ -14,7 +14,7 @@ test.each(["fence.7t5:", "queue.b0v5:", "result.qdb:", "shared.nla:"])(
   },
 );
 
-test("asynchronous methods reject what is wrong, factories and restore throw", async () => {
+test("invalid arguments make async methods reject, and make factories and restore throw", async () => {
   const { locks } = bench();
   const bad = { ttl: 30 };
   const lease = await locks.acquire("held");
@@ -44,7 +44,7 @@ test("asynchronous methods reject what is wrong, factories and restore throw", a
   for (const make of factories) expect(make).toThrow(LockOptionsError);
 });
 
-test("a lease of a short ttl is restored as it was handed over, through JSON", async () => {
+test("a lease with a short TTL can be handed over and restored through JSON", async () => {
   const { locks } = bench();
   const lease = await locks.acquire("x", { ttl: "250ms" });
   const restored = locks.restore(JSON.parse(JSON.stringify(lease.handOver())));

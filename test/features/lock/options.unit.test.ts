@@ -10,7 +10,7 @@ const INFINITE = Number.POSITIVE_INFINITY;
 
 const accepted = (options: object) => expect(() => createLocks(memory(), options as LocksOptions)).not.toThrow();
 
-/** What `createLocks` says of options that TypeScript would not let through. */
+/** Returns the error message from `createLocks` for options that TypeScript would reject. */
 function refusal(options: object): string {
   try {
     createLocks(memory(), options as LocksOptions);
@@ -21,7 +21,7 @@ function refusal(options: object): string {
   throw new Error(`accepted: ${Object.keys(options)} = ${Object.values(options).map(String)}`);
 }
 
-test.each(DURATIONS)("%s that is no duration is refused with its name, its value and what is allowed", (name) => {
+test.each(DURATIONS)("an invalid duration for %s is rejected with the option name, the value and the allowed range", (name) => {
   const texts = ["", "s", "30 sec", "-5s", "1e3ms", " 30s", "30s ", "30  s", "30S", "0x10ms", "NaN", "Infinity", "1d"];
   const numbers = [-1, -0.5, 1500.5, Number.NaN, -INFINITE, 1e18, Number.MAX_VALUE, true, 30n];
   for (const value of [...texts, ...numbers, {}, []]) {
@@ -43,17 +43,17 @@ test.each([
   ["maxHold", [0, "0s", 29_999], ["30s", "1h", INFINITE]],
   ["minHold", ["24.1h", INFINITE], [0, 1, "24h"]],
   ["maxAttempts", [0, -1, 1.5, Number.NaN, "5", true], [1, 50, INFINITE]],
-])("the range of %s", (name, outside, inside) => {
+])("%s accepts only values within its range", (name, outside, inside) => {
   for (const value of outside) expect(refusal({ [name]: value })).toContain(`"${name}" must be `);
   for (const value of inside) accepted({ [name]: value });
 });
 
-test.each([1, 30, 250, 999])("a bare ttl of %d is refused with a hint to say seconds or milliseconds", (value) => {
+test.each([1, 30, 250, 999])("a numeric ttl of %d is rejected with a hint to add a unit", (value) => {
   const message = refusal({ ttl: value });
   for (const part of [`got ${value}.`, `"${value}s"`, `"${value}ms"`]) expect(message).toContain(part);
 });
 
-test("the numbers of retry are refused with their name and the range", () => {
+test("invalid numbers in retry are rejected with their name and range", () => {
   const wrong = [-1, Number.NaN, INFINITE, 1e18, "5"].map((value) => ({ min: value, max: value, factor: value }));
   for (const retry of [...wrong, { jitter: -1 }, { jitter: 1.1 }, { factor: 0.5 }])
     for (const [part, value] of Object.entries(retry))
@@ -69,7 +69,7 @@ test.each([
   ["signal", [{}, "x", true, () => {}], "an AbortSignal"],
   ["waitUntil", [5, "x", {}, { waitUntil: 5 }, true], "a function, or an object"],
   ["onEvent", [5, "x", {}], "a function"],
-])("%s of another type is refused, with what it should be", async (name, values, expected) => {
+])("%s of the wrong type is rejected with the expected type", async (name, values, expected) => {
   for (const value of values) {
     const call = (async () => createLocks(memory(), { [name]: value }).tryAcquire("x"))();
     const error = (await rejection(call)) as Error;
@@ -78,15 +78,15 @@ test.each([
   }
 });
 
-test.each(OF_A_CALL)("%s: undefined was not given, and does not hide a default of createLocks", async (name) => {
+test.each(OF_A_CALL)("%s: undefined counts as omitted, and does not override a createLocks default", async (name) => {
   const { clock, locks, store } = bench({ ttl: "7s", [name]: name === "ttl" ? "7s" : undefined });
   await locks.acquire("x", { [name]: undefined });
   expect(store.entries().find(({ key }) => key === "lock:x")?.pttl).toBe(7000);
   expect(clock.pending.referenced).toBe(0);
 });
 
-describe("an option that does not exist", () => {
-  test("is refused, and the message lists those that do", () => {
+describe("an unknown option", () => {
+  test("is rejected with a list of the valid options", () => {
     const message = refusal({ timeout: 5 });
     for (const known of ["timeout", ...OF_A_CALL, "prefix", "clock", "onEvent"])
       expect(message).toMatch(new RegExp(`\\b${known}\\b`));
@@ -94,7 +94,7 @@ describe("an option that does not exist", () => {
     expect(refusal({ ifAvailable: true })).toContain('"ifAvailable"');
   });
 
-  test("in a call is also what belongs to createLocks, or to request", async () => {
+  test("includes options that are valid only for createLocks or request", async () => {
     const { locks, network } = bench();
     const own: object[] = [{ prefix: "x:" }, { clock: virtualClock() }, { onEvent: () => {} }];
     for (const options of own) {
@@ -116,7 +116,7 @@ describe("an option that does not exist", () => {
   });
 });
 
-test("one holder, or several: not both", () => {
+test("options for exclusive and shared locking cannot be combined", () => {
   accepted({ mode: "exclusive", steal: false, fair: false });
   accepted({ mode: "shared", limit: 5 });
   accepted({ limit: Infinity });
@@ -127,11 +127,11 @@ test("one holder, or several: not both", () => {
   expect(refusal({ steal: true, mode: "shared" })).toMatch(/steal: true allows only one holder/);
 });
 
-test("values are judged together: those of a call with those of createLocks", async () => {
+test("a call's options are validated together with the createLocks defaults", async () => {
   expect(refusal({ ttl: "1m", maxHold: "30s" })).toMatch(/"maxHold" .* at least 1m, but got ("30s"|30000)/);
   const { locks, network } = bench({ maxHold: "1m" });
   expect(await rejection(locks.acquire("x", { ttl: "2m" }))).toMatchObject({ code: "OPTIONS" });
   expect(network.calls).toEqual([]);
-  // One above 15 minutes raises the default of maxHold.
+  // A TTL above 15 minutes raises the default maxHold.
   accepted({ ttl: "20m" });
 });

@@ -6,7 +6,7 @@ import { outcome } from "../../support/outcome.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
 import { wire } from "../../support/wire.ts";
 
-test("what the requests of a Worker took with them is forgotten, twice as fast as others begin", async () => {
+test("work abandoned by finished Worker requests is pruned twice as fast as new work is added", async () => {
   const clock = virtualClock();
   const timers: Timer[] = [];
   const timer: typeof clock.timer = (ms, callback) => {
@@ -24,11 +24,11 @@ test("what the requests of a Worker took with them is forgotten, twice as fast a
   await clock.advance(62_000);
   await take(40, "new");
   await clock.runUntilSettled(locks.close());
-  // Only what it still knew is given back.
+  // Only the leases that are still tracked are released.
   expect(network.sent("release")).toBe(40);
 });
 
-test("close ends a wait that should have been over, had its timers not been late", async () => {
+test("close ends a wait that is overdue because its timers are late", async () => {
   const clock = virtualClock();
   const store = memory({ clock });
   await createLocks(store, { clock }).acquire("x", { ttl: "1m" });
@@ -43,7 +43,7 @@ test("close ends a wait that should have been over, had its timers not been late
   expect(clock.monotonic()).toBe(began);
 });
 
-test("close waits for a release that begins after it", async () => {
+test("close waits for a release that starts after it was called", async () => {
   const clock = virtualClock();
   const store = memory({ clock });
   const network = wire(store, clock);

@@ -26,45 +26,45 @@ test.each<[string, string, () => object]>([
   ["redis 4 client", "holdfast/node-redis", () => createClient4()],
   ["one like Valkey GLIDE's", "holdfast/command", () => ({ set: method, get: method, customCommand: method })],
   ["one like Bun's", "holdfast/command", () => ({ set: method, get: method, send: method })],
-])("a raw client (%s) is refused with the name of its adapter", (_, subpath, make) => {
+])("a raw client (%s) is rejected with the name of its adapter", (_, subpath, make) => {
   const client = make() as Transport;
   expect(() => createLocks(client)).toThrow(
     expect.objectContaining({ code: "OPTIONS", message: expect.stringContaining(`"${subpath}"`) }),
   );
-  // Its set would ignore nx, and grant to everyone.
+  // A raw client's `set` would ignore `nx` and grant the lock to every caller.
   expect(() => createLocks(upstash(client as never))).toThrow();
 });
 
-test("what is no transport is refused, and the message says what to use", () => {
+test("a value that is not a Transport is rejected, and the message says what to use", () => {
   for (const candidate of [undefined, null, {}, "redis://localhost", { set: method }, { eval: method }, () => {}]) {
     expect(() => createLocks(candidate as never)).toThrow(LockOptionsError);
     expect(() => createLocks(candidate as never)).toThrow(/adapter.* holdfast\/upstash/);
   }
 });
 
-test("an @upstash/redis client is a transport as it is, and so is whatever an adapter makes", () => {
+test("an @upstash/redis client is accepted directly, as is the result of every adapter", () => {
   const client = new Upstash({ url: "https://example.upstash.io", token: "x" });
   const rest = upstash({ url: "https://example.upstash.io", token: "x" });
-  // An array of clients maps to transports: the index is no option.
+  // An adapter can be passed to `map`, so it must not mistake the index for options.
   const mapped = [...[new Redis(lazy)].map(ioredis), ...[createClient()].map(nodeRedis)];
   for (const transport of [client, upstash(client), rest, memory(), command(method), ...mapped])
     expect(() => createLocks(transport)).not.toThrow();
   for (const transport of mapped) expect(transport).toMatchObject({ sharesProcess: true, wakeups: expect.anything() });
 });
 
-test("a mock of a client is refused, and memory() is what to take", () => {
-  // As ioredis-mock is: it has no `call`.
+test("a mock client is rejected with a hint to use memory()", () => {
+  // Like ioredis-mock, it has no `call` method.
   const mock = { set: method, eval: method, defineCommand: method };
   const instead = /memory\(\) from "holdfast\/memory"/;
   expect(() => ioredis(mock as never)).toThrow(instead);
   expect(() => nodeRedis(mock as never)).toThrow(instead);
 });
 
-test("where the await before connect() is missing, the message says so", () => {
+test("a missing await before connect() is pointed out in the error", () => {
   expect(() => nodeRedis(Promise.resolve(createClient()) as never)).toThrow(/promise.* await before connect\(\)/);
 });
 
-test("an adapter refuses another vendor's client", () => {
+test("an adapter rejects a client from another library", () => {
   expect(() => ioredis(createClient() as never)).toThrow(TypeError);
   expect(() => nodeRedis(new Redis(lazy) as never)).toThrow(TypeError);
   expect(() => command(createClient() as never)).toThrow(TypeError);

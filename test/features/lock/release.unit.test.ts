@@ -3,7 +3,7 @@ import { createLocks } from "../../../src/index.ts";
 import { type Bench, bench, lockKeys, rejection } from "../../support/bench.ts";
 import { BLACK_HOLE, type Call, LOST_REPLY, type Treatment } from "../../support/wire.ts";
 
-/** Treats the first request so, and everything else well. */
+/** Applies `treatment` to the first request only. */
 function first(treatment: Treatment): (call: Call) => Treatment | undefined {
   let next: Treatment | undefined = treatment;
   return () => {
@@ -17,13 +17,13 @@ function tokens({ network }: Bench, command: Call["command"]): string[] {
   return network.calls.filter((call) => call.command === command).map(({ token }) => token);
 }
 
-describe("a grant whose answer came too late", () => {
+describe("a grant whose response arrives too late", () => {
   test.each([
-    ["its answer was slow", { answers: 990 }, true],
-    ["its request was slow", { arrives: 990 }, true],
-    ["both were", { arrives: 500, answers: 490 }, true],
-    ["unfenced, its answer was slow", { answers: 990 }, false],
-  ])("is given back, and the wait goes on with a new token: %s", async (_, treatment, fence) => {
+    ["slow response", { answers: 990 }, true],
+    ["slow request", { arrives: 990 }, true],
+    ["slow request and response", { arrives: 500, answers: 490 }, true],
+    ["slow response, with fence: false", { answers: 990 }, false],
+  ])("is released, and the wait continues with a new token: %s", async (_, treatment, fence) => {
     const all = bench({ ttl: "1s", fence });
     all.network.treat = first(treatment);
     const lease = await all.clock.runUntilSettled(all.locks.acquire("x"));
@@ -36,7 +36,7 @@ describe("a grant whose answer came too late", () => {
     expect(all.store.entries().find(({ key }) => key === "lock:x")).toMatchObject({ value: lease.token, pttl: 1000 });
   });
 
-  test("does not delete the next grant when its give-back is held up", async () => {
+  test("does not delete the next acquisition if its release is delayed", async () => {
     const all = bench({ ttl: "1s" });
     const late = first({ answers: 990 });
     all.network.treat = (call) => (call.command === "release" ? { arrives: 700 } : late(call));
@@ -47,7 +47,7 @@ describe("a grant whose answer came too late", () => {
     expect(await lease.verify()).toBe(true);
   });
 
-  test("is an outage when every answer is late, and nothing stays locked", async () => {
+  test("causes a backend error if every response is late, and leaves nothing locked", async () => {
     const all = bench({ ttl: "1s" });
     all.network.treat = ({ command }) => (command === "acquire" ? { answers: 990 } : undefined);
     const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "5s" })));
@@ -57,7 +57,7 @@ describe("a grant whose answer came too late", () => {
     expect(lockKeys(all.store)).toEqual([]);
   });
 
-  test("is not one for a single attempt either", async () => {
+  test("causes a backend error in tryAcquire too", async () => {
     const all = bench({ ttl: "1s" });
     all.network.treat = first({ answers: 995 });
     expect(await all.clock.runUntilSettled(rejection(all.locks.tryAcquire("x")))).toMatchObject({ code: "BACKEND" });
@@ -65,9 +65,9 @@ describe("a grant whose answer came too late", () => {
   });
 });
 
-describe("a lost answer", () => {
+describe("retries and duplicates", () => {
   test.each([[true], [false]])(
-    "to acquire is found out by asking again with the same token (fence: %s)",
+    "an acquire whose response is lost is retried with the same token (fence: %s)",
     async (fence) => {
       const all = bench({ fence, commandTimeout: "1s" });
       all.network.treat = first(LOST_REPLY);
@@ -79,7 +79,7 @@ describe("a lost answer", () => {
     },
   );
 
-  test("a request that was sent twice is granted once, with one fence", async () => {
+  test("a duplicated request is granted once, with one fencing token", async () => {
     const all = bench();
     all.network.treat = () => ({ twice: true });
     const lease = await all.locks.acquire("x");
@@ -90,7 +90,7 @@ describe("a lost answer", () => {
 });
 
 describe("a spent token", () => {
-  test("is never used again: the next attempt follows at once with another", async () => {
+  test("is never reused, and the next attempt follows immediately with a new one", async () => {
     const all = bench();
     all.network.treat = first({ intercepted: ["spent", -1, "", "="] });
     const began = all.clock.monotonic();
@@ -101,7 +101,7 @@ describe("a spent token", () => {
     expect(lease.token).toBe(fresh);
   });
 
-  test("is no answer that can be asked for without end", async () => {
+  test("does not cause endless retries", async () => {
     const all = bench();
     all.network.treat = () => ({ intercepted: ["spent", -1, "", "="], answers: 1 });
     const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s", maxAttempts: 20 })));
@@ -109,7 +109,7 @@ describe("a spent token", () => {
     expect(tokens(all, "acquire").length).toBeLessThanOrEqual(20);
   });
 
-  test("locks nothing when its acquire arrives long after its clean-up", async () => {
+  test("locks nothing if its acquire arrives long after its cleanup", async () => {
     const all = bench();
     all.network.treat = ({ command, nth }) => (command === "acquire" ? { arrives: 20_000 + nth } : undefined);
     const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s" })));
@@ -120,13 +120,13 @@ describe("a spent token", () => {
   });
 });
 
-describe("waitUntil is handed each clean-up", () => {
+describe("waitUntil", () => {
   async function abandoned(all: Bench): Promise<void> {
     all.network.treat = first(LOST_REPLY);
     await all.clock.runUntilSettled(rejection(all.locks.tryAcquire("x", { commandTimeout: "1s" })));
   }
 
-  test("as a function", async () => {
+  test("receives each cleanup if it is a function", async () => {
     const promises: Promise<unknown>[] = [];
     const all = bench({ waitUntil: (promise) => void promises.push(promise) });
     await abandoned(all);
@@ -135,7 +135,7 @@ describe("waitUntil is handed each clean-up", () => {
     expect(lockKeys(all.store)).toEqual([]);
   });
 
-  test("as an object, called as its method", async () => {
+  test("is called as a method if it is an object", async () => {
     class Context {
       readonly #promises: Promise<unknown>[] = [];
       waitUntil(promise: Promise<unknown>): void {
@@ -151,7 +151,7 @@ describe("waitUntil is handed each clean-up", () => {
     expect(ctx.promises).toHaveLength(1);
   });
 
-  test("which never rejects, and settles though nothing is answered", async () => {
+  test("receives promises that never reject, and that settle even if the backend never responds", async () => {
     const promises: Promise<unknown>[] = [];
     const all = bench({ waitUntil: (promise) => void promises.push(promise) });
     all.network.treat = () => BLACK_HOLE;
@@ -168,8 +168,8 @@ describe("waitUntil is handed each clean-up", () => {
         throw new Error("this request is over");
       },
     ],
-    ["rejects with", () => Promise.reject(new Error("this request is over")) as never],
-  ])("and what it %s replaces nothing", async (_, waitUntil: () => void) => {
+    ["rejects", () => Promise.reject(new Error("this request is over")) as never],
+  ])("does not replace the call's error if it %s", async (_, waitUntil: () => void) => {
     const all = bench({ waitUntil });
     all.network.treat = first(LOST_REPLY);
     const error = await all.clock.runUntilSettled(rejection(all.locks.tryAcquire("x")));
@@ -178,20 +178,20 @@ describe("waitUntil is handed each clean-up", () => {
     expect(lockKeys(all.store)).toEqual([]);
   });
 
-  test("as is a release that goes on after its call has returned", async () => {
+  test("receives a release that continues after its call has returned", async () => {
     const promises: Promise<unknown>[] = [];
     const all = bench({ commandTimeout: "1s", waitUntil: (promise) => void promises.push(promise) });
     const call = all.locks.request("x", () => {
       all.network.treat = ({ nth }) => (nth < 3 ? BLACK_HOLE : undefined);
     });
     await all.clock.runUntilSettled(call);
-    // The call, and its release.
+    // One promise for the call and one for its release.
     expect([promises.length, lockKeys(all.store)]).toEqual([2, ["lock:x"]]);
     await all.clock.runUntilSettled(Promise.all(promises));
     expect(lockKeys(all.store)).toEqual([]);
   });
 
-  test("and a whole request, but not its error", async () => {
+  test("receives the whole request() call, but not its error", async () => {
     const promises: Promise<unknown>[] = [];
     const { clock, locks, store } = bench({ waitUntil: (promise) => void promises.push(promise) });
     const call = rejection(
@@ -201,7 +201,7 @@ describe("waitUntil is handed each clean-up", () => {
     expect([lockKeys(store), await call]).toEqual([[], "broken"]);
   });
 
-  test("and not called where nothing has to be cleaned up", async () => {
+  test("is not called if there is nothing to clean up", async () => {
     const promises: unknown[] = [];
     const all = bench({ waitUntil: (promise) => void promises.push(promise) });
     await (await all.locks.acquire("x")).release();
@@ -211,7 +211,7 @@ describe("waitUntil is handed each clean-up", () => {
   });
 });
 
-test("a plain SET that was executed twice is given back, when the script after it is refused", async () => {
+test("a plain SET that ran twice is released if the script that follows it is rejected", async () => {
   const all = bench({ fence: false, ttl: "1m" });
   all.network.treat = ({ command, nth }) => {
     if (command === "set") return { twice: true };
@@ -224,12 +224,12 @@ test("a plain SET that was executed twice is given back, when the script after i
   expect(lockKeys(all.store)).toEqual([]);
 });
 
-test("requests that arrive after their clean-ups, as when a script had to be loaded, leave no places", async () => {
+test("requests that arrive after their cleanup, such as after a script load, leave no queue entries", async () => {
   const { clock, store, network } = bench();
   const locks = createLocks({ ...store, ...network, sharesProcess: true }, { clock, fence: false });
   await locks.acquire("x");
   network.treat = ({ command }) => ({ arrives: command === "line-acquire" ? 100 : 0 });
-  // More callers than the record remembers.
+  // More callers than the record has room for.
   await clock.runUntilSettled(Promise.allSettled(Array.from({ length: 20 }, () => locks.acquire("x", { wait: 50 }))));
   await clock.advance(100);
   expect(network.sent("line-acquire")).toBe(20);

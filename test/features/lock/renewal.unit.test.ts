@@ -10,7 +10,7 @@ function extends_({ network }: Bench): number[] {
 }
 
 describe("renewal", () => {
-  test("goes on with the longest ttl that was asked for, and never shortens", async () => {
+  test("uses the longest TTL requested so far, and never shortens the lease", async () => {
     const all = bench();
     const lease = await all.locks.acquire("x", { ttl: "10s", renew: true });
     await lease.extend("60s");
@@ -24,7 +24,7 @@ describe("renewal", () => {
     expect(lease.held).toBe(true);
   });
 
-  test("never runs twice at once, and requests of one lease follow one another", async () => {
+  test("never overlaps another request for the same lease", async () => {
     const all = bench();
     let [now, most] = [0, 0];
     all.network.treat = () => ({ arrives: 1500, answers: 1500 });
@@ -42,7 +42,7 @@ describe("renewal", () => {
   });
 
   test.each([20, 25, 50, 100, 250, 1000])(
-    "with a ttl of %d ms is at most four requests a ttl, whatever they meet",
+    "with a TTL of %d ms sends at most four requests per TTL, regardless of failures",
     async (ttl) => {
       for (const treatment of [{}, DOWN, BROKEN, BLACK_HOLE, LOST_REPLY, { answers: ttl / 10 }]) {
         const all = bench();
@@ -61,14 +61,14 @@ describe("renewal", () => {
   );
 });
 
-describe("an unknown outcome of a renewal", () => {
+describe("a renewal with an unknown outcome", () => {
   test.each([
-    ["refused", DOWN],
-    ["lost on the way back", LOST_REPLY],
-    ["lost on the way", BLACK_HOLE],
-    ["broken off", BROKEN],
-    ["malformed", { says: "<html>502</html>" }],
-  ])("(%s) changes nothing: it is asked again, and the lease goes on", async (_, treatment) => {
+    ["connection refused", DOWN],
+    ["response lost", LOST_REPLY],
+    ["request lost", BLACK_HOLE],
+    ["connection dropped", BROKEN],
+    ["malformed response", { says: "<html>502</html>" }],
+  ])("(%s) is retried, and the lease continues", async (_, treatment) => {
     const all = bench();
     all.network.treat = ({ command, nth }) => (command === "extend" && nth <= 2 ? treatment : undefined);
     const lease = await all.locks.acquire("x", { renew: true });
@@ -78,7 +78,7 @@ describe("an unknown outcome of a renewal", () => {
     expect(all.events.filter(({ type }) => type === "failed").map(({ during }) => during)).toEqual(["renew", "renew"]);
   });
 
-  test("is asked about again before the next third", async () => {
+  test("is retried before the next regular renewal", async () => {
     const all = bench();
     all.network.treat = ({ command, nth }) => (command === "extend" && nth === 1 ? DOWN : undefined);
     await all.locks.acquire("x", { renew: true });
@@ -88,10 +88,10 @@ describe("an unknown outcome of a renewal", () => {
   });
 
   test.each([
-    ["nothing is answered", BLACK_HOLE],
-    ["everything is refused", DOWN],
-    ["answers are lost", LOST_REPLY],
-  ])("that stays unknown (%s) ends the lease at its deadline, not before and not later", async (_, treatment) => {
+    ["no responses", BLACK_HOLE],
+    ["connections refused", DOWN],
+    ["responses lost", LOST_REPLY],
+  ])("that never succeeds (%s) ends the lease at its deadline", async (_, treatment) => {
     const all = bench();
     const lease = await all.locks.acquire("x", { ttl: "10s", renew: true });
     const at = aborts(all, lease);
@@ -105,7 +105,7 @@ describe("an unknown outcome of a renewal", () => {
     expect(lease.held).toBe(false);
   });
 
-  test("that was answered once more counts from that renewal", async () => {
+  test("ends the lease one TTL after the last successful renewal", async () => {
     const all = bench();
     all.network.treat = ({ command, nth }) => (command === "extend" && nth > 1 ? BLACK_HOLE : undefined);
     const lease = await all.locks.acquire("x", { ttl: "9s", renew: true });
@@ -116,12 +116,12 @@ describe("an unknown outcome of a renewal", () => {
   });
 });
 
-describe("a lease that is renewed ends by whichever clock says so first", () => {
+describe("a renewed lease expires as soon as either clock passes its deadline", () => {
   const [MINUTE, HOUR] = [60_000, 3_600_000];
 
-  // While a machine sleeps its monotonic clock stands still, and the wall clock goes on.
+  // While a machine sleeps, its wall clock advances but its monotonic clock does not.
   test.each([[[0]], [[-2 * MINUTE]], [[-2 * MINUTE, -HOUR]], [[-HOUR, 15_000, -2 * MINUTE, 15_000]]])(
-    "after the wall clock was set by %j ms, and the machine slept for a minute",
+    "after the wall clock jumps by %j ms and the machine sleeps for a minute",
     async (jumps) => {
       const { clock, locks } = bench();
       const lease = await locks.acquire("x", { renew: true });
@@ -135,7 +135,7 @@ describe("a lease that is renewed ends by whichever clock says so first", () => 
     },
   );
 
-  test("also after a renewal while the wall clock was set back, in a sleep that only that clock sees", async () => {
+  test("after a renewal with the wall clock set back, followed by a sleep that only the wall clock sees", async () => {
     const { clock, locks, network } = bench();
     const lease = await locks.acquire("x", { renew: true });
     clock.jumpWall(-100_000);

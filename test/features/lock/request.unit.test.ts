@@ -3,8 +3,8 @@ import type { Lease } from "../../../src/index.ts";
 import { bench, rejection } from "../../support/bench.ts";
 import { DOWN, sleep } from "../../support/unit.ts";
 
-describe("what the callback does passes through", () => {
-  test("though the release fails: that is reported to onEvent only", async () => {
+describe("request passes on the callback's result or error", () => {
+  test("even if the release fails, which is reported only to onEvent", async () => {
     const all = bench();
     all.network.treat = ({ command }) =>
       command === "release" ? { refuses: new Error("NOAUTH Authentication required.") } : undefined;
@@ -15,14 +15,14 @@ describe("what the callback does passes through", () => {
     expect(failed.join()).toBe("x,release,y,release");
   });
 
-  test("when the callback released by itself", async () => {
+  test("if the callback releases the lock itself", async () => {
     const all = bench();
     expect(await all.locks.request("x", async (lease) => [await lease.release(), lease.held])).toEqual([true, false]);
     expect(all.network.sent("release")).toBe(1);
   });
 });
 
-test("a callback that throws the signal's reason rejects with that reason itself", async () => {
+test("if the callback throws the signal's reason, request rejects with that same object", async () => {
   const { clock, locks } = bench();
   let reason: unknown;
   const running = locks.request("x", { renew: false }, async ({ signal }) => {
@@ -34,14 +34,14 @@ test("a callback that throws the signal's reason rejects with that reason itself
   expect(reason).toMatchObject({ code: "LOST", reason: "expired" });
 });
 
-test("ifAvailable never takes an outage for a busy lock, and the callback is not called", async () => {
+test("ifAvailable never mistakes an outage for a held lock, and does not call the callback", async () => {
   const all = bench();
   all.network.treat = () => DOWN;
   const running = all.locks.request("x", { ifAvailable: true }, () => expect.unreachable());
   expect(await rejection(running)).toMatchObject({ code: "BACKEND" });
 });
 
-test("a wrapped function with ifAvailable does not run while another holds the lock", async () => {
+test("a wrapped function with ifAvailable does not run while another caller holds the lock", async () => {
   const all = bench();
   const tick = all.locks.wrap((at: number) => at, { name: "tick", ifAvailable: true });
   const held = await all.rival.acquire("tick");
@@ -52,7 +52,7 @@ test("a wrapped function with ifAvailable does not run while another holds the l
   expect(await rejection(tick(3))).toMatchObject({ code: "BACKEND" });
 });
 
-test("nothing fires after it: no request, no timer, and the lease is over", async () => {
+test("once request returns, the lease has ended and no requests or timers remain", async () => {
   const all = bench();
   let leaked: Lease | undefined;
   await all.clock.runUntilSettled(
@@ -68,7 +68,7 @@ test("nothing fires after it: no request, no timer, and the lease is over", asyn
   expect([leaked?.held, leaked?.signal.aborted]).toEqual([false, false]);
 });
 
-test("a lock is not re-entrant, and a wait for oneself says that this process has the lock", async () => {
+test("locks are not reentrant, and a nested call's timeout says that this process holds the lock", async () => {
   const all = bench({ owner: "worker 7" });
   const running = all.locks.request("x", () => all.locks.request("x", { wait: "1s" }, () => "never"));
   expect(await all.clock.runUntilSettled(rejection(running))).toMatchObject({

@@ -6,7 +6,7 @@ import type { Call } from "../../support/wire.ts";
 const PASSWORD = "hunter2-of-redis";
 const BEARER = "AXyz0bearer_TOKEN";
 
-/** Client errors as they are: with the whole command, the address and the headers in every place there is. */
+/** Realistic client errors that leak the command, the URL and the headers in every possible place. */
 const LEAKS: Record<string, (command: string) => unknown> = {
   "in the message": (command) => new Error(`ERR with args: ${command} at redis://default:${PASSWORD}@db.example:6379`),
   "deep in causes": (command) =>
@@ -33,7 +33,7 @@ const LEAKS: Record<string, (command: string) => unknown> = {
     Object.assign(new Error(`WRONGPASS ${command} https://user:${PASSWORD}@x.upstash.io`), { definitive: true }),
 };
 
-/** Everything that a log could make of a value. */
+/** Returns everything that a logger could print for a value. */
 function shown(value: unknown): string {
   const seen = new Set<unknown>();
   const parts: string[] = [];
@@ -56,8 +56,8 @@ function secretsIn(value: unknown, all: Bench): string[] {
 
 const command = (call: Call) => `evalsha 5b1f 2 lock:x fence.7t5:lock:x ${call.args.join(" ")}`;
 
-describe.each(Object.entries(LEAKS))("a client's error that carries secrets %s", (_, leak) => {
-  test("shows none of them in an error, its cause, its stack, its JSON, or an event", async () => {
+describe.each(Object.entries(LEAKS))("a client error that contains secrets %s", (_, leak) => {
+  test("does not leak them through an error, its cause, its stack, its JSON or an event", async () => {
     const all = bench({ owner: "worker 7", ttl: "5s", commandTimeout: "1s" });
     const errors: unknown[] = [];
     const note = async (promise: Promise<unknown>) => errors.push(await all.clock.runUntilSettled(rejection(promise)));
@@ -87,7 +87,7 @@ describe.each(Object.entries(LEAKS))("a client's error that carries secrets %s",
   });
 });
 
-test("nor does a reply that is no answer show a token that is in it, whole or cut", async () => {
+test("a malformed response does not leak a token, whole or truncated", async () => {
   for (let filler = 0; filler < 90; filler += 7) {
     const all = bench();
     all.network.treat = (call) => ({ says: [`${"x".repeat(filler)} ${call.token}`, call.token] });
@@ -99,14 +99,14 @@ test("nor does a reply that is no answer show a token that is in it, whole or cu
   }
 });
 
-test("what a user needs is still there", async () => {
+test("a redacted error keeps the lock name, the error code and the host", async () => {
   const all = bench();
   all.network.treat = () => ({ refuses: new Error(`connect ETIMEDOUT redis://default:${PASSWORD}@db.example:6379`) });
   const error = await rejection(all.locks.tryAcquire("invoice:42"));
   expect((error as Error).message).toMatch(/"invoice:42".*ETIMEDOUT.*db\.example:6379/);
 });
 
-test("a lease in a log shows its name, owner, mode and deadline, and never the token", async () => {
+test("a logged lease shows its name, owner, mode and deadline, but never its token", async () => {
   const { locks } = bench();
   const lease = await locks.acquire("x", { owner: "worker 7", renew: true });
   expect(lease.signal.aborted).toBe(false);

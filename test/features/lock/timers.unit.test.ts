@@ -5,7 +5,7 @@ import { bench, rejection } from "../../support/bench.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
-test("a wait's sleep and its command in flight keep the process alive", async () => {
+test("a wait keeps the process alive, both between attempts and with a command in flight", async () => {
   const { clock, locks, rival, network } = bench();
   await rival.acquire("x");
   const waiting = locks.acquire("x", { retry: () => 1000 });
@@ -20,7 +20,7 @@ test("a wait's sleep and its command in flight keep the process alive", async ()
   expect(clock.pending.referenced).toBe(0);
 });
 
-test("a release that the caller waits for keeps the process alive, a clean-up in the background does not", async () => {
+test("an awaited release keeps the process alive, but a background cleanup does not", async () => {
   const { clock, locks, network } = bench();
   const lease = await locks.acquire("x");
   network.treat = () => BLACK_HOLE;

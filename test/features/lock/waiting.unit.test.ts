@@ -3,7 +3,7 @@ import { type AcquireOptions, LockTimeoutError } from "../../../src/index.ts";
 import { type Bench, bench, lockKeys, rejection } from "../../support/bench.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
-/** How a failing acquire ended, after how long, and when each of its attempts was sent. */
+/** Runs an acquire that fails. Returns its error, its duration, and when each attempt was sent. */
 async function fail({ clock, locks, network }: Bench, options: AcquireOptions) {
   const began = clock.monotonic();
   const error = await clock.runUntilSettled(rejection(locks.acquire("x", options)));
@@ -20,10 +20,10 @@ async function heldByRival(options: AcquireOptions = {}, seed = 1): Promise<Benc
 
 describe("a wait is bounded", () => {
   test.each([
-    ["nothing arrives", BLACK_HOLE],
-    ["every answer is lost", LOST_REPLY],
-    ["every answer takes 700 ms", { answers: 700, says: ["busy", -1, "", "="] }],
-  ])("in time, while %s", async (_, treatment) => {
+    ["no request arrives", BLACK_HOLE],
+    ["every response is lost", LOST_REPLY],
+    ["every response takes 700 ms", { answers: 700, says: ["busy", -1, "", "="] }],
+  ])("by its duration when %s", async (_, treatment) => {
     const all = bench();
     all.network.treat = () => treatment;
     const { took, attempts } = await fail(all, { wait: "3s", commandTimeout: "1s" });
@@ -32,13 +32,13 @@ describe("a wait is bounded", () => {
     expect(attempts.length).toBeGreaterThan(1);
   });
 
-  test("by the limit of one command when wait is 0", async () => {
+  test("by one commandTimeout when wait is 0", async () => {
     const all = bench();
     all.network.treat = () => BLACK_HOLE;
     expect(await fail(all, { wait: 0, commandTimeout: "2s" })).toMatchObject({ took: 2000, attempts: [0] });
   });
 
-  test("in requests, however long it may last", async () => {
+  test("by maxAttempts, even when wait is Infinity", async () => {
     const hung = bench();
     hung.network.treat = () => BLACK_HOLE;
     const { took, attempts } = await fail(hung, {
@@ -66,8 +66,8 @@ test.each<[AcquireOptions, string]>([
   });
 });
 
-describe("between attempts", () => {
-  test("nobody sleeps past the moment at which the holder's lock expires", async () => {
+describe("retry timing", () => {
+  test("a waiter never sleeps past the expiry of the holder's lock", async () => {
     const { clock, locks } = await heldByRival({ ttl: "2s" });
     const began = clock.monotonic();
     await clock.runUntilSettled(locks.acquire("x", { wait: "1h", retry: () => 3_600_000 }));
@@ -75,7 +75,7 @@ describe("between attempts", () => {
     expect(clock.monotonic() - began).toBeLessThan(2020);
   });
 
-  test("and learns of a holder who extended", async () => {
+  test("a waiter picks up the new expiry if the holder extends the lock", async () => {
     const all = bench();
     const held = await all.rival.acquire("x", { ttl: "2s" });
     const began = all.clock.monotonic();
@@ -94,7 +94,7 @@ describe("between attempts", () => {
     [{ wait: 0 }],
     [{ wait: 1 }],
     [{ wait: "1s", retry: () => 700 }],
-  ])("%o: no sleep follows the last one", async (options) => {
+  ])("%o: there is no sleep after the last attempt", async (options) => {
     for (let seed = 1; seed <= 5; seed++) {
       const { took, attempts, error } = await fail(await heldByRival({}, seed), options);
       expect(error).toBeInstanceOf(LockTimeoutError);
@@ -102,12 +102,12 @@ describe("between attempts", () => {
     }
   });
 
-  test("the last one is sent when the wait is nearly over", async () => {
+  test("the last attempt is sent just before the wait ends", async () => {
     const { took } = await fail(await heldByRival({ ttl: "1h" }), { wait: "10s", retry: () => 60_000 });
     expect(took).toBeGreaterThan(9900);
   });
 
-  test("the defaults send about 25 requests in 10 s, and never as many as 35", async () => {
+  test("the defaults send about 25 requests in 10 s, and always fewer than 35", async () => {
     const counts: number[] = [];
     for (let seed = 1; seed <= 30; seed++) {
       counts.push((await fail(await heldByRival({}, seed), {})).attempts.length);
@@ -118,7 +118,7 @@ describe("between attempts", () => {
     expect(Math.max(...counts)).toBeLessThan(35);
   });
 
-  test("a retry function is told the number of the attempt that failed", async () => {
+  test("a retry function receives the number of the failed attempt", async () => {
     const told: number[] = [];
     await fail(await heldByRival(), { maxAttempts: 4, retry: (attempt) => told.push(attempt) });
     expect(told).toEqual([1, 2, 3]);
@@ -128,7 +128,7 @@ describe("between attempts", () => {
     ["busy", { intercepted: ["busy", -1, "", "="] }],
     ["unknown", LOST_REPLY],
   ])(
-    "a retry function that throws (after an answer that was %s) ends the wait, and nothing is left",
+    "a retry function that throws (last outcome: %s) ends the wait and leaves nothing behind",
     async (_, treatment) => {
       const all = bench();
       all.network.treat = ({ command }) => (command === "acquire" ? treatment : undefined);
@@ -144,7 +144,7 @@ describe("between attempts", () => {
   );
 });
 
-test("an expiry that passes while an answer is on its way is not slept past", async () => {
+test("a waiter does not sleep if the lock expired while a response was in flight", async () => {
   const { clock, locks, network } = await heldByRival({ ttl: "1s" });
   network.treat = ({ command, nth }) => (command === "acquire" && nth === 2 ? { answers: 50 } : undefined);
   const began = clock.monotonic();
@@ -153,7 +153,7 @@ test("an expiry that passes while an answer is on its way is not slept past", as
   expect(clock.monotonic() - began).toBeLessThan(1_100);
 });
 
-describe("a first answer that was slow", () => {
+describe("a slow first response", () => {
   test.each([
     [400, 1000, 600],
     [400, 1000, 950],
@@ -161,7 +161,7 @@ describe("a first answer that was slow", () => {
     [2000, 5000, 2500],
     [3500, 10_000, 9500],
   ])(
-    "(%i ms) takes nothing from a wait of %i ms: a lock that is freed after %i ms is had",
+    "(%i ms) does not shorten a wait of %i ms, so a lock released after %i ms is acquired",
     async (slow, wait, freed) => {
       const { clock, locks, rival, network } = bench();
       const holder = await rival.acquire("x", { ttl: "1m" });
@@ -172,7 +172,7 @@ describe("a first answer that was slow", () => {
     },
   );
 
-  test("nor does an event loop that was busy while it came", async () => {
+  test("does not shorten the wait if a blocked event loop caused it", async () => {
     const { clock, locks, rival, network } = bench();
     const holder = await rival.acquire("x", { ttl: "1m" });
     network.treat = () => ({ arrives: 1 });

@@ -3,7 +3,7 @@ import type { AcquireOptions, Lease } from "../../../src/index.ts";
 import { type Line, line, type Process, type Way } from "../../support/queue.ts";
 import { sleep } from "../../support/unit.ts";
 
-/** How a caller comes by the lock "x": how processes hear of a release, who held it before, and what the caller asks for. */
+/** How a caller acquires the lock "x": how it learns of a release, the previous holder, and what it requests. */
 interface Grant {
   way: Way;
   before: "nobody" | "another process" | "the same process";
@@ -14,17 +14,17 @@ interface Grant {
 const message: Grant = { way: "listening together", before: "another process" };
 const GRANTS: Record<string, Grant> = {
   "a free lock": { ...message, before: "nobody" },
-  "in line, by a message": message,
-  "in line, by a message to this call alone": { ...message, way: "listening" },
-  "in line, by a release of the same process": { ...message, before: "the same process" },
-  "by polling": { ...message, way: "polling" },
-  "fair, by a message": { ...message, options: { fair: true } },
-  "fair, by polling": { ...message, way: "polling", options: { fair: true } },
+  "queued, notified": message,
+  "queued, notified on its own channel": { ...message, way: "listening" },
+  "queued, released by the same process": { ...message, before: "the same process" },
+  polling: { ...message, way: "polling" },
+  "fair, notified": { ...message, options: { fair: true } },
+  "fair, polling": { ...message, way: "polling", options: { fair: true } },
   "a shared lock": { ...message, options: { mode: "shared" } },
-  "several names": { ...message, names: ["a", "x"] },
+  "a multi-key lock": { ...message, names: ["a", "x"] },
 };
 
-/** Runs `work` with a lock of 30 s that was granted in this way. */
+/** Runs `work` with a 30 s lock that was acquired in the given way. */
 async function granted<T>(
   { way, before, names = ["x"], options }: Grant,
   work: (lease: Lease, all: Line, caller: Process) => Promise<T>,
@@ -35,24 +35,27 @@ async function granted<T>(
   const holder = before === "nobody" ? undefined : await locks.acquire("x");
   const call = caller.locks.acquire(names, { renew: true, minHold: "25s", ...options });
   const done = call.then((lease) => work(lease, all, caller));
-  // Just before a caller in line asks again, the last answer to it is oldest.
+  // Release just before the waiter's next request, when its last response is oldest.
   await all.clock.advance(2950);
   await holder?.release();
   return all.clock.runUntilSettled(done);
 }
 
-describe.each(Object.entries(GRANTS))("%s: the lock lasts for its whole ttl", (_, grant) => {
-  test.each([2100, 5000, 29_000])("while its holder blocks the event loop for %i ms at once", async (block) => {
-    const held = await granted(grant, async (lease, { clock }) => {
-      clock.block(block);
-      const then = lease.held;
-      await sleep(clock, 1000);
-      return [then, lease.held, await lease.release()];
-    });
-    expect(held).toEqual([true, true, true]);
-  });
+describe.each(Object.entries(GRANTS))("%s: the lock lasts for its full TTL", (_, grant) => {
+  test.each([2100, 5000, 29_000])(
+    "while its holder blocks the event loop for %i ms right after acquiring it",
+    async (block) => {
+      const held = await granted(grant, async (lease, { clock }) => {
+        clock.block(block);
+        const then = lease.held;
+        await sleep(clock, 1000);
+        return [then, lease.held, await lease.release()];
+      });
+      expect(held).toEqual([true, true, true]);
+    },
+  );
 
-  test("when its holder dies at once: minHold keeps the name", async () => {
+  test("if its holder crashes immediately, so minHold is honored", async () => {
     const next = await granted(grant, async (_lease, { clock, process }, caller) => {
       caller.die();
       await sleep(clock, 24_900);
@@ -62,15 +65,18 @@ describe.each(Object.entries(GRANTS))("%s: the lock lasts for its whole ttl", (_
   });
 });
 
-// Several names cannot be handed over.
-const { "several names": _, ...OF_ONE_NAME } = GRANTS;
+// A multi-key lease cannot be handed over.
+const { "a multi-key lock": _, ...OF_ONE_NAME } = GRANTS;
 
-test.each(Object.entries(OF_ONE_NAME))("%s: a lock that is handed over at once has its whole ttl", async (_, grant) => {
-  const held = await granted(grant, async (lease, { clock, process }) => {
-    const handed = lease.handOver();
-    await sleep(clock, 29_000);
-    const restored = process().locks.restore(handed);
-    return [await restored.verify(), await restored.release()];
-  });
-  expect(held).toEqual([true, true]);
-});
+test.each(Object.entries(OF_ONE_NAME))(
+  "%s: a lock that is handed over immediately has its full TTL",
+  async (_, grant) => {
+    const held = await granted(grant, async (lease, { clock, process }) => {
+      const handed = lease.handOver();
+      await sleep(clock, 29_000);
+      const restored = process().locks.restore(handed);
+      return [await restored.verify(), await restored.release()];
+    });
+    expect(held).toEqual([true, true]);
+  },
+);
