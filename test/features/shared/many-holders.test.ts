@@ -5,7 +5,7 @@ import { respClient } from "../../support/resp.ts";
 const client = respClient(inject("redisUrl"));
 afterAll(() => client.close());
 
-/** Runs a script, and answers how many commands that took, and how many members they gave. */
+/** Wraps a script so that it also returns its cost: the number of commands plus the number of members they returned. */
 const counted = (script: string) => `
 local server, count = redis, 0
 local function counting(run)
@@ -22,7 +22,7 @@ return { script()[1], count }`;
 
 const token = (number: number, limit: string) => `t${`${number}`.padStart(22, "0")}:${limit}`;
 
-test("one more who shares a name costs the same beside 10 others and beside 10,000", async () => {
+test("one more shared holder costs the same with 10 or 10,000 other holders", async () => {
   const costs: string[][] = [];
   for (const others of [10, 10_000]) {
     const lock = `${inject("redisPrefix")}many:${others}`;

@@ -9,7 +9,7 @@ afterAll(() => client.close());
 
 const RECORD_TTL = "90000";
 
-/** Time passes by shortening every life. */
+/** Simulates the passage of time by moving every expiry earlier. */
 const PASS = `
 for at, key in ipairs(KEYS) do
   redis.call('PEXPIRE', key, redis.call('PTTL', key) - ARGV[1])
@@ -19,17 +19,19 @@ end`;
 
 let names = 0;
 
-/** A name of its own in a real Redis, and callers who are a letter and their limit, `*` for any number. */
+/**
+ * Creates a unique lock on a real Redis. A caller is written as a letter followed by its limit, with `*` for unlimited.
+ */
 function name() {
   const lock = `${inject("redisPrefix")}rules:${names++}`;
   const keys = ["", "fence.7t5:", "queue.b0v5:", "shared.nla:"].map((prefix) => prefix + lock);
   const token = (who: string) => `t${(who[0] ?? "").repeat(22)}${who.slice(1) && `:${who.slice(1)}`}`;
   const run = async (script: string, count: number, ...args: string[]): Promise<string[]> => {
     const reply = await client.send("EVAL", script, `${count}`, ...keys.slice(0, count), ...args);
-    // The commonest answers are a number: 1 for a release, a fence for a grant.
+    // The most common replies are a single number: 1 for a release, or the fencing token for a grant.
     return Array.isArray(reply) ? reply.map(String) : [Number(reply) === 1 ? "freed" : "granted"];
   };
-  /** `stands`: takes a place in line if there is no room. */
+  /** With `stands`, the caller joins the queue if no permit is available. */
   const acquire = async (who: string, ttl = 60_000, stands = false, fair = stands) => {
     const [script, count] = who.length > 1 ? ([SHARED_ACQUIRE, 4] as const) : ([QUEUE_ACQUIRE, 3] as const);
     const id = token(who).slice(0, 23);
@@ -52,13 +54,13 @@ function name() {
     },
     pass: (ms: number) => run(PASS, 4, `${ms}`),
     value: async () => String(await client.send("GET", lock)),
-    /** Seconds for which the name is taken. */
+    /** The lock's remaining TTL in seconds. */
     taken: async () => Math.ceil(Number(await client.send("PTTL", lock)) / 1000),
     holders: async () => (await run(SHARED_QUERY, 4, "")).map((text) => text[text.indexOf(" t") + 2]).join(""),
   };
 }
 
-test("the name is taken for exactly as long as the last who holds it", async () => {
+test("the lock expires exactly when its last holder does", async () => {
   const { acquire, extend, release, taken } = name();
   await acquire("a*", 60_000);
   await acquire("b*", 5000);
@@ -69,7 +71,7 @@ test("the name is taken for exactly as long as the last who holds it", async () 
   expect(await taken()).toBe(20);
 });
 
-test.each(["b", "b*"])("a waiter that was handed the name has it for its whole ttl once it asks: %s", async (who) => {
+test.each(["b", "b*"])("a waiter that was handed the lock gets its full TTL when it confirms: %s", async (who) => {
   const { acquire, outcome, release, taken } = name();
   await acquire("a");
   await acquire(who, 60_000, true);
@@ -79,7 +81,7 @@ test.each(["b", "b*"])("a waiter that was handed the name has it for its whole t
   expect(await taken()).toBeGreaterThan(30);
 });
 
-test("whoever finds the name free begins anew: who held it before has no place, and gets none by a late copy", async () => {
+test("acquiring a free lock discards earlier holders, and a late duplicate cannot restore their permits", async () => {
   const { lock, outcome, extend, release, holders } = name();
   for (const who of ["a2", "b2"]) expect(await outcome(who)).toBe("granted");
   await client.send("DEL", lock);
@@ -88,7 +90,7 @@ test("whoever finds the name free begins anew: who held it before has no place, 
   expect([await outcome("b2"), await extend("b2"), await holders()]).toEqual(["spent", "busy", "c"]);
 });
 
-test("who is over counts no more, and no renewal brings it back", async () => {
+test("an expired holder no longer counts, and a renewal cannot restore it", async () => {
   const { outcome, extend, pass, holders } = name();
   await outcome("a2", 2000);
   await outcome("b2");
@@ -97,7 +99,7 @@ test("who is over counts no more, and no renewal brings it back", async () => {
   expect([await extend("a2"), await outcome("c2"), await holders()]).toEqual(["busy", "granted", "cb"]);
 });
 
-test("callers who never release are forgotten, though others come all the time", async () => {
+test("holders that never release are pruned, even while new ones keep arriving", async () => {
   const { lock, outcome, pass } = name();
   for (const who of "abcdefgh") {
     expect(await outcome(`${who}2`, 5000)).toBe("granted");
@@ -106,7 +108,7 @@ test("callers who never release are forgotten, though others come all the time",
   expect(await client.send("ZCARD", `shared.nla:${lock}`)).toBeLessThan(4);
 });
 
-test("nobody enters past a line, and all who may enter when a writer leaves enter together", async () => {
+test("newcomers cannot bypass the queue, and all eligible readers are admitted together when a writer releases", async () => {
   const { outcome, release, holders } = name();
   await outcome("a*");
   expect(await outcome("W", 60_000, true)).toBe("waiting");
@@ -119,7 +121,7 @@ test("nobody enters past a line, and all who may enter when a writer leaves ente
   expect([...(await holders())].sort().join("")).toBe("bd");
 });
 
-test("one request lets in 64 from the line at most, and each that begins lets in more", async () => {
+test("one request admits at most 64 waiters, and each admitted waiter admits more", async () => {
   const { lock, run, outcome, release } = name();
   const token = (number: number) => `t${`${number}`.padStart(22, "0")}:*`;
   const acquire = (number: number) =>
@@ -136,7 +138,7 @@ test("one request lets in 64 from the line at most, and each that begins lets in
   expect(counts).toEqual([65, 129, 150]);
 });
 
-test("force takes the name from exactly those who were read: a late copy takes it from nobody else", async () => {
+test("force removes only the holders that were read, so a late duplicate does not affect new ones", async () => {
   const { lock, token, run, outcome, release, extend, value } = name();
   await outcome("a*");
   const [, , , read = ""] = await run(QUERY, 2, "1");
@@ -150,7 +152,7 @@ test("force takes the name from exactly those who were read: a late copy takes i
   expect([await extend("b*"), await release("b*"), await value()]).toEqual(["forced", "forced", token("G")]);
 });
 
-test("minHold keeps the place of who left, and no other", async () => {
+test("minHold reserves only the permit of the holder that set it", async () => {
   const { outcome, release, pass, taken } = name();
   await outcome("a2");
   await outcome("b2");
@@ -162,13 +164,13 @@ test("minHold keeps the place of who left, and no other", async () => {
   expect(await outcome("e2")).toBe("granted");
 });
 
-test("who wants the name alone is told that it may never be free, and has to stand in line", async () => {
+test("an exclusive caller is told that a shared lock may never become free, so it has to queue", async () => {
   const { token, run, outcome } = name();
   await outcome("a*");
   expect((await run(ACQUIRE, 2, token("W"), "60000", RECORD_TTL, ""))[0]).toBe("relayed");
 });
 
-test("a release hands the lock to the first waiter although it polls: no later one gets it, and no newcomer", async () => {
+test("a release hands the lock to the first waiter even if it polls, ahead of later waiters and newcomers", async () => {
   const { outcome, release, run, token, value } = name();
   await outcome("W");
   const polls = (who: string) => outcome(who, 60_000, true, false);
@@ -181,7 +183,7 @@ test("a release hands the lock to the first waiter although it polls: no later o
   expect((await run(QUERY, 3, ""))[4]).toBe("2");
 });
 
-test("a late copy of a request takes no lock that had waited for its caller, which has given up since", async () => {
+test("a late duplicate request cannot acquire a lock that its caller was handed and then gave up", async () => {
   const { outcome, release, run, token, value } = name();
   await outcome("W");
   await outcome("a", 60_000, true, false);
@@ -192,7 +194,7 @@ test("a late copy of a request takes no lock that had waited for its caller, whi
   expect((await run(ACQUIRE, 2, token("a"), "60000", RECORD_TTL, ""))[0]).toBe("spent");
 });
 
-test("a waiter that lost its place gets one by the time at which its call began, and keeps it", async () => {
+test("a waiter that lost its queue entry is reinserted by the start time of its call, and keeps that position", async () => {
   const { outcome, run, token } = name();
   await outcome("W");
   const aheadOf = async (who: string, waited: string) =>
@@ -201,7 +203,7 @@ test("a waiter that lost its place gets one by the time at which its call began,
   expect(await aheadOf("a", "1200000")).toBe("2");
 });
 
-test("a line goes with its last place, though the process that had it is known for longer", async () => {
+test("the queue is deleted with its last entry, even if the process's address has not expired", async () => {
   const { lock, token, run, outcome } = name();
   await outcome("W");
   const who = "holdfast:one";
@@ -211,14 +213,14 @@ test("a line goes with its last place, though the process that had it is known f
   expect(await client.send("EXISTS", `queue.b0v5:${lock}`)).toBe(0);
 });
 
-test("the reply to a release grants the lock to the first in line, if that is a waiter of its process", async () => {
+test("the response to a release grants the lock to the first waiter if it is in the same process", async () => {
   const { lock, token, run, outcome, taken, value } = name();
   const who = "holdfast:one";
   await outcome("W");
   for (const each of ["a", "b"]) await run(QUEUE_ACQUIRE, 3, token(each), "60000", RECORD_TTL, who, "3000", "", "");
   const release = (from: string, to: string) =>
     run(QUEUE_RELEASE, 3, token(from), "0", RECORD_TTL, who, token(to), "30000");
-  // Another is before it.
+  // Waiter a is ahead of b.
   expect(await release("W", "b")).toEqual(["freed"]);
   expect(await value()).toBe(`?${token("a")}`);
   expect(await release("a", "b")).toEqual(["granted"]);

@@ -3,10 +3,10 @@ import type { AcquireOptions, LocksOptions } from "../../../src/index.ts";
 import { rejection } from "../../support/bench.ts";
 import { inOrder, line } from "../../support/queue.ts";
 
-/** Callers who say nothing about `fair`. */
+/** Options for callers that do not set `fair`. */
 const DEFAULT: LocksOptions = { fair: undefined };
 
-test("minHold keeps the place of who left", async () => {
+test("minHold reserves the permit of a holder that has released", async () => {
   const all = await line("polling", DEFAULT);
   const { locks } = all.process();
   await (await locks.acquire("x", { limit: 2, minHold: "10s" })).release();
@@ -17,7 +17,7 @@ test("minHold keeps the place of who left", async () => {
   await all.nothingLeft();
 });
 
-test("whoever steals has the lock at once, and all who held it learn of it", async () => {
+test("steal acquires the lock immediately, and all previous holders learn that they lost it", async () => {
   const all = await line("listening together", DEFAULT);
   const [old, thief, waiting] = [all.process(), all.process(), all.process()];
   const leases = [
@@ -40,7 +40,7 @@ test("whoever steals has the lock at once, and all who held it learn of it", asy
   await all.nothingLeft();
 });
 
-test("a caller that polls in line is let in with others, not alone", async () => {
+test("a queued polling caller is admitted as a shared holder, not an exclusive one", async () => {
   const all = await line("polling", DEFAULT);
   const { locks } = all.process();
   for (const held of [3000, 3250, 3500, 3750]) {
@@ -60,26 +60,23 @@ test("a caller that polls in line is let in with others, not alone", async () =>
 test.each<[string, AcquireOptions, number]>([
   ["gives up", { wait: 500 }, 10],
   ["dies", {}, 3000],
-])(
-  "a writer in line that %s holds up those who share for so long at most: %o, %i ms",
-  async (how, options, longest) => {
-    for (const later of [100, 250, 400]) {
-      const all = await line("listening together", DEFAULT);
-      await all.process().locks.acquire("x", { mode: "shared", ttl: "1m" });
-      const writer = all.process();
-      const gaveUp = writer.locks.acquire("x", options).catch(() => {});
-      await all.clock.advance(later);
-      const reader = all.process().locks.acquire("x", { mode: "shared" });
-      if (how === "dies") writer.die();
-      else await all.clock.runUntilSettled(gaveUp);
-      const began = all.clock.monotonic();
-      await all.clock.runUntilSettled(reader);
-      expect(all.clock.monotonic() - began).toBeLessThanOrEqual(longest);
-    }
-  },
-);
+])("a queued writer that %s delays readers only briefly: %o, at most %i ms", async (how, options, longest) => {
+  for (const later of [100, 250, 400]) {
+    const all = await line("listening together", DEFAULT);
+    await all.process().locks.acquire("x", { mode: "shared", ttl: "1m" });
+    const writer = all.process();
+    const gaveUp = writer.locks.acquire("x", options).catch(() => {});
+    await all.clock.advance(later);
+    const reader = all.process().locks.acquire("x", { mode: "shared" });
+    if (how === "dies") writer.die();
+    else await all.clock.runUntilSettled(gaveUp);
+    const began = all.clock.monotonic();
+    await all.clock.runUntilSettled(reader);
+    expect(all.clock.monotonic() - began).toBeLessThanOrEqual(longest);
+  }
+});
 
-test("a waiter that is first in Redis but not in its process, and misses its message, enters within 5 s", async () => {
+test("a waiter that is first in Redis but not in its process acquires within 5 s if it misses its notification", async () => {
   const all = await line("listening together", DEFAULT);
   const [holder, writer, process] = [all.process(), all.process(), all.process()];
   await holder.locks.acquire("x", { limit: 2, ttl: "10m" });
@@ -91,7 +88,7 @@ test("a waiter that is first in Redis but not in its process, and misses its mes
   ];
   process.network.treat = ({ nth, command }) =>
     command === "shared-acquire" && nth === 1 ? { answers: 500 } : undefined;
-  // No message wakes it.
+  // The process receives no notifications.
   process.hear = () => {};
   const [left, first] = await inOrder<unknown>(all.clock, calls);
   await all.clock.advance(1000);
@@ -102,7 +99,7 @@ test("a waiter that is first in Redis but not in its process, and misses its mes
   expect(all.clock.monotonic() - began).toBeLessThanOrEqual(5000);
 });
 
-test("the first waiter of a process sends a request each second, and each other waiter every 5 s", async () => {
+test("the first waiter in a process sends a request every second, and the others every 5 s", async () => {
   const all = await line("listening together");
   const { locks, network } = all.process();
   await locks.acquire("x", { ttl: "10m" });
