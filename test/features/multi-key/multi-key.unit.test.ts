@@ -9,7 +9,7 @@ import { line } from "../../support/queue.ts";
 import { sleep } from "../../support/unit.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
-test("all or none, in one order for everybody, and each name once", async () => {
+test("acquires all locks or none, in a fixed order, ignoring duplicate names", async () => {
   const { locks, store, clock } = bench({ wait: "1s" });
   const lease = await locks.acquire(["b", "a", "b"]);
   expect([lease.name, lease.names]).toEqual(["b", ["b", "a"]]);
@@ -24,7 +24,7 @@ test("all or none, in one order for everybody, and each name once", async () => 
   expect(lockKeys(store)).toEqual([]);
 });
 
-test("two who want the same names in another order do not block each other", async () => {
+test("callers that list the same names in different orders do not deadlock", async () => {
   const { locks, clock } = bench();
   const turns: string[] = [];
   const callers = [
@@ -42,9 +42,9 @@ test("two who want the same names in another order do not block each other", asy
   expect(clock.pending.referenced).toBe(0);
 });
 
-test("one fence, larger than any before it and smaller than any later one, on each of the names", async () => {
+test("the lease has one fencing token, which is above earlier tokens and below later ones for every name", async () => {
   const { locks, rival, store } = bench();
-  // The clock of its node was ahead once.
+  // Simulate a node whose clock was once ahead.
   const ahead = 4_102_444_800_000_000;
   const first = await locks.acquire("b");
   await store.eval(
@@ -59,7 +59,7 @@ test("one fence, larger than any before it and smaller than any later one, on ea
   for (const name of ["a", "b"]) expect((await rival.acquire(name)).fence).toBeGreaterThan(both.fence);
 });
 
-test("it is lost if one of them is", async () => {
+test("the lease is lost if any of its locks is lost", async () => {
   const { locks, rival, clock, store } = bench();
   const lease = await locks.acquire(["a", "b"], { renew: true });
   const { signal } = lease;
@@ -75,7 +75,7 @@ test("it is lost if one of them is", async () => {
   expect(await rejection(work)).toMatchObject({ code: "LOST", reason: "taken", result: "done" });
 });
 
-test("what is held already is kept while another is waited for, and the lease begins when all are held", async () => {
+test("acquired locks stay held while the call waits for the rest, and the lease starts once all are held", async () => {
   const { locks, rival, clock, events } = bench({ wait: "5m" });
   const other = await rival.acquire("b", { ttl: "2m" });
   const wait = locks.acquire(["a", "b"], { ttl: "10s" });
@@ -87,12 +87,12 @@ test("what is held already is kept while another is waited for, and the lease be
   await clock.advance(9000);
   expect(lease.held).toBe(true);
   await clock.advance(1000);
-  // It was not asked to renew.
+  // The caller did not ask for renewal.
   expect(lease.held).toBe(false);
   expect(events.filter(({ type }) => type === "acquired")).toHaveLength(2);
 });
 
-test("a call ends with its wait or its signal, although the store does not reply to the release of what it has", async () => {
+test("a call ends on timeout or abort, even if the backend does not respond to the release of its partial locks", async () => {
   const { locks, rival, clock, network } = bench();
   await rival.acquire("b", { ttl: "1m" });
   const abort = new AbortController();
@@ -111,7 +111,7 @@ test("a call ends with its wait or its signal, although the store does not reply
   ]);
 });
 
-test("maxHold ends no name that is kept while another is waited for", async () => {
+test("maxHold does not apply while the call is still waiting for other locks", async () => {
   const { locks, rival, clock, events } = bench({ wait: "1m" });
   const other = await rival.acquire("b", { ttl: "1m" });
   const wait = locks.acquire(["a", "b"], { ttl: "2s", maxHold: "5s" });
@@ -122,19 +122,19 @@ test("maxHold ends no name that is kept while another is waited for", async () =
   expect(events.filter(({ type }) => type === "lost")).toEqual([]);
 });
 
-test("minHold keeps no name of a call that did not get all", async () => {
+test("minHold does not apply if the call fails to acquire every lock", async () => {
   const { locks, rival, clock, store } = bench({ minHold: "50s" });
   await rival.acquire("b", { ttl: "1m" });
   expect(await locks.tryAcquire(["a", "b"])).toBe(null);
   expect(lockKeys(store)).toEqual(["lock:b"]);
   expect(await rejection(clock.runUntilSettled(locks.acquire(["a", "b"])))).toMatchObject({ code: "TIMEOUT" });
   expect(lockKeys(store)).toEqual(["lock:b"]);
-  // Of a call that did, it keeps each.
+  // It applies to every lock of a call that succeeds.
   await (await locks.acquire(["c", "d"])).release();
   expect(lockKeys(store).sort()).toEqual(["lock:b", "lock:c", "lock:d"]);
 });
 
-test("what cannot be is refused with the reason", async () => {
+test("invalid and unsupported uses are rejected with the reason", async () => {
   const { locks, network } = bench();
   expect(await rejection(locks.acquire([]))).toMatchObject({ code: "OPTIONS", message: /names is empty/ });
   expect(await rejection(locks.acquire(["a", ""]))).toMatchObject({ code: "OPTIONS" });
@@ -147,7 +147,7 @@ test("what cannot be is refused with the reason", async () => {
   await lease.release();
 });
 
-test.each(["close", "abort"])("a wait that ends by %s gives back what it holds already", async (how) => {
+test.each(["close", "abort"])("a wait ended by %s releases the locks that it already holds", async (how) => {
   const { locks, rival, clock, store } = bench();
   const other = await rival.acquire("b", { ttl: "1m" });
   const controller = new AbortController();
@@ -164,7 +164,7 @@ test.each(["close", "abort"])("a wait that ends by %s gives back what it holds a
   expect(clock.pending.referenced).toBe(0);
 });
 
-test("what is lost while another is waited for is taken again, within the same wait", async () => {
+test("a lock that is lost while waiting for another is reacquired within the same wait", async () => {
   const { locks, rival, clock } = bench({ wait: "1m" });
   const other = await rival.acquire("b", { ttl: "2m" });
   const wait = locks.acquire(["a", "b"]);
@@ -180,7 +180,7 @@ test("what is lost while another is waited for is taken again, within the same w
   expect(await lease.release()).toBe(true);
 });
 
-test("a name that a message handed over counts at once: nobody gives it back and stands in line anew", async () => {
+test("a lock acquired after a notification counts immediately, without being released and queued for again", async () => {
   const all = await line("listening together", { fair: undefined });
   const [holder, caller] = [all.process(), all.process()];
   const held = await holder.locks.acquire("x");
@@ -193,7 +193,7 @@ test("a name that a message handed over counts at once: nobody gives it back and
   await all.nothingLeft();
 });
 
-test("a lease that is lost locks its other names for a ttl at most", async () => {
+test("a lost lease keeps its other locks for at most one TTL", async () => {
   const { locks, rival, clock } = bench();
   const lease = await locks.acquire(["a", "b"], { renew: true, maxHold: Infinity });
   await rival.forceRelease("a");
@@ -203,7 +203,7 @@ test("a lease that is lost locks its other names for a ttl at most", async () =>
   expect((await rival.query("b")).held).toBe(false);
 });
 
-test("a late copy of the request that joined the names cuts no extend short", async () => {
+test("a late duplicate of the JOIN request does not shorten an extended lease", async () => {
   const { rival, clock, store } = bench();
   const sent: Parameters<typeof store.eval>[] = [];
   const remember: typeof store.eval = (...request) => {
@@ -220,7 +220,7 @@ test("a late copy of the request that joined the names cuts no extend short", as
   for (const name of ["a", "b"]) expect(await rival.tryAcquire(name)).toBe(null);
 });
 
-test("extend() rejects if one lock expired while the reply for another was on its way", async () => {
+test("extend() rejects if one lock expires while the response for another is in flight", async () => {
   const { locks, network, clock } = bench();
   const lease = await locks.acquire(["a", "b"], { renew: true });
   network.treat = ({ token }) => (token === lease.token ? { refuses: new Error("LOADING") } : undefined);
@@ -228,13 +228,13 @@ test("extend() rejects if one lock expired while the reply for another was on it
   network.treat = ({ token }) => (token === lease.token ? undefined : { answers: 4500 });
   const extending = rejection(lease.extend(4000));
   await clock.advance(4200);
-  // The reason stays the first one.
+  // Releasing must not overwrite the original reason.
   const released = lease.release();
   expect(await clock.runUntilSettled(extending)).toMatchObject({ lockName: "a", reason: "unreachable" });
   await clock.runUntilSettled(released);
 });
 
-test("no lease of several names begins when it is nearly over", async () => {
+test("a multi-key lease is not returned if it is about to expire", async () => {
   const { locks, network, clock } = bench({ ttl: 1000 });
   network.treat = ({ command, nth }) =>
     command === "extend" ? BLACK_HOLE : command === "join" && nth <= 2 ? { answers: 955 } : undefined;
@@ -247,7 +247,7 @@ test("no lease of several names begins when it is nearly over", async () => {
   await lease.release();
 });
 
-test("close() leaves no timer of the requests that make several locks one", async () => {
+test("close() leaves no timers from JOIN requests", async () => {
   const { locks, network, clock } = bench();
   network.treat = ({ command, nth }) =>
     command === "join" ? (nth === 1 ? { refuses: new Error("LOADING") } : BLACK_HOLE) : undefined;
@@ -259,7 +259,7 @@ test("close() leaves no timer of the requests that make several locks one", asyn
   expect(clock.pending.referenced).toBe(0);
 });
 
-test("close() ends a call whose locks are becoming one", async () => {
+test("close() ends a call while its JOIN requests are in flight", async () => {
   const store = memory();
   let pauses = 0;
   let joins = () => {};
@@ -289,6 +289,6 @@ test("close() ends a call whose locks are becoming one", async () => {
   const closed = locks.close();
   expect(await call).toMatchObject({ code: "CLOSED" });
   await closed;
-  // Each retry draws its pause. Retries that reject at once would keep the event loop from going on.
+  // Each retry draws a random delay. Retries that reject immediately would starve the event loop.
   expect(pauses).toBe(0);
 });
