@@ -5,7 +5,7 @@ import { holdersOf, only, type QuorumBench, quorumBench, treat } from "../../sup
 import { DOWN, LOADING } from "../../support/unit.ts";
 import { BLACK_HOLE, type Treatment } from "../../support/wire.ts";
 
-/** Somebody else has the lock in these stores. */
+/** Makes another caller hold the lock on these servers. */
 async function taken({ members }: QuorumBench, ...stores: number[]): Promise<void> {
   for (const store of stores)
     await members[store]?.set("lock:x", `t${"a".repeat(22)} worker 7`, { nx: true, px: 600_000 });
@@ -13,13 +13,13 @@ async function taken({ members }: QuorumBench, ...stores: number[]): Promise<voi
 
 const isTaken = expect.stringMatching(/worker 7$/);
 
-describe("a majority grants", () => {
-  test("as soon as it has, without waiting for the slow rest", async () => {
+describe("a lock is acquired", () => {
+  test("as soon as a majority grants it, without waiting for slower servers", async () => {
     const all = quorumBench({ stores: 5 });
     treat(all, { answers: 10 }, BLACK_HOLE, { answers: 20 }, { answers: 900 }, { answers: 15 });
     const began = all.clock.monotonic();
     const lease = await all.clock.runUntilSettled(all.locks.acquire("x"));
-    // The slowest of the quickest three, once for the votes and once for the fence.
+    // The slowest of the three fastest servers, once for the votes and once for the fencing token.
     expect(all.clock.monotonic() - began).toBe(40);
     expect(lease.held).toBe(true);
     expect(await all.rival.tryAcquire("x")).toBe(null);
@@ -27,11 +27,11 @@ describe("a majority grants", () => {
 
   test.each([
     ["hangs", BLACK_HOLE],
-    ["refuses", DOWN],
-    ["answers something else", { says: "OK" }],
-    ["grants without a fence", only("quorum-acquire", { says: ["granted", 30_000, "", "="] })],
-    ["throws at once, and not by a promise", undefined],
-  ])("although a minority %s", async (how, treatment) => {
+    ["refuses connections", DOWN],
+    ["returns an unexpected response", { says: "OK" }],
+    ["grants without a fencing token", only("quorum-acquire", { says: ["granted", 30_000, "", "="] })],
+    ["throws synchronously", undefined],
+  ])("even if a minority %s", async (how, treatment) => {
     const all = quorumBench();
     treat(all, treatment);
     if (how.startsWith("throws"))
@@ -44,15 +44,15 @@ describe("a majority grants", () => {
     expect(await lease.release()).toBe(true);
   });
 
-  test("until what a majority of them has left, counted from before the last round", async () => {
+  test("for the time that a majority has left, counted from the start of the last round", async () => {
     const all = quorumBench({ ttl: "10s" });
     treat(all, { arrives: 100, answers: 100 }, { arrives: 100, answers: 100 }, BLACK_HOLE);
     const lease = await all.clock.runUntilSettled(all.locks.acquire("x"));
-    // Granted at 100 ms; the fence was sent off at 200 and read what was left at 300; its answer came at 400.
+    // Granted at 100 ms. The fencing token is sent at 200, reads the remaining TTL at 300, and is confirmed at 400.
     expect(lease.remaining()).toBeCloseTo((10_000 - 200) * 0.99 - 2 - 200, 0);
   });
 
-  test("but not a grant that is over before all of it is known", async () => {
+  test("only if it has not expired by the time all rounds complete", async () => {
     const all = quorumBench({ ttl: "1s", over: { timeout: "1s" } });
     treat(all, { answers: 490 }, { answers: 490 }, BLACK_HOLE);
     const error = await all.clock.runUntilSettled(rejection(all.locks.tryAcquire("x")));
@@ -62,8 +62,8 @@ describe("a majority grants", () => {
   });
 });
 
-describe("refused as soon as there can be no majority", () => {
-  test("though a store hangs", async () => {
+describe("an attempt fails as soon as a majority is impossible", () => {
+  test("even if a server hangs", async () => {
     const all = quorumBench();
     await all.rival.acquire("x");
     treat(all, undefined, BLACK_HOLE, undefined);
@@ -73,9 +73,9 @@ describe("refused as soon as there can be no majority", () => {
   });
 
   test.each([
-    ["refuses", DOWN],
+    ["refuses connections", DOWN],
     ["hangs", BLACK_HOLE],
-  ])("as busy where a minority %s and another holds what would be needed", async (_, treatment) => {
+  ])("as busy if a minority %s and another caller holds a server that is needed", async (_, treatment) => {
     const all = quorumBench();
     await taken(all, 1);
     treat(all, treatment);
@@ -85,7 +85,7 @@ describe("refused as soon as there can be no majority", () => {
     expect(holdersOf(all)).toEqual(["", isTaken, ""]);
   });
 
-  test("as busy where a store that had granted is lost before the fence is agreed on, and another is taken", async () => {
+  test("as busy if one server is held and another fails between granting and storing the fencing token", async () => {
     const all = quorumBench();
     await taken(all, 0);
     treat(all, undefined, undefined, only("quorum-raise", DOWN));
@@ -94,7 +94,7 @@ describe("refused as soon as there can be no majority", () => {
     expect(holdersOf(all)).toEqual([isTaken, "", ""]);
   });
 
-  test("as an outage where too many are lost before it is, with what each said", async () => {
+  test("as an outage, with each server's error, if too many fail before the fencing token is stored", async () => {
     const all = quorumBench();
     treat(all, only("quorum-raise", DOWN), DOWN, undefined);
     const error = await rejection(all.locks.tryAcquire("x"));
@@ -106,7 +106,7 @@ describe("refused as soon as there can be no majority", () => {
   test.each([
     ["the second of three", [1, 2, 3], 2001],
     ["the first of two", [1, 5, 0], 1001],
-  ])("and tried again at the moment at which enough of them are free: %s", async (_, seconds, after) => {
+  ])("and is retried as soon as enough servers are free: %s", async (_, seconds, after) => {
     const all = quorumBench({ retry: () => 60_000 });
     for (const [index, member] of all.members.entries())
       if (seconds[index]) await member.set("lock:x", "foreign", { nx: true, px: seconds[index] * 1000 });
@@ -120,14 +120,17 @@ describe("refused as soon as there can be no majority", () => {
     [0, 4],
     [2, 3],
     [3, 4],
-  ])("of five, %i and %i taken and three failing: an outage if those fail first, else busy", async (...stores) => {
-    const all = quorumBench({ stores: 5, ttl: "10s" });
-    await taken(all, ...stores);
-    const late = [10, 20, 30, 40, 50].map((arrives) => ({ arrives }));
-    treat(all, ...late.map((each, index) => (stores.includes(index) ? each : { ...each, ...LOADING })));
-    const outcome = await all.clock.runUntilSettled(all.locks.tryAcquire("x").then(String, ({ code }) => code));
-    expect(outcome).toBe(stores[0] === 3 ? "BACKEND" : "null");
-  });
+  ])(
+    "with servers %i and %i of five held and three failing: an outage if the failures come first, otherwise busy",
+    async (...stores) => {
+      const all = quorumBench({ stores: 5, ttl: "10s" });
+      await taken(all, ...stores);
+      const late = [10, 20, 30, 40, 50].map((arrives) => ({ arrives }));
+      treat(all, ...late.map((each, index) => (stores.includes(index) ? each : { ...each, ...LOADING })));
+      const outcome = await all.clock.runUntilSettled(all.locks.tryAcquire("x").then(String, ({ code }) => code));
+      expect(outcome).toBe(stores[0] === 3 ? "BACKEND" : "null");
+    },
+  );
 });
 
 test.each([
@@ -136,7 +139,7 @@ test.each([
   [3, 3, { quorum: 3 }],
   [4, 3, {}],
   [5, 3, {}],
-])("of %i stores %i have to grant: %o", async (stores, enough, over) => {
+])("with %i servers, %i must grant the lock: %o", async (stores, enough, over) => {
   const all = quorumBench({ stores, over });
   const fail = (count: number) => treat(all, ...Array<Treatment>(count).fill(DOWN), undefined);
   fail(stores - enough);
@@ -149,7 +152,7 @@ test.each([
   expect(await all.rival.tryAcquire("x")).not.toBe(null);
 });
 
-test("a verdict comes before a short wait cuts the command: each store's error has its position", async () => {
+test("the votes are counted before a short wait times out, so each server's error has its position", async () => {
   const all = quorumBench();
   treat(all, BLACK_HOLE, DOWN);
   const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s" })));
@@ -164,9 +167,9 @@ test("a verdict comes before a short wait cuts the command: each store's error h
 test.each([
   ["", 0],
   [", and the event loop was blocked", 3000],
-])("a token that is being given back is not used again, though its time ends meanwhile%s", async (_, blocked) => {
+])("a token that is being released is not reused, even if its attempt times out meanwhile%s", async (_, blocked) => {
   const all = quorumBench({ ttl: "10s", over: { timeout: "800ms" }, commandTimeout: "1s", retry: () => 5 });
-  // One grants, whose give-back is slow; one is taken, which is said late; one hangs.
+  // One server grants but is slow to release, one is slow to report that it is held, and one hangs.
   await taken(all, 1);
   treat(all, only("quorum-release", { arrives: 900 }), { arrives: 700 }, BLACK_HOLE);
   const waiting = rejection(all.locks.acquire("x", { wait: "8s" }));
@@ -180,7 +183,7 @@ test.each([
   expect(holdersOf(all)).toEqual(["", isTaken, ""]);
 });
 
-test("an event says which server is away, once until it is back", async () => {
+test("an event reports an unavailable server once per outage", async () => {
   const all = quorumBench();
   const failures = async () => {
     all.events.length = 0;

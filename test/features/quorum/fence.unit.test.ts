@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { counters, holdersOf, only, quorumBench, treat } from "../../support/quorum-bench.ts";
 import { DOWN } from "../../support/unit.ts";
 
-test("a fence is larger than one of a fast clock, although its majority does not reach that store", async () => {
+test("a fencing token exceeds an earlier one from a server with a fast clock, even if that server is down", async () => {
   const all = quorumBench();
   all.members[0]!.ahead = 3_600_000;
   treat(all, undefined, undefined, DOWN);
@@ -13,7 +13,7 @@ test("a fence is larger than one of a fast clock, although its majority does not
   expect((await all.locks.acquire("x")).fence).toBeGreaterThan(first.fence);
 });
 
-test("query says the same fence, although a store voted after it was decided, with a larger counter", async () => {
+test("query reports the lease's fencing token, even if a server voted late with a larger counter", async () => {
   const all = quorumBench();
   all.members[0]!.ahead = 60_000;
   treat(all, only("quorum-acquire", { arrives: 5 }));
@@ -25,7 +25,7 @@ test("query says the same fence, although a store voted after it was decided, wi
   expect((await all.rival.query("x")).holders[0]?.fence).toBe(lease.fence);
 });
 
-test("a lease that was handed over has what a majority has left, and its new holder repairs it with its fence", async () => {
+test("a restored lease has the time that a majority has left, and repairs the lock with its fencing token", async () => {
   const all = quorumBench({ ttl: "3s" });
   treat(all, DOWN);
   const lease = await all.locks.acquire("x");
@@ -40,9 +40,9 @@ test("a lease that was handed over has what a majority has left, and its new hol
   expect(counters(all)).toEqual([lease.fence, lease.fence, lease.fence]);
 });
 
-test("a fence that is written back late changes nothing of a later grant", async () => {
+test("a delayed write of a fencing token does not affect a later acquisition", async () => {
   const all = quorumBench();
-  // All three grant, the first as the last, and the others agree; it gets the fence much later, twice.
+  // All three servers grant. The first one grants last, and receives the agreed fencing token much later, twice.
   treat(all, ({ command }) => (command === "quorum-acquire" ? { arrives: 1 } : { arrives: 10_000, twice: true }));
   const first = await all.locks.acquire("x");
   await all.clock.advance(1);
@@ -56,7 +56,7 @@ test("a fence that is written back late changes nothing of a later grant", async
   expect(holdersOf(all)).toEqual([second.token, second.token, second.token]);
 });
 
-test.each([1, 3])("one round is enough where a majority has the same counter already: %i stores", async (stores) => {
+test.each([1, 3])("one round is enough if a majority already has the same counter: %i servers", async (stores) => {
   const all = quorumBench({ stores });
   for (const member of all.members) member.ahead = 0;
   await all.locks.acquire("x");

@@ -11,7 +11,7 @@ async function collect(locks: Locks): Promise<LockSnapshot[]> {
   return found;
 }
 
-test("query says what a majority says, with the fence of the lease, and the time for which a majority has it", async () => {
+test("query reports the majority's holder, with the lease's fencing token and the time that a majority has left", async () => {
   const all = quorumBench();
   for (const [index, member] of all.members.entries()) member.ahead = index * 10;
   const lease = await all.locks.acquire("x", { owner: "worker 7" });
@@ -22,7 +22,7 @@ test("query says what a majority says, with the fence of the lease, and the time
   expect(await all.locks.query("x")).toMatchObject({ held: false, remaining: 0, holders: [] });
 });
 
-test("where those that do not answer could outvote the others a query is an outage, never free", async () => {
+test("query reports an outage, never a free lock, if the unavailable servers could change the result", async () => {
   const all = quorumBench();
   await all.members[0]?.set("lock:x", "foreign", { nx: true, px: 30_000 });
   treat(all, undefined, DOWN, undefined);
@@ -30,7 +30,7 @@ test("where those that do not answer could outvote the others a query is an outa
   expect(error).toMatchObject({ code: "BACKEND", errors: [{ position: 1 }] });
 });
 
-test("list has what a majority holds, also where the first store has none of it", async () => {
+test("list returns the locks that a majority holds, even if the first server has none of them", async () => {
   const all = quorumBench();
   treat(all, DOWN);
   await all.locks.acquire("x");
@@ -39,7 +39,7 @@ test("list has what a majority holds, also where the first store has none of it"
   expect(await collect(all.locks)).toMatchObject([{ name: "x", held: true }]);
 });
 
-test("list with a majority down rejects with what each store said, in our words", async () => {
+test("list rejects with each server's error and a hint if a majority is down", async () => {
   const all = quorumBench();
   treat(all, DOWN, undefined, { refuses: new Error("NOPERM this user has no permissions") });
   const error = (await all.clock.runUntilSettled(rejection(collect(all.locks)))) as LockBackendError;
@@ -53,8 +53,8 @@ test("list with a majority down rejects with what each store said, in our words"
 
 test.each([
   ["hangs", BLACK_HOLE],
-  ["refuses", DOWN],
-])("forceRelease frees what a majority holds although one store %s", async (_, treatment) => {
+  ["refuses connections", DOWN],
+])("forceRelease frees a lock held by a majority even if one server %s", async (_, treatment) => {
   const all = quorumBench({ ttl: "2m" });
   const lease = await all.rival.acquire("x", { ttl: "2m" });
   treat(all, treatment);
@@ -64,12 +64,12 @@ test.each([
   expect(await lease.verify()).toBe(false);
 });
 
-test("forceRelease goes on from what it took, when the lock changed hands, and leaves nothing of it", async () => {
+test("forceRelease continues from a partial takeover if the lock changes holders, and leaves nothing behind", async () => {
   const all = quorumBench();
   const [, ...others] = all.members;
   for (const [index, member] of all.members.entries())
     await member.set("lock:x", `holder ${index}`, { nx: true, px: 600_000 });
-  // Between its look and its take two stores go to another, which has let go when it looks again.
+  // Between the query and the takeover, another caller acquires two servers. It has released them by the next query.
   treat(
     all,
     undefined,

@@ -2,23 +2,23 @@ import type { Transport } from "../../../src/index.ts";
 import { type VirtualClock, virtualClock } from "../../support/virtual-clock.ts";
 
 /**
- * Time that stands still while a real server is about to answer. However busy the machine, only what never answers runs
- * into a time limit; and that takes no time.
+ * A virtual clock that does not advance while a real server is about to respond. However busy the machine is, only
+ * requests that never get a response time out, and they do so without any real delay.
  */
 export interface Patience {
   clock: VirtualClock;
-  /** The same transport, whose answers are waited for, unless it is known that none will come. */
+  /** Wraps an adapter so that the clock waits for its responses, unless `answers` says that none will come. */
   over(transport: Transport, answers?: () => boolean): Transport;
-  /** Lets time pass, between answers, until the promise has settled. */
+  /** Advances the clock between responses until the promise settles. */
   settle<T>(promise: Promise<T>): Promise<T>;
-  /** Lets so much time pass. */
+  /** Advances the clock by `ms` milliseconds. */
   pass(ms: number): Promise<void>;
 }
 
-/** Two that draw the same tokens are no two contenders. */
+/** Each clock needs its own seed, because clients that generate the same tokens would not contend. */
 let seed = 0;
 
-/** Less than any time limit of a test, in milliseconds. */
+/** In milliseconds. Shorter than any timeout in the tests. */
 const STEP = 1000;
 
 export function patience(): Patience {
@@ -35,7 +35,7 @@ export function patience(): Patience {
     }
   }
 
-  /** Until nothing is under way. */
+  /** Waits until no request is in flight. */
   async function quiet(): Promise<void> {
     for (let turns = 0; turns < 3; turns++) {
       await new Promise<void>((resolve) => setImmediate(resolve));

@@ -9,7 +9,7 @@ noUnhandledRejections();
 
 const names = (count: number) => Array.from({ length: count }, (_, index) => `n${index}`);
 
-/** Somebody else has these names in two stores of three: whoever asks for one is granted it by the third alone. */
+/** Another caller holds these locks on two of the three servers, so only the third server grants them. */
 async function outvoted(which = ["x"], options: object = {}): Promise<QuorumBench> {
   const all = quorumBench(options);
   for (const member of all.members.slice(0, 2))
@@ -17,7 +17,10 @@ async function outvoted(which = ["x"], options: object = {}): Promise<QuorumBenc
   return all;
 }
 
-/** The third store hangs until then, and 70 such names were asked for: it has more to be told than is remembered. */
+/**
+ * The third server hangs for `until` ms while 70 outvoted locks are requested, which leaves more pending releases than
+ * the client tracks.
+ */
 async function hungWithMore(until: number, options: object = {}): Promise<QuorumBench> {
   const all = await outvoted(names(70), options);
   const began = all.clock.monotonic();
@@ -28,8 +31,8 @@ async function hungWithMore(until: number, options: object = {}): Promise<Quorum
 
 const given = ({ wires }: Pick<QuorumBench, "wires">) => wires.map((wire) => wire.sent("quorum-release"));
 
-describe("what a refused attempt was granted is given back", () => {
-  test("before it ends, so that a next one does not meet it", async () => {
+describe("the partial grants of a failed attempt are released", () => {
+  test("before it ends, so that they do not block the next attempt", async () => {
     const all = await outvoted();
     treat(all, { arrives: 5 }, { arrives: 5 }, only("quorum-release", { arrives: 30 }));
     const began = all.clock.monotonic();
@@ -40,9 +43,9 @@ describe("what a refused attempt was granted is given back", () => {
 
   test.each<[string, Treatment, object]>([
     ["late", { arrives: 9000 }, {}],
-    ["late, without a fence", { arrives: 9000 }, { fence: false }],
+    ["late, with fence: false", { arrives: 9000 }, { fence: false }],
     ["lost", LOST_REPLY, {}],
-  ])("though the answer is %s", async (_, treatment, options) => {
+  ])("even if the response is %s", async (_, treatment, options) => {
     const all = await outvoted(["x"], options);
     treat(all, undefined, undefined, only("quorum-acquire", treatment));
     expect(await all.locks.tryAcquire("x")).toBe(null);
@@ -50,7 +53,7 @@ describe("what a refused attempt was granted is given back", () => {
     expect(holdersOf(all)[2]).toBe("");
   });
 
-  test("of any number of attempts at a time", async () => {
+  test("for any number of concurrent attempts", async () => {
     const all = await outvoted(names(300));
     treat(all, { arrives: 5 }, { arrives: 5 }, { arrives: 5 });
     await all.clock.runUntilSettled(Promise.all(names(300).map((name) => all.locks.tryAcquire(name))));
@@ -58,7 +61,7 @@ describe("what a refused attempt was granted is given back", () => {
     expect(lockKeys(all.members[2]!.data)).toEqual([]);
   });
 
-  test("and not where nothing was granted", async () => {
+  test("only on servers that may have granted the lock", async () => {
     const all = await outvoted();
     treat(all, undefined, undefined, LOADING);
     expect(await all.locks.tryAcquire("x")).toBe(null);
@@ -67,8 +70,8 @@ describe("what a refused attempt was granted is given back", () => {
   });
 });
 
-describe("what is lost with a store that is down", () => {
-  test("is limited: it is told of 64 tokens at a time, and its ttl frees the rest", async () => {
+describe("pending releases for a server that is down", () => {
+  test("are retried for 64 tokens at a time, and the rest are left to expire", async () => {
     const all = quorumBench();
     treat(all, BLACK_HOLE);
     const leases = await Promise.all(names(200).map((name) => all.locks.acquire(name)));
@@ -80,7 +83,7 @@ describe("what is lost with a store that is down", () => {
     expect(all.clock.pending.count).toBe(0);
   });
 
-  test.each([6000, 45_000])("the rest is given back when the store goes on after %i ms", async (ms) => {
+  test.each([6000, 45_000])("are all completed if the server resumes after %i ms", async (ms) => {
     const all = await hungWithMore(ms, { fence: false });
     await all.clock.advance(ms - 1000);
     expect(lockKeys(all.members[2]!.data)).toEqual([]);
@@ -88,7 +91,7 @@ describe("what is lost with a store that is down", () => {
     expect(all.clock.pending.count).toBe(0);
   });
 
-  test("close waits no longer than for one command, and nothing is sent afterwards", async () => {
+  test("delay close by at most one command timeout, and are not sent afterward", async () => {
     const all = await hungWithMore(20_000);
     await all.clock.advance(4000);
     const began = all.clock.monotonic();
@@ -99,7 +102,7 @@ describe("what is lost with a store that is down", () => {
     expect([all.wires[2]?.calls.length, all.clock.pending.count]).toEqual([sent, 0]);
   });
 
-  test("does not count for ever, when a Worker's request took its timers and promises with it", async () => {
+  test("stop counting toward the limit if their Worker request ended and dropped its timers and promises", async () => {
     const all = await outvoted();
     const { wires, locks, endRequest } = worker(all);
     treat({ wires }, undefined, undefined, BLACK_HOLE);
@@ -114,7 +117,7 @@ describe("what is lost with a store that is down", () => {
   });
 });
 
-test("a release does not wait for the slow, and hands to waitUntil only what is still under way", async () => {
+test("a release does not wait for slow servers, and passes only unfinished work to waitUntil", async () => {
   const handed: Promise<unknown>[] = [];
   const all = quorumBench({ waitUntil: (promise) => void handed.push(promise) });
   const quick = await all.locks.acquire("x");
@@ -132,7 +135,7 @@ test("a release does not wait for the slow, and hands to waitUntil only what is 
   expect(holdersOf(all)).toEqual(["", "", ""]);
 });
 
-test("what a store said it had freed counts, though it forgets that before it is asked again", async () => {
+test("a server's confirmed release still counts if the server loses its data before the retry", async () => {
   const all = quorumBench({ over: { quorum: 3 } });
   const lease = await all.locks.acquire("x");
   treat(all, undefined, ({ command, nth }) => (command === "quorum-release" && nth === 1 ? LOST_REPLY : undefined));
@@ -145,10 +148,10 @@ test("what a store said it had freed counts, though it forgets that before it is
 
 describe("close", () => {
   test.each<[string, Treatment]>([
-    ["nobody answers", BLACK_HOLE],
-    ["every answer is lost", LOST_REPLY],
-    ["every answer is late", { answers: 7000 }],
-  ])("ends in the time of some commands although %s", async (_, treatment) => {
+    ["no server responds", BLACK_HOLE],
+    ["every response is lost", LOST_REPLY],
+    ["every response is late", { answers: 7000 }],
+  ])("finishes within a few command timeouts even if %s", async (_, treatment) => {
     const all = quorumBench({ ttl: "10s", renew: true });
     const lease = await all.locks.acquire("x");
     treat(all, treatment, treatment, treatment);
@@ -159,12 +162,12 @@ describe("close", () => {
     expect(all.clock.monotonic() - began).toBeLessThanOrEqual(15_000);
     expect(await waiting).toMatchObject({ code: "CLOSED" });
     expect(lease.signal.reason).toMatchObject({ reason: "closed" });
-    // What is late is here.
+    // Wait for the late responses to arrive.
     await all.clock.advance(20_000);
     expect(all.clock.pending.count).toBe(0);
   });
 
-  test("waits for the give-back of a straggler that is under way", async () => {
+  test("waits until a slow server's grant has been released", async () => {
     const all = await outvoted();
     treat(all, undefined, undefined, only("quorum-acquire", { answers: 500 }));
     expect(await all.locks.tryAcquire("x")).toBe(null);
@@ -173,7 +176,7 @@ describe("close", () => {
     expect(all.clock.pending.count).toBe(0);
   });
 
-  test("ends, although what a Worker's request has begun never does", async () => {
+  test("finishes even if work from an ended Worker request never settles", async () => {
     const all = await outvoted();
     const { wires, locks, endRequest } = worker(all);
     treat({ wires }, undefined, undefined, BLACK_HOLE);
@@ -185,12 +188,12 @@ describe("close", () => {
 });
 
 test.each([
-  ["while the votes are under way", { arrives: 100 }, 50],
-  ["while the fence is being agreed on", { answers: 100 }, 150],
-  ["while what was granted is given back", { arrives: 100 }, 150],
-])("an abort %s rejects at once, and leaves nothing locked", async (what, slow, at) => {
+  ["while the votes are in flight", { arrives: 100 }, 50],
+  ["while the fencing token is being stored", { answers: 100 }, 150],
+  ["while partial grants are being released", { arrives: 100 }, 150],
+])("an abort %s rejects immediately and leaves nothing locked", async (what, slow, at) => {
   const all = quorumBench();
-  if (what.includes("given back"))
+  if (what.includes("being released"))
     for (const member of all.members.slice(0, 2)) await member.set("lock:x", "foreign", { nx: true, px: 1 });
   treat(all, slow, slow, slow);
   const controller = new AbortController();
@@ -206,7 +209,7 @@ test.each([
   expect(all.clock.pending.count).toBe(0);
 });
 
-test("a process does not end while it waits for a lock, and may while a lease is renewed and clean-ups go on", async () => {
+test("a wait keeps the process alive, but renewals and cleanups do not", async () => {
   const all = quorumBench({ renew: true });
   const lives = async (seconds: number, expected: boolean) => {
     for (let second = 0; second < seconds; second++) {

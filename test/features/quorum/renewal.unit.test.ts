@@ -4,7 +4,7 @@ import { holdersOf, only, type QuorumBench, quorumBench, treat } from "../../sup
 import { DOWN, LOADING } from "../../support/unit.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
-/** Somebody deletes the lock in these stores, and somebody else takes it there. */
+/** Deletes the lock on these servers, and makes another caller hold it there. */
 async function take({ members }: QuorumBench, ...stores: number[]): Promise<void> {
   for (const store of stores) {
     await members[store]?.remove("x");
@@ -13,7 +13,7 @@ async function take({ members }: QuorumBench, ...stores: number[]): Promise<void
 }
 
 describe("a lease is renewed", () => {
-  test("for what a majority has left, counted from before the first was asked", async () => {
+  test("for the time that a majority has left, counted from before the first request", async () => {
     const all = quorumBench({ ttl: "3s", over: { timeout: "2s" } });
     const lease = await all.locks.acquire("x");
     treat(all, undefined, DOWN, only("quorum-extend", { arrives: 1000 }));
@@ -22,7 +22,7 @@ describe("a lease is renewed", () => {
     expect(lease.remaining()).toBeCloseTo(10_000 * 0.99 - 2 - 1000, 0);
   });
 
-  test("exactly by a majority, though another holds the rest", async () => {
+  test("by a bare majority, even if another caller holds the other servers", async () => {
     const all = quorumBench({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     await take(all, 1);
@@ -37,10 +37,10 @@ describe("a lease is renewed", () => {
 
 describe("a lease is lost", () => {
   test.each<[string, (all: QuorumBench) => unknown, string]>([
-    ["taken by force in one, and gone in another", ({ members }) => members[0]?.force("x", 60_000), "taken"],
-    ["another's in one, and gone in another", (all) => take(all, 0), "taken"],
-    ["gone in two", ({ members }) => members[0]?.remove("x"), "deleted"],
-  ])("with the reason: %s", async (_, happens, reason) => {
+    ["taken by force on one server and deleted on another", ({ members }) => members[0]?.force("x", 60_000), "taken"],
+    ["held by another caller on one server and deleted on another", (all) => take(all, 0), "taken"],
+    ["deleted on two servers", ({ members }) => members[0]?.remove("x"), "deleted"],
+  ])("with the right reason if it is %s", async (_, happens, reason) => {
     const all = quorumBench({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     await happens(all);
@@ -49,7 +49,7 @@ describe("a lease is lost", () => {
     expect(lease.signal.reason).toMatchObject({ code: "LOST", reason });
   });
 
-  test("as soon as a majority cannot have it, though the rest hangs", async () => {
+  test("as soon as a majority is impossible, even if the other servers hang", async () => {
     const all = quorumBench({ ttl: "3s", renew: true, stores: 5 });
     const lease = await all.locks.acquire("x");
     await take(all, 0, 1, 2);
@@ -58,7 +58,7 @@ describe("a lease is lost", () => {
     expect(lease.signal.reason).toMatchObject({ reason: "taken" });
   });
 
-  test("at its deadline, while a majority is away, and no sooner; each failed renewal says which", async () => {
+  test("only at its deadline if a majority is unavailable, and each failed renewal names the servers", async () => {
     const all = quorumBench({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     treat(all, DOWN, BLACK_HOLE);
@@ -71,7 +71,7 @@ describe("a lease is lost", () => {
     for (const { error } of failed) expect(error).toMatchObject({ errors: [{ position: 0 }, { position: 1 }] });
   });
 
-  test("and not renewed by one store that has it for longer", async () => {
+  test("even if a single server has extended it", async () => {
     const all = quorumBench({ ttl: "3s" });
     const lease = await all.locks.acquire("x");
     treat(all, undefined, DOWN, DOWN);
@@ -86,7 +86,7 @@ describe("a lease is lost", () => {
 });
 
 describe("a release", () => {
-  test("is retried where a majority did not answer, and true when it did in the end", async () => {
+  test("is retried if a majority does not respond, and returns true once it does", async () => {
     const all = quorumBench({ ttl: "10s" });
     const lease = await all.locks.acquire("x");
     treat(all, DOWN, LOST_REPLY, undefined);
@@ -98,7 +98,7 @@ describe("a release", () => {
     expect(await lease.release()).toBe(true);
   });
 
-  test("is false when a majority had been taken by force, true when a minority had", async () => {
+  test("returns false if a majority was taken by force, and true if only a minority was", async () => {
     const all = quorumBench();
     for (const forced of [1, 2]) {
       const lease = await all.locks.acquire("x");
@@ -108,7 +108,7 @@ describe("a release", () => {
     }
   });
 
-  test("is an outage that says which, when nobody answers until the deadline", async () => {
+  test("rejects with each server's error if none responds before the deadline", async () => {
     const all = quorumBench({ ttl: "3s" });
     const lease = await all.locks.acquire("x");
     treat(all, BLACK_HOLE, DOWN, BLACK_HOLE);
@@ -119,7 +119,7 @@ describe("a release", () => {
   });
 });
 
-test("a store that has to be asked again to release keeps the name for minHold like the others", async () => {
+test("a server whose release is retried honors minHold like the others", async () => {
   const all = quorumBench({ minHold: "60s" });
   const lease = await all.locks.acquire("x");
   treat(all, ({ command, nth }) => (command === "quorum-release" && nth === 1 ? LOADING : undefined));

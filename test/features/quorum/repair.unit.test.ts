@@ -14,7 +14,7 @@ import { BLACK_HOLE } from "../../support/wire.ts";
 
 const repairs = ({ wires }: QuorumBench) => wires.map((wire) => wire.sent("quorum-repair"));
 
-/** A lease that the first store does not have: it was down when it was granted, and is up again. */
+/** Creates a lease that is missing from the first server, which was down during the acquisition and is now back up. */
 async function withoutFirst(options: QuorumBenchOptions): Promise<{ all: QuorumBench; lease: Lease }> {
   const all = quorumBench(options);
   treat(all, DOWN);
@@ -23,7 +23,7 @@ async function withoutFirst(options: QuorumBenchOptions): Promise<{ all: QuorumB
   return { all, lease };
 }
 
-test.each([true, false])("renewal gives the lock to a store that was down (fence: %s)", async (fence) => {
+test.each([true, false])("a renewal restores the lock on a server that was down (fence: %s)", async (fence) => {
   const { all, lease } = await withoutFirst({ ttl: "3s", renew: true, fence });
   await all.clock.advance(999);
   expect(holdersOf(all)).toEqual(["", lease.token, lease.token]);
@@ -32,8 +32,8 @@ test.each([true, false])("renewal gives the lock to a store that was down (fence
   expect(counters(all)).toEqual(Array(3).fill(fence ? lease.fence : 0));
 });
 
-describe("nothing is given back to a store", () => {
-  test("by a lease that no majority holds any more", async () => {
+describe("the lock is not restored on a server", () => {
+  test("if the lease has lost its majority", async () => {
     const all = quorumBench({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     for (const member of all.members.slice(0, 2)) member.lose();
@@ -43,7 +43,7 @@ describe("nothing is given back to a store", () => {
     expect(repairs(all)).toEqual([0, 0, 0]);
   });
 
-  test("by one that was over when the store answered", async () => {
+  test("if the lease had expired by the time the server responded", async () => {
     const all = quorumBench({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     all.members[0]?.lose();
@@ -63,7 +63,7 @@ describe("nothing is given back to a store", () => {
     expect(holdersOf(all)).toEqual(["", lease.token, lease.token]);
   });
 
-  test("after the release, though it said before that that the lock was gone", async () => {
+  test("after the release, even if the server had already reported the lock missing", async () => {
     const { all, lease } = await withoutFirst({ fence: false });
     treat(all, only("quorum-extend", { answers: 200 }));
     await lease.extend();
@@ -74,12 +74,12 @@ describe("nothing is given back to a store", () => {
   });
 });
 
-describe("a repair that is late", () => {
+describe("a delayed repair", () => {
   test.each([
-    ["in time", 1940, true],
-    ["after what the majority holds for certain", 2100, false],
-    ["long after", 60_000, false],
-  ])("arrives %s", async (_, arrives, repaired) => {
+    ["in time is applied", 1940, true],
+    ["after the majority may have expired is ignored", 2100, false],
+    ["much later is ignored", 60_000, false],
+  ])("that arrives %s", async (_, arrives, repaired) => {
     const { all, lease } = await withoutFirst({ ttl: "2s" });
     treat(all, only("quorum-repair", { arrives }));
     await lease.extend();
@@ -89,7 +89,7 @@ describe("a repair that is late", () => {
     expect(lease.held).toBe(repaired);
   });
 
-  test("does not undo the release of a store that had it until it was deleted", async () => {
+  test("does not undo the release on a server where the lock had been deleted", async () => {
     const all = quorumBench({ ttl: "6s" });
     const lease = await all.locks.acquire("x");
     treat(all, only("quorum-repair", { arrives: 2000 }));
@@ -102,19 +102,22 @@ describe("a repair that is late", () => {
     expect(holdersOf(all)).toEqual(["", "", ""]);
   });
 
-  test.each([true, false])("is waited for by the release of the store that never had it (fence: %s)", async (fence) => {
-    const { all, lease } = await withoutFirst({ ttl: "6s", fence });
-    treat(all, only("quorum-repair", { arrives: 300 }));
-    await lease.extend();
-    await all.clock.advance(0);
-    expect(await lease.release()).toBe(true);
-    expect(all.wires.map((wire) => wire.sent("quorum-release"))).toEqual([0, 1, 1]);
-    await all.clock.advance(300);
-    expect(all.wires.map((wire) => wire.sent("quorum-release"))).toEqual([1, 1, 1]);
-    expect(holdersOf(all)).toEqual(["", "", ""]);
-  });
+  test.each([true, false])(
+    "completes before the release is sent to a server that never had the lock (fence: %s)",
+    async (fence) => {
+      const { all, lease } = await withoutFirst({ ttl: "6s", fence });
+      treat(all, only("quorum-repair", { arrives: 300 }));
+      await lease.extend();
+      await all.clock.advance(0);
+      expect(await lease.release()).toBe(true);
+      expect(all.wires.map((wire) => wire.sent("quorum-release"))).toEqual([0, 1, 1]);
+      await all.clock.advance(300);
+      expect(all.wires.map((wire) => wire.sent("quorum-release"))).toEqual([1, 1, 1]);
+      expect(holdersOf(all)).toEqual(["", "", ""]);
+    },
+  );
 
-  test("does not hold up a release for ever, when a Worker's request took it with it", async () => {
+  test("does not block a release forever if its Worker request has ended", async () => {
     const all = quorumBench({ ttl: "60s" });
     const { wires, locks, endRequest } = worker(all);
     treat({ wires }, DOWN);

@@ -5,7 +5,7 @@ import { holdersOf, type Member, type QuorumBench, quorumBench } from "../../sup
 
 const [A, B] = ["a", "b"].map((letter) => letter.repeat(40)) as [string, string];
 
-/** Every server says for how long it has run, an hour to begin with. */
+/** Makes every server report its uptime, starting at one hour. */
 function talkative(all: QuorumBench): QuorumBench {
   for (const member of all.members) starts(all, member, A, 3600);
   return all;
@@ -18,9 +18,9 @@ function starts({ clock }: QuorumBench, member: Member | undefined, id: string, 
 
 describe("a server that restarted empty", () => {
   test.each([
-    ["the ttl of the call", {}, 10_000],
-    ["maxTtl, where that is declared", { maxTtl: "1m" }, 60_000],
-  ])("counts after %s, and a second that the uptime may have too much", async (_, over, after) => {
+    ["the call's TTL", {}, 10_000],
+    ["maxTtl if that is set", { maxTtl: "1m" }, 60_000],
+  ])("gets a vote after %s, plus one second because the uptime may be overstated", async (_, over, after) => {
     const all = talkative(quorumBench({ ttl: "10s", over }));
     for (const member of all.members.slice(0, 2)) starts(all, member, B);
     const error = (await rejection(all.locks.tryAcquire("x"))) as LockBackendError;
@@ -34,19 +34,19 @@ describe("a server that restarted empty", () => {
     expect(await all.locks.tryAcquire("x")).not.toBe(null);
   });
 
-  test("is young for a client that saw the run before, though its clock was set forward", async () => {
+  test("is detected by a client that saw its previous run ID, even if its clock was set forward", async () => {
     const all = talkative(quorumBench({ ttl: "10s" }));
     await all.locks.request("x", () => {});
     await all.clock.advance(1000);
     for (const member of all.members.slice(0, 2)) starts(all, member, B, 7200);
     expect(await rejection(all.locks.tryAcquire("x"))).toMatchObject({ code: "BACKEND" });
-    // Another run of it was seen a second before the restart, or later.
+    // The client saw the previous run one second before the restart, so the wait counts from then.
     await all.clock.advance(9000);
     expect(await all.locks.tryAcquire("x")).not.toBe(null);
   });
 });
 
-test("a cluster has a server for each part of the names, and none of them is young because of the others", async () => {
+test("different run IDs from the nodes of a cluster are not mistaken for a restart", async () => {
   const all = talkative(quorumBench());
   let calls = 0;
   for (const [index, member] of all.members.entries()) {

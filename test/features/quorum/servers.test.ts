@@ -57,7 +57,7 @@ function old({ set, eval: run }: Transport, isOld: () => boolean): Transport {
   };
 }
 
-/** Locks over all five servers. They do not wait for a stopped one. */
+/** Creates locks over all five servers. The clock does not wait for responses from a paused server. */
 function locksIn(time: Patience, settings: QuorumOptions = {}, options: LocksOptions = {}): Locks {
   const parts = clients.map(({ transport }, at) =>
     time.over(
@@ -71,7 +71,7 @@ function locksIn(time: Patience, settings: QuorumOptions = {}, options: LocksOpt
 const nothingLeft = (name: string) =>
   until(async () => (await real.values(`lock:${name}`)).every((value) => value === null), `keys of ${name} are left`);
 
-test("one lock over ioredis, node-redis, REST, a command function and memory", async () => {
+test("a quorum can mix ioredis, node-redis, REST, a command function and memory", async () => {
   const [first, second, third, fourth] = clients.map(({ transport }, at) => ({ transport, ...real.stores[at] }));
   const server = await startRestServer({ redisUrl: third?.server?.url as string });
   const transports = [
@@ -83,7 +83,7 @@ test("one lock over ioredis, node-redis, REST, a command function and memory", a
   ];
   const over = (parts: Transport[]) =>
     createLocks(quorum(parts, { maxTtl: 0, timeout: "30s" }), { ttl: "5m", commandTimeout: "1m", wait: 0 });
-  // In another order they are the same stores.
+  // The order of the servers does not matter.
   const [one, other] = [over(transports), over([...transports].reverse())];
   const fences: number[] = [];
   for (const locks of [one, other, one]) {
@@ -113,7 +113,7 @@ test("one lock over ioredis, node-redis, REST, a command function and memory", a
   await server.close();
 });
 
-test("two of five stopped: a lock is taken, held, renewed and released as ever", async () => {
+test("with two of five servers paused, a lock is acquired, renewed and released as usual", async () => {
   const time = patience();
   const locks = locksIn(time);
   const before = await time.settle(locks.acquire("before", { renew: true }));
@@ -131,7 +131,7 @@ test("two of five stopped: a lock is taken, held, renewed and released as ever",
   await time.settle(locks.close());
 });
 
-test("three of five stopped: the signal fires before the ttl is over, and nobody else gets in", async () => {
+test("with three of five servers paused, the signal fires within the TTL and no other caller acquires the lock", async () => {
   const time = patience();
   const [locks, others] = [locksIn(time), locksIn(time)];
   const lease = await time.settle(locks.acquire("majority stopped", { renew: true }));
@@ -153,10 +153,10 @@ test("three of five stopped: the signal fires before the ttl is over, and nobody
   await nothingLeft(lease.name);
 });
 
-test("restarted empty one after another: the holder gives each the lock again, and nobody else gets in", async () => {
+test("during a rolling restart with data loss, the holder restores the lock on each server and keeps it exclusive", async () => {
   const time = patience();
   const lease = await time.settle(locksIn(time).acquire("rolling", { renew: true }));
-  // One waits for restarted servers, and one takes them as they are.
+  // One client waits before trusting a restarted server, and the other trusts it immediately.
   const others = [locksIn(time), locksIn(time, { maxTtl: 0 })];
   for (const at of [0, 1, 2, 3, 4]) {
     await restart(at);
@@ -173,7 +173,7 @@ test("restarted empty one after another: the holder gives each the lock again, a
   await time.settle(Promise.all(others.map((locks) => locks.close())));
 });
 
-test("a majority restarted empty at once does not count, says so, and lets nobody in beside the holder", async () => {
+test("a majority that restarts empty gets no vote, is reported in the error, and cannot grant a second lease", async () => {
   const time = patience();
   const [holders, others, careless] = [locksIn(time), locksIn(time), locksIn(time, { maxTtl: 0 })];
   const lease = await time.settle(holders.acquire("forgotten"));
@@ -189,7 +189,7 @@ test("a majority restarted empty at once does not count, says so, and lets nobod
   await time.settle(Promise.all([holders.close(), others.close(), careless.close()]));
 });
 
-test("a user who must not run INFO cannot tell how long a server runs: the store counts", async () => {
+test("a server's vote counts if the user lacks permission to read its uptime with INFO", async () => {
   // ioredis warns that it skips its ready check.
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());

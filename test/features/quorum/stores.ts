@@ -5,22 +5,22 @@ import { type ClientKind, type TcpClient, tcpClient } from "../../support/tcp-cl
 /** One of several independent Redis servers. */
 export interface RealStore {
   server: RedisServer;
-  /** Straight to it, past every client. */
+  /** A direct connection that bypasses the clients under test. */
   redis: RespClient;
-  /** Kills it, and starts it again with nothing in it. */
+  /** Kills the server and restarts it empty. */
   restart(): Promise<void>;
 }
 
 export interface RealStores {
   stores: RealStore[];
-  /** A client for each address, ioredis and node-redis in turn. */
+  /** Creates a client for each URL, alternating between ioredis and node-redis. */
   clients(urls?: string[]): Promise<TcpClient[]>;
-  /** What each store has at this key. */
+  /** Returns the value of this key on each server. */
   values(key: string): Promise<(string | null)[]>;
   stop(): Promise<void>;
 }
 
-/** Real servers that know nothing of one another. */
+/** Starts independent Redis servers. */
 export async function realStores(count: number): Promise<RealStores> {
   const closers: (() => unknown)[] = [];
   const stores = await Promise.all(

@@ -11,8 +11,8 @@ noUnhandledRejections();
 const SEEDS = Array.from({ length: 20 }, (_, seed) => seed + 1);
 
 /**
- * All begin at the same moment, each nearest to another store, and nobody releases. Gives how many votes the first who
- * had it asked for, and how many had it by then.
+ * Starts all contenders at the same time, each closest to a different server. None of them releases. Returns the number
+ * of attempts that the winner needed, and the number of holders at that point.
  */
 async function contest(seed: number, trips: readonly number[], contenders: number, options: LocksOptions) {
   const clock = virtualClock(seed);
@@ -46,7 +46,7 @@ test.each([
   { trips: [1, 50, 100], contenders: 10 },
   { trips: [1, 100], contenders: 2 },
   { trips: [1, 20, 50, 100], contenders: 2 },
-])("split votes settle within a few tries: round trips of $trips ms, $contenders contenders", async (field) => {
+])("split votes resolve within a few attempts: round trips of $trips ms, $contenders contenders", async (field) => {
   for (const options of [{}, { retry: { jitter: 0 } }]) {
     const results = await Promise.all(SEEDS.map((seed) => contest(seed, field.trips, field.contenders, options)));
     expect(results.filter(({ holders }) => holders !== 1)).toEqual([]);
@@ -57,7 +57,7 @@ test.each([
 });
 
 test.each(["tryAcquire", "query", "forceRelease"] as const)(
-  "%s: each store that failed says why, by position, and no secret",
+  "%s: each failed server's error is reported with its position and without secrets",
   async (method) => {
     const clock = virtualClock();
     const events: LockEvent[] = [];
