@@ -1,10 +1,10 @@
 /**
- * What can go wrong when a caller refuses a kept result, say a token that the provider has revoked:
+ * Covers what can go wrong when a caller rejects a cached result, such as a token that the provider has revoked:
  *
- * - two callers refuse the same result: the second must take what the first computes, not compute again
- * - another has computed a new result before the caller asks again
- * - the new result is refused as well
- * - callers of one process share a wait, and only some of them refuse
+ * - Two callers reject the same result. The second must use what the first computes, rather than compute again.
+ * - Another caller computes a new result before this one retries.
+ * - The new result is rejected too.
+ * - Callers in one process share a wait, and only some of them reject the result.
  */
 import { expect, test, vi } from "vitest";
 import type { Locks } from "../../../src/index.ts";
@@ -15,11 +15,11 @@ import { fleet, KEEP, settle, sleep } from "./support.ts";
 const not = (refused: unknown) => (kept: unknown) => kept !== refused;
 
 test.each([
-  ["in processes of their own", 200, undefined],
-  ["in one process, which share", 1, true],
-  ["in one process, each for itself", 1, false],
+  ["in separate processes", 200, undefined],
+  ["in one process, with share", 1, true],
+  ["in one process, without share", 1, false],
 ] as const)(
-  "two hundred callers refuse a token: one refresh, and none gets it back: %s",
+  "200 callers that reject a token cause one refresh, and all get the new token: %s",
   async (_, processes, share) => {
     const { clock, store } = bench();
     const all = fleet(processes, store, clock);
@@ -34,7 +34,7 @@ test.each([
   },
 );
 
-test("a kept result that will do costs what it costs without accept, and what a caller computed itself is its own", async () => {
+test("accept adds no requests for an acceptable cached result, and is not called for the caller's own result", async () => {
   const { locks, network } = bench();
   const accept = vi.fn(async () => true);
   expect(await singleFlight(locks, "x", { ...KEEP, accept }, () => 1)).toBe(1);
@@ -44,7 +44,7 @@ test("a kept result that will do costs what it costs without accept, and what a 
   expect(network.calls.map(({ command }) => command)).toEqual(["flight-acquire", "land", "flight-acquire"]);
 });
 
-test("another has computed before the caller asks again: its result is offered first", async () => {
+test("a result that another caller computes before the retry is offered to accept first", async () => {
   const { clock, locks, rival } = bench();
   await singleFlight(rival, "x", KEEP, () => "revoked");
   const accept = async (kept: string) => {
@@ -56,7 +56,7 @@ test("another has computed before the caller asks again: its result is offered f
   expect(refresh).not.toHaveBeenCalled();
 });
 
-test.each([true, false])("one wait bounds the call, however often a result is refused: share %j", async (share) => {
+test.each([true, false])("a single wait limits the call, however many results it rejects: share %j", async (share) => {
   const { clock, store } = bench();
   const [locks, ...others] = fleet(8, store, clock) as [Locks, ...Locks[]];
   const compute = () => sleep(clock, 1000);
@@ -71,7 +71,7 @@ test.each([true, false])("one wait bounds the call, however often a result is re
   await settle(clock, theirs);
 });
 
-test("who shares a wait with a caller that refuses has the kept result at once", async () => {
+test("a caller that shares a wait with a rejecting caller gets the cached result immediately", async () => {
   const { clock, locks } = bench();
   const options = { ...KEEP, share: true } as const;
   await singleFlight(locks, "x", options, () => "old");
@@ -85,7 +85,7 @@ test("who shares a wait with a caller that refuses has the kept result at once",
   expect(await clock.runUntilSettled(refusing)).toBe("new");
 });
 
-test('onFailure: "fail": all that refused the same result are told that the next computation failed', async () => {
+test('onFailure: "fail": all callers that rejected the same result fail if the next computation fails', async () => {
   const { clock, store } = bench();
   const all = fleet(5, store, clock) as [Locks, ...Locks[]];
   await singleFlight(all[0], "x", KEEP, () => "revoked");
@@ -102,7 +102,7 @@ test('onFailure: "fail": all that refused the same result are told that the next
   ]);
 });
 
-test("an accept that throws is the caller's error, and the result stays", async () => {
+test("if accept throws, the caller gets that error and the result stays cached", async () => {
   const { locks } = bench();
   await singleFlight(locks, "x", KEEP, () => "kept");
   const broken = new Error("broken");

@@ -1,6 +1,7 @@
 /**
- * A process with many callers of one flight. Takes the address of Redis, the prefix, the name, how many callers, and
- * "share" or "apart". Says when it is ready, begins at a line, prints what its callers got.
+ * A process with many concurrent single-flight callers. Arguments: the Redis URL, the key prefix, the lock name, the
+ * number of callers, and "share" or "apart". Prints "ready", starts on the first line of input, and prints the callers'
+ * results.
  */
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";

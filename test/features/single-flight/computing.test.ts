@@ -3,7 +3,7 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import { bench, rejection } from "../../support/bench.ts";
 import { fleet, KEEP, resultOf, sleep, together } from "./support.ts";
 
-test("who comes within keep has the result without computing; who comes after it computes", async () => {
+test("a call within keep gets the cached result, and a later call computes again", async () => {
   const { clock, store } = bench();
   const [one, two] = fleet(2, store, clock) as [never, never];
   let count = 0;
@@ -16,7 +16,7 @@ test("who comes within keep has the result without computing; who comes after it
   expect(await flight(two)).toBe(2);
 });
 
-test("keep may come from what was computed, and 0 keeps nothing", async () => {
+test("keep can be derived from the result, and 0 caches nothing", async () => {
   const { locks, store } = bench();
   const token = { access: "t", expires_in: 90 };
   await singleFlight(locks, "token", { keep: ({ expires_in }) => (expires_in - 30) * 1000 }, () => token);
@@ -29,7 +29,7 @@ test("keep may come from what was computed, and 0 keeps nothing", async () => {
 test.each([
   ["a fraction of a millisecond", 3_539_123.4, 3_539_123],
   ["more than 30 days", 60 * 86_400_000, 30 * 86_400_000],
-])("a function may say %s: the result was computed, and must not be lost by that", async (_, life, pttl) => {
+])("a keep function may return %s without losing the computed result", async (_, life, pttl) => {
   const { locks, store } = bench();
   expect(await singleFlight(locks, "token", { keep: () => life }, () => "t")).toBe("t");
   expect(resultOf(store, "token")?.pttl).toBe(pttl);
@@ -37,15 +37,15 @@ test.each([
 
 test.each([
   ["for 40 ms", { keep: "40ms", retry: { min: 1000 } }],
-  ["for 2 s, as a function says", { keep: () => 2000, retry: { min: 6000, max: 6000, jitter: 0 }, wait: "1m" }],
-])("nobody who waits sleeps through the time in which the result is there: %s", async (_, options) => {
+  ["for 2 s, set by a function", { keep: () => 2000, retry: { min: 6000, max: 6000, jitter: 0 }, wait: "1m" }],
+])("waiters do not sleep through the time for which the result is cached: %s", async (_, options) => {
   const world = bench();
   const compute = vi.fn(() => sleep(world.clock, 7000));
   await together(6, world, options, compute);
   expect(compute).toHaveBeenCalledTimes(1);
 });
 
-test("the computation has the lease: its fence, a signal, renewal", async () => {
+test("the computation receives a renewed lease with a fencing token and a signal", async () => {
   const { clock, locks, rival } = bench();
   const seen = clock.runUntilSettled(
     singleFlight(locks, "long", { keep: "1m", ttl: "2s" }, async (lease) => {
@@ -58,7 +58,7 @@ test("the computation has the lease: its fence, a signal, renewal", async () => 
   expect((await rival.acquire("long")).fence).toBeGreaterThan(fence as number);
 });
 
-test("the winner's result passes through encode and decode like everyone else's", async () => {
+test("the computing caller's result goes through encode and decode like every other caller's", async () => {
   const { clock, store } = bench();
   const [one, two] = fleet(2, store, clock) as [never, never];
   const made = { at: new Date(0), list: [1] };
@@ -80,13 +80,13 @@ test("the winner's result passes through encode and decode like everyone else's"
 });
 
 test.each([
-  ["nothing", undefined],
+  ["undefined", undefined],
   ["null", null],
-  ["a text", 'line\n"1" =! é 🔒 \0'],
-  ["an empty text", ""],
+  ["a string", 'line\n"1" =! é 🔒 \0'],
+  ["an empty string", ""],
   ["a number", 0],
-  ["a list", [1, [], {}]],
-])("%s is a result", async (_, value) => {
+  ["an array", [1, [], {}]],
+])("%s is a valid result", async (_, value) => {
   const { clock, store } = bench();
   for (const locks of fleet(2, store, clock)) {
     expect(await singleFlight(locks, "value", KEEP, () => value)).toEqual(value);
@@ -96,27 +96,23 @@ test.each([
 test.each<[string, object, object]>([
   ["cannot be decoded", { decode: () => JSON.parse("{") }, { name: "SyntaxError" }],
   [
-    "is no text",
+    "does not encode to a string",
     { encode: () => 5 },
     { code: "OPTIONS", message: expect.stringContaining('"encode" must be a well-formed string') },
   ],
   [
-    "has half a character, which the error does not show",
+    "contains a lone surrogate (and is not shown in the error)",
     { encode: () => "hush\ud800" },
     { code: "OPTIONS", message: expect.not.stringContaining("hush") },
   ],
-  [
-    "is kept for no known time",
-    { keep: () => Number.NaN },
-    { code: "OPTIONS", message: expect.stringContaining("keep") },
-  ],
-])("what %s is kept for nobody", async (_, options, error) => {
+  ["has an invalid keep", { keep: () => Number.NaN }, { code: "OPTIONS", message: expect.stringContaining("keep") }],
+])("a result that %s is not cached", async (_, options, error) => {
   const { locks, store } = bench();
   expect(await rejection(singleFlight(locks, "bad", { ...KEEP, ...options }, () => 1))).toMatchObject(error);
   expect(store.entries().map(({ key }) => key)).toEqual(["fence.7t5:lock:bad"]);
 });
 
-test("a lock of the same name excludes the flight, and is excluded", async () => {
+test("singleFlight and a lock with the same name exclude each other", async () => {
   const { clock, locks, rival } = bench();
   const lease = await rival.acquire("name");
   expect(await rejection(singleFlight(locks, "name", { keep: "1m", wait: 0 }, () => 1))).toMatchObject({
@@ -127,7 +123,7 @@ test("a lock of the same name excludes the flight, and is excluded", async () =>
   expect(await busy).toBeNull();
 });
 
-test("locks that are fair by default: a flight goes before the line, and the line goes on after it", async () => {
+test("with fair: true as the default, singleFlight bypasses the queue, which continues afterward", async () => {
   const { clock, locks } = bench({ fair: true });
   const lease = await locks.acquire("name", { ttl: "1s" });
   const waiting = locks.acquire("name");

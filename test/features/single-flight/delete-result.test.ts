@@ -1,8 +1,8 @@
 /**
- * What can go wrong when somebody changes the data behind a kept result:
+ * Covers what can go wrong when the data behind a cached result changes:
  *
- * - a computation that has read the old data is under way, and stores its result after the old one was dropped
- * - callers that share a wait with the deletion take it for a computation, and get nothing as the result
+ * - A running computation has read the old data, and stores its result after the old result was deleted.
+ * - Callers that share a wait with the deletion mistake it for a computation, and get an empty result.
  */
 import { expect, test, vi } from "vitest";
 import type { Locks } from "../../../src/index.ts";
@@ -10,7 +10,7 @@ import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
 import { bench, rejection } from "../../support/bench.ts";
 import { fleet, KEEP, resultOf, sleep } from "./support.ts";
 
-test("after it everybody computes anew; where nothing is kept it changes nothing", async () => {
+test("deleteResult makes the next call compute again, and does nothing if no result is cached", async () => {
   const { clock, locks, rival, store, network } = bench();
   await deleteResult(locks, "x");
   expect(await singleFlight(rival, "x", { ...KEEP, encode: () => "not JSON", decode: String }, () => 1)).toBe(
@@ -23,7 +23,7 @@ test("after it everybody computes anew; where nothing is kept it changes nothing
   expect(await singleFlight(rival, "x", KEEP, () => 2)).toBe(2);
 });
 
-test("a computation that read the old data keeps no result either", async () => {
+test("deleteResult also discards the result of a running computation that read the old data", async () => {
   const { clock, store } = bench();
   const [one, two, three] = fleet(3, store, clock) as [Locks, Locks, Locks];
   let data = "old";
@@ -41,7 +41,7 @@ test("a computation that read the old data keeps no result either", async () => 
   expect(await clock.runUntilSettled(singleFlight(three, "x", KEEP, compute))).toBe("new");
 });
 
-test("a newer result stays", async () => {
+test("deleteResult keeps a newer result", async () => {
   const { clock, store } = bench();
   const [one, two, three] = fleet(3, store, clock) as [Locks, Locks, Locks];
   const compute = vi.fn(() => sleep(clock, 1000).then(() => compute.mock.calls.length));
@@ -54,7 +54,7 @@ test("a newer result stays", async () => {
   expect(await singleFlight(one, "x", KEEP, vi.fn())).toBe(2);
 });
 
-test("nobody who shares a wait in this process is served by it", async () => {
+test("callers that share a wait in the same process do not treat a deletion as their result", async () => {
   const { clock, locks, rival } = bench();
   const lease = await rival.acquire("x");
   const deleting = deleteResult(locks, "x");
@@ -64,7 +64,7 @@ test("nobody who shares a wait in this process is served by it", async () => {
   expect(await clock.runUntilSettled(Promise.all([...flights, deleting]))).toEqual(["made", "made", undefined]);
 });
 
-test("it waits as long as it is told, and says when the result may be there still", async () => {
+test("deleteResult rejects if its wait times out or its locks argument is invalid", async () => {
   const { clock, locks, rival } = bench();
   await rival.acquire("x");
   const error = await clock.runUntilSettled(rejection(deleteResult(locks, "x", { wait: "1s" })));
@@ -72,20 +72,23 @@ test("it waits as long as it is told, and says when the result may be there stil
   expect(await rejection(deleteResult({} as never, "x"))).toMatchObject({ code: "OPTIONS" });
 });
 
-test.each(["deleteResult", "a fresh run"])("a call after %s does not join a read that was sent before", async (how) => {
-  const { clock, locks, rival, network } = bench();
-  const read = () => singleFlight(locks, "x", { ...KEEP, share: true }, () => "new");
-  await singleFlight(rival, "x", KEEP, () => "old");
-  network.treat = () => ({ answers: 100 });
-  const before = read();
-  // The clock stands still, as in a Worker: only the order of the calls tells them apart.
-  await clock.advance(0);
-  if (how === "deleteResult") await deleteResult(rival, "x");
-  else await singleFlight(rival, "x", { ...KEEP, fresh: true }, () => "new");
-  expect(await clock.runUntilSettled(Promise.all([before, read()]))).toEqual(["old", "new"]);
-});
+test.each(["deleteResult", "a fresh run"])(
+  "a call after %s does not join a read that was sent earlier",
+  async (how) => {
+    const { clock, locks, rival, network } = bench();
+    const read = () => singleFlight(locks, "x", { ...KEEP, share: true }, () => "new");
+    await singleFlight(rival, "x", KEEP, () => "old");
+    network.treat = () => ({ answers: 100 });
+    const before = read();
+    // The clock does not advance, as in a Worker, so only the order of the calls distinguishes them.
+    await clock.advance(0);
+    if (how === "deleteResult") await deleteResult(rival, "x");
+    else await singleFlight(rival, "x", { ...KEEP, fresh: true }, () => "new");
+    expect(await clock.runUntilSettled(Promise.all([before, read()]))).toEqual(["old", "new"]);
+  },
+);
 
-test("it rejects if Redis does not confirm the deletion", async () => {
+test("deleteResult rejects if Redis does not confirm the deletion", async () => {
   const { clock, locks, rival, network } = bench();
   await singleFlight(rival, "x", KEEP, () => "old");
   network.treat = ({ command }) => (command === "land" ? { arrives: Infinity } : undefined);

@@ -1,13 +1,14 @@
 /**
- * What can go wrong between a trigger and the run that it asked for:
+ * Covers what can go wrong between a trigger and the run that it requests:
  *
- * - a run is under way when the caller comes, and has read the old data: its result, or its failure, is not for this caller
- * - a result is kept when the caller comes
- * - the run ends between the caller's first request and its second
- * - Redis executes the first request, and the reply is lost: the caller learns later which run was the last
- * - many callers want a later run at once: one of them computes, and the others have that result
- * - the caller that computes dies
- * - callers of one process share a wait that one of them began before the others came
+ * - A run that has read the old data is in progress when the call starts. Neither its result nor its failure applies to
+ *   this caller.
+ * - A result is already cached when the call starts.
+ * - The run ends between the caller's first and second requests.
+ * - Redis executes the first request but the response is lost, so the caller only learns later which run was the last.
+ * - Many callers want a new run at the same time. One of them computes, and the others get its result.
+ * - The computing caller crashes.
+ * - Callers in one process share a wait that one of them started before the others arrived.
  */
 import { describe, expect, test, vi } from "vitest";
 import type { Locks } from "../../../src/index.ts";
@@ -18,7 +19,7 @@ import { fleet, KEEP, settle, sleep } from "./support.ts";
 
 const FRESH = { ...KEEP, fresh: true } as const;
 
-/** Runs that last for a second, and when each began. */
+/** Creates a computation that takes `ms` milliseconds and records when each run starts. */
 function runs({ clock }: Pick<ReturnType<typeof bench>, "clock">, ms = 1000) {
   const began: number[] = [];
   const run = vi.fn(async () => {
@@ -29,7 +30,7 @@ function runs({ clock }: Pick<ReturnType<typeof bench>, "clock">, ms = 1000) {
   return { began, run };
 }
 
-test("a kept result is not for a caller that wants a fresh one; the others go on with it meanwhile", async () => {
+test("a fresh call ignores the cached result, which other callers keep getting in the meantime", async () => {
   const world = bench();
   const { clock, store } = world;
   const [one, two, three] = fleet(3, store, clock) as [Locks, Locks, Locks];
@@ -42,7 +43,7 @@ test("a kept result is not for a caller that wants a fresh one; the others go on
   expect(await singleFlight(three, "x", KEEP, run)).toBe(2);
 });
 
-test("a run that began before the call is not for it, and one run serves all that came meanwhile", async () => {
+test("a fresh call ignores a run that started earlier, and one new run serves all callers that arrived during it", async () => {
   const world = bench();
   const { clock, store } = world;
   const { run } = runs(world);
@@ -55,7 +56,7 @@ test("a run that began before the call is not for it, and one run serves all tha
   expect(run).toHaveBeenCalledTimes(2);
 });
 
-test("the run under way ends between two requests of the caller", async () => {
+test("a fresh call ignores a run that ends between two of its requests", async () => {
   const world = bench();
   const { clock, locks, rival, network } = world;
   const { run } = runs(world);
@@ -66,7 +67,7 @@ test("the run under way ends between two requests of the caller", async () => {
   expect(await clock.runUntilSettled(Promise.all([under, later]))).toEqual([1, 2]);
 });
 
-test("the first reply is lost: the caller still takes nothing that began before its call", async () => {
+test("a fresh call ignores an earlier run even if its first response is lost", async () => {
   const world = bench();
   const { clock, locks, rival, network } = world;
   const { began, run } = runs(world, 4000);
@@ -79,7 +80,7 @@ test("the first reply is lost: the caller still takes nothing that began before 
   expect(began[mine - 1]).toBeGreaterThanOrEqual(called);
 });
 
-test("a caller that dies while it computes costs its ttl, and the next computes", async () => {
+test("if the computing caller crashes, the next one computes after its TTL", async () => {
   const world = bench();
   const { clock, store } = world;
   const { run } = runs(world);
@@ -93,7 +94,7 @@ test("a caller that dies while it computes costs its ttl, and the next computes"
 describe("a run that fails", () => {
   const BROKEN = new Error("broken");
 
-  /** One run is under way when the others come. It fails, and so does the next one if `both`. */
+  /** One run is in progress when the other callers arrive. It fails, and so does the next run if `both` is set. */
   async function failing(onFailure: "retry" | "fail", both: boolean) {
     const { clock, store } = bench();
     const [first, ...others] = fleet(5, store, clock) as [Locks, ...Locks[]];
@@ -110,17 +111,20 @@ describe("a run that fails", () => {
     return ends.map((end) => (end.status === "fulfilled" ? end.value : end.reason.name)).sort();
   }
 
-  test.each(["retry", "fail"] as const)("before the call is no failure of this caller: onFailure %j", async (how) => {
-    expect(await failing(how, false)).toEqual([2, 2, 2, 2, "Error"]);
-  });
+  test.each(["retry", "fail"] as const)(
+    "does not fail callers that arrived after it started: onFailure %j",
+    async (how) => {
+      expect(await failing(how, false)).toEqual([2, 2, 2, 2, "Error"]);
+    },
+  );
 
-  test("after the call is told to all that waited for it, or tried again, as onFailure says", async () => {
+  test("fails the callers that waited for it, or is retried, depending on onFailure", async () => {
     const told = Array(3).fill("SingleFlightError");
     expect(await failing("fail", true)).toEqual(["Error", "Error", ...told]);
     expect(await failing("retry", true)).toEqual([3, 3, 3, "Error", "Error"]);
   });
 
-  test("leaves the older result to callers without these options", async () => {
+  test("leaves the older result cached for callers without these options", async () => {
     const { clock, locks, rival } = bench();
     await singleFlight(rival, "x", KEEP, () => "old");
     expect(await rejection(singleFlight(locks, "x", FRESH, () => Promise.reject(BROKEN)))).toBe(BROKEN);
@@ -129,7 +133,7 @@ describe("a run that fails", () => {
   });
 });
 
-test("a fresh run that keeps nothing takes the older result away", async () => {
+test("a fresh run with keep: 0 deletes the older result", async () => {
   const { clock, locks, rival } = bench();
   await singleFlight(rival, "x", KEEP, () => "old");
   expect(await singleFlight(locks, "x", { keep: 0, fresh: true }, () => "unkept")).toBe("unkept");
@@ -137,10 +141,10 @@ test("a fresh run that keeps nothing takes the older result away", async () => {
   expect(await singleFlight(rival, "x", KEEP, () => "new")).toBe("new");
 });
 
-describe("callers of one process that share", () => {
+describe("fresh calls that share a wait in one process", () => {
   const SHARED = { ...FRESH, share: true } as const;
 
-  test("have one run after the last of them, and send one request each while they wait together", async () => {
+  test("are all served by a run that starts after them, and send about one request each", async () => {
     const world = bench();
     const { clock, locks, network } = world;
     const { began, run } = runs(world);
@@ -158,7 +162,7 @@ describe("callers of one process that share", () => {
     expect(network.sent("flight-acquire")).toBeLessThan(60);
   });
 
-  test("a caller without fresh does not wait for them", async () => {
+  test("do not delay a caller without fresh", async () => {
     const world = bench();
     const { clock, locks } = world;
     const { run } = runs(world);
@@ -171,11 +175,11 @@ describe("callers of one process that share", () => {
     expect(await clock.runUntilSettled(fresh)).toBe(2);
   });
 
-  test("nor has a caller what one elsewhere began before it came", async () => {
+  test("never get the result of a run that another process started before the call", async () => {
     const world = bench();
     const { clock, locks, rival } = world;
     const { began, run } = runs(world);
-    // Run 1 is under way when the first caller here comes, run 2 when the second does.
+    // Run 1 is in progress when the first local caller arrives, and run 2 when the second one does.
     const elsewhere = [singleFlight(rival, "x", FRESH, run)];
     await clock.advance(500);
     elsewhere.push(singleFlight(rival, "x", { ...FRESH, retry: { min: 1, max: 1 } }, run));
@@ -189,7 +193,7 @@ describe("callers of one process that share", () => {
     expect(began[(await clock.runUntilSettled(second)) - 1]).toBeGreaterThanOrEqual(called);
   });
 
-  test("wait bounds it, and wait: 0 waits for nobody", async () => {
+  test("time out after wait, or immediately with wait: 0", async () => {
     const world = bench();
     const { clock, locks, rival } = world;
     await rival.acquire("x", { ttl: "1h" });

@@ -5,7 +5,7 @@ import { bench, rejection } from "../../support/bench.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 import { fleet, KEEP, resultOf, settle, sleep } from "./support.ts";
 
-test("a lease that ended while it computed leaves nothing: LOST, with the result, and the next one computes", async () => {
+test("if the lease expires during the computation, the result is not cached but is attached to the LOST error", async () => {
   const { clock, locks, store, network } = bench();
   const flight = singleFlight(locks, "x", { ...KEEP, ttl: "2s", renew: false }, () => {
     clock.block(2500);
@@ -17,7 +17,7 @@ test("a lease that ended while it computed leaves nothing: LOST, with the result
   expect(await singleFlight(locks, "x", KEEP, () => "in time")).toBe("in time");
 });
 
-test("nor does one that Redis gave to somebody else, which this process cannot know", async () => {
+test("the result is not cached if the lock was taken without this process noticing", async () => {
   const { locks, rival, store, network } = bench();
   const flight = singleFlight(locks, "x", KEEP, async () => {
     await rival.forceRelease("x");
@@ -28,7 +28,7 @@ test("nor does one that Redis gave to somebody else, which this process cannot k
   expect(resultOf(store, "x")).toBeUndefined();
 });
 
-test("a lease that is closed, or past its maxHold, leaves nothing, although Redis has it still", async () => {
+test("the result is not cached after close() or maxHold, even though Redis still holds the lock", async () => {
   const { clock, locks, store, network } = bench();
   const options = { ...KEEP, ttl: "2s", maxHold: "4s" } as const;
   const long = singleFlight(locks, "x", options, () => sleep(clock, 4500));
@@ -44,7 +44,7 @@ test("a lease that is closed, or past its maxHold, leaves nothing, although Redi
 
 test("a stale computation does not overwrite a later one, whenever its request arrives", async () => {
   const { clock, locks, rival, store, network } = bench();
-  // Sent in time, and on its way for longer than the lock lives.
+  // The result is sent in time, but stays in flight for longer than the lock's TTL.
   network.treat = ({ command }) => (command === "land" ? { arrives: 10_000 } : undefined);
   const stale = singleFlight(locks, "x", { ...KEEP, ttl: "2s" }, () => "stale");
   await clock.advance(5000);
@@ -56,7 +56,7 @@ test("a stale computation does not overwrite a later one, whenever its request a
   expect(network.sent("land")).toBeGreaterThan(0);
 });
 
-test("nor when the later result is over: an old request brings nothing back, and prolongs nothing", async () => {
+test("a late duplicate request neither extends a cached result nor restores an expired one", async () => {
   const { clock, locks, store, network } = bench();
   const sends = vi.spyOn(network, "eval");
   expect(await singleFlight(locks, "x", KEEP, () => "first")).toBe("first");
@@ -69,7 +69,7 @@ test("nor when the later result is over: an old request brings nothing back, and
   expect(resultOf(store, "x")).toBeUndefined();
 });
 
-test("a result that was left although nobody said so is left once, and its caller has it", async () => {
+test("a result whose confirmation is lost is stored once and returned to its caller", async () => {
   const { clock, locks, store, network } = bench();
   network.treat = ({ command, nth }) => (command === "land" && nth === 1 ? LOST_REPLY : undefined);
   const compute = vi.fn(() => "made");
@@ -78,11 +78,11 @@ test("a result that was left although nobody said so is left once, and its calle
   expect(network.sent("land")).toBe(2);
   expect(resultOf(store, "x")?.value).toMatch(/ =made$|="made"$/);
   expect(compute).toHaveBeenCalledTimes(1);
-  // It is as old as when it was left, not as when that was asked again.
+  // The result's TTL counts from when it was first stored, not from the retry.
   expect(resultOf(store, "x")?.pttl).toBeLessThan(60_000);
 });
 
-test("a result that Redis could not be given is its caller's all the same", async () => {
+test("the caller gets its result even if it could not be stored in Redis", async () => {
   const { clock, locks, events, network } = bench();
   network.treat = ({ command }) => (command === "land" ? BLACK_HOLE : undefined);
   expect(await clock.runUntilSettled(singleFlight(locks, "x", KEEP, () => "made"))).toBe("made");
@@ -90,7 +90,7 @@ test("a result that Redis could not be given is its caller's all the same", asyn
   expect(events).toContainEqual(expect.objectContaining({ type: "failed", during: "release" }));
 });
 
-test("a request that went unanswered is cleaned up after another's result has come", async () => {
+test("a request that got no response is cleaned up after another caller's result arrives", async () => {
   const { clock, locks, rival, store, network } = bench();
   network.treat = ({ command, nth }) => (command === "flight-acquire" && nth === 1 ? { ...BLACK_HOLE } : undefined);
   const late = singleFlight(locks, "x", { ...KEEP, commandTimeout: "1s" }, () => "mine");
@@ -102,7 +102,7 @@ test("a request that went unanswered is cleaned up after another's result has co
   expect(store.entries().find(({ key }) => key === "fence.7t5:lock:x")?.value).toContain(`.${token?.slice(0, 23)}`);
 });
 
-test("a result is no secret that errors tell: a reply that is no answer is shown without it", async () => {
+test("the error for a malformed response does not leak the result", async () => {
   const { clock, locks, network, rival } = bench();
   await singleFlight(rival, "x", KEEP, () => "hush");
   network.treat = ({ command }) =>
@@ -113,7 +113,7 @@ test("a result is no secret that errors tell: a reply that is no answer is shown
 });
 
 test.each(["release", "handOver"] as const)(
-  "one that ends its lease by %s: its caller has the result, and who shares the wait; the next one elsewhere computes",
+  "a computation that ends its lease with %s serves its caller and those sharing its wait, but is not cached",
   async (end) => {
     const { clock, store } = bench();
     const [one, two] = fleet(2, store, clock) as [Locks, Locks];
@@ -134,7 +134,7 @@ test.each(["release", "handOver"] as const)(
   },
 );
 
-test("minHold keeps the name, and the result is there all the same", async () => {
+test("minHold keeps the lock held, and the cached result is still served", async () => {
   const { clock, store } = bench();
   const [one, two] = fleet(2, store, clock) as [never, never];
   const options = { ...KEEP, minHold: "50s" } as const;

@@ -8,7 +8,7 @@ import { virtualClock } from "../../support/virtual-clock.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 import { fleet, KEEP, resultOf, sleep } from "./support.ts";
 
-test("a plain request neither looks for a result nor leaves one, nor takes one away", async () => {
+test("a plain request does not read, store or delete a cached result", async () => {
   const { locks, store } = bench();
   expect(await locks.request("x", () => "mine")).toBe("mine");
   expect(resultOf(store, "x")).toBeUndefined();
@@ -17,7 +17,7 @@ test("a plain request neither looks for a result nor leaves one, nor takes one a
   expect(await singleFlight(locks, "x", KEEP, () => "again")).toBe("kept");
 });
 
-test("who computes and dies blocks the name for its ttl, and the next waiter computes", async () => {
+test("if the computing caller crashes, the lock stays held for its TTL and then the next waiter computes", async () => {
   const { clock, store } = bench();
   const [dead, next] = fleet(2, store, clock) as [never, never];
   const began = clock.monotonic();
@@ -29,9 +29,9 @@ test("who computes and dies blocks the name for its ttl, and the next waiter com
   expect(after).toBeLessThan(6500);
 });
 
-test.each(["away", "refusing"])("nothing is computed without the lock: Redis is %s", async (how) => {
+test.each(["unavailable", "rejecting commands"])("nothing is computed without the lock: Redis is %s", async (how) => {
   const { clock, locks, network } = bench();
-  network.treat = () => (how === "away" ? BLACK_HOLE : { refuses: new Error("NOAUTH") });
+  network.treat = () => (how === "unavailable" ? BLACK_HOLE : { refuses: new Error("NOAUTH") });
   const compute = vi.fn();
   for (const share of [true, false]) {
     const flight = singleFlight(locks, "x", { ...KEEP, share }, compute);
@@ -40,7 +40,7 @@ test.each(["away", "refusing"])("nothing is computed without the lock: Redis is 
   expect(compute).not.toHaveBeenCalled();
 });
 
-test('onFailure: "fail": nobody pauses for longer than a second, so that nobody misses the failure', async () => {
+test('onFailure: "fail": waiters poll at least once a second, so that none misses the failure', async () => {
   const { clock, store } = bench();
   const [one, ...others] = fleet(4, store, clock) as [never, never, never, never];
   const options = {
@@ -62,9 +62,9 @@ test('onFailure: "fail": nobody pauses for longer than a second, so that nobody 
 
 test.each<[string, (args: readonly unknown[]) => string]>([
   ["@upstash/redis", (args) => `READONLY, command was: ${JSON.stringify(["eval", ...args])}`],
-  ["a client of your own", (args) => `READONLY: ${args.join(" ")}`],
-  ["one that quotes", (args) => `READONLY: ${JSON.stringify(args)}`],
-])("events never carry a result, whatever becomes of it and whatever %s says of a command", async (_, says) => {
+  ["a custom client", (args) => `READONLY: ${args.join(" ")}`],
+  ["a client that quotes arguments", (args) => `READONLY: ${JSON.stringify(args)}`],
+])("events never contain a result, even if %s includes the command in its errors", async (_, says) => {
   const { clock, locks, network, events } = bench();
   await singleFlight(locks, "x", KEEP, () => "hush");
   await singleFlight(locks, "x", KEEP, () => "other");
@@ -77,7 +77,7 @@ test.each<[string, (args: readonly unknown[]) => string]>([
   expect(shown).not.toContain("hush");
 });
 
-test("over a quorum a grant takes two round trips more than a lock's, and a result that is there takes one", async () => {
+test("with a quorum, computing takes two more round trips than a plain lock, and a cached result takes one", async () => {
   const TRIP = 10;
   const clock = virtualClock();
   const slow = (): Transport => {

@@ -15,7 +15,7 @@ beforeAll(() => {
 });
 afterAll(() => redis.close());
 
-/** A process that is ready; `go` has it call, and gives what its callers got. */
+/** Starts a process and waits until it is ready. `go` starts its callers and returns their results. */
 async function callers(name: string, how: string): Promise<{ go(): Promise<unknown[]> }> {
   const child = spawn(process.execPath, [script, inject("redisUrl"), prefix, name, String(CALLERS), how], {
     stdio: ["pipe", "pipe", "inherit"],

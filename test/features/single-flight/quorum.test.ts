@@ -7,14 +7,14 @@ import { rejection } from "../../support/bench.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
 import { KEEP, settle, sleep } from "./support.ts";
 
-/** Three stores, each of which can be out of reach, and callers that know nothing of one another. */
+/** Creates three servers that can each be made unreachable, and independent callers. */
 function world() {
   const clock = virtualClock();
   const stores = [1, 2, 3].map(() => memory({ clock }));
   const down = new Set<number>();
   const silent = new Set<number>();
   const reach = (index: number): Transport => {
-    /** Looks the store up each time: a test may put an empty one in its place. */
+    /** Looks up the server on every call, because a test may replace it with an empty one. */
     const through = async <T>(send: (store: Transport) => Promise<T>): Promise<T> => {
       if (down.has(index)) throw new Error("connection refused");
       return silent.has(index) ? new Promise<T>(() => {}) : send(stores[index] as Transport);
@@ -32,7 +32,7 @@ function world() {
 }
 
 test.each(["up", "down", "silent"] as const)(
-  "one computes, a majority keeps its result, and everyone has it: one of three is %s",
+  "one caller computes, a majority caches the result, and all callers get it: one server of three is %s",
   async (how) => {
     const all = world();
     const { clock, locks, results } = all;
@@ -49,7 +49,7 @@ test.each(["up", "down", "silent"] as const)(
   },
 );
 
-test("with two of three down it is an outage, and nothing is computed", async () => {
+test("with two of three servers down, the call rejects without computing", async () => {
   const { clock, locks, down } = world();
   down.add(0).add(2);
   const compute = vi.fn();
@@ -58,10 +58,10 @@ test("with two of three down it is an outage, and nothing is computed", async ()
   expect(compute).not.toHaveBeenCalled();
 });
 
-test("what a minority has does not count: it is computed again, and the later result stands", async () => {
+test("a result held by only a minority is computed again, and the newer result wins", async () => {
   const { clock, locks, down, stores, results } = world();
   await clock.runUntilSettled(singleFlight(locks[0], "x", KEEP, () => "first"));
-  // A store lost its data, and another is away: only one has it still.
+  // One server loses its data and another is down, so only one still has the result.
   const [a] = results();
   stores[1] = memory({ clock });
   down.add(2);
@@ -69,11 +69,11 @@ test("what a minority has does not count: it is computed again, and the later re
   expect(again).toBe("second");
   expect(Number.parseInt(results()[0] as string, 10)).toBeGreaterThan(Number.parseInt(a as string, 10));
   down.clear();
-  // Two have the second, one the first.
+  // Two servers have the second result, and one has the first.
   expect(await clock.runUntilSettled(singleFlight(locks[2], "x", KEEP, vi.fn()))).toBe("second");
 });
 
-test("a lease that its majority has lost leaves nothing that counts", async () => {
+test("a lease that has lost its majority does not cache a usable result", async () => {
   const { clock, locks, down, results } = world();
   const flight = singleFlight(locks[0], "x", KEEP, async () => {
     down.add(2);
@@ -88,10 +88,10 @@ test("a lease that its majority has lost leaves nothing that counts", async () =
   expect(compute).toHaveBeenCalledTimes(1);
 });
 
-test("a result is there before the lock is free anywhere: who is granted it looks once more", async () => {
+test("the result is stored before the lock is released, and the next holder checks for it again", async () => {
   const { clock, locks, stores } = world();
   const compute = vi.fn(() => sleep(clock, 50).then(() => "made"));
-  // The second caller looks before the first has left anything, and asks for the lock after that.
+  // The second caller checks before the first has stored its result, and requests the lock afterward.
   const first = singleFlight(locks[0], "x", KEEP, compute);
   await clock.advance(0);
   const slow = stores.map((store) => ({ store, send: store.eval }));
@@ -110,12 +110,12 @@ test("a result is there before the lock is free anywhere: who is granted it look
   expect((await clock.runUntilSettled(locks[2].query("x"))).held).toBe(false);
 });
 
-test("the lock is released when a majority has the result, and not before", async () => {
+test("the lock is released only after a majority has the result", async () => {
   const { clock, locks, stores, results } = world();
   for (const store of stores.slice(1)) {
     const send = store.eval;
     store.eval = async (...args) => {
-      // The result, on its way to two of three: what is sent later may be there first.
+      // Delay the result on two of the three servers, so that later requests could overtake it.
       if (args[2][3]?.includes('="made"')) await sleep(clock, 50);
       return send(...args);
     };
@@ -126,7 +126,7 @@ test("the lock is released when a majority has the result, and not before", asyn
 });
 
 test.each(["up", "down", "silent"] as const)(
-  "fresh: each caller has a run that began after its call, and one serves all that came meanwhile: one of three is %s",
+  "fresh: one new run serves all callers that arrived during the previous one: one server of three is %s",
   async (how) => {
     const all = world();
     const { clock, locks } = all;
@@ -143,7 +143,7 @@ test.each(["up", "down", "silent"] as const)(
   },
 );
 
-test("accept: a refused result is computed again once, and deleteResult drops what a majority has", async () => {
+test("accept recomputes a rejected result once, and deleteResult removes it from a majority", async () => {
   const { clock, locks } = world();
   await clock.runUntilSettled(singleFlight(locks[0], "x", KEEP, () => "revoked"));
   const refresh = vi.fn(() => sleep(clock, 300).then(() => "new"));
@@ -156,7 +156,7 @@ test("accept: a refused result is computed again once, and deleteResult drops wh
   expect(await clock.runUntilSettled(singleFlight(locks[2], "x", KEEP, () => "newest"))).toBe("newest");
 });
 
-test("a caller that could not look for failures when it came is not told of an old one", async () => {
+test("a caller that could not check for failures on arrival is not failed by an earlier one", async () => {
   const { clock, locks, down } = world();
   const flight = (each: Locks, compute: () => Promise<string>) =>
     singleFlight(each, "x", { ...KEEP, onFailure: "fail" }, compute);
@@ -173,7 +173,7 @@ test("a caller that could not look for failures when it came is not told of an o
   expect(later).not.toHaveBeenCalled();
 });
 
-test("events carry no result, though every store's client repeats what it was sent", async () => {
+test("events contain no result, even if every client includes the command in its errors", async () => {
   const { clock, stores } = world();
   const events: LockEvent[] = [];
   const says = stores.map(

@@ -15,17 +15,20 @@ import { type RestServer, startRestServer } from "../../support/rest-server.ts";
 const prefix = `${inject("redisPrefix")}flight:`;
 const KEEP = { keep: "1m" } as const;
 
-test.each(["{", "}{", "{}a}", "a{b}c", "é🔒 \n"])("on a Cluster, whatever braces are in the name: %j", async (name) => {
-  const cluster = new Cluster(inject("clusterNodes") as never, { redisOptions: { lazyConnect: true } });
-  try {
-    const call = () => singleFlight(createLocks(ioredis(cluster), { prefix }), name, KEEP, () => performance.now());
-    expect(await call()).toBe(await call());
-  } finally {
-    cluster.disconnect();
-  }
-});
+test.each(["{", "}{", "{}a}", "a{b}c", "é🔒 \n"])(
+  "works on a Cluster with any braces in the name: %j",
+  async (name) => {
+    const cluster = new Cluster(inject("clusterNodes") as never, { redisOptions: { lazyConnect: true } });
+    try {
+      const call = () => singleFlight(createLocks(ioredis(cluster), { prefix }), name, KEEP, () => performance.now());
+      expect(await call()).toBe(await call());
+    } finally {
+      cluster.disconnect();
+    }
+  },
+);
 
-test("a large text, and SCRIPT FLUSH between any two commands", async () => {
+test("caches a large string, even with SCRIPT FLUSH before every script", async () => {
   const redis = new Redis(inject("redisUrl"));
   try {
     const transport = ioredis(redis);
@@ -45,7 +48,7 @@ test("a large text, and SCRIPT FLUSH between any two commands", async () => {
   }
 });
 
-describe("a store of a quorum takes no result of an earlier fence than it has", () => {
+describe("a quorum server does not replace a result with one that has an older fencing token", () => {
   const takesNone = async (transport: Transport) => {
     const keys = ["lock", "fence", "result"].map((each) => `${prefix}{earlier}${each}`);
     const leave = async (value: string) =>
@@ -84,7 +87,7 @@ describe("over REST", () => {
 
   const costOf = async (fn: () => Promise<unknown>) => (await server.countBilled(fn)).billed;
 
-  test("it costs what the page says, as Upstash bills", async () => {
+  test("the commands that Upstash would bill match the documented costs", async () => {
     await singleFlight(locks, "warm", KEEP, () => 1);
     const computing = await costOf(() => singleFlight(locks, "x", KEEP, () => 1));
     const served = await costOf(() => singleFlight(locks, "x", KEEP, () => 1));
@@ -103,7 +106,7 @@ describe("over REST", () => {
     expect([computing, served, poll, poll + freshTwo - two]).toEqual(claimed);
   });
 
-  test("a reply that is lost, of either request, changes nothing", async () => {
+  test("losing the response to either request does not affect the result", async () => {
     for (const lost of [1, 2]) {
       const name = `lost ${lost}`;
       let count = 0;
@@ -117,7 +120,7 @@ describe("over REST", () => {
     }
   });
 
-  test("what the text looks like as JSON does not matter to a client that parses replies", async () => {
+  test("a result that looks like JSON survives a client that parses responses", async () => {
     for (const made of ["1", "true", "null", '{"a":1}', "", "[1]"]) {
       const options = { ...KEEP, encode: (text: string) => text, decode: (text: string) => text };
       expect(await singleFlight(locks, `json ${made}`, options, () => made)).toBe(made);

@@ -24,7 +24,7 @@ afterAll(async () => {
   await server.stop();
 });
 
-/** Whoever computed has its result, and the next caller computes at once: nobody waits for the ttl. */
+/** Checks that the computing caller gets its result, and that the next caller computes without waiting for the TTL. */
 async function leavesNothing(locks: Locks, compute: () => unknown, after: () => unknown = () => {}): Promise<void> {
   expect(await singleFlight(locks, "page", KEEP, compute)).toBe(LARGE);
   await after();
@@ -32,7 +32,7 @@ async function leavesNothing(locks: Locks, compute: () => unknown, after: () => 
   expect(await singleFlight(locks, "page", { ...KEEP, wait: "1s" }, () => "small")).toBe("small");
 }
 
-test.each(CLIENTS)("Redis is full when the result comes: the lock is released without it, by %s", async (kind) => {
+test.each(CLIENTS)("the lock is released without the result if Redis is out of memory, with %s", async (kind) => {
   await redis.send("FLUSHALL");
   const client = await tcpClient(kind, server.url);
   const full = async () => {
@@ -43,7 +43,7 @@ test.each(CLIENTS)("Redis is full when the result comes: the lock is released wi
   client.close();
 });
 
-test("the result is over Upstash's limit for a request: the same", async () => {
+test("the lock is released without the result if it exceeds Upstash's request size limit", async () => {
   await redis.send("FLUSHALL");
   const rest = await startRestServer({ redisUrl: server.url });
   rest.faults.always("error", { text: TOO_LARGE, when: (command) => command.join().length > 100_000 });
@@ -51,7 +51,7 @@ test("the result is over Upstash's limit for a request: the same", async () => {
   await rest.close();
 });
 
-test("the same with a quorum of such stores", async () => {
+test("the lock is released without the result if it exceeds the size limit on every server of a quorum", async () => {
   const limited = (): Transport => {
     const store = memory();
     return {

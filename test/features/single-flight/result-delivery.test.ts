@@ -1,23 +1,23 @@
-// What can go wrong between a flight that ends and the callers that wait for it, where messages come. One test each.
+// Each test covers one thing that can go wrong when a finished computation notifies its waiters over pub/sub.
 import { expect, test, vi } from "vitest";
 import { createLocks, type Locks, type Transport, type Wakeups } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { type Bench, bench, lockKeys } from "../../support/bench.ts";
 import { fleet, KEEP, sleep } from "./support.ts";
 
-/** A transport that hears messages. Each request and each reply takes `ms`. */
+/** Returns an adapter with pub/sub, on which each request and each response takes `ms` milliseconds. */
 function away({ store, network }: Bench, ms: number, wakeups: Partial<Wakeups> = {}): Transport {
   network.treat = () => ({ arrives: ms, answers: ms });
   return { ...network, wakeups: { ...(store.wakeups as Wakeups), ...wakeups } };
 }
 
-/** Another process computes for `ms`. The result is the time of its landing. */
+/** Another process computes for `ms` milliseconds. Its result is the time at which it finishes. */
 function computeElsewhere({ store, clock }: Bench, ms: number): Promise<number> {
   const compute = () => sleep(clock, ms).then(() => clock.monotonic());
   return singleFlight(createLocks(store, { clock }), "x", { ...KEEP, fresh: true }, compute);
 }
 
-/** How long after the next landing a caller has the result, in milliseconds. */
+/** Returns the milliseconds between the next result being stored and a waiting caller receiving it. */
 async function delayOf(world: Bench, locks: Locks, ms: number): Promise<number> {
   const { clock } = world;
   const began = clock.monotonic();
@@ -27,19 +27,19 @@ async function delayOf(world: Bench, locks: Locks, ms: number): Promise<number> 
   return clock.monotonic() - landed;
 }
 
-test("a hundred callers have the result one round trip after it lands, and send one request a second", async () => {
+test("100 callers get the result one round trip after it is stored, and send one request per second", async () => {
   const world = bench();
   const { clock, network, store } = world;
   const landed = computeElsewhere(world, 3000);
   const calls = fleet(100, away(world, 25), clock).map((locks) => singleFlight(locks, "x", KEEP, () => 0));
   expect(new Set(await clock.runUntilSettled(Promise.all(calls)))).toEqual(new Set([await landed]));
   expect(clock.monotonic() - (await landed)).toBe(50);
-  // The first request, one once subscribed, two heartbeats, and one for the result.
+  // The first request, one after subscribing, two heartbeats, and one for the result.
   expect(network.calls.map(({ command }) => command)).toEqual(Array(500).fill("flight-acquire"));
   expect(lockKeys(store)).toEqual([]);
 });
 
-test("whenever the flight lands, its name is free once the callers have ended", async () => {
+test("the lock is free once all calls have returned, whenever the result is stored", async () => {
   for (let ms = 1; ms < 80; ms += 3) {
     const world = bench();
     expect(await delayOf(world, createLocks(away(world, 10), { clock: world.clock }), ms)).toBeLessThanOrEqual(30);
@@ -47,7 +47,7 @@ test("whenever the flight lands, its name is free once the callers have ended", 
   }
 });
 
-test("a cache under steady load is computed once for each expiry", async () => {
+test("a cache under steady load is computed once per expiry", async () => {
   const world = bench();
   const { clock } = world;
   const compute = vi.fn(() => sleep(clock, 25));
@@ -62,7 +62,7 @@ test("a cache under steady load is computed once for each expiry", async () => {
   expect(compute).toHaveBeenCalledTimes(10);
 });
 
-test("of many triggers with fresh each ends after two runs at most", async () => {
+test("each of many fresh calls finishes within two runs", async () => {
   const world = bench();
   const { clock } = world;
   const triggers = fleet(3, { ...away(world, 1), sharesProcess: true }, clock).flatMap((locks) =>
@@ -77,17 +77,18 @@ test("of many triggers with fresh each ends after two runs at most", async () =>
   expect(lockKeys(world.store)).toEqual([]);
 });
 
-test("a message that overtakes the reply still wakes its caller", async () => {
+test("a notification that overtakes the response still wakes its caller", async () => {
   const world = bench();
   const { clock, network } = world;
   const locks = createLocks({ ...away(world, 0), sharesProcess: true }, { clock });
   await delayOf(world, locks, 500);
-  // The first reply has the old result. The second says that a flight is under way, which lands meanwhile.
+  // The first response has the old result. The second reports a running computation, which finishes while that response
+  // is in flight.
   network.treat = () => ({ answers: 20 });
   expect(await delayOf(world, locks, 30)).toBe(30);
 });
 
-test("a deaf subscription costs one heartbeat, once", async () => {
+test("a subscription that silently receives nothing costs one heartbeat, and is then replaced", async () => {
   const world = bench();
   const { clock, store } = world;
   const listen = vi.fn((store.wakeups as Wakeups).listen);
@@ -121,7 +122,7 @@ test.each(["throws", "releases its lease", "loses its lock by force", "is grante
   },
 );
 
-test("behind a plain lock, whose release publishes nothing for it, the caller polls", async () => {
+test("the caller polls if it waits for a plain lock, whose release does not notify it", async () => {
   const world = bench();
   const { clock, store } = world;
   const freed = clock.monotonic() + 5000;
@@ -131,7 +132,7 @@ test("behind a plain lock, whose release publishes nothing for it, the caller po
   expect(began - freed).toBeLessThanOrEqual(1000);
 });
 
-test.each(["30 s", "close()"])("a subscription that callers share ends after %s", async (how) => {
+test.each(["30 s", "close()"])("a shared subscription ends after %s", async (how) => {
   const world = bench();
   const unsubscribe = vi.fn();
   const listen: Wakeups["listen"] = (...args) =>

@@ -13,7 +13,7 @@ import { settle, sleep } from "./support.ts";
 
 const SHARED = { keep: "1m", share: true } as const;
 
-test("callers that share send the requests of one, and each has a result of its own", async () => {
+test("sharing callers send only one caller's requests, and each gets its own copy of the result", async () => {
   const { clock, locks, network } = bench();
   const compute = vi.fn(async () => {
     await sleep(clock, 2000);
@@ -28,7 +28,7 @@ test("callers that share send the requests of one, and each has a result of its 
   expect(new Set(values).size).toBe(50);
 });
 
-test("other names, and locks of another prefix or server, are other flights", async () => {
+test("calls are not shared across names, prefixes or backends", async () => {
   const { clock, locks } = bench();
   const compute = vi.fn(() => sleep(clock, 10));
   const other = createLocks(memory({ clock }), { clock, prefix: "other:" });
@@ -41,7 +41,7 @@ test("other names, and locks of another prefix or server, are other flights", as
   expect(compute).toHaveBeenCalledTimes(3);
 });
 
-test("without it each caller asks Redis itself, which is the default but over TCP", async () => {
+test("without share each caller sends its own requests, which is the default except for TCP clients", async () => {
   const { clock, locks, network } = bench();
   const calls = Array.from({ length: 5 }, () => singleFlight(locks, "x", { keep: "1m" }, () => sleep(clock, 200)));
   await settle(clock, calls);
@@ -56,7 +56,7 @@ test("without it each caller asks Redis itself, which is the default but over TC
   expect(upstash({ url: "https://x.upstash.io", token: "x" }).sharesProcess).toBeUndefined();
 });
 
-test("a transport that says so shares by default, and a caller may refuse", async () => {
+test("calls are shared by default if the adapter sets sharesProcess, and a caller can opt out", async () => {
   const { clock, network } = bench();
   const locks = createLocks({ ...network, sharesProcess: true }, { clock });
   const five = (share?: boolean) =>
@@ -71,7 +71,7 @@ test("a transport that says so shares by default, and a caller may refuse", asyn
   expect(network.sent("flight-acquire")).toBeGreaterThan(5);
 });
 
-test("one that gives up leaves the others: they go on with one of their own", async () => {
+test("if the leading caller gives up, one of the others takes over", async () => {
   const { clock, locks, rival } = bench();
   const lease = await rival.acquire("x");
   const controller = new AbortController();
@@ -86,7 +86,7 @@ test("one that gives up leaves the others: they go on with one of their own", as
   expect(compute).toHaveBeenCalledTimes(1);
 });
 
-test("one that joined has its own signal, its own wait, and the end of its locks", async () => {
+test("a caller that joined still honors its own signal, its own wait and close()", async () => {
   const { clock, locks, rival } = bench();
   const flight = singleFlight(rival, "x", { keep: "1m" }, () => sleep(clock, 60_000));
   await clock.advance(0);
@@ -110,13 +110,9 @@ test("one that joined has its own signal, its own wait, and the end of its locks
 });
 
 test.each([
-  [
-    "that another has it, whom it asks about at the end",
-    { arrives: 40, answers: 40 },
-    { code: "TIMEOUT", holder: "rival" },
-  ],
-  ["of an outage, not that another has it", BLACK_HOLE, { code: "BACKEND" }],
-])("who joined is told at the end of its wait, however long that is, %s", async (_, treatment, reason) => {
+  ["a timeout that names the current holder", { arrives: 40, answers: 40 }, { code: "TIMEOUT", holder: "rival" }],
+  ["a backend error during an outage", BLACK_HOLE, { code: "BACKEND" }],
+])("a caller that joined, however long its wait, finally rejects with %s", async (_, treatment, reason) => {
   const { clock, locks, rival, network } = bench();
   await rival.acquire("x", { ttl: "1h", owner: "rival" });
   network.treat = () => treatment;
@@ -124,7 +120,7 @@ test.each([
   for (const end of await settle(clock, waits)) expect(end).toMatchObject({ status: "rejected", reason });
 });
 
-test("a failure: those who joined try in turn, or fail with it as the cause, as they were told to", async () => {
+test("after a failure, callers that joined retry in turn or reject with it as the cause, depending on onFailure", async () => {
   const { clock, locks } = bench();
   const broken = new Error("broken");
   const compute = vi.fn(async () => {
@@ -148,7 +144,7 @@ test("a failure: those who joined try in turn, or fail with it as the cause, as 
   expect(compute).toHaveBeenCalledTimes(2);
 });
 
-test("a failure elsewhere: those who joined before it are told, who joined after it computes", async () => {
+test("a failure in another process fails the callers that joined before it, and a later caller computes", async () => {
   const { clock, locks, rival } = bench();
   const options = { ...SHARED, onFailure: "fail" } as const;
   const compute = vi.fn(() => "made");
@@ -168,7 +164,7 @@ test("a failure elsewhere: those who joined before it are told, who joined after
   expect(ends).toEqual([expect.any(SingleFlightError), expect.any(SingleFlightError), "made"]);
 });
 
-test("a lease that was lost is nobody else's result", async () => {
+test("a result from a lost lease is not shared with other callers", async () => {
   const { clock, locks } = bench();
   const compute = vi.fn(() => {
     if (compute.mock.calls.length === 1) clock.block(40_000);
@@ -181,13 +177,13 @@ test("a lease that was lost is nobody else's result", async () => {
   expect(ends).toMatchObject([{ reason: { code: "LOST", result: 1 } }, { value: 2 }]);
 });
 
-test("a computation that never ends holds nobody up once its lease is lost", async () => {
+test("a computation that never ends stops blocking other callers once its lease is lost", async () => {
   const { clock, locks, rival, network } = bench();
   const hung = vi.fn(() => new Promise<string>(() => {}));
   void singleFlight(locks, "x", { ...SHARED, maxHold: "4s", ttl: "4s" }, hung);
   await clock.advance(0);
   const joined = singleFlight(locks, "x", { ...SHARED, wait: "1m" }, hung);
-  // Of two who ask when the lock expires the other is nearer.
+  // Both processes send a request when the lock expires. Make the other one arrive first.
   network.treat = () => ({ arrives: 5 });
   const elsewhere = singleFlight(rival, "x", { keep: "1h", wait: "1m" }, () => "theirs");
   expect(await clock.runUntilSettled(Promise.all([elsewhere, joined]))).toEqual(["theirs", "theirs"]);
@@ -200,7 +196,7 @@ test("a computation that never ends holds nobody up once its lease is lost", asy
   expect([clock.now(), network.sent("flight-acquire")]).toEqual([now, sent + 1]);
 });
 
-test("and when it ends after all, those who share the next one still do", async () => {
+test("a lost computation that finishes late does not disrupt the sharing of the next one", async () => {
   const { clock, locks, network } = bench();
   let end = (_: string) => {};
   const compute = vi.fn(async () => {
@@ -219,7 +215,7 @@ test("and when it ends after all, those who share the next one still do", async 
   expect([compute.mock.calls.length, network.sent("flight-acquire")]).toEqual([2, 2]);
 });
 
-test("wait: 0 waits for nobody in this process either", async () => {
+test("wait: 0 does not wait for a computation in the same process either", async () => {
   const { clock, locks } = bench();
   const first = singleFlight(locks, "x", SHARED, () => sleep(clock, 500));
   await clock.advance(0);

@@ -7,22 +7,22 @@ export { sleep } from "../../support/unit.ts";
 
 export const KEEP = { keep: "1m" } as const;
 
-/** Callers that know nothing of one another: a process each, as far as Redis can tell. */
+/** Creates independent callers, which look like separate processes to Redis. */
 export function fleet(count: number, transport: Transport, clock: VirtualClock): Locks[] {
   return Array.from({ length: count }, (_, index) => createLocks(transport, { clock, owner: `instance ${index}` }));
 }
 
-/** What rests of a flight. */
+/** Returns the stored result entry for `name`. */
 export function resultOf(store: MemoryTransport, name: string): { value: string; pttl: number } | undefined {
   return store.entries().find(({ key }) => key === `result.qdb:lock:${name}`);
 }
 
-/** Settles all of them, timer by timer. */
+/** Advances the clock until all calls have settled. */
 export function settle<T>(clock: VirtualClock, calls: Promise<T>[]): Promise<PromiseSettledResult<T>[]> {
   return clock.runUntilSettled(Promise.allSettled(calls));
 }
 
-/** So many callers of a fleet ask for "x" at once. */
+/** Runs `count` concurrent single-flight calls for "x", each from an independent caller. */
 export function together<T>(
   count: number,
   { store, clock }: { store: Transport; clock: VirtualClock },

@@ -1,7 +1,8 @@
 /**
- * A process in which something triggers a run, again and again. Takes the address of Redis, the prefix, "messages" or
- * "polling", and how many triggers. Begins at a line, and prints a line for each trigger, for each run, and for the end of each
- * call: what, and the moments when the call and its run began, in milliseconds that all processes on this machine share.
+ * A process that repeatedly triggers a run. Arguments: the Redis URL, the key prefix, "messages" or "polling", and the
+ * number of triggers. Starts on the first line of input, and prints a line for each trigger, each run and each finished
+ * call. A line has the event and the start times of the call and its run, in milliseconds on a clock that all processes
+ * on this machine share.
  */
 import { once } from "node:events";
 import { writeSync } from "node:fs";
@@ -16,9 +17,9 @@ const redis = new Redis(url);
 const wakeups = how === "messages";
 const locks = createLocks(ioredis(redis, { wakeups }), { prefix, ttl: "1s", wait: "60s" });
 const options = { keep: "10s", fresh: true, share: wakeups } as const;
-// Wall clocks may be set meanwhile; this one is the machine's own.
+// Use the machine's monotonic clock, because the wall clock can be adjusted during the test.
 const now = () => Number(process.hrtime.bigint()) / 1e6;
-// At once: this process may be killed at any moment.
+// Write synchronously, because this process can be killed at any moment.
 const say = (...line: unknown[]) => writeSync(1, `${line.join(" ")}\n`);
 
 async function run(): Promise<number> {
@@ -34,7 +35,7 @@ async function trigger(): Promise<void> {
   say("call", called);
   await singleFlight(locks, "sync", options, run).then(
     (began) => say("done", called, began, now()),
-    // On a machine that is busy with something else a run may lose its lease. Its caller has the result all the same.
+    // On a busy machine a run can lose its lease. Its caller still gets the result, attached to the error.
     (error) => (isLockError(error, "LOST") ? say("done", called, error.result, now()) : say("failed", error)),
   );
 }

@@ -6,11 +6,11 @@ import { expect, inject, onTestFinished, test } from "vitest";
 
 const PROCESSES = 12;
 const TRIGGERS = 60;
-/** Of them are killed, each in the middle of a run. */
+/** The number of processes that are killed in the middle of a run. */
 const KILLED = 4;
 const script = fileURLToPath(new URL("triggers-child.ts", import.meta.url));
 
-/** What a process printed. */
+/** One line of a process's output. */
 type Line = [what: string, ...times: number[]];
 
 interface Process {
@@ -37,7 +37,7 @@ async function start(how: string, doomed: boolean): Promise<Process> {
 }
 
 test.each(["messages", "polling"])(
-  "twelve processes trigger a run 60 times each, and some die while they run: no trigger is lost, by %s",
+  "no trigger is lost when 12 processes trigger 60 runs each and some are killed mid-run, using %s",
   async (how) => {
     const processes = await Promise.all(Array.from({ length: PROCESSES }, (_, index) => start(how, index < KILLED)));
     for (const { child } of processes) child.stdin?.end("go\n");
@@ -57,7 +57,7 @@ test.each(["messages", "polling"])(
     };
     console.log(how, report);
     expect(report).toMatchObject({ lost: 0, stale: 0 });
-    // Two where the lock of the first was granted just before the last trigger.
+    // There are two such runs if the first one acquired its lock just before the last trigger.
     expect(report.afterTheLast).toBeGreaterThanOrEqual(1);
     expect(report.afterTheLast).toBeLessThanOrEqual(2);
   },

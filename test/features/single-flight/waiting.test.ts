@@ -6,7 +6,7 @@ import { fleet, KEEP, resultOf, settle, sleep, together } from "./support.ts";
 
 const BROKEN = new Error("the source is down");
 
-/** Fails the first times that it is called. */
+/** Creates a computation that fails on its first `times` calls. */
 function failing(clock: Parameters<typeof sleep>[0], times: number) {
   let count = 0;
   return vi.fn(async () => {
@@ -17,7 +17,7 @@ function failing(clock: Parameters<typeof sleep>[0], times: number) {
   });
 }
 
-test("a failed computation is its caller's error, untouched, and is not kept: the next in turn computes", async () => {
+test("a failed computation rejects with its original error and is not cached, so the next waiter computes", async () => {
   const world = bench();
   const compute = failing(world.clock, 2);
   const ends = await together(6, world, KEEP, compute);
@@ -27,7 +27,7 @@ test("a failed computation is its caller's error, untouched, and is not kept: th
   expect(ends.filter((end) => end.status === "fulfilled").map(({ value }) => value)).toEqual([3, 3, 3, 3]);
 });
 
-test('onFailure: "fail": those who waited fail with it, without computing', async () => {
+test('onFailure: "fail": waiters reject without computing', async () => {
   const world = bench();
   const compute = failing(world.clock, 1);
   const ends = await together(6, world, { keep: "1m", onFailure: "fail" }, compute);
@@ -41,7 +41,7 @@ test('onFailure: "fail": those who waited fail with it, without computing', asyn
   expect(resultOf(world.store, "x")?.value).toMatch(/^\d{16} !$/);
 });
 
-test("and a failure is for those who waited: who comes later computes, and what is left of the failure goes", async () => {
+test('onFailure: "fail": a caller that arrives after the failure computes again', async () => {
   const { clock, store } = bench();
   const [one, two, three] = fleet(3, store, clock) as [never, never, never];
   const compute = failing(clock, 1);
@@ -51,25 +51,28 @@ test("and a failure is for those who waited: who comes later computes, and what 
   expect(ends).toEqual(Array(2).fill({ status: "fulfilled", value: 2 }));
 });
 
-test.each(["kept", "taken"])("nor for who comes later and finds the name %s", async (how) => {
-  const { clock, store } = bench();
-  const [one, two, three, four] = fleet(4, store, clock) as [Locks, Locks, Locks, Locks];
-  const compute = failing(clock, 1);
-  const options = { keep: "1m", onFailure: "fail", minHold: how === "kept" ? "3s" : 0 } as const;
-  const flight = (locks: Locks) => singleFlight(locks, "x", options, compute);
-  const first = rejection(flight(one));
-  await clock.advance(100);
-  const waited = rejection(flight(two));
-  await clock.advance(400);
-  if (how === "taken") void four.acquire("x", { ttl: "3s" });
-  await clock.advance(500);
-  const later = flight(three);
-  expect(await clock.runUntilSettled(Promise.all([first, waited, later]))).toEqual([
-    BROKEN,
-    expect.any(SingleFlightError),
-    2,
-  ]);
-});
+test.each(["kept", "taken"])(
+  'onFailure: "fail": a caller that arrives after the failure ignores it even if the lock is %s',
+  async (how) => {
+    const { clock, store } = bench();
+    const [one, two, three, four] = fleet(4, store, clock) as [Locks, Locks, Locks, Locks];
+    const compute = failing(clock, 1);
+    const options = { keep: "1m", onFailure: "fail", minHold: how === "kept" ? "3s" : 0 } as const;
+    const flight = (locks: Locks) => singleFlight(locks, "x", options, compute);
+    const first = rejection(flight(one));
+    await clock.advance(100);
+    const waited = rejection(flight(two));
+    await clock.advance(400);
+    if (how === "taken") void four.acquire("x", { ttl: "3s" });
+    await clock.advance(500);
+    const later = flight(three);
+    expect(await clock.runUntilSettled(Promise.all([first, waited, later]))).toEqual([
+      BROKEN,
+      expect.any(SingleFlightError),
+      2,
+    ]);
+  },
+);
 
 test.each([
   [{ keep: 30 }, /"keep" must be "30s" or "30ms"/],
@@ -81,14 +84,14 @@ test.each([
   [{ keep: "1m", keeps: 1 }, /Unknown option "keeps".*keep, encode/],
   [{ keep: "1m", fence: false }, /does not support fence: false/],
   [{ keep: "1m", fair: true }, /has no wait queue/],
-])("options that cannot be right are refused: %j", async (options, message) => {
+])("invalid options are rejected: %j", async (options, message) => {
   const { locks, network } = bench();
   const call = singleFlight(locks, "x", options as never, () => 1);
   expect(await rejection(call)).toMatchObject({ code: "OPTIONS", message: expect.stringMatching(message) });
   expect(network.calls).toEqual([]);
 });
 
-test("a name, a computation or locks that cannot be right are refused", async () => {
+test("an invalid name, computation or locks argument is rejected", async () => {
   const { locks } = bench();
   const code = "OPTIONS";
   expect(await rejection(singleFlight(locks, "", KEEP, () => 1))).toMatchObject({ code });
@@ -98,7 +101,7 @@ test("a name, a computation or locks that cannot be right are refused", async ()
     expect(await rejection(singleFlight(other as never, "x", KEEP, () => 1))).toMatchObject({ code, message });
 });
 
-/** A flight of somebody else, that takes so long. */
+/** Starts another caller's computation, which takes `ms` milliseconds. */
 function elsewhere({ clock, rival }: ReturnType<typeof bench>, ms: number): Promise<string> {
   return singleFlight(rival, "x", KEEP, async () => {
     await sleep(clock, ms);
@@ -106,7 +109,7 @@ function elsewhere({ clock, rival }: ReturnType<typeof bench>, ms: number): Prom
   });
 }
 
-test("wait bounds it: TIMEOUT, and nothing is computed or left", async () => {
+test("a call that exceeds wait rejects with TIMEOUT, without computing or leaving anything behind", async () => {
   const world = bench();
   const { clock, locks, network } = world;
   const theirs = elsewhere(world, 20_000);
@@ -120,7 +123,7 @@ test("wait bounds it: TIMEOUT, and nothing is computed or left", async () => {
   expect(network.sent("release")).toBe(1);
 });
 
-test("a signal abandons the wait, with its reason, and the clean-up goes to waitUntil", async () => {
+test("an abort ends the wait with the signal's reason, and the cleanup is passed to waitUntil", async () => {
   const world = bench();
   const { clock, locks } = world;
   void elsewhere(world, 20_000);
@@ -131,12 +134,12 @@ test("a signal abandons the wait, with its reason, and the clean-up goes to wait
   await clock.advance(500);
   controller.abort("enough");
   expect(await call).toBe("enough");
-  // The call, and its clean-up.
+  // One promise for the call and one for its cleanup.
   expect(waitUntil).toHaveBeenCalledTimes(2);
   await clock.runUntilSettled(Promise.all(waitUntil.mock.calls.flat()));
 });
 
-test("it polls as a wait for the lock does: the same pauses, the same number of requests", async () => {
+test("singleFlight polls with the same delays and number of requests as acquire", async () => {
   const sent: number[][] = [];
   for (const waiting of ["acquire", "singleFlight"] as const) {
     const world = bench();
@@ -151,7 +154,7 @@ test("it polls as a wait for the lock does: the same pauses, the same number of 
   expect(sent[1]).toEqual(sent[0]);
 });
 
-test("events: who computes has acquired the lock, who is served has only waited", async () => {
+test("a computing caller emits acquired, and a caller that receives another's result emits only waiting", async () => {
   const world = bench();
   const { clock, locks, events } = world;
   const theirs = elsewhere(world, 1000);
