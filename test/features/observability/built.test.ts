@@ -31,8 +31,9 @@ async function built(extension: string): Promise<Built> {
   return Object.fromEntries(await Promise.all(names.map(async (name) => [name, await load(name)])));
 }
 
-// The build shortens names of properties, the same in each entry of a format; here they meet others' objects.
-test.each(["js", "cjs"])("as published, %s: faults, spans, metrics and channels", async (extension) => {
+// The build mangles property names, consistently across the entry points of a format. This test passes objects between
+// entry points to check that.
+test.each(["js", "cjs"])("faults, spans, metrics and channels work in the published %s build", async (extension) => {
   const { index, memory, otel, diagnostics, testing } = await built(extension);
   const all = watching();
   const record = vi.fn();

@@ -12,7 +12,7 @@ const page = read("docs/observability.md");
 
 const TYPES = ["waiting", "acquired", "renewed", "released", "lost", "failed"] as const;
 
-/** Makes one event of each type. */
+/** Triggers at least one event of each type. */
 async function everyEvent(onEvent: (event: LockEvent) => void): Promise<LockEvent[]> {
   const events: LockEvent[] = [];
   const both = (event: LockEvent) => {
@@ -37,7 +37,7 @@ async function everyEvent(onEvent: (event: LockEvent) => void): Promise<LockEven
 
 afterEach(() => vi.restoreAllMocks());
 
-test("each event is published to the channel of its type, as it is", async () => {
+test("each event is published unchanged on the channel for its type", async () => {
   const published: [string | symbol, unknown][] = [];
   const listener = (message: unknown, name: string | symbol) => void published.push([name, message]);
   for (const type of TYPES) subscribe(`holdfast:${type}`, listener);
@@ -58,7 +58,7 @@ test("nothing is published to a channel without subscribers", async () => {
   expect(publish.mock.contexts).not.toContain(channel("holdfast:acquired"));
 });
 
-test("where there is no such module nothing happens, and it is looked for once", async () => {
+test("without node:diagnostics_channel nothing is published, and the module is looked up only once", async () => {
   const lookUp = vi.spyOn(process, "getBuiltinModule").mockReturnValue(undefined);
   const publish = diagnostics();
   expect(lookUp).not.toHaveBeenCalled();
@@ -66,7 +66,7 @@ test("where there is no such module nothing happens, and it is looked for once",
   expect(lookUp.mock.calls).toEqual([["node:diagnostics_channel"]]);
 });
 
-test("a module that does not say so can be given, as the page gives it", async () => {
+test("the module can be passed explicitly, as documented, if the runtime cannot look it up", async () => {
   vi.spyOn(process, "getBuiltinModule").mockReturnValue(undefined);
   const published: unknown[] = [];
   const listener = (message: unknown) => void published.push(message);
@@ -79,7 +79,7 @@ test("a module that does not say so can be given, as the page gives it", async (
 
 const samples = blocksOf({ path: "docs/observability.md", text: page });
 
-/** Runs a sample of the page unchanged. `sees`: the sample's globals. */
+/** Runs an example from the docs page unchanged. `sees` provides the example's globals. */
 function fromPage<T>(pattern: RegExp, sees: Record<string, unknown> = {}): T {
   const [found, ...more] = samples.flatMap(({ code }) => pattern.exec(code)?.[1] ?? []);
   expect([typeof found, more]).toEqual(["string", []]);
@@ -96,7 +96,7 @@ const LEVELS = {
   failed: "warn",
 };
 
-test("the logger's recipe: levels by type, every field, the error where loggers look for it", async () => {
+test("the logger example logs each event at its level, with all fields and the error under err", async () => {
   const logTo = fromPage<(logger: object) => Listener>(/^(function logTo[\s\S]*?^})/m);
   const lines: unknown[] = [];
   const at = (level: string) => (fields: object, text: string) => void lines.push([level, text, fields]);
@@ -106,7 +106,7 @@ test("the logger's recipe: levels by type, every field, the error where loggers 
   expect(lines).toEqual(expected);
 });
 
-test("the console's recipe: only what should not happen, with the reason and the error", async () => {
+test("the console example logs only lost and failed events, with the reason and the error", async () => {
   const said: string[] = [];
   const console = { error: (line: string) => void said.push(line) };
   const { onEvent } = fromPage<{ onEvent: Listener }>(/createLocks\(memory\(\), (\{\n {2}onEvent[\s\S]*?\n\})\);/, {

@@ -12,7 +12,7 @@ withOpenTelemetry();
 const only = (points: Point[], name: string) =>
   points.filter((point) => point.name === name).map(({ name: _, unit: __, kind: ___, ...rest }) => rest);
 
-/** Everything that can be measured, on one clock: a wait of 3 s, holds of 7 and 10 s, a renewal, losses, failures. */
+/** Triggers every metric on one clock: a 3 s wait, holds of 7 s and 10 s, renewals, a loss and a failure. */
 async function everything(all: Watched): Promise<void> {
   const { traced, rival, clock, network } = all;
   const held = await rival.acquire("a");
@@ -35,7 +35,7 @@ async function everything(all: Watched): Promise<void> {
   await rejection(traced.acquire("still held", { wait: 0 }));
 }
 
-test("waits, holds, contention, renewals, losses and failures, in seconds and by outcome, without any name", async () => {
+test("records waits, holds, contention, renewals, losses and failures, in seconds, by outcome and without lock names", async () => {
   const all = watching();
   await everything(all);
   const points = await all.points();
@@ -65,7 +65,7 @@ test("waits, holds, contention, renewals, losses and failures, in seconds and by
   expect(renewals?.value).toBeGreaterThan(1);
 });
 
-test("metrics have a name only where they are told one, such as a group of names", async () => {
+test("metrics include a lock name only if nameInMetrics returns one, such as a group name", async () => {
   const { traced, points } = watching({}, { nameInMetrics: (name) => /^(\w+):/.exec(name)?.[1] });
   await traced.request("invoice:42", () => {});
   await traced.request("invoice:43", () => {});
@@ -76,7 +76,7 @@ test("metrics have a name only where they are told one, such as a group of names
   ]);
 });
 
-test("the documented metrics are these, with these units, kinds and attributes", async () => {
+test("the documented metrics, units, kinds and attributes match the recorded ones", async () => {
   const all = watching();
   await everything(all);
   const points = await all.points();
@@ -93,7 +93,7 @@ test("the documented metrics are these, with these units, kinds and attributes",
   expect(documented.sort()).toEqual(made.sort());
 });
 
-test("an error of the callback is on the duration of the hold as on its span", async () => {
+test("a callback's error type is recorded on both the hold duration and the hold span", async () => {
   const { traced, points, spans } = watching();
   await rejection(traced.request("x", () => Promise.reject(new RangeError("mine"))));
   const attributes = { "holdfast.outcome": "released", "error.type": "RangeError" };
@@ -101,7 +101,7 @@ test("an error of the callback is on the duration of the hold as on its span", a
   expect(spans().at(-1)?.attributes).toMatchObject(attributes);
 });
 
-test("a nameInMetrics that throws costs the name alone, and no lock", async () => {
+test("a nameInMetrics that throws only omits the name, and does not affect the lock", async () => {
   const nameInMetrics = () => {
     throw new Error("its own");
   };
@@ -113,7 +113,7 @@ test("a nameInMetrics that throws costs the name alone, and no lock", async () =
   for (const { attributes } of await points()) expect(attributes).not.toHaveProperty(["holdfast.lock.name"]);
 });
 
-test("metrics that were made before the SDK started stay without effect, spans do not", async () => {
+test("instrumenting before the SDK starts still records spans, but not metrics", async () => {
   const { store, providers, spans, points } = watching();
   const instrumented = () => {
     const { onEvent, traced } = instrument();
@@ -135,7 +135,7 @@ test("metrics that were made before the SDK started stay without effect, spans d
   }
 });
 
-test("the documented attributes and outcomes are those that spans have, each on the span that it says", async () => {
+test("the documented span attributes and outcomes match the recorded ones", async () => {
   const { traced, rival, clock, network, spans } = watching({ owner: "me" });
   await rival.acquire("x", { ttl: "5s" });
   await traced.tryAcquire("x");

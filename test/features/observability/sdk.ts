@@ -18,33 +18,33 @@ import { type Clock, createLocks, type Locks, type LocksOptions } from "../../..
 import { type InstrumentOptions, instrument } from "../../../src/otel.ts";
 import { type Bench, bench } from "../../support/bench.ts";
 
-/** One point of a metric: its attributes, and what it says. */
+/** One data point of a metric. */
 export interface Point {
   name: string;
   unit: string;
   kind: string;
   attributes: object;
-  /** A count, or of a histogram the sum. */
+  /** The counter's value, or the histogram's sum. */
   value: number;
   count?: number;
 }
 
-/** Locks on a virtual clock, watched by the real SDK, whose exporters keep what they get. */
+/** Locks on a virtual clock, instrumented with the real OpenTelemetry SDK and in-memory exporters. */
 export interface Watched extends Bench {
   tracer: Tracer;
-  /** The SDK itself, as a program makes it global. */
+  /** The SDK's providers, which an application would register globally. */
   providers: { tracers: BasicTracerProvider; meters: MeterProvider };
-  /** The locks, traced. */
+  /** The traced locks. */
   traced: Locks;
   spans(): ReadableSpan[];
   span(name: string): ReadableSpan;
   points(): Promise<Point[]>;
-  /** Runs in a span of the caller's, and gives it. */
+  /** Runs `fn` inside a parent span, and returns its result along with that span. */
   inCaller<T>(fn: () => Promise<T>): Promise<{ result: T; caller: ReadableSpan }>;
   end(): Promise<void>;
 }
 
-/** The context manager of the process: as a program has it, or, for `false`, none. */
+/** Installs the global context manager as an application would, or removes it if `enabled` is false. */
 export function useContext(enabled = true): void {
   context.disable();
   if (enabled) context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
@@ -59,7 +59,7 @@ export function watched(options: LocksOptions = {}, instrumentation: InstrumentO
   const meters = new MeterProvider({ readers: [reader] });
   const tracer = tracers.getTracer("test");
   const { network } = all;
-  // As the platform's timers do, and a virtual clock's do not: what they call runs where they were started.
+  // Run each callback in the context that started its timer. Real timers do this, but the virtual clock does not.
   const timer: Clock["timer"] = (ms, callback) => all.clock.timer(ms, context.bind(context.active(), callback));
   const clock: Clock = { ...all.clock, timer };
   const watching = instrument({ tracer, meter: meters.getMeter("test"), clock, ...instrumentation });

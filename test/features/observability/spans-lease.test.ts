@@ -6,7 +6,7 @@ import { watching, withOpenTelemetry } from "./watching.ts";
 
 withOpenTelemetry();
 
-test("acquire: the hold ends when the lease is released, whatever ran meanwhile", async () => {
+test("acquire: the hold span ends when the lease is released", async () => {
   const { traced, clock, inCaller, span, spans } = watching();
   const { result: lease, caller } = await inCaller(() => traced.acquire("x"));
   await clock.advance(1000);
@@ -18,7 +18,7 @@ test("acquire: the hold ends when the lease is released, whatever ran meanwhile"
   expect(hold.attributes["holdfast.outcome"]).toBe("released");
 });
 
-test("await using, and a hand-over, end it too", async () => {
+test("await using and handOver() also end the hold span", async () => {
   const { traced, spans } = watching();
   {
     await using lease = await traced.acquire("used");
@@ -33,7 +33,7 @@ test("await using, and a hand-over, end it too", async () => {
   ]);
 });
 
-test("a lease that nobody releases ends its span when its time is over", async () => {
+test("a lease that is never released ends its span when it expires", async () => {
   const { traced, clock, span } = watching();
   const lease = await traced.acquire("x", { ttl: "10s" });
   await clock.advance(11_000);
@@ -43,7 +43,7 @@ test("a lease that nobody releases ends its span when its time is over", async (
   expect(await lease.release()).toBe(false);
 });
 
-test("a release that finds another holder, and one that fails", async () => {
+test("the hold span records whether a release found the lock taken or failed", async () => {
   const { traced, rival, network, spans } = watching();
   const taken = await traced.acquire("taken");
   await rival.forceRelease("taken");
@@ -60,7 +60,7 @@ test("a release that finds another holder, and one that fails", async () => {
   ]);
 });
 
-test("a restored lease is held from when Redis has confirmed it; one that is not is no hold", async () => {
+test("a restored lease has a hold span only once Redis has confirmed it", async () => {
   const { traced, rival, clock, spans, inCaller } = watching();
   const handed = (await rival.acquire("x")).handOver();
   const { result: lease, caller } = await inCaller(async () => {
@@ -81,7 +81,7 @@ test("a restored lease is held from when Redis has confirmed it; one that is not
   expect(holds[0]?.attributes).toMatchObject({ "holdfast.outcome": "released", "holdfast.renewals": 1 });
 });
 
-test("a lease that is traced is the lease: same members, and nothing of its own to print", async () => {
+test("a traced lease has the same members as a plain one, and no extra enumerable properties", async () => {
   const { traced } = watching();
   const lease = await traced.acquire("x", { owner: "me" });
   expect(Object.keys(lease)).toEqual([]);
@@ -103,7 +103,7 @@ test("a lease that is traced is the lease: same members, and nothing of its own 
   expect(() => unfenced.fence).toThrow(/no fencing token/);
 });
 
-test("wrap and withOptions are traced, everything else is as it was", async () => {
+test("wrap and withOptions are traced, and the other methods are unchanged", async () => {
   const { traced, rival, span, spans } = watching();
   const wrapped = traced.withOptions({ owner: "other" }).wrap(
     function (this: { base: number }, more: number) {
@@ -129,12 +129,12 @@ test("wrap and withOptions are traced, everything else is as it was", async () =
   expect(await rejection(traced.acquire("x"))).toMatchObject({ code: "CLOSED" });
 });
 
-test("what is noticed of one lock while another is waited for is not the other's", async () => {
+test("an event from one lock is not attributed to the wait for another", async () => {
   const { traced, rival, clock, span, spans } = watching();
   const first = await traced.acquire("first", { ttl: "5s", owner: "first's" });
   await rival.acquire("second", { ttl: "7s" });
   const retry = () => {
-    // The loss is noticed here, within the wait for the second.
+    // The loss is detected here, during the wait for the second lock.
     if (spans().length === 1) clock.block(6000);
     expect(first.held).toBe(false);
     return 500;

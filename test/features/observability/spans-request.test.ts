@@ -11,7 +11,7 @@ withOpenTelemetry();
 
 const { ERROR, UNSET } = SpanStatusCode;
 
-test("request: a span for the wait and one for the hold, children of the caller's; the work is within the hold", async () => {
+test("request: the wait and hold spans are children of the caller's span, and the callback runs in the hold span", async () => {
   const { traced, inCaller, span, spans } = watching({ owner: "me" });
   let during: unknown;
   let after: unknown;
@@ -48,7 +48,7 @@ test("request: a span for the wait and one for the hold, children of the caller'
   ]);
 });
 
-test("a wait that was contended says so, and how many requests it took", async () => {
+test("a contended wait is marked as such, with its number of attempts", async () => {
   const { traced, rival, clock, span } = watching();
   const held = await rival.acquire("x");
   const waiting = traced.request("x", { retry: () => 1000 }, () => {});
@@ -58,7 +58,7 @@ test("a wait that was contended says so, and how many requests it took", async (
   expect(span("holdfast.wait").attributes).toMatchObject({ "holdfast.contended": true, "holdfast.attempts": 4 });
 });
 
-test("several names as one lock: one wait and one hold, with what was noticed of all of them", async () => {
+test("a multi-key lock has one wait span and one hold span, which cover all of its locks", async () => {
   const { traced, rival, clock, span } = watching({ owner: "me", ttl: "3s" });
   const held = await rival.acquire("b");
   const waiting = traced.request(["b", "a"], { retry: () => 1000 }, async () => {
@@ -91,7 +91,7 @@ test.each([
   ["refused", "LockOptionsError", ERROR],
   ["aborted", undefined, UNSET],
   ["busy", undefined, UNSET],
-])("a wait that ends without the lock has its outcome, and no hold: %s", async (outcome, error, code) => {
+])("a wait that ends without the lock records its outcome and has no hold span: %s", async (outcome, error, code) => {
   const { traced, rival, clock, network, span, spans } = watching();
   await rival.acquire("x");
   if (outcome === "failed") network.treat = () => ({ refuses: new Error("NOAUTH") });
@@ -116,7 +116,7 @@ test.each([
   if (outcome === "timeout") expect(wait.attributes["holdfast.attempts"]).toBeGreaterThan(2);
 });
 
-test("what the callback throws passes through, and marks the span of the hold", async () => {
+test("a callback's error is rethrown and recorded on the hold span", async () => {
   const { traced, span } = watching();
   const thrown = new TypeError("its own");
   expect(await rejection(traced.request("x", () => Promise.reject(thrown)))).toBe(thrown);
@@ -125,7 +125,7 @@ test("what the callback throws passes through, and marks the span of the hold", 
   expect(attributes).toMatchObject({ "error.type": "TypeError", "holdfast.outcome": "released" });
 });
 
-test("a lock that is lost under the callback: when, why, and after how many renewals", async () => {
+test("a lock lost during the callback records when, why and after how many renewals", async () => {
   const { traced, rival, clock, network, span } = watching();
   const call = traced.request("x", async () => {
     await new Promise<void>((resolve) => clock.timer(25_000, resolve));
@@ -151,18 +151,18 @@ test("a lock that is lost under the callback: when, why, and after how many rene
   expect(status.code).toBe(ERROR);
 });
 
-test("renewals are counted with the platform's own timers", async () => {
+test("renewals are counted with real timers", async () => {
   const { traced, span } = watching({ clock: undefined, ttl: "300ms" });
   await traced.request("x", async (lease) => {
     const { expiresAt } = lease;
     while (lease.expiresAt < expiresAt + 50) await new Promise((resolve) => setTimeout(resolve, 10));
-    // The event follows the answer that moved the deadline.
+    // The event is emitted after the response that moved the deadline.
     await new Promise((resolve) => setImmediate(resolve));
   });
   expect(span("holdfast.hold").attributes["holdfast.renewals"]).toBeGreaterThanOrEqual(1);
 });
 
-test("many at once in one process: each call has its own spans", async () => {
+test("concurrent calls in one process each have their own spans", async () => {
   const { traced, clock, spans, inCaller } = watching();
   const callers = ["a", "b", "c"].map((who) =>
     inCaller(() =>
@@ -181,7 +181,7 @@ test("many at once in one process: each call has its own spans", async () => {
   expect(attempts).toEqual([1, 4, 7]);
 });
 
-test("without a context manager there are the same spans, only that the work does not see them", async () => {
+test("without a context manager the same spans are created, but are not active in the callback", async () => {
   useContext(false);
   try {
     const { traced, clock, network, span } = watching();
@@ -195,7 +195,7 @@ test("without a context manager there are the same spans, only that the work doe
   }
 });
 
-test("no span has a token", async () => {
+test("no span contains a lock token", async () => {
   const { traced, rival, clock, network, spans } = watching({ owner: "me" });
   let token = "";
   network.treat = (call) =>
@@ -213,14 +213,14 @@ test("no span has a token", async () => {
 
 const nameOf = (span: Span | undefined) => (span as { name?: string } | undefined)?.name;
 
-/** Notes with each request which span is active: a client's own spans would be its children. */
+/** Records the active span for each request. A client's own spans would be children of that span. */
 function noting({ network }: Watched): string[] {
   const noted: string[] = [];
   network.treat = ({ command }) => void noted.push(`${command} in ${nameOf(trace.getActiveSpan())}`);
   return noted;
 }
 
-test("request: the wait is active for every request, also after it has ended", async () => {
+test("request: the wait span is active for every command, even after it has ended", async () => {
   const all = watching();
   const noted = noting(all);
   const { clock, traced, inCaller, spans } = all;
@@ -236,7 +236,7 @@ test("request: the wait is active for every request, also after it has ended", a
   expect(ended).toEqual(["holdfast.wait"]);
 });
 
-test("acquire: the hold is active for its release alone, and what follows runs as before", async () => {
+test("acquire: the hold span is active only during the release, and the caller's context is unchanged", async () => {
   const all = watching();
   const noted = noting(all);
   const { clock, traced, inCaller } = all;
@@ -252,7 +252,7 @@ test("acquire: the hold is active for its release alone, and what follows runs a
   expect(noted).toEqual(["acquire in holdfast.wait", "extend in holdfast.wait", "release in holdfast.hold"]);
 });
 
-test("what the callback starts is a child of the hold, under wrap and a decorator too", async () => {
+test("spans started by the callback are children of the hold span, including with wrap and a decorator", async () => {
   const { traced, tracer, spans } = watching();
   const work = async () => {
     await Promise.resolve();
@@ -267,7 +267,7 @@ test("what the callback starts is a child of the hold, under wrap and a decorato
   expect(children.map(parentOf)).toEqual(holds.map(idOf));
 });
 
-test("under wrap with ifAvailable a call that is left out is a wait that ended busy, and no hold", async () => {
+test("a wrapped call skipped by ifAvailable has a wait span with outcome busy and no hold span", async () => {
   const { traced, rival, spans } = watching();
   await rival.acquire("tick");
   expect(await traced.wrap(() => 1, { name: "tick", ifAvailable: true })()).toBeUndefined();
@@ -276,7 +276,7 @@ test("under wrap with ifAvailable a call that is left out is a wait that ended b
   ]);
 });
 
-test("request: a hold lasts until the call is over, although the lock was lost before", async () => {
+test("request: the hold span lasts until the call returns, even if the lock was lost earlier", async () => {
   const { traced, clock, rival, spans, span } = watching();
   let ended: string[] = [];
   const call = traced.request("x", async (lease) => {
@@ -290,7 +290,7 @@ test("request: a hold lasts until the call is over, although the lock was lost b
   expect(span("holdfast.hold").events.map(({ name }) => name)).toEqual(["holdfast.lost"]);
 });
 
-test("a flight: who computes waits and holds, and the work is within the hold; who is served has only waited", async () => {
+test("singleFlight: the computation runs in a hold span, and a served caller has only a wait span", async () => {
   const { traced, rival, clock, inCaller, tracer, spans, points } = watching();
   const flight = (compute: () => unknown) => inCaller(() => singleFlight(traced, "x", { keep: "1m" }, compute));
   await rival.acquire("x", { ttl: "1s" });
@@ -309,7 +309,7 @@ test("a flight: who computes waits and holds, and the work is within the hold; w
   expect((await points()).map(({ name }) => name)).toContain("holdfast.hold.duration");
 });
 
-test("a flight that fails marks the hold, and its caller has the error untouched", async () => {
+test("singleFlight: a failed computation is recorded on the hold span, and its error is rethrown unchanged", async () => {
   const { traced, span } = watching();
   const broken = new Error("broken");
   expect(await rejection(singleFlight(traced, "x", { keep: "1m" }, () => Promise.reject(broken)))).toBe(broken);

@@ -4,14 +4,17 @@ import { useContext, type Watched, watched } from "./sdk.ts";
 
 let open: Watched[] = [];
 
-/** Locks that are watched until the test is over. */
+/** Creates instrumented locks that are shut down after the test. */
 export function watching(...args: Parameters<typeof watched>): Watched {
   const each = watched(...args);
   open.push(each);
   return each;
 }
 
-/** For a file of tests: the context manager of the process, what is watched is shut down after each, and the SDK had nothing to object to. */
+/**
+ * Sets up a test file: installs the context manager, shuts down the instrumented locks after each test, and checks that
+ * the SDK logged no warnings.
+ */
 export function withOpenTelemetry(): void {
   const warnings: unknown[][] = [];
   const quiet = () => {};
