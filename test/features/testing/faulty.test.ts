@@ -8,7 +8,7 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import { type FaultyRequest, faulty, virtualClock } from "../../../src/testing.ts";
 import { lockKeys, rejection } from "../../support/bench.ts";
 
-/** What the library does not ask again after. */
+/** An error that the library does not retry. */
 const REFUSED = Object.assign(new Error("NOAUTH"), { definitive: true });
 const OUTAGE = { code: "BACKEND" };
 
@@ -23,12 +23,12 @@ function stage() {
 
 type Stage = ReturnType<typeof stage>;
 
-test("it takes one server, and refuses a quorum at once", () => {
+test("faulty() wraps a single adapter, and throws if it is given a quorum", () => {
   const stores = quorum([memory(), memory(), memory()]) as unknown as Transport;
   expect(() => faulty(stores)).toThrow("each adapter of the quorum");
 });
 
-test("fail: not executed, rejected at once; the next request goes through", async () => {
+test("fail: the request rejects immediately without running, and the next one succeeds", async () => {
   const { clock, store, network, locks } = stage();
   const lease = await locks.acquire("x");
   network.next("fail");
@@ -39,7 +39,7 @@ test("fail: not executed, rejected at once; the next request goes through", asyn
   expect(await lease.release()).toBe(true);
 });
 
-test("hang: not executed, and nothing comes back until the limit of the command, whatever is cleared", async () => {
+test("hang: the request does not run and stays pending until the command timeout, even after clear()", async () => {
   const { clock, store, network, locks } = stage();
   network.next("hang");
   const failed = rejection(locks.tryAcquire("x", { commandTimeout: "2s" }));
@@ -55,7 +55,7 @@ test("hang: not executed, and nothing comes back until the limit of the command,
   });
 });
 
-test("loseReply: executed, and the reply is lost; the library asks again until it knows", async () => {
+test("loseReply: the request runs but its response is lost, and the library retries until it knows the outcome", async () => {
   const { clock, store, network, locks } = stage();
   network.next("loseReply");
   network.next("hang", { on: "release" });
@@ -69,7 +69,7 @@ test("loseReply: executed, and the reply is lost; the library asks again until i
   expect(await clock.runUntilSettled(lease.release())).toBe(true);
 });
 
-test("a message that is lost never wakes who waits in line, one that is delayed does at clear()", async () => {
+test("a lost notification never wakes the waiter, and a delayed one wakes it at clear()", async () => {
   for (const fault of ["lose", "delay"] as const) {
     const { clock, network, locks, rival } = stage();
     const held = await rival.acquire("x", { ttl: "1h", fair: true });
@@ -86,7 +86,7 @@ test("a message that is lost never wakes who waits in line, one that is delayed 
   }
 });
 
-/** What each kind of request is sent by: the first lets it fail, with `held` held by these locks. */
+/** Calls that send each kind of request. They run while the same instance holds the lock named "held". */
 const ASKS: [FaultyRequest, (it: Stage, lease: Awaited<ReturnType<Stage["locks"]["acquire"]>>) => Promise<unknown>][] =
   [
     ["acquire", ({ locks }) => locks.tryAcquire("other")],
@@ -101,7 +101,7 @@ const ASKS: [FaultyRequest, (it: Stage, lease: Awaited<ReturnType<Stage["locks"]
     ["release", (_, lease) => lease.release()],
   ];
 
-test.each(ASKS)("on: %s meets that request and no other; without on the next is meant", async (on, ask) => {
+test.each(ASKS)("on: %s matches only that request, and without on the next request is matched", async (on, ask) => {
   for (const options of [{ on }, {}]) {
     const it = stage();
     const lease = await it.locks.acquire("held");
@@ -113,7 +113,7 @@ test.each(ASKS)("on: %s meets that request and no other; without on the next is 
   }
 });
 
-test("on: release is a clean-up too, and what a flight leaves", async () => {
+test("on: release also matches cleanups and the storing of a single-flight result", async () => {
   const { network, locks, clock, events, store } = stage();
   network.next("hang", { on: "acquire" });
   network.next("fail", { on: "release", error: REFUSED });
@@ -125,7 +125,7 @@ test("on: release is a clean-up too, and what a flight leaves", async () => {
   expect(store.entries().map(({ key }) => key)).not.toContain("result.qdb:lock:y");
 });
 
-test("faults are used up in the order in which they were asked for, until clear", async () => {
+test("faults are applied in the order in which they were added, until clear()", async () => {
   const { network, locks } = stage();
   network.next("fail", { on: "acquire", times: 2, error: "first" });
   network.next("fail", { times: Infinity, error: REFUSED });
@@ -137,7 +137,7 @@ test("faults are used up in the order in which they were asked for, until clear"
   expect((await locks.query("x")).held).toBe(false);
 });
 
-test("a store of a quorum can be faulty", async () => {
+test("individual servers of a quorum can be wrapped", async () => {
   const clock = virtualClock();
   const stores = [1, 2, 3].map(() => faulty(memory({ clock })));
   const locks = createLocks(quorum(stores), { clock });
@@ -148,7 +148,7 @@ test("a store of a quorum can be faulty", async () => {
   expect(await clock.runUntilSettled(locks.request("x", ({ held }) => held))).toBe(true);
 });
 
-test("each node of a cluster is behind it, and so is a client that is a class", async () => {
+test("faulty() covers every node of a cluster, and works with a class-based adapter", async () => {
   class Client implements Transport {
     readonly #inner = memory();
     set(key: string, value: string, options: { nx: true; px: number }) {
@@ -171,12 +171,12 @@ test("each node of a cluster is behind it, and so is a client that is a class", 
   expect(names).toEqual(["x"]);
 });
 
-test("a release is one request also where the transport could do with a shorter one", async () => {
+test("a release is always a single request, even if the adapter has deleteIf", async () => {
   const network = faulty({ ...memory(), deleteIf: () => expect.unreachable() });
   expect(await (await createLocks(network).acquire("x")).release()).toBe(true);
 });
 
-test("over a real Redis: fail, hang and loseReply are what they are over memory", async () => {
+test("fail, hang and loseReply behave the same with a real Redis as with memory()", async () => {
   const redis = new Redis(inject("redisUrl"));
   try {
     const network = faulty(ioredis(redis));
@@ -204,11 +204,11 @@ test.each([
   ["explode", undefined, "next() expects one of fail, hang, loseReply"],
   ["fail", { on: "renew" }, "must be one of acquire, extend, release, force, query, list"],
   ["fail", { times: 0 }, "must be at least 1"],
-])("a mistake in next(%j, %j) is refused", (fault, options, message) => {
+])("invalid arguments to next(%j, %j) are rejected", (fault, options, message) => {
   expect(() => faulty(memory()).next(fault as never, options as never)).toThrow(message);
 });
 
-test("what a shared lock and several names ask can go wrong, too", async () => {
+test("faults also apply to shared and multi-key locks", async () => {
   const network = faulty(memory());
   const locks = createLocks(network, { wait: 0, commandTimeout: "1s" });
   const failing: [FaultyRequest, () => Promise<unknown>][] = [];

@@ -7,7 +7,7 @@ import { read, tableUnder } from "../../docs/markdown.ts";
 const page = read("docs/testing.md");
 const rows = tableUnder(page, "When a lock is lost");
 
-/** How long it takes until a loss is noticed after what the page does. */
+/** How long each kind of loss takes to be detected after the documented action, in milliseconds. */
 const AFTER: Record<LostReason, number> = {
   unreachable: 30_000,
   taken: 10_000,
@@ -24,14 +24,14 @@ function stage() {
   return { clock, network, locks: createLocks(network, { clock }), others: createLocks(store, { clock }) };
 }
 
-/** Does what the page's cell says, if it is a call. */
+/** Runs the code in a cell of the docs table, if it is a call. */
 function perform(cell: string, scope: object): unknown {
   const [, code = ""] = /^`([^`]*\))`/.exec(cell) ?? [];
   return new Function(...Object.keys(scope), `return ${code}`)(...Object.values(scope));
 }
 
 test.each(rows.map(([, how = "", reason = ""]) => [reason.replaceAll("`", "") as LostReason, how] as const))(
-  "a lease is lost as the page says: %s by %s",
+  "a lease is lost as documented: %s by %s",
   async (reason, how) => {
     const { clock, network, locks, others } = stage();
     const lease: Lease = await locks.acquire("x", { renew: true });
@@ -44,6 +44,6 @@ test.each(rows.map(([, how = "", reason = ""]) => [reason.replaceAll("`", "") as
   },
 );
 
-test("every reason is on the page", () => {
+test("every loss reason is documented", () => {
   expect(rows.map(([, , reason]) => reason?.replaceAll("`", "")).sort()).toEqual(Object.keys(AFTER).sort());
 });

@@ -7,7 +7,7 @@ import { rejection } from "../../support/bench.ts";
 
 afterEach(() => void vi.useRealTimers());
 
-/** What a wait for a lock that is held does, at random: its token, and when it asks. */
+/** Returns the random parts of a wait for a held lock: the holder's token and the time of each attempt. */
 async function wait(seed?: number): Promise<unknown[]> {
   const clock = virtualClock(seed);
   const store = memory({ clock });
@@ -32,7 +32,7 @@ test("the same seed gives the same jitter and the same tokens", async () => {
   expect(otherAsked).not.toEqual(asked);
 });
 
-test("it moves only what was given it: a memory without it keeps its own time, and so does another clock", async () => {
+test("a clock does not advance another clock, or a memory() that was not given it", async () => {
   const clock = virtualClock();
   const fired = vi.fn();
   virtualClock().timer(1, fired);
@@ -45,7 +45,7 @@ test("it moves only what was given it: a memory without it keeps its own time, a
   expect(fired).not.toHaveBeenCalled();
 });
 
-test("one that is made after fake timers stands still, because a fake setImmediate never calls back", async () => {
+test("a clock created after fake timers are installed hangs, because the fake setImmediate never fires", async () => {
   const turn = setImmediate;
   vi.useFakeTimers();
   const settled = vi.fn();
@@ -74,7 +74,7 @@ test("timers run in order, each at its own time, and promise chains settle betwe
   expect(clock.pending).toEqual({ count: 1, referenced: 1, unreferenced: 0 });
 });
 
-test("a cancelled timer does not run, an unreferenced one does", async () => {
+test("a canceled timer does not run, but an unreferenced one does", async () => {
   const clock = virtualClock();
   let ran = 0;
   clock.timer(10, () => ran++).cancel();
@@ -84,7 +84,7 @@ test("a cancelled timer does not run, an unreferenced one does", async () => {
   expect(ran).toBe(1);
 });
 
-test("while the event loop is blocked time passes and nothing runs; the wall clock jumps alone", async () => {
+test("block() advances time without running timers, and jumpWall() moves only the wall clock", async () => {
   const clock = virtualClock();
   const start = { mono: clock.monotonic(), wall: clock.now() };
   let at = 0;
@@ -98,13 +98,13 @@ test("while the event loop is blocked time passes and nothing runs; the wall clo
   expect(at - start.mono).toBe(50);
 });
 
-test("it runs until a promise has settled, and says so when none of its timers can do that", async () => {
+test("runUntilSettled advances until the promise settles, and rejects if no timers are left", async () => {
   const clock = virtualClock();
   const start = clock.monotonic();
   const slept = new Promise<string>((resolve) => clock.timer(12_345, () => resolve("slept")));
   expect(await clock.runUntilSettled(slept)).toBe("slept");
   expect(clock.monotonic() - start).toBe(12_345);
-  const { acquire } = createLocks(memory({ clock })); // without the clock, as one forgets it
+  const { acquire } = createLocks(memory({ clock })); // The clock is omitted here, which is a common mistake.
   const lease = await acquire("x");
   const waiting = acquire("x");
   await expect(clock.runUntilSettled(waiting)).rejects.toThrow(/no timer left.* Pass the clock to createLocks/);
@@ -113,7 +113,7 @@ test("it runs until a promise has settled, and says so when none of its timers c
   await expect(clock.runUntilSettled(Promise.reject(new Error("as it did")))).rejects.toThrow("as it did");
 });
 
-test("as in Redis, a name is free 1 ms after its ttl or minHold", async () => {
+test("as in Redis, a lock is free 1 ms after its TTL or minHold", async () => {
   const clock = virtualClock();
   const locks = createLocks(memory({ clock }), { clock });
   await locks.acquire("ttl", { ttl: "30s" });
@@ -127,7 +127,7 @@ test("as in Redis, a name is free 1 ms after its ttl or minHold", async () => {
   expect(await taken()).not.toContain(null);
 });
 
-test("what a timer calls runs in the context of who moves the clock", async () => {
+test("timer callbacks run in the async context of the code that advances the clock", async () => {
   const clock = virtualClock();
   const storage = new AsyncLocalStorage<string>();
   let seen: string | undefined;
@@ -140,7 +140,7 @@ test("what a timer calls runs in the context of who moves the clock", async () =
   expect(seen).toBe("who moves it");
 });
 
-test("fake timers that are put in later do not stop it", async () => {
+test("fake timers that are installed later do not stop the clock", async () => {
   const clock = virtualClock();
   vi.useFakeTimers();
   try {
@@ -153,7 +153,7 @@ test("fake timers that are put in later do not stop it", async () => {
   }
 });
 
-test("entries() of a memory shows what is stored, and another memory knows nothing of it", async () => {
+test("entries() shows what a memory() stores, and instances are isolated from each other", async () => {
   const clock = virtualClock();
   const [store, another] = [memory({ clock }), memory({ clock })];
   const lease = await createLocks(store, { clock }).acquire("x", { ttl: "30s" });

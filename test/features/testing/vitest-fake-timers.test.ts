@@ -8,7 +8,7 @@ import { blocksOf, read } from "../../docs/markdown.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-test("a lease is renewed while time passes, and lost when it no longer can be", async () => {
+test("a lease is renewed as time advances, and is lost when renewal fails", async () => {
   const store = memory();
   const lease = await createLocks(store).acquire("invoice:42", { ttl: "30s", renew: true });
   await vi.advanceTimersByTimeAsync(60_000);
@@ -18,7 +18,7 @@ test("a lease is renewed while time passes, and lost when it no longer can be", 
   expect(lease.signal.reason).toMatchObject({ code: "LOST", reason: "taken" });
 });
 
-test("a wait ends when its time is over, or when the holder's is", async () => {
+test("a wait ends when it times out or when the holder's lock expires", async () => {
   const store = memory();
   const [ours, theirs] = [createLocks(store), createLocks(store)];
   await theirs.acquire("x", { ttl: "5s" });
@@ -30,19 +30,19 @@ test("a wait ends when its time is over, or when the holder's is", async () => {
   expect((await inTime).held).toBe(true);
 });
 
-test("time that passes at once, as on a blocked event loop, ends a lease", async () => {
+test("advancing time synchronously expires a lease, like a blocked event loop", async () => {
   const lease = await createLocks(memory()).acquire("x", { ttl: "5s", renew: true });
   vi.advanceTimersByTime(60_000);
   expect(lease.signal.reason).toMatchObject({ code: "LOST", reason: "expired" });
 });
 
-test("runAllTimersAsync ends, because a renewal does: at maxHold", async () => {
+test("runAllTimersAsync finishes, because renewal stops at maxHold", async () => {
   const lease = await createLocks(memory()).acquire("x", { renew: true });
   await vi.runAllTimersAsync();
   expect(lease.signal.reason).toMatchObject({ code: "LOST", reason: "max-hold" });
 });
 
-test("where performance is not faked a wait needs dateClock", async () => {
+test("a wait needs dateClock if performance is not faked", async () => {
   vi.useRealTimers();
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] });
   const store = memory();
@@ -59,7 +59,7 @@ test("where performance is not faked a wait needs dateClock", async () => {
   expect([without.said, withIt.said]).toEqual(["nothing", "TIMEOUT"]);
 });
 
-test("the sample for vitest is what is tested here, with the version that is installed", () => {
+test("the vitest example in the docs matches this file and the installed version", () => {
   const page = read("docs/testing.md");
   const sample = blocksOf({ path: "docs/testing.md", text: page }).find(({ code }) => code.includes('from "vitest"'));
   const own = readFileSync(new URL(import.meta.url), "utf8");
@@ -69,7 +69,7 @@ test("the sample for vitest is what is tested here, with the version that is ins
   expect(page).toContain(`Tested with vitest ${JSON.parse(read("package.json")).devDependencies.vitest}.`);
 });
 
-test("a date that is set before the lock does no harm, and one that jumps past the ttl loses it", async () => {
+test("changing the system time is harmless before acquiring, but a jump past the TTL loses the lock", async () => {
   const locks = createLocks(memory());
   const nextDay = () => void vi.setSystemTime(Date.now() + 86_400_000);
   nextDay();

@@ -1,11 +1,11 @@
-/** Run by node-test-fake-timers.test.ts: what docs/testing.md says of node:test's fake timers. */
+/** Run by node-test-fake-timers.test.ts. Checks what docs/testing.md says about node:test's fake timers. */
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { dateClock } from "../../../src/testing.ts";
 
-/** Time passes in steps, and between them what was started goes on. */
+/** Advances time in small steps, and lets pending promises settle between them. */
 async function advance(ms: number): Promise<void> {
   for (let passed = 0; passed < ms; passed += 10) {
     mock.timers.tick(10);
@@ -20,7 +20,7 @@ function stage() {
   return { ours: createLocks(store, { clock }), theirs: createLocks(store, { clock }), store };
 }
 
-test("a lease is renewed while time passes, and lost when it no longer can be", async () => {
+test("a lease is renewed as time advances, and is lost when renewal fails", async () => {
   const { ours, theirs } = stage();
   const lease = await ours.acquire("invoice:42", { ttl: "3s", renew: true });
   await advance(6000);
@@ -31,7 +31,7 @@ test("a lease is renewed while time passes, and lost when it no longer can be", 
   mock.timers.reset();
 });
 
-test("a wait ends when its time is over, or when the holder's is", async () => {
+test("a wait ends when it times out or when the holder's lock expires", async () => {
   const { ours, theirs } = stage();
   await theirs.acquire("x", { ttl: "3s" });
   const inVain = ours.acquire("x", { wait: "2s" }).catch((error) => error);
@@ -43,7 +43,7 @@ test("a wait ends when its time is over, or when the holder's is", async () => {
   mock.timers.reset();
 });
 
-test("time that passes in one step, as on a blocked event loop, ends a lease", async () => {
+test("advancing time in one step expires a lease, like a blocked event loop", async () => {
   const { ours } = stage();
   const lease = await ours.acquire("x", { ttl: "3s", renew: true });
   mock.timers.tick(6000);
@@ -51,7 +51,7 @@ test("time that passes in one step, as on a blocked event loop, ends a lease", a
   mock.timers.reset();
 });
 
-test("without dateClock a wait goes on: performance.now is not mocked", async () => {
+test("without dateClock a wait does not time out, because performance.now is not mocked", async () => {
   const { store, theirs } = stage();
   await theirs.acquire("x", { ttl: "1h" });
   let ended = false;
