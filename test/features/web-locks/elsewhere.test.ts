@@ -5,14 +5,14 @@ import { quorum } from "../../../src/quorum.ts";
 import { lockManager } from "../../../src/web-locks.ts";
 import { type Bench, bench, rejection } from "../../support/bench.ts";
 
-/** What the platform has no word for: other machines, and a Redis that may be away. */
+/** Sets up what the Web Locks API does not cover: other machines, and a Redis that can be unavailable. */
 function world(): Bench & { here: LockManager; there: LockManager; never: Promise<never> } {
   const all = bench();
   const there = lockManager(all.rival, { clientId: "there" });
   return { ...all, here: lockManager(all.locks), there, never: new Promise(() => {}) };
 }
 
-test("one line for the managers of all machines", async () => {
+test("managers on all machines share one queue", async () => {
   const { clock, here, there } = world();
   const order: number[] = [];
   const requests: Promise<void>[] = [];
@@ -22,14 +22,14 @@ test("one line for the managers of all machines", async () => {
       await new Promise<void>((resolve) => void clock.timer(100, resolve));
     });
     requests.push(request);
-    // Whoever asks first is whose request arrives first.
+    // Requests are ordered by when they arrive, so space them out.
     await clock.advance(10);
   }
   await clock.runUntilSettled(Promise.all(requests));
   expect(order).toEqual([0, 1, 2, 3, 4]);
 });
 
-test("it takes the same locks as `locks.request`, and a request waits longer than the defaults of those", async () => {
+test("a manager uses the same locks as `locks.request`, but waits beyond its default timeout", async () => {
   const { clock, here, locks } = world();
   const lease = await locks.acquire("a", { ttl: "1h" });
   expect(await here.request("a", { ifAvailable: true }, (lock) => lock)).toBeNull();
@@ -39,14 +39,14 @@ test("it takes the same locks as `locks.request`, and a request waits longer tha
   expect(await clock.runUntilSettled(waiting)).toBeNull();
 });
 
-test("it is held for as long as the callback runs", async () => {
+test("a lock is held for as long as the callback runs", async () => {
   const { clock, here, there, never } = world();
   void here.request("a", () => never);
   await clock.advance(24 * 3_600_000);
   expect(await there.request("a", { ifAvailable: true }, (lock) => lock)).toBeNull();
 });
 
-test("query: a reader is one, alone or with others", async () => {
+test("query reports a reader as shared, whether or not there are other readers", async () => {
   const { clock, here, there, locks, never } = world();
   void there.request("a", { mode: "shared" }, () => never);
   void there.request("b", { mode: "shared" }, () => never);
@@ -60,7 +60,7 @@ test("query: a reader is one, alone or with others", async () => {
   ]);
 });
 
-test("query: who holds; of those who wait elsewhere, how many", async () => {
+test("query reports the holders, and only the number of waiters on other machines", async () => {
   const { clock, here, there, locks, never } = world();
   await there.request("a", async () => {
     const pending = [here.request("a", () => {}), there.request("a", () => {}), there.request("b", () => never)];
@@ -79,7 +79,7 @@ test("query: who holds; of those who wait elsewhere, how many", async () => {
   });
 });
 
-test("who is stolen from learns it at once in the same manager, and elsewhere at the next renewal", async () => {
+test("a steal is detected immediately in the same manager, and at the next renewal in others", async () => {
   const { clock, here, there, never } = world();
   const heard: string[] = [];
   const hold = (manager: LockManager, who: string, options: LockOptions) =>
@@ -105,7 +105,7 @@ test("who is stolen from learns it at once in the same manager, and elsewhere at
   expect(heard).toEqual(["first reader: AbortError"]);
 });
 
-test("a lock that is lost: AbortError at once, with the reason as its cause", async () => {
+test("a lost lock rejects immediately with an AbortError that has the reason as its cause", async () => {
   const { clock, here, network, never, rival } = world();
   const forced = here.request("forced", () => never);
   const cut = here.request("cut off", () => never);
@@ -121,7 +121,7 @@ test("a lock that is lost: AbortError at once, with the reason as its cause", as
   });
 });
 
-test("a loss that only the release finds is told, too; what the callback throws goes before it", async () => {
+test("a loss detected only on release also rejects, but the callback's error takes precedence", async () => {
   const { here, rival } = world();
   const lost = here.request("a", () => rival.forceRelease("a"));
   expect(await rejection(lost)).toMatchObject({ name: "AbortError", cause: { code: "LOST" } });
@@ -133,7 +133,7 @@ test("a loss that only the release finds is told, too; what the callback throws 
   expect(await rejection(thrown)).toBe(error);
 });
 
-test("a Redis that is away is waited for; one that refuses, and closed locks, reject as locks do", async () => {
+test("a request waits out an outage, but rejects with the usual errors if Redis refuses it or the locks are closed", async () => {
   const { clock, here, locks, network } = world();
   network.treat = () => ({ refuses: new Error("connect ECONNREFUSED") });
   const patient = here.request("a", () => "granted");
@@ -147,7 +147,7 @@ test("a Redis that is away is waited for; one that refuses, and closed locks, re
   expect(await rejection(here.request("a", () => {}))).toMatchObject({ code: "CLOSED" });
 });
 
-test("what cannot be: names that are too long, servers without a line, no locks", async () => {
+test("overlong names, backends without a queue and an invalid locks argument are rejected", async () => {
   const { here } = world();
   expect(await rejection(here.request("a".repeat(1025), () => {}))).toMatchObject({ code: "OPTIONS" });
   const many = lockManager(createLocks(quorum([memory(), memory(), memory()])));

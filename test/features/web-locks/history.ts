@@ -26,7 +26,7 @@ const asked: fc.Arbitrary<Asked> = fc
     steal: how === "steal",
   }));
 
-/** What several agents do, one after another. */
+/** Random sequences of steps by several agents. */
 export const histories: fc.Arbitrary<Step[]> = fc.array(
   fc.oneof(
     { weight: 3, arbitrary: fc.record({ request: asked }) },
@@ -36,7 +36,7 @@ export const histories: fc.Arbitrary<Step[]> = fc.array(
   { maxLength: 30 },
 );
 
-/** A request as it goes through a manager. */
+/** Makes a request through a manager and tracks its state. */
 class Made {
   state: State = "waits";
   readonly #controller = new AbortController();
@@ -72,7 +72,10 @@ class Made {
 
 const described = ({ name, mode }: LockInfo) => `${name} ${mode}`;
 
-/** After each step every request is where the specification has it, and `query` says so to each agent. */
+/**
+ * Checks after each step that every request is in the state that the specification requires, and that `query` reports
+ * this to every agent.
+ */
 export async function follows(steps: Step[]): Promise<void> {
   const clock = virtualClock();
   const store = memory({ clock });
@@ -94,7 +97,7 @@ export async function follows(steps: Step[]): Promise<void> {
       expected.abort(step.abort);
       requests[step.abort]?.abort();
     }
-    // A third of the ttl: by then a holder has learnt that its lock was stolen.
+    // Just over a third of the TTL, by which time a holder has noticed that its lock was stolen.
     await clock.advance(1100);
     expect(requests.map(({ state }) => state)).toEqual(expected.states);
     for (const [agent, manager] of managers.entries()) {

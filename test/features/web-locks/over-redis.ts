@@ -1,4 +1,6 @@
-/** Loaded before a program: `navigator.locks` is the one over Redis then. The address and the prefix come by environment. */
+/**
+ * Preloaded to replace `navigator.locks` with a manager backed by Redis. Reads the URL and prefix from the environment.
+ */
 import { Redis } from "ioredis";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks } from "../../../src/index.ts";

@@ -6,7 +6,7 @@ import { lockManager } from "../../../src/web-locks.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
 import { PROGRAMS, run } from "./programs.ts";
 
-test.for(Object.keys(PROGRAMS))("as with the platform's own manager: %s", async (program) => {
+test.for(Object.keys(PROGRAMS))("matches the native lock manager: %s", async (program) => {
   const expected = await run(program, { locks: navigator.locks, sleep });
   expect(expected.length).toBeGreaterThan(0);
   const clock = virtualClock();

@@ -18,7 +18,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** Starts the program; `said` gives its next line. */
+/** Starts the program. `said` returns its next line of output. */
 function start(file: string) {
   const env = { ...process.env, LOCKS_URL: inject("redisUrl"), LOCKS_PREFIX: `${inject("redisPrefix")}web-locks:` };
   const child = spawn(process.execPath, ["--import", path("./over-redis.ts"), path("./program.ts"), file], {
@@ -30,7 +30,7 @@ function start(file: string) {
   return { child, said: async () => (await lines.next()).value };
 }
 
-test("a program for navigator.locks runs unchanged in two processes over one Redis", async () => {
+test("a program written for navigator.locks runs unchanged in two processes that share a Redis", async () => {
   const file = join(folder, "count");
   await writeFile(file, "0");
   const both = [start(file), start(file)];

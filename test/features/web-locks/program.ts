@@ -1,6 +1,6 @@
 /**
- * A program for the platform's `navigator.locks`: of the library it knows nothing. It counts in a file, which loses counts
- * without a lock, and then wants to be the leader for as long as it lives. The argument: the file.
+ * A program written for the native `navigator.locks`, with no knowledge of holdfast. It increments a counter in a file,
+ * which would lose updates without a lock, and then tries to be the leader until it exits. Argument: the file path.
  */
 import { readFile, writeFile } from "node:fs/promises";
 

@@ -1,6 +1,6 @@
 /**
- * Programs for `navigator.locks`: each is handed a manager and says what happened. The platform's own manager is the judge
- * of what they have to say.
+ * Programs for `navigator.locks`. Each receives a lock manager and reports what happens. The native manager's output is
+ * the expected result.
  */
 export interface Place {
   locks: LockManager;
@@ -12,7 +12,7 @@ type Program = (place: Place, say: (what: unknown) => void) => Promise<unknown>;
 const named = (error: unknown) => (error instanceof Error ? error.name : error);
 const told = <T>(promise: Promise<T>) => promise.then((value) => ({ value }), named);
 
-/** A lock that is held until `release` is called. */
+/** Acquires a lock and holds it until `release` is called. */
 async function held(locks: LockManager, name: string, options: LockOptions = {}) {
   let release = () => {};
   const released = new Promise<void>((resolve) => {
@@ -31,21 +31,21 @@ async function held(locks: LockManager, name: string, options: LockOptions = {})
 }
 
 const EXCLUSIVE: Record<string, Program> = {
-  "what the callback returns is passed on": async ({ locks }, say) => {
+  "the callback's result is passed on": async ({ locks }, say) => {
     for (const result of [123, Promise.resolve("later"), undefined]) say(await locks.request("a", () => result));
     say(await told(locks.request("a", () => Promise.reject("reason"))));
     const error = new Error("mine");
     say((await locks.request("a", () => Promise.reject(error)).catch((reason) => reason)) === error);
   },
 
-  "a lock has the name and the mode that were asked for": async ({ locks }, say) => {
+  "a lock has the requested name and mode": async ({ locks }, say) => {
     for (const name of ["a", "", "a\0b", "\ud800", "\udc00\ud800", "\uffff", "ünï", "a-", "a\\u0020"])
       await locks.request(name, (lock) => say([lock?.name, lock?.mode]));
     await locks.request("\ud800", () => locks.request("\ufffd", (lock) => say(lock?.name)));
     say(await locks.request("a", null as never, (lock) => lock?.mode));
   },
 
-  "arguments are converted as Web IDL says": async ({ locks }, say) => {
+  "arguments are converted according to Web IDL": async ({ locks }, say) => {
     const request = locks.request.bind(locks) as (...args: unknown[]) => Promise<unknown>;
     const name = (lock: Lock) => lock.name;
     const calls: unknown[][] = [
@@ -80,7 +80,7 @@ const EXCLUSIVE: Record<string, Program> = {
     for (const call of calls) say(await told(request(...call)));
   },
 
-  "callbacks are called one after another, in the order of the requests": async ({ locks, sleep }, say) => {
+  "callbacks run one at a time, in request order": async ({ locks, sleep }, say) => {
     const requests = [1, 2, 3, 4].map((number) =>
       locks.request("a", async () => {
         say(`${number} begins`);
@@ -91,7 +91,7 @@ const EXCLUSIVE: Record<string, Program> = {
     await Promise.all(requests);
   },
 
-  "a lock is held until the promise settles, and released before the request does": async ({ locks, sleep }, say) => {
+  "a lock is held until the callback settles, and released before request does": async ({ locks, sleep }, say) => {
     const first = await held(locks, "a");
     const second = locks.request("a", () => say("second granted"));
     await locks.request("b", () => say("another name is free"));
@@ -103,7 +103,7 @@ const EXCLUSIVE: Record<string, Program> = {
     say(await locks.request("a", { ifAvailable: true }, (lock) => lock?.name));
   },
 
-  "ifAvailable: null while it is held, and nothing is waited for": async ({ locks }, say) => {
+  "ifAvailable passes null without waiting if the lock is held": async ({ locks }, say) => {
     say(await locks.request("a", { ifAvailable: true }, (lock) => lock?.name));
     const { release, over } = await held(locks, "a");
     say(await locks.request("a", { ifAvailable: true }, (lock) => lock));
@@ -113,7 +113,7 @@ const EXCLUSIVE: Record<string, Program> = {
     say(await over);
   },
 
-  "a signal ends the wait, with its reason, and nothing after the grant": async ({ locks, sleep }, say) => {
+  "an abort ends the wait with its reason, but has no effect after the grant": async ({ locks, sleep }, say) => {
     const holder = await held(locks, "a");
     const controllers = [new AbortController(), new AbortController(), new AbortController()];
     const requests = controllers.map(({ signal }, index) =>
@@ -142,7 +142,7 @@ const EXCLUSIVE: Record<string, Program> = {
     say(await locks.request("a", (lock) => lock?.name));
   },
 
-  "query says what is held and what waits, in its order": async ({ locks, sleep }, say) => {
+  "query lists held locks, and pending requests in order": async ({ locks, sleep }, say) => {
     const plain = async () => {
       const { held = [], pending = [] } = await locks.query();
       const ids = new Set([...held, ...pending].map(({ clientId }) => clientId));
@@ -173,7 +173,7 @@ const EXCLUSIVE: Record<string, Program> = {
 };
 
 const SHARED: Record<string, Program> = {
-  "readers hold it together, a writer alone, and nobody passes a writer that waits": async ({ locks, sleep }, say) => {
+  "readers share the lock, a writer holds it alone, and readers cannot overtake it": async ({ locks, sleep }, say) => {
     const mode = "shared";
     const readers = [await held(locks, "a", { mode }), await held(locks, "a", { mode })];
     say(await locks.request("a", { ifAvailable: true }, (lock) => lock));
@@ -192,7 +192,7 @@ const SHARED: Record<string, Program> = {
     say(await locks.request("a", { mode }, (lock) => lock?.mode));
   },
 
-  "the readers at the front of the line enter together": async ({ locks, sleep }, say) => {
+  "readers at the front of the queue are admitted together": async ({ locks, sleep }, say) => {
     const first = await held(locks, "a");
     let inside = 0;
     const modes = ["shared", "shared", "exclusive", "shared", "exclusive", "shared", "shared", "shared"] as const;
@@ -210,7 +210,7 @@ const SHARED: Record<string, Program> = {
     await Promise.all(requests);
   },
 
-  "query has the modes": async ({ locks, sleep }, say) => {
+  "query reports the modes": async ({ locks, sleep }, say) => {
     const readers = [await held(locks, "a", { mode: "shared" }), await held(locks, "a", { mode: "shared" })];
     const waiting = [locks.request("a", () => {}), locks.request("a", { mode: "shared" }, () => {})];
     await sleep(10);
@@ -223,7 +223,7 @@ const SHARED: Record<string, Program> = {
 };
 
 const STEAL: Record<string, Program> = {
-  "steal takes it from whoever holds it, ahead of those who wait": async ({ locks }, say) => {
+  "steal takes the lock from its holder, ahead of any waiters": async ({ locks }, say) => {
     const steal = true;
     say(await locks.request("a", { steal }, (lock) => lock?.mode));
     const holder = await held(locks, "a");
@@ -239,7 +239,7 @@ const STEAL: Record<string, Program> = {
     say(await another.over);
   },
 
-  "steal takes it from all readers": async ({ locks }, say) => {
+  "steal takes the lock from all readers": async ({ locks }, say) => {
     const readers = [await held(locks, "a", { mode: "shared" }), await held(locks, "a", { mode: "shared" })];
     const other = await held(locks, "b");
     say(await locks.request("a", { steal: true }, (lock) => lock?.name));
@@ -251,7 +251,7 @@ const STEAL: Record<string, Program> = {
 
 export const PROGRAMS: Record<string, Program> = { ...EXCLUSIVE, ...SHARED, ...STEAL };
 
-/** Everything that a program has said. */
+/** Runs a program and returns everything that it reported. */
 export async function run(program: string, place: Place): Promise<unknown[]> {
   const said: unknown[] = [];
   await PROGRAMS[program]?.(place, (what) => said.push(what));

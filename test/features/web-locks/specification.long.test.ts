@@ -1,6 +1,6 @@
 /**
- * `lockManager` beside the specification, section by section: https://w3c.github.io/web-locks/. What cannot hold across
- * machines is in docs/reference.md.
+ * Checks `lockManager` against the specification, section by section: https://w3c.github.io/web-locks/.
+ * docs/reference.md lists the guarantees that cannot hold across machines.
  */
 import { setTimeout as wait } from "node:timers/promises";
 import fc from "fast-check";
@@ -15,7 +15,7 @@ import { BLACK_HOLE, wire } from "../../support/wire.ts";
 import { follows, histories } from "./history.ts";
 import { PROGRAMS, run } from "./programs.ts";
 
-/** Two agents that share a lock manager: two machines with one Redis. */
+/** Two agents that share a lock manager, modeled as two machines with one Redis. */
 function world() {
   const clock = virtualClock();
   const store = memory({ clock });
@@ -29,7 +29,7 @@ const nameOf = (lock: Lock | null) => lock?.name;
 const unreachable = () => expect.unreachable();
 
 describe("Resource names", () => {
-  test("any string is one, and two that differ are two", async () => {
+  test("any string is a valid name, and different strings are different locks", async () => {
     const { locks, there } = world();
     const names = ["", "a", "A", "a\0", "\ud800", "\udc00", "\udc00\ud800", "\ufffd", "\uffff", "\\ud800", '"', "😀"];
     const all = names.reduceRight<() => Promise<unknown>>(
@@ -47,7 +47,7 @@ describe("Resource names", () => {
     await all();
   });
 
-  test("those that begin with a hyphen are reserved", async () => {
+  test("names that start with a hyphen are reserved", async () => {
     for (const name of ["-", "-a", "-\ud800"])
       expect(await rejection(world().locks.request(name, unreachable))).toMatchObject({ name: "NotSupportedError" });
   });
@@ -66,16 +66,19 @@ test.each([
   ["exclusive", "shared", false],
   ["shared", "exclusive", false],
   ["shared", "shared", true],
-] as const)("Modes and scheduling: while it is held %s, %s is granted: %s", async (held, wanted, isGranted) => {
-  const { locks, there } = world();
-  await locks.request("a", { mode: held }, async (lock) => {
-    expect(lock?.mode).toBe(held);
-    expect(await there.request("a", { mode: wanted, ifAvailable: true }, (other) => !!other)).toBe(isGranted);
-  });
-});
+] as const)(
+  "Modes and scheduling: while the lock is held as %s, a request for %s is granted: %s",
+  async (held, wanted, isGranted) => {
+    const { locks, there } = world();
+    await locks.request("a", { mode: held }, async (lock) => {
+      expect(lock?.mode).toBe(held);
+      expect(await there.request("a", { mode: wanted, ifAvailable: true }, (other) => !!other)).toBe(isGranted);
+    });
+  },
+);
 
 describe("Locks", () => {
-  test("the waiting promise holds the lock; the released promise has its outcome, once it is released", async () => {
+  test("the lock is held until the waiting promise settles, and the released promise then has its outcome", async () => {
     const { clock, locks, there } = world();
     const outcomes: unknown[] = [];
     for (const settle of [() => Promise.resolve("value"), () => Promise.reject("reason"), () => "no promise"]) {
@@ -90,7 +93,7 @@ describe("Locks", () => {
     expect(outcomes).toEqual(["value", "reason", "no promise"]);
   });
 
-  test("a callback that throws releases it as one that rejects does", async () => {
+  test("a callback that throws releases the lock, like one that rejects", async () => {
     const { locks, there } = world();
     const error = new Error("mine");
     const thrown = locks.request("a", () => {
@@ -101,7 +104,7 @@ describe("Locks", () => {
   });
 });
 
-test("Termination of locks: an agent that is gone neither holds nor waits, once its ttl is over", async () => {
+test("Termination of locks: a terminated agent no longer holds or waits once its TTL has passed", async () => {
   const { clock, network, locks, there, never } = world();
   void locks.request("a", () => never).catch(() => {});
   await clock.advance(100);
@@ -120,7 +123,7 @@ describe("The request() method", () => {
   const without = (...names: (keyof LockOptions)[]) =>
     Object.fromEntries(Object.entries(options).filter(([name]) => !names.includes(name as keyof LockOptions)));
 
-  test("its steps are in order: the first that does not hold is what it rejects with", async () => {
+  test("validates in the specified order, and rejects with the first failure", async () => {
     const { locks } = world();
     const request = locks.request.bind(locks) as (...args: unknown[]) => Promise<unknown>;
     const calls: [unknown[], unknown][] = [
@@ -137,7 +140,7 @@ describe("The request() method", () => {
     expect(await rejection(request("a", without("steal", "ifAvailable"), unreachable))).toBe("reason");
   });
 
-  test("the members of the options are read once each, in the order of their names", async () => {
+  test("reads each option once, in alphabetical order", async () => {
     const { locks } = world();
     const read: PropertyKey[] = [];
     const watched = new Proxy({}, { get: (_, name) => void read.push(name) });
@@ -146,7 +149,7 @@ describe("The request() method", () => {
   });
 });
 
-test("The query() method: of every agent, with the clientId of each", async () => {
+test("The query() method: reports the locks of every agent, each with its clientId", async () => {
   const { clock, locks, there, never } = world();
   void locks.request("a", () => never);
   void there.request("b", { mode: "shared" }, () => never);
@@ -161,7 +164,7 @@ test("The query() method: of every agent, with the clientId of each", async () =
   }
 });
 
-test("The Lock class: a name and a mode, which cannot be changed", async () => {
+test("The Lock class: has a read-only name and mode", async () => {
   const { locks } = world();
   await locks.request("a", (lock) => {
     expect([lock?.name, lock?.mode]).toEqual(["a", "exclusive"]);
@@ -170,7 +173,9 @@ test("The Lock class: a name and a mode, which cannot be changed", async () => {
 });
 
 describe("Algorithms", () => {
-  test("whatever three agents do, each request is where the algorithms have it", { timeout: 600_000 }, async () => {
+  test("every request follows the specified algorithms for random histories of three agents", {
+    timeout: 600_000,
+  }, async () => {
     await fc.assert(fc.asyncProperty(histories, follows), { numRuns: 5000 });
   });
 
@@ -182,9 +187,9 @@ describe("Algorithms", () => {
     expect(await request).toBe(true);
   });
 
-  test("who aborts between the grant and the callback gets no lock, and leaves none", async () => {
+  test("an abort between the grant and the callback skips the callback and releases the lock", async () => {
     const { clock, locks, there } = world();
-    // One microtask after another, so that some of them are between the two.
+    // Try every microtask delay, so that some aborts fall between the grant and the callback.
     for (let ticks = 0; ticks < 60; ticks++) {
       const controller = new AbortController();
       let called = false;
@@ -205,12 +210,12 @@ describe("Algorithms", () => {
   });
 });
 
-describe.each(["ioredis 6", "node-redis 6"])("over a real Redis by %s", (kind) => {
-  test.for(Object.keys(PROGRAMS))("as with the platform's own manager: %s", async (program) => {
+describe.each(["ioredis 6", "node-redis 6"])("on a real Redis with %s", (kind) => {
+  test.for(Object.keys(PROGRAMS))("matches the native lock manager: %s", async (program) => {
     const expected = await run(program, { locks: navigator.locks, sleep: wait });
     const client = await (CLIENTS[kind] as Connect)(inject("redisUrl"));
     const locks = createLocks(client.transport, { prefix: `${inject("redisPrefix")}${kind} ${program}:` });
-    // Longer than a request takes on a busy machine.
+    // Scale the sleeps so that they outlast a request on a busy machine.
     const said = await run(program, { locks: lockManager(locks), sleep: (ms) => wait(20 * ms) });
     expect(said).toEqual(expected);
     await locks.close();

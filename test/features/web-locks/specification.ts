@@ -1,6 +1,6 @@
 /**
- * The specification's algorithms as one lock task queue runs them: what becomes of each request, whoever made it.
- * https://w3c.github.io/web-locks/, "Algorithms".
+ * A model of the specification's algorithms, run on a single lock task queue. It tracks the state of every agent's
+ * requests. See "Algorithms" in https://w3c.github.io/web-locks/.
  */
 export interface Requested {
   id: number;
@@ -11,14 +11,14 @@ export interface Requested {
   steal: boolean;
 }
 
-/** `null`: its callback was called with that. */
+/** The state `"null"` means that the callback was called with `null`. */
 export type State = "waits" | "holds" | "null" | "released" | "AbortError";
 
 export class LockTaskQueue {
   readonly states: State[] = [];
   /** The held lock set. */
   held: Requested[] = [];
-  /** The lock request queues, of all names in one. */
+  /** The lock request queues of all names, combined into one list. */
   pending: Requested[] = [];
 
   #isGrantable({ name, mode }: Requested): boolean {
@@ -40,7 +40,7 @@ export class LockTaskQueue {
     this.#process(name);
   }
 
-  /** The promise that its callback returned has settled. */
+  /** Called when the promise returned by the request's callback settles. */
   settle(id: number): void {
     const lock = this.held.find((each) => each.id === id);
     if (!lock) return;
@@ -49,7 +49,7 @@ export class LockTaskQueue {
     this.#process(lock.name);
   }
 
-  /** Its signal was aborted. */
+  /** Called when the request's signal is aborted. */
   abort(id: number): void {
     const request = this.pending.find((each) => each.id === id);
     if (!request) return;
