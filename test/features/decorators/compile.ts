@@ -22,7 +22,7 @@ const byEsbuild = (experimentalDecorators: boolean) => async () =>
     })
   ).code;
 
-/** What users compile with, standard decorators and the older kind. */
+/** The compilers that users are likely to use, each with standard and legacy decorators. */
 export const COMPILERS: [string, () => string | Promise<string>][] = [
   ["TypeScript", byTypeScript(false)],
   ["TypeScript, experimentalDecorators", byTypeScript(true)],

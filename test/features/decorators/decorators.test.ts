@@ -16,7 +16,7 @@ describe.each(COMPILERS)("@locked compiled by %s", (_, compile) => {
     invoices = new Compiled(world.locks);
   });
 
-  test("runs the method under the lock that its arguments name, with its object, arguments and result", async () => {
+  test("runs the method under the lock named by its arguments, preserving this, the arguments and the result", async () => {
     const { clock, rival } = world;
     const pause = () => new Promise<void>((resolve) => void clock.timer(500, resolve));
     const twice = Promise.all([invoices.charge("7", pause), invoices.charge("7", pause)]);
@@ -29,22 +29,22 @@ describe.each(COMPILERS)("@locked compiled by %s", (_, compile) => {
     expect(invoices.overlaps).toBe(1);
   });
 
-  test("options are those of a lock, and errors are the lock's or the method's own", async () => {
+  test("accepts lock options, and passes on errors from the lock and the method", async () => {
     await world.rival.acquire("all");
     expect(await rejection(invoices.close())).toMatchObject({ code: "TIMEOUT", lockName: "all" });
     expect(await rejection(invoices.refund())).toMatchObject({ message: "which one?" });
   });
 
-  test("the name may be made with the object", async () => {
+  test("the name function can use this", async () => {
     expect(await invoices.refund("5")).toBe("held");
   });
 
-  test("static methods too", async () => {
+  test("works on static methods", async () => {
     expect(await Compiled.count()).toBe(world.locks);
     expect(world.events.filter(({ type }) => type === "released")).toMatchObject([{ name: "count" }]);
   });
 
-  test("the locks are looked up at each call: those of this moment", async () => {
+  test("the locks function is evaluated on every call", async () => {
     await invoices.close();
     const { locks, events } = bench();
     globalThis.invoiceLocks = locks;
@@ -52,7 +52,7 @@ describe.each(COMPILERS)("@locked compiled by %s", (_, compile) => {
     expect(events.filter(({ type }) => type === "acquired")).toHaveLength(1);
   });
 
-  test("a name or locks that fail are a rejection, and nothing runs", async () => {
+  test("an invalid name or missing locks cause a rejection, and the method does not run", async () => {
     globalThis.invoiceLocks = undefined as never;
     expect(await rejection(invoices.close())).toBeInstanceOf(TypeError);
     expect(await rejection(invoices.charge("x".repeat(2000), async () => {}))).toMatchObject({ code: "OPTIONS" });
@@ -63,7 +63,7 @@ describe.each(COMPILERS)("@locked compiled by %s", (_, compile) => {
 const { locked } = decorators;
 type Requesting = decorators.Requesting;
 
-test("what it decorates has to be a method", () => {
+test("only methods can be decorated", () => {
   const { locks } = bench();
   const decorate = locked({ name: "x", locks }) as (...args: unknown[]) => unknown;
   const refused = expect.objectContaining({ code: "OPTIONS", message: expect.stringContaining("methods") });
@@ -74,7 +74,7 @@ test("what it decorates has to be a method", () => {
   expect(() => decorate({}, "getter", { get: () => 1 })).toThrow(refused);
 });
 
-test("options that cannot be right are refused when the class is defined, where the locks are known", () => {
+test("invalid options throw when the class is defined if the locks are passed directly", () => {
   const { locks } = bench();
   const refused = expect.objectContaining({ code: "OPTIONS" });
   expect(() => locked({ name: "x", locks, ttl: 5 })).toThrow(refused);
@@ -83,7 +83,7 @@ test("options that cannot be right are refused when the class is defined, where 
   expect(() => locked({ name: "x" } as never)).toThrow(refused);
 });
 
-test("with ifAvailable a call resolves to undefined, and runs nothing, while another holds the lock", async () => {
+test("with ifAvailable, a call resolves to undefined without running while the lock is held", async () => {
   const { locks, rival } = bench();
   let runs = 0;
   const decorate = (through: Requesting) =>
@@ -96,7 +96,7 @@ test("with ifAvailable a call resolves to undefined, and runs nothing, while ano
   await held.release();
   expect([await tick(), runs]).toEqual([1, 1]);
 
-  // Locks of a program's own that hide from the method whether it may run.
+  // A custom wrapper that drops the callback's argument, which hides whether the lock was acquired.
   const hiding: Requesting = {
     request: (name, options, callback) => locks.request(name, options, () => callback()),
   };
@@ -104,7 +104,7 @@ test("with ifAvailable a call resolves to undefined, and runs nothing, while ano
   expect(runs).toBe(1);
 });
 
-test("it takes the locks of any copy of the package, wrapped ones as well", async () => {
+test("accepts locks from any copy of the package, including wrapped ones", async () => {
   const { store, clock } = bench();
   const locks = createLocks(store, { clock });
   const names: string[] = [];
@@ -120,7 +120,7 @@ test("it takes the locks of any copy of the package, wrapped ones as well", asyn
   expect(names).toEqual(["x"]);
 });
 
-describe("what another decorator has put on the method", () => {
+describe("metadata that another decorator added to the method", () => {
   const decorated = () => {
     const marked = Object.assign(async function tick(_at: number, _by: string) {}, { cron: "* * * * *" });
     Object.defineProperty(marked, Symbol.for("hidden"), { value: "route" });
@@ -136,17 +136,17 @@ describe("what another decorator has put on the method", () => {
     (locked(options()) as (...args: unknown[]) => unknown)(method, { kind: "method", name: "tick" });
 
   test.each([
-    ["the standard kind", standard],
-    ["the older kind", legacy],
-  ])("stays, with its name and length: %s", (_, decorate) => {
+    ["standard decorators", standard],
+    ["legacy decorators", legacy],
+  ])("is preserved, along with the method's name and length: %s", (_, decorate) => {
     const made = decorate(decorated()) as ReturnType<typeof decorated>;
     expect([made.cron, made.name, made.length]).toEqual(["* * * * *", "tick", 2]);
     expect(Object.getOwnPropertyDescriptor(made, Symbol.for("hidden"))?.value).toBe("route");
-    // Compiled for older engines a method is an ordinary function, with a prototype.
+    // When compiled for older engines, a method is an ordinary function with a prototype.
     expect((decorate(function old() {}) as () => void).name).toBe("old");
   });
 
-  test("so does what reflect-metadata keeps for it", async () => {
+  test("is preserved if it is stored with reflect-metadata", async () => {
     const before = new Set(Reflect.ownKeys(Reflect));
     await import(new URL("../../docs/nestjs/node_modules/reflect-metadata/Reflect.js", import.meta.url).href);
     try {

@@ -1,9 +1,9 @@
-/** A class as a user writes it; compiled by what users compile with, and run as the test imports it. */
+/** A class as a user would write it. The tests compile it with each compiler and then run it. */
 import { locked } from "../../../src/decorators.ts";
 import type { Locks } from "../../../src/index.ts";
 
 declare global {
-  /** Locks for those that name them outright. */
+  /** Global locks, for methods that do not get them from their instance. */
   var invoiceLocks: Locks;
 }
 
@@ -17,7 +17,7 @@ export class Invoices {
     this.locks = locks;
   }
 
-  /** Works for as long as `pause` takes, and notices company. */
+  /** Works until `pause` resolves, and counts overlapping calls. */
   async work(what: string, pause: () => Promise<void>): Promise<void> {
     if (this.holding) this.overlaps++;
     this.holding = true;

@@ -1,4 +1,4 @@
-/** Checked by tsc and never run. */
+/** Type-checked by tsc, but never run. */
 import { expectTypeOf } from "vitest";
 import { type LockedOptions, locked } from "../../../src/decorators.ts";
 import type { Locks } from "../../../src/index.ts";
@@ -12,21 +12,21 @@ expectTypeOf(Invoices.count).returns.toEqualTypeOf<Promise<Locks>>();
 expectTypeOf<LockedOptions<object, [string]>["name"]>().toExtend<string | ((...args: [string]) => string)>();
 
 export class Wrong {
-  // @ts-expect-error: the name is made from a number, and the method is called with a text
+  // @ts-expect-error: the name function takes a number, but the method takes a string
   @locked({ name: (id: number) => `${id}`, locks })
   async other(_id: string): Promise<void> {}
 
-  // @ts-expect-error: the name needs an argument that the method may be called without
+  // @ts-expect-error: the name function requires an argument that is optional for the method
   @locked({ name: (id: string) => id, locks })
   async optional(_id?: string): Promise<void> {}
 
-  // @ts-expect-error: becomes asynchronous, and its callers do not know
+  // @ts-expect-error: the method would become async, which its return type does not show
   @locked({ name: "sync", locks })
   sync(): number {
     return 1;
   }
 
-  // @ts-expect-error: these locks are another class's
+  // @ts-expect-error: the locks function expects an instance of a different class
   @locked({ name: "self", locks: (self: { locks: Locks }) => self.locks })
   async self(): Promise<void> {}
 
@@ -46,7 +46,7 @@ export class Wrong {
   @locked({ name: (id: string) => id, locks, ifAvailable: true })
   async skipped(_id: string): Promise<void> {}
 
-  // @ts-expect-error: a call that is left out resolves to undefined, and its callers do not know
+  // @ts-expect-error: a skipped call resolves to undefined, which the return type does not allow
   @locked({ name: "all", locks, ifAvailable: true })
   async count(): Promise<number> {
     return 1;
