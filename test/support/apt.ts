@@ -16,18 +16,18 @@ export function onPath(program: string): string | undefined {
   return undefined;
 }
 
-/** Returns how it went, in words for the error message. */
+/** Installs a package. Returns a description of the outcome, for use in an error message. */
 export async function installWithApt(name: string): Promise<string> {
   if (!onPath("apt-get")) return "apt-get is not here";
   if (process.getuid?.() !== 0) return "apt-get needs root";
   const run = promisify(execFile);
   const options = { timeout: 600_000, env: { ...process.env, DEBIAN_FRONTEND: "noninteractive" } };
-  // Exit code 101 forbids the package to start a service, which nobody would stop.
+  // Exit code 101 stops the package from starting a service, which nothing would shut down.
   const policy = "/usr/sbin/policy-rc.d";
   const ownPolicy = !existsSync(policy);
   try {
     if (ownPolicy) await writeFile(policy, "#!/bin/sh\nexit 101\n", { mode: 0o755 });
-    // Several test files may ask at the same time, and apt-get fails where another one runs.
+    // Several test files may install at the same time, and apt-get fails if another instance is running.
     const install = 'command -v "$1" || { apt-get update && apt-get install -y --no-install-recommends "$1"; }';
     await run("flock", [join(tmpdir(), "holdfast-apt.lock"), "sh", "-c", install, "sh", name], options);
     return `apt-get installed ${name}, but it is not on PATH`;

@@ -3,13 +3,13 @@ import { createLocks, type LockEvent, type Locks, type LocksOptions } from "../.
 import { type VirtualClock, virtualClock } from "./virtual-clock.ts";
 import { type Wire, wire } from "./wire.ts";
 
-/** Locks over a store in memory, with a network between them, all on one virtual clock. */
+/** Locks on an in-memory backend behind a simulated network, all on one virtual clock. */
 export interface Bench {
   clock: VirtualClock;
   store: MemoryTransport;
   network: Wire;
   locks: Locks;
-  /** A holder elsewhere: same store, same clock, a network without faults or messages. */
+  /** A competing client with the same backend and clock, but without network faults or pub/sub. */
   rival: Locks;
   events: LockEvent[];
 }
@@ -34,12 +34,12 @@ export async function rejection(promise: Promise<unknown>): Promise<unknown> {
   return outcome.error;
 }
 
-/** The keys of the locks in this store, without their records. */
+/** The lock keys in this store, excluding the record keys. */
 export function lockKeys(store: MemoryTransport): string[] {
   return store.entries().flatMap(({ key }) => (key.startsWith("lock:") ? [key] : []));
 }
 
-/** Collects garbage over several turns: a lease lives until the job that touched it has ended. */
+/** Collects garbage over several event loop turns, because a lease stays alive until the job that used it ends. */
 export async function collect(): Promise<void> {
   for (let turn = 0; turn < 5; turn++) {
     await new Promise((resolve) => setImmediate(resolve));

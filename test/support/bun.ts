@@ -9,15 +9,15 @@ export const BUN: string = fileURLToPath(new URL("../../node_modules/.bin/bun", 
 export interface BunProcess {
   /** Resolves to the lines that it printed; rejects if it exits with an error. */
   ended: Promise<string[]>;
-  /** Sends it a line. */
+  /** Writes a line to its stdin. */
   write(line: string): void;
-  /** Calls for each line that it prints. */
+  /** Calls the listener for each line that it prints. */
   onLine(listener: (line: string) => void): void;
-  /** Closes its input: the process then exits. */
+  /** Closes its stdin, which makes the process exit. */
   end(): void;
 }
 
-/** Starts a file of test/backends/redis/bun in Bun, which runs TypeScript as it is. */
+/** Runs a file from test/backends/redis/bun in Bun, which needs no compile step. */
 export function bun(file: string, ...args: string[]): BunProcess {
   const path = fileURLToPath(new URL(`../backends/redis/bun/${file}`, import.meta.url));
   const child = spawn(BUN, ["run", path, ...args], { stdio: ["pipe", "pipe", "pipe"] });
@@ -47,7 +47,7 @@ interface Answer {
   error?: string;
 }
 
-/** The transport over Bun's client, in a Bun process of its own. */
+/** A transport that uses Bun's Redis client, in a separate Bun process. */
 export function bunTransport(redisUrl: string): Connected {
   const child = bun("serve.ts", redisUrl);
   const waiting = new Map<number, (answer: Answer) => void>();

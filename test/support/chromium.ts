@@ -6,10 +6,10 @@ const run = promisify(execFile);
 const programs = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
 
 /**
- * The path of a Chromium that runs here: the one at CHROMIUM_PATH, else the first on PATH; on Debian as root
- * apt-get installs it, which may take minutes.
+ * Returns the path of a working Chromium: CHROMIUM_PATH if it is set, otherwise the first one on PATH. As root on
+ * Debian, falls back to installing it with apt-get, which can take minutes.
  *
- * Start it with `--no-sandbox` where the user is root, as in most containers.
+ * Start it with `--no-sandbox` when running as root, as in most containers.
  *
  * @throws an Error that says what to provide.
  */
@@ -46,7 +46,7 @@ async function answers(path: string): Promise<boolean> {
   );
 }
 
-/** Arguments of a browser that tests drive: as root it has no sandbox, and a container has little shared memory. */
+/** Browser arguments for tests. The sandbox does not work as root, and containers have little shared memory. */
 export function chromiumArguments(): string[] {
   return ["--disable-dev-shm-usage", ...(process.getuid?.() === 0 ? ["--no-sandbox"] : [])];
 }

@@ -5,10 +5,10 @@ import { upstash } from "../../adapters/upstash.ts";
 import type { Transport } from "../../src/index.ts";
 import { bunTransport } from "./bun.ts";
 
-/** A transport over a client of its own, and the end of that client. */
+/** A transport with a dedicated client, and a way to close that client. */
 export interface Connected {
   transport: Transport;
-  /** Makes another transport over the same client. */
+  /** Creates another transport on the same client. */
   again?(): Transport;
   close(): unknown;
 }
@@ -27,18 +27,18 @@ const rootNodes = (roots: Root[]) => ({
   rootNodes: roots.map(({ host, port }) => ({ url: `redis://${host}:${port}` })),
 });
 
-/** Without its log: GLIDE prints each script that the server has not cached yet. */
+/** Imports GLIDE with logging off, because it prints every script that the server has not cached yet. */
 async function glide() {
   const module = await import("@valkey/valkey-glide");
   module.Logger.init("off");
   return module;
 }
 
-/** The methods that the tests need of a client in every version, besides those that the adapter uses. */
+/** The client methods that the tests need in addition to those that the adapter uses. */
 interface Connectable {
   on(event: "error", listener: () => void): unknown;
   connect(): Promise<unknown>;
-  /** Version 4 has another word for it. */
+  /** Version 4 has `disconnect` instead. */
   destroy?(): unknown;
   disconnect?(): unknown;
 }
@@ -56,12 +56,12 @@ function overIoredis(client: Parameters<typeof ioredis>[0] & { on: Connectable["
   return { transport: again(), again, close: () => client.disconnect() };
 }
 
-/** Some connections, of which each command takes one. */
+/** A small pool. Each command borrows one connection. */
 const POOL = { minimum: 1, maximum: 4 };
 
 /**
- * Each client that can subscribe, in each major version that the adapters support; `name` is the connection's name.
- * Each is imported when a test needs it: to import all takes longer than many tests.
+ * Every client that supports pub/sub, in each major version that the adapters support. `name` is the connection name.
+ * The clients are imported lazily, because importing all of them takes longer than many tests do.
  */
 export const LISTENERS: Record<string, Connect> & { "ioredis 6": Connect } = {
   "ioredis 5": async (url, name) => overIoredis(new (await import("ioredis5")).Redis(url, { connectionName: name })),
@@ -75,7 +75,7 @@ export const LISTENERS: Record<string, Connect> & { "ioredis 6": Connect } = {
     overNodeRedis((await import("redis")).createClientPool({ url, name }, POOL)),
 };
 
-/** Every client that speaks to one Redis by TCP. */
+/** Every client that connects to a standalone Redis over TCP. */
 export const CLIENTS: typeof LISTENERS = {
   ...LISTENERS,
   "Valkey GLIDE": async (url) => {
@@ -88,7 +88,7 @@ export const CLIENTS: typeof LISTENERS = {
   Bun: async (url) => bunTransport(url),
 };
 
-/** Every client of a Cluster; those of Valkey GLIDE have no messages here. */
+/** Every Cluster client. Valkey GLIDE is set up without pub/sub. */
 export const CLUSTERS: Record<string, ConnectCluster> & { "ioredis 6": ConnectCluster } = {
   "ioredis 5": async (roots) => overIoredis(new (await import("ioredis5")).Cluster(roots)),
   "ioredis 6": async (roots) => overIoredis(new (await import("ioredis")).Cluster(roots)),
@@ -108,11 +108,11 @@ export const CLUSTERS: Record<string, ConnectCluster> & { "ioredis 6": ConnectCl
 };
 
 /**
- * Each client that speaks REST: our own, `@upstash/redis` in our adapter, and `@upstash/redis` without it. The timeout
- * is long enough for a busy machine: a lock retries a request, and a bare transport does not.
+ * Every REST client: the built-in one, and `@upstash/redis` with and without our adapter. The timeout allows for a busy
+ * machine, because a bare transport does not retry requests the way a lock does.
  */
 export const REST: Record<string, Speak> & { REST: Speak } = {
   REST: async ({ url, token }) => upstash({ url, token, timeout: 20_000 }),
   "@upstash/redis": async (server) => upstash(new (await import("@upstash/redis")).Redis(server)),
-  "@upstash/redis as it is": async (server) => new (await import("@upstash/redis")).Redis(server),
+  "@upstash/redis without the adapter": async (server) => new (await import("@upstash/redis")).Redis(server),
 };

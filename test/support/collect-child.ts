@@ -1,6 +1,6 @@
 /**
- * Run by test/features/lock/collect.unit.test.ts with --expose-gc, and once more with every function compiled by the optimizer, which
- * forgets variables that are not read any more. Prints the renewals.
+ * Prints the number of renewals. test/features/lock/collect.unit.test.ts runs this with --expose-gc, and again with
+ * every function compiled by the optimizer, which drops variables that are no longer read.
  */
 import { bench, collect } from "./bench.ts";
 

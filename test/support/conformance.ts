@@ -4,18 +4,18 @@ import type { Connect, ConnectCluster, Connected } from "./clients.ts";
 import { rawCommands } from "./raw-commands.ts";
 
 interface Runs {
-  /** Run the suite a second time with `fair: true`. One client for each kind of connection is enough. */
+  /** Run the suite a second time with `fair: true`. One client per connection type is enough. */
   inLine?: boolean;
   /** Run only the tests whose names match. */
   only?: RegExp;
 }
 
-/** Runs the published conformance suite over this client. By default on the server that all tests share. */
+/** Runs the published conformance suite with this client, by default against the shared test server. */
 export function conforms(connect: Connect, runs?: Runs, redisUrl: string = inject("redisUrl")): void {
   run(() => connect(redisUrl), [redisUrl], runs);
 }
 
-/** The same over the Cluster. `roots` are the addresses that clients begin with. */
+/** Like `conforms`, but against the Cluster. */
 export function conformsOnCluster(connect: ConnectCluster, runs?: Runs): void {
   const nodes = inject("clusterNodes");
   const urls = nodes.map(({ host, port }) => `redis://${host}:${port}`);
@@ -23,7 +23,7 @@ export function conformsOnCluster(connect: ConnectCluster, runs?: Runs): void {
 }
 
 function run(connect: () => Promise<Connected>, urls: string[], { inLine = false, only = /^/ }: Runs = {}): void {
-  // The tests wait most of the time. All of them at once would start with a stampede.
+  // The tests mostly wait, so they run concurrently. The limit avoids a stampede at the start.
   vi.setConfig({ maxConcurrency: 40, testTimeout: 60_000 });
   const open: Connected[] = [];
   const commands = rawCommands(urls);
@@ -37,7 +37,7 @@ function run(connect: () => Promise<Connected>, urls: string[], { inLine = false
     commands: commands.send,
   };
   conformance({ ...shared, test: (name, fn) => only.test(name) && test.concurrent(name, fn) });
-  if (inLine) conformance({ ...shared, test: (name, fn) => test.concurrent(`in line, ${name}`, fn), fair: true });
+  if (inLine) conformance({ ...shared, test: (name, fn) => test.concurrent(`fair, ${name}`, fn), fair: true });
   afterAll(async () => {
     commands.close();
     for (const { close } of open) await close();

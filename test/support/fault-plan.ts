@@ -1,20 +1,20 @@
 import { type Exchange, type Fault, type FaultKind, type FaultOptions, faultTable } from "./rest-faults.ts";
 
 export interface FaultHandle {
-  /** Settles when the first request is hit: it has arrived and nothing of it is executed yet. */
+  /** Resolves when the fault hits its first request, which has arrived but has not been executed yet. */
   hit: Promise<void>;
-  /** Settles when the fault is over for the first request hit, late executions included. */
+  /** Resolves when the fault has finished with its first request, including any delayed execution. */
   done: Promise<void>;
-  /** Lets `hold` execute its requests, also those yet to come; then wait for `done`. */
+  /** Lets a `hold` fault execute its requests, including future ones. Wait for `done` afterwards. */
   release(): void;
 }
 
 export interface Faults {
-  /** The next request that fits; several queue up in order. */
+  /** Injects a fault into the next matching request. Multiple faults are queued in order. */
   next(kind: FaultKind, options?: FaultOptions): FaultHandle;
-  /** Every request that fits and that nothing queued takes. */
+  /** Injects a fault into every matching request that no queued fault claims. */
   always(kind: FaultKind, options?: FaultOptions): FaultHandle;
-  /** Forgets all that is planned. A request that a fault has hit stays hit. */
+  /** Removes all planned faults. Requests that were already hit are not affected. */
   clear(): void;
 }
 
@@ -30,7 +30,7 @@ interface Planned extends FaultHandle {
   fault(): ChosenFault;
 }
 
-/** The plan of a server, and the function that takes the fault for a request from it. */
+/** Creates a server's fault plan, and the function that picks the fault for a request. */
 export function planFaults(): { faults: Faults; choose(commands: string[][]): ChosenFault | undefined } {
   let queue: Planned[] = [];
   let standing: Planned[] = [];

@@ -1,15 +1,15 @@
 import fc from "fast-check";
 
-/** `FUZZ_SEED=random` takes another seed each time and prints it; `FUZZ_SEED=123` is that one again. */
+/** `FUZZ_SEED=random` picks a new seed for each run and prints it. `FUZZ_SEED=123` reproduces a run. */
 const SEED =
   process.env.FUZZ_SEED === "random" ? Math.floor(Math.random() * 2 ** 31) : Number(process.env.FUZZ_SEED ?? 1);
 
-/** `FUZZ_TIMES=10` is forty times as many cases as `npm test` tries, which has ten minutes for everything. */
+/** `FUZZ_TIMES=10` runs 40 times as many cases as `npm test`, which has to finish within ten minutes. */
 const TIMES = Number(process.env.FUZZ_TIMES ?? 0.25);
 
 if (process.env.FUZZ_SEED === "random") console.log(`FUZZ_SEED=${SEED}`);
 
-/** Tries so many inputs; the one that fails is shrunk, and shown with the seed that finds it again. */
+/** Checks a property on `cases` inputs, scaled by `FUZZ_TIMES`. A failing input is shrunk and shown with its seed. */
 export async function fuzz<T>(
   cases: number,
   input: fc.Arbitrary<T>,

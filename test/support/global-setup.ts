@@ -7,7 +7,7 @@ declare module "vitest" {
   interface ProvidedContext {
     redisUrl: string;
     clusterNodes: ClusterNode[];
-    /** Begins the names of all keys of this run, which on a server that is not ours are removed by it. */
+    /** The prefix of all keys of this run. On an external server, cleanup finds the keys by this prefix. */
     redisPrefix: string;
   }
 }

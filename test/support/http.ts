@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 /** The header that lets a page of any origin read the response. */
 export const CORS: Record<string, string> = { "access-control-allow-origin": "*" };
 
-/** Answers a browser's preflight request; false if this is not one. */
+/** Responds to a browser's preflight request. Returns false for any other request. */
 function answerPreflight(message: IncomingMessage, response: ServerResponse): boolean {
   if (message.method !== "OPTIONS") return false;
   response.writeHead(204, {
@@ -20,11 +20,11 @@ function answerPreflight(message: IncomingMessage, response: ServerResponse): bo
 
 export interface HttpServer {
   url: string;
-  /** Ends its connections, too. */
+  /** Also closes open connections. */
   close(): Promise<void>;
 }
 
-/** Answers on a free port of this machine, also to pages of other origins. */
+/** Starts an HTTP server on a free local port, with CORS enabled. */
 export async function serveHttp(
   answer: (message: IncomingMessage, body: string, response: ServerResponse) => Promise<unknown>,
 ): Promise<HttpServer> {
@@ -34,7 +34,7 @@ export async function serveHttp(
     try {
       await answer(message, Buffer.concat(await message.toArray()).toString(), response);
     } catch {
-      // A client that went away, or the end of the server.
+      // The client disconnected, or the server is closing.
       response.destroy();
     }
   });

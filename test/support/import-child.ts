@@ -1,4 +1,4 @@
-/** Imports the modules that it is given, while nothing may be touched that Workers forbid at import. */
+/** Imports the given modules, and throws if they touch anything that Workers forbid at import time. */
 
 function forbid(owner: object, name: string): void {
   Object.defineProperty(owner, name, {
@@ -15,7 +15,7 @@ const FORBIDDEN =
 
 const modules = process.argv.slice(2);
 const print = process.stdout.write.bind(process.stdout);
-// Node makes some of its globals when they are first read, out of others.
+// Node creates some globals lazily from other globals, so read them all first.
 for (const name of FORBIDDEN.split(" ")) Reflect.get(globalThis, name);
 for (const name of FORBIDDEN.split(" ")) forbid(globalThis, name);
 forbid(Math, "random");

@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import { until } from "./redis-process.ts";
 import { keysLike, type RespClient, text } from "./resp.ts";
 
-/** The lock of one test: its name, its key in Redis, and which commands are about it. */
+/** The lock of one test: its name, its Redis key, and a predicate for the commands that use it. */
 export interface Subject {
   name: string;
   key: string;
@@ -13,7 +13,7 @@ export interface KeyRing {
   fresh(): Subject;
   /** The value of the lock's key, `null` when it is free. */
   holder(subject: Subject): Promise<string | null>;
-  /** Nothing of this lock is in Redis within `ms` but a record that expires. */
+  /** Asserts that within `ms`, all that remains of this lock in Redis is a record with a TTL. */
   expectNothingLeft(subject: Subject, ms?: number): Promise<void>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A process that does one thing with a lock, and then exits unless a timer of the library keeps it alive. Arguments:
- * one of the cases below; for a REST server also its url, its token and a prefix.
+ * A process that performs one lock operation and then exits, unless a library timer keeps it alive. The arguments are
+ * one of the cases below and, for a REST server, its URL, its token and a prefix.
  */
 import { memory } from "../../adapters/memory.ts";
 import { upstash } from "../../adapters/upstash.ts";
@@ -23,7 +23,7 @@ switch (what) {
     await locks.acquire("x", { renew: true, ttl: "3s" });
     break;
   case "request":
-    // Not awaited, and it never ends.
+    // Not awaited, and never settles.
     void locks.request("x", { ttl: "3s" }, () => new Promise(() => {}));
     break;
   case "wait":

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect } from "vitest";
 import { isLockError, type LockBackendError, type LockErrorByCode } from "../../src/index.ts";
 
-/** For timers that run late and processes that wait for a core: more than any machine here needs. */
+/** A generous allowance, in ms, for late timers and for processes that are waiting for a CPU. */
 export const SLACK = 2500;
 
 export interface Outcome<T> {
@@ -9,14 +9,14 @@ export interface Outcome<T> {
   error?: unknown;
 }
 
-/** How a call ended. */
+/** Captures the result or the error of a call. */
 export const outcome = <T>(call: Promise<T>): Promise<Outcome<T>> =>
   call.then(
     (value) => ({ value }),
     (error: unknown) => ({ error }),
   );
 
-/** The error with this code that a call rejects with; anything else fails the test. */
+/** Asserts that the call rejects with this error code, and returns the error. */
 export async function failsWith<Code extends keyof LockErrorByCode>(
   code: Code,
   call: Promise<unknown>,
@@ -26,7 +26,7 @@ export async function failsWith<Code extends keyof LockErrorByCode>(
   return error;
 }
 
-/** An outage in words: it names the cause, and what to do. */
+/** Asserts that the call rejects with a `BACKEND` error whose message gives the cause and a fix. */
 export async function outage(call: Promise<unknown>, says: RegExp, hint: RegExp): Promise<LockBackendError> {
   const error = await failsWith("BACKEND", call);
   expect(error.message).toMatch(says);
@@ -36,7 +36,7 @@ export async function outage(call: Promise<unknown>, says: RegExp, hint: RegExp)
   return error;
 }
 
-/** Call it at the top of a file: a rejection that nobody handles fails the file. */
+/** Call this at the top of a test file to make it fail on any unhandled rejection. */
 export function noUnhandledRejections(): void {
   const seen: unknown[] = [];
   const listener = (reason: unknown) => void seen.push(reason);

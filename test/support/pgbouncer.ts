@@ -9,10 +9,10 @@ import { freePort, until } from "./redis-process.ts";
 
 const find = () => onPath("pgbouncer") ?? ["/usr/sbin/pgbouncer"].find(existsSync);
 
-// The shell ends the pooler when our end of its input closes, which the kernel does even if the tests are killed.
+// The shell kills the pooler when our end of its stdin closes, which happens even if the tests are killed.
 const WATCHED = '"$@" & read -r _; kill -KILL $!; wait';
 
-/** A PgBouncer in transaction mode: from PATH, or by apt-get as root. Only long tests may need it. */
+/** Starts PgBouncer in transaction mode, from PATH or installed with apt-get as root. For long tests only. */
 export async function startPgBouncer(server: PostgresServer): Promise<{ url: string; stop(): Promise<void> }> {
   const tried = find() ? "" : await installWithApt("pgbouncer");
   const program = find();

@@ -12,9 +12,9 @@ import { freePort, until } from "./redis-process.ts";
 export interface PostgresServer {
   host: string;
   port: number;
-  /** Of the superuser, who needs no password. */
+  /** Connects as the superuser, without a password. */
   url: string;
-  /** Ends all its processes at once, without a checkpoint. `start` recovers from the log. */
+  /** Stops all server processes immediately, without a checkpoint. `start` then recovers from the WAL. */
   crash(): Promise<void>;
   start(): Promise<void>;
   stop(): Promise<void>;
@@ -25,7 +25,7 @@ type Control = Omit<PostgresServer, "port" | "url">;
 /** The user and the group `nobody`, for programs that refuse to run as root. */
 export const UNPRIVILEGED: { uid?: number; gid?: number } = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : {};
 
-/** Debian keeps the programs of each version in a folder that is not on PATH. */
+/** Debian installs each version's binaries in a directory that is not on PATH. */
 function findPrograms(): string | undefined {
   const debian = "/usr/lib/postgresql";
   const versions = existsSync(debian) ? readdirSync(debian).sort((a, b) => Number(b) - Number(a)) : [];
@@ -33,7 +33,10 @@ function findPrograms(): string | undefined {
   return initdb && dirname(realpathSync(initdb));
 }
 
-/** A PostgreSQL of our own: from PATH, by Docker, or by apt-get as root. `settings`: such as "fsync=on". */
+/**
+ * Starts a private PostgreSQL from PATH, in Docker, or installed with apt-get as root. `settings` are strings such as
+ * "fsync=on".
+ */
 export async function startPostgres(...settings: string[]): Promise<PostgresServer> {
   const port = await freePort();
   const options = ["fsync=off", "max_connections=300", ...settings].flatMap((setting) => ["-c", setting]);
@@ -57,7 +60,7 @@ export async function answers(url: string): Promise<boolean> {
   return isUp;
 }
 
-// The shell ends the server when our end of its input closes, which the kernel does even if the tests are killed.
+// The shell stops the server when our end of its stdin closes, which happens even if the tests are killed.
 const WATCHED = '"$@" & read -r _; kill -QUIT $!; wait';
 
 async function asProcess(port: number, options: string[]): Promise<Control> {

@@ -7,38 +7,38 @@ import { BLACK_HOLE, type Wire, wire } from "./wire.ts";
 export const WAYS = ["polling", "listening", "listening together"] as const;
 export type Way = (typeof WAYS)[number];
 
-/** A process of its own: its locks, and the network between them and the store that all share. */
+/** A simulated process: its locks, and the network between them and the shared store. */
 export interface Process {
   locks: Locks;
   network: Wire;
-  /** Every message that was published for it. */
+  /** Every message that was published to this process. */
   messages: string[];
-  /** Delivers a message, changes it, or drops it. By default it is delivered at once. */
+  /** Delivers, modifies or drops a message. By default it is delivered immediately. */
   hear: (message: string, deliver: (message?: string) => void) => void;
   /** Sends this message to every subscriber in this process. */
   say(message: string): void;
-  /** From now on nothing leaves it and nothing reaches it. */
+  /** Simulates a crash: from now on the process sends and receives nothing. */
   die(): void;
 }
 
-/** Processes that want the same lock, on one virtual clock. */
+/** Processes that compete for the same lock, on one virtual clock. */
 export interface Line {
   clock: VirtualClock;
   store: MemoryTransport;
   process(options?: LocksOptions, way?: Way): Process;
-  /** The value of the lock "x", and the milliseconds that it has left. */
+  /** The value of the lock "x", and its remaining TTL in milliseconds. */
   lock(): { value: string; pttl: number } | undefined;
-  /** The tokens that stand in line for "x", in order. */
+  /** The tokens in the wait queue of "x", in order. */
   standing(): string[];
-  /** The `who` of each `turn` that was granted the lock, in order. */
+  /** The `who` argument of each `turn` call, in the order in which they acquired the lock. */
   served: string[];
-  /** Waits for "x", holds it for `hold` ms, and releases it; resolves when that is done. */
+  /** Acquires "x", holds it for `hold` ms, and releases it. */
   turn(process: Process, who: string, hold?: number, options?: object): Promise<void>;
-  /** Sets the server's clock forward by so many milliseconds, or back. */
+  /** Moves the server's clock forward by `ms`, or back if `ms` is negative. */
   jump(ms: number): void;
-  /** The server forgets every key, as after FLUSHALL. Subscriptions stay. */
+  /** Deletes every key, like FLUSHALL. Subscriptions are kept. */
   flush(): void;
-  /** Everything that was begun has to be over: no lock, no place, no timer. */
+  /** Advances the clock by a minute, then asserts that only record keys remain: no lock and no queue entry. */
   nothingLeft(): Promise<void>;
 }
 
@@ -118,7 +118,7 @@ export async function line(way: Way = "polling", defaults: LocksOptions = {}): P
   return all;
 }
 
-/** Begins calls one after another, so that their first requests arrive in this order. */
+/** Starts calls one after another, so that their first requests arrive in this order. */
 export async function inOrder<T>(clock: VirtualClock, begin: (() => Promise<T>)[]): Promise<Promise<T>[]> {
   const begun: Promise<T>[] = [];
   for (const each of begin) {

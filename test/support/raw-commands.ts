@@ -1,11 +1,11 @@
 import { slotOf } from "../../adapters/support/slot.ts";
 import { decoded, RespError, type RespReply, respClient } from "./resp.ts";
 
-/** Sends raw commands, texts in and texts out; with several servers, a Cluster's, to the one that has the key. */
+/** Sends raw commands and decodes replies to strings. On a Cluster, each goes to the node that owns its key. */
 export function rawCommands(urls: string[]): { send(args: string[]): Promise<unknown>; close(): void } {
   const clients = urls.map((url) => respClient(url));
 
-  /** Ours have a third of the slots each, in order; one that was lent to us may not, and says where to ask. */
+  /** Our own nodes each have a third of the slots, in order. An external Cluster may differ, and replies MOVED. */
   function home(key: string): number {
     return Math.floor((slotOf(key) * clients.length) / 16_384);
   }

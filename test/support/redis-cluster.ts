@@ -11,7 +11,7 @@ export interface ClusterNode {
 
 export interface RedisCluster {
   nodes: ClusterNode[];
-  /** The processes behind `nodes`, in the same order; empty when REDIS_CLUSTER_URLS named the Cluster. */
+  /** The processes behind `nodes`, in the same order. Empty if the Cluster comes from REDIS_CLUSTER_URLS. */
   servers: RedisServer[];
   stop(): Promise<void>;
 }
@@ -22,14 +22,14 @@ const ARGS = [
   ...["--cluster-require-full-coverage", "no", "--cluster-announce-ip", "127.0.0.1"],
 ];
 
-/** Three masters without replicas, each with a third of the slots; or the Cluster in REDIS_CLUSTER_URLS. */
+/** Starts three primaries without replicas, each with a third of the slots, unless REDIS_CLUSTER_URLS is set. */
 export async function startCluster(): Promise<RedisCluster> {
   const existing = process.env.REDIS_CLUSTER_URLS;
   if (existing) return { nodes: existing.split(",").map(parseNode), servers: [], stop: async () => {} };
   return startOwnCluster();
 }
 
-/** One whose nodes the caller may stop. */
+/** Starts a private Cluster, whose nodes the caller may stop. */
 export async function startOwnCluster(): Promise<RedisCluster> {
   const servers = await startNodes();
   const stop = async () => {
@@ -50,7 +50,7 @@ async function startNodes(): Promise<RedisServer[]> {
   if (source.kind === "docker") return startClusterContainer(ARGS);
   const servers: RedisServer[] = [];
   try {
-    // One after the other: two nodes started at once could be offered the same free port.
+    // Start them sequentially, because concurrent starts could pick the same free port.
     for (let i = 0; i < 3; i++) servers.push(await spawnRedis(source.path, { args: ARGS }, [0, 10_000]));
   } catch (error) {
     await Promise.all(servers.map((server) => server.stop()));
@@ -63,12 +63,12 @@ async function join(servers: RedisServer[]): Promise<void> {
   for (const [index, server] of servers.entries()) {
     const from = Math.floor((index * SLOTS) / servers.length);
     const to = Math.floor(((index + 1) * SLOTS) / servers.length);
-    // Not ADDSLOTSRANGE, which Redis 6.2 does not know.
+    // Redis 6.2 does not support ADDSLOTSRANGE.
     const slots = Array.from({ length: to - from }, (_, i) => String(from + i));
     await askOnce(server.url, "CLUSTER", "ADDSLOTS", ...slots);
     await askOnce(server.url, "CLUSTER", "SET-CONFIG-EPOCH", String(index + 1));
   }
-  // Each pair, because waiting until the second hears of the third by gossip can take seconds.
+  // Introduce every pair, because discovery by gossip can take seconds.
   for (const [index, server] of servers.entries()) {
     for (const { port } of servers.slice(index + 1))
       await askOnce(server.url, "CLUSTER", "MEET", "127.0.0.1", String(port));

@@ -3,7 +3,7 @@ import { freePort, until } from "./redis-process.ts";
 import type { RedisOptions, RedisServer } from "./redis-server.ts";
 import { askOnce } from "./resp.ts";
 
-// Everything from testcontainers is imported late: it loads a Docker client, which most runs never need.
+// testcontainers is imported lazily because it loads a Docker client, which most runs never need.
 const IMAGE = "redis:7-alpine";
 const QUIET = ["--save", "", "--appendonly", "no", "--loglevel", "warning", "--protected-mode", "no"];
 
@@ -40,8 +40,8 @@ export async function startContainer(options: RedisOptions = {}, image: string =
 }
 
 /**
- * Three nodes in one container, each on the same port inside and outside: to one another and to the
- * tests a node is then at the same address, so redirections lead to the right place.
+ * Runs three nodes in one container, each with the same port inside and outside. The nodes and the tests then use the
+ * same addresses, so redirections work.
  */
 export async function startClusterContainer(args: string[]): Promise<RedisServer[]> {
   const { GenericContainer } = await import("testcontainers");
@@ -70,7 +70,7 @@ export async function startClusterContainer(args: string[]): Promise<RedisServer
 const nodeDir = (port: number) => `/tmp/holdfast-${port}`;
 const ends = (signal: NodeJS.Signals) => signal !== "SIGSTOP" && signal !== "SIGCONT";
 
-/** Starts a node on each port and stays until the last one has ended. */
+/** A shell script that starts a node on each port and runs until the last one exits. */
 export function clusterScript(ports: number[], args: string[]): string {
   const lines = ports.map((port) => {
     const dir = nodeDir(port);

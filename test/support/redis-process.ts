@@ -8,11 +8,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { RedisOptions, RedisServer } from "./redis-server.ts";
 import { RespError, respClient, text } from "./resp.ts";
 
-// `read` returns when we write a line (Redis has ended) or when our end of the pipe closes, which
-// the kernel does for us even after SIGKILL: an exit handler would not run then.
+// `read` returns when we write a line (Redis has exited) or when our end of the pipe closes. The kernel closes it even
+// after SIGKILL, when an exit handler would not run.
 const WATCHDOG = 'read -r _ || kill -9 "$1"; read -r _; [ -z "$2" ] || rm -rf "$2"';
 
-/** Starts `binary` on a free port; `offsets` are further ports, relative to it, that must be free. */
+/** Starts `binary` on a free port. The ports at `offsets` from it must be free too. */
 export async function spawnRedis(
   binary: string,
   options: RedisOptions = {},
@@ -23,7 +23,7 @@ export async function spawnRedis(
     try {
       return await spawnOn(binary, port, options);
     } catch (error) {
-      // Between our look and its bind another process may have taken the port.
+      // Another process may have taken the port between our check and the server's bind.
       if (options.port !== undefined || attempt === 5) throw error;
     }
   }
@@ -44,7 +44,7 @@ async function spawnOn(binary: string, port: number, options: RedisOptions): Pro
   await once(child, "spawn");
   const watchdog = spawn("/bin/sh", ["-c", WATCHDOG, "sh", String(child.pid), ownDir], {
     stdio: ["pipe", "ignore", "ignore"],
-    detached: true, // Ctrl-C reaches the whole process group, and must not reach the one who cleans up.
+    detached: true, // Ctrl-C signals the whole process group, and the watchdog must survive it to clean up.
   });
   watchdog.stdin.on("error", () => {});
   const cleaned = new Promise<void>((resolve) => watchdog.once("exit", () => resolve()));
@@ -88,7 +88,7 @@ async function answers(server: RedisServer, child: ChildProcess): Promise<boolea
   try {
     const [pong, info] = await client.sendAll([["PING"], ["INFO", "server"]]);
     if (pong instanceof RespError) return pong.message.startsWith("NOAUTH");
-    // Another server may have taken the port first: it answers with another process id.
+    // Check the process ID, because another server may have taken the port first.
     return text(pong) === "PONG" && text(info).includes(`process_id:${server.pid}\r`);
   } catch {
     return false;
@@ -97,7 +97,7 @@ async function answers(server: RedisServer, child: ChildProcess): Promise<boolea
   }
 }
 
-/** Asks again until the answer is true; a check that throws ends the wait. */
+/** Polls until `check` returns true. Rejects if it throws, or after `ms`. */
 export async function until(check: () => Promise<boolean>, otherwise: string, ms = 45_000): Promise<void> {
   const deadline = performance.now() + ms;
   while (!(await check())) {
@@ -106,7 +106,7 @@ export async function until(check: () => Promise<boolean>, otherwise: string, ms
   }
 }
 
-/** Below 32768, where no outgoing connection takes a port while its server is being restarted. */
+/** Finds a free port below 32768, so that no outgoing connection can take it while its server restarts. */
 export async function freePort(offsets: number[] = [0]): Promise<number> {
   for (let attempt = 0; attempt < 200; attempt++) {
     const port = 11_000 + Math.floor(Math.random() * 10_000);

@@ -5,11 +5,11 @@ import { findPrivateRedis } from "./redis-source.ts";
 export { type ClusterNode, type RedisCluster, startCluster, startOwnCluster } from "./redis-cluster.ts";
 
 export interface RedisOptions {
-  /** Further arguments of redis-server; they win over ours. */
+  /** Extra arguments for redis-server. They override the defaults. */
   args?: string[];
-  /** A fixed port, to start a server again where another one was. */
+  /** A fixed port, for restarting a server at the same address. */
   port?: number;
-  /** A directory of the caller's, which outlives the server. By default a temporary one, removed with it. */
+  /** A data directory that outlives the server. Defaults to a temporary one that is removed with it. */
   dir?: string;
 }
 
@@ -17,19 +17,18 @@ export interface RedisServer {
   host: string;
   port: number;
   url: string;
-  /** The process on this machine; 0 for a Cluster node in a container. */
+  /** The process ID on this machine, or 0 for a Cluster node in a container. */
   pid: number;
-  /** Ends the server and removes what it left; a second call does nothing. */
+  /** Stops the server and removes its files. Idempotent. */
   stop(): Promise<void>;
-  /** Sends a signal; waits for the end, except after SIGSTOP and SIGCONT. */
+  /** Sends a signal and waits for the process to exit, except for SIGSTOP and SIGCONT. */
   kill(signal: NodeJS.Signals): Promise<void>;
 }
 
 /**
- * Starts a Redis that belongs to the caller alone. It holds nothing on disk and ends with this
- * process, however that ends.
+ * Starts a private Redis without persistence. It stops when this process exits for any reason.
  *
- * @throws when no server can be started here, even if REDIS_URL names one: that one is not ours to kill.
+ * @throws if no server can be started here, even if REDIS_URL is set, because tests must not kill that server.
  */
 export async function startRedis(options: RedisOptions = {}): Promise<RedisServer> {
   const source = await findPrivateRedis();
@@ -43,7 +42,7 @@ export interface SharedRedis {
   stop(): Promise<void>;
 }
 
-/** The server that every test file of a run shares: the one at REDIS_URL, else a private one. */
+/** The server that all test files of a run share: the one at REDIS_URL, or else a private one. */
 export async function shareRedis(): Promise<SharedRedis> {
   const lent = process.env.REDIS_URL;
   if (lent) return { url: lent, ours: false, stop: async () => {} };

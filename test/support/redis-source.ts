@@ -1,7 +1,7 @@
 import { installWithApt, onPath } from "./apt.ts";
 import { dockerAnswers } from "./redis-container.ts";
 
-/** A Redis of our own, which a test may stop, kill, flush or start again. */
+/** Finds a way to run a private Redis, which a test may stop, kill, flush or restart. */
 export async function findPrivateRedis(): Promise<{ kind: "binary"; path: string } | { kind: "docker" }> {
   const installed = onPath("redis-server");
   if (installed) return { kind: "binary", path: installed };

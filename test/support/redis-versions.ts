@@ -10,22 +10,22 @@ interface Version {
   says: RegExp;
 }
 
-/** The versions that the suites are run over besides the one that is installed. */
+/** The versions that the suites run against, in addition to the installed one. */
 export const VERSIONS: Record<string, Version> = {
   "Redis 6.2": { image: "redis:6.2-alpine", says: /^Redis server v=6\.2\./ },
   "Redis 7.4": { image: "redis:7.4-alpine", says: /^Redis server v=7\.4\./ },
-  // Previews of 8 call themselves 7.9.
+  // Prereleases of Redis 8 report version 7.9.
   "Redis 8": { image: "redis:8-alpine", says: /^Redis server v=(8|7\.9)\./ },
   Valkey: { image: "valkey/valkey:8-alpine", says: /^Valkey server v=/ },
 };
 
-/** The one of the binaries in `REDIS_SERVERS`, which has paths like `PATH`, that is this version. */
+/** Finds this version among the binaries in `REDIS_SERVERS`, a list that is delimited like `PATH`. */
 function binaryOf({ says }: Version): string | undefined {
   const given = (process.env.REDIS_SERVERS ?? "").split(delimiter).filter(Boolean);
   return given.find((path) => says.test(execFileSync(path, ["--version"], { encoding: "utf8" })));
 }
 
-/** A server of this version, and its program where that is on this machine. */
+/** Starts a server of this version. Also returns its binary, unless it runs in a container. */
 export async function startVersion(name: string): Promise<{ server: RedisServer; binary?: string }> {
   const version = VERSIONS[name] as Version;
   const binary = binaryOf(version);

@@ -1,4 +1,4 @@
-/** The advice that an error message has to give for a refusal; `passes`: a retry may help. */
+/** The advice that the error message must give for a server error. `passes` means that a retry may help. */
 interface Advice {
   advice: string;
   passes?: boolean;

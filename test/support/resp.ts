@@ -1,7 +1,7 @@
 import { connect as connectTcp, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 
-/** An error reply. It is a value, not a rejection: a rejection means that there was no reply. */
+/** An error reply. It is returned as a value, because a rejection means that there was no reply. */
 export class RespError extends Error {}
 
 /** Strings stay bytes, so that the REST server can forward them unchanged. */
@@ -9,7 +9,7 @@ export type RespReply = Buffer | number | null | RespError | RespReply[];
 
 export interface RespClient {
   send(...command: string[]): Promise<RespReply>;
-  /** Writes the commands back to back: nobody else's command on this client comes between. */
+  /** Pipelines the commands, so that no other command on this client comes between them. */
   sendAll(commands: string[][]): Promise<RespReply[]>;
   close(): void;
 }
@@ -22,10 +22,10 @@ interface Link {
 const CLOSED = "the connection to Redis was closed";
 
 /**
- * A Redis client without features of its own. It never sends a command twice and transforms no
- * argument and no reply; after a lost connection the next command opens a new one.
+ * A minimal Redis client. It never resends a command, and does not transform arguments or replies. After a dropped
+ * connection, the next command reconnects.
  *
- * @param heard Called with every reply and every published message; with `undefined` when the connection ends.
+ * @param heard Called with every reply and every published message, and with `undefined` when the connection closes.
  */
 export function respClient(url: string, heard: (reply?: RespReply) => void = () => {}): RespClient {
   const target = new URL(url);
@@ -131,13 +131,13 @@ function parse(bytes: Buffer, start: number): { reply: RespReply; end: number } 
   return { reply: items, end };
 }
 
-/** The reply as text, for replies that are one string; an error reply is thrown. */
+/** Converts a string reply to a string, and throws an error reply. */
 export function text(reply: RespReply | undefined): string {
   if (reply instanceof RespError) throw reply;
   return String(reply);
 }
 
-/** Asks one thing, on a connection of its own. */
+/** Sends one command on a new connection. */
 export async function askOnce(url: string, ...command: string[]): Promise<string> {
   const client = respClient(url);
   try {
@@ -147,14 +147,14 @@ export async function askOnce(url: string, ...command: string[]): Promise<string
   }
 }
 
-/** The reply as users' clients give it: texts, and errors thrown. */
+/** Decodes a reply as ordinary clients do: bytes become strings, and errors are thrown. */
 export function decoded(reply: RespReply): unknown {
   if (reply instanceof RespError) throw reply;
   if (Array.isArray(reply)) return reply.map(decoded);
   return reply instanceof Buffer ? reply.toString() : reply;
 }
 
-/** The names of all keys that a pattern fits. */
+/** Returns all keys that match a pattern. */
 export async function keysLike(client: RespClient, pattern: string): Promise<string[]> {
   const found = new Set<string>();
   let cursor = "0";

@@ -5,19 +5,19 @@ import { type KeyRing, keyRing } from "./key-ring.ts";
 import { type RespClient, respClient } from "./resp.ts";
 import { type RestServer, type RestServerOptions, startRestServer } from "./rest-server.ts";
 
-/** The client that speaks REST: our own, `@upstash/redis` in our adapter, or `@upstash/redis` without it. */
+/** The REST client: the built-in one, or `@upstash/redis` with or without our adapter. */
 export type Caller = "own" | "sdk" | "bare sdk";
 
 export interface RestBench extends KeyRing {
   server: RestServer;
-  /** Past the REST server, straight to Redis. */
+  /** A direct connection to Redis that bypasses the REST server. */
   redis: RespClient;
   transport(caller?: Caller, options?: Partial<UpstashOptions>): Transport;
   locks(options?: LocksOptions, caller?: Caller): Locks;
   close(): Promise<void>;
 }
 
-/** Locks over REST, and a view of the Redis behind it. Keys are unique to each lock of `fresh()`. */
+/** Locks over REST, with access to the Redis behind them. Each lock from `fresh()` has unique keys. */
 export async function restBench(prefix: string, options: RestServerOptions): Promise<RestBench> {
   const server = await startRestServer(options);
   const redis = respClient(options.redisUrl);

@@ -1,37 +1,37 @@
 export type FaultKind =
-  | "delay" // executes after `ms`, even if the client has gone
-  | "delayReply" // executes at once, answers after `ms`
-  | "dropRequest" // closes the connection, nothing executed
+  | "delay" // executes after `ms`, even if the client has disconnected
+  | "delayReply" // executes immediately, responds after `ms`
+  | "dropRequest" // closes the connection without executing
   | "dropReply" // executes, then closes the connection
-  | "twice" // executes two times
-  | "twiceLate" // executes and answers, and executes again after `ms`
+  | "twice" // executes twice
+  | "twiceLate" // executes and responds, then executes again after `ms`
   | "badGateway" // 502 with HTML
   | "html" // 200 with HTML, as a captive portal does
-  | "aborted" // 200 with the result "Aborted", which @upstash/redis makes up for an aborted call
+  | "aborted" // 200 with the result "Aborted", which @upstash/redis returns for an aborted call
   | "rateLimit" // 429
   | "unauthorized" // 401
-  | "quota" // 400 with the text of an exhausted plan
-  | "truncated" // executes, sends half of the JSON as if that were all
-  | "stall" // never answers
-  | "stallBody" // executes, sends half of the body and nothing more
-  | "hold" // executes when its handle is released, even if the client has gone
+  | "quota" // 400 with the error for an exhausted quota
+  | "truncated" // executes, then sends half of the JSON as a complete response
+  | "stall" // never responds
+  | "stallBody" // executes, sends half of the body, then stalls
+  | "hold" // executes when its handle is released, even if the client has disconnected
   | "error" // 400 with `text`, not executed
   | "errorAfter"; // executes, then 400 with `text`
 
-/** One HTTP request in the hands of a fault, which decides when to execute it and what to reply. */
+/** One HTTP request under the control of a fault, which decides when to execute it and how to respond. */
 export interface Exchange {
   execute(): Promise<RestReply>;
   answer(reply: RestReply, portion?: Portion): void;
-  /** Closes the connection without an answer. */
+  /** Closes the connection without a response. */
   drop(): void;
   sleep(ms: number): Promise<void>;
-  /** Settles when the client has gone or the server closes. */
+  /** Resolves when the client disconnects or the server closes. */
   gone: Promise<void>;
-  /** Settles when the fault's handle was released. */
+  /** Resolves when the fault's handle is released. */
   released: Promise<void>;
 }
 
-/** How much of the body is sent: all, half with the half's length, or half with the length of all. */
+/** How much of the body is sent: all of it, half with a matching Content-Length, or half with the full one. */
 export type Portion = "all" | "truncated" | "stalled";
 
 export interface RestReply {
@@ -41,13 +41,13 @@ export interface RestReply {
 }
 
 export interface FaultOptions {
-  /** How many requests it hits. By default 1 for `next`. */
+  /** How many requests the fault hits. Defaults to 1 for `next`. */
   times?: number;
-  /** Hits only a request in which a command fits, by default any. */
+  /** Hits only requests that contain a matching command. By default, all requests match. */
   when?: (command: string[]) => boolean;
-  /** Milliseconds of `delay`, `delayReply`, `twiceLate` and between the two of `twice`. */
+  /** The delay in ms for `delay`, `delayReply` and `twiceLate`, and between the two executions of `twice`. */
   ms?: number;
-  /** Which of the two replies `twice` answers. @default "second" */
+  /** Which of its two replies `twice` sends. @default "second" */
   answer?: "first" | "second";
   /** The message of `error` and `errorAfter`. */
   text?: string;

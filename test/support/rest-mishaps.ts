@@ -3,7 +3,7 @@ import type { FaultKind, FaultOptions } from "./rest-faults.ts";
 export interface Mishap {
   kind: FaultKind;
   options: FaultOptions;
-  /** True if no reply comes: only the client's timeout ends the request. */
+  /** True if no reply arrives, so that only the client's timeout ends the request. */
   silent: boolean;
   toString(): string;
 }
@@ -13,7 +13,7 @@ function mishap(kind: FaultKind, options: FaultOptions = {}): Mishap {
   return { kind, options, silent: kind.startsWith("stall"), toString: () => kind + details.join("") };
 }
 
-/** Faults after which the client retries: the outcome is unknown, or the refusal passes. */
+/** Faults that the client retries, because the outcome is unknown or the error is transient. */
 export const PASSING: Mishap[] = [
   mishap("dropRequest"),
   mishap("dropReply"),
@@ -43,12 +43,12 @@ export const PASSING: Mishap[] = [
   mishap("errorAfter", { text: "ERR something that nobody has heard of" }),
 ];
 
-/** The limit on one command: short where it is all that ends it, generous where a busy machine must not. */
+/** The command timeout: short if only the timeout can end the request, otherwise generous for busy machines. */
 export function commandTimeout({ silent }: Mishap): number {
   return silent ? 1000 : 30_000;
 }
 
-/** Faults that no retry helps against, each with the cause and the advice that the error message names. */
+/** Faults that a retry cannot fix, each with the cause and the advice that the error message must contain. */
 export const DEFINITIVE: [mishap: Mishap, says: RegExp, hint: RegExp][] = [
   [mishap("unauthorized"), /Unauthorized/, /password.* token/],
   [mishap("quota"), /max requests limit exceeded/, /quota/],

@@ -10,16 +10,16 @@ import { type DialectOptions, upstashDialect } from "./upstash-dialect.ts";
 
 export interface RestServerOptions extends DialectOptions {
   redisUrl: string;
-  /** By default a random one. */
+  /** Defaults to a random token. */
   token?: string;
 }
 
 export interface RestRequest {
   path: string;
-  /** The command, the first one of a pipeline. */
+  /** The command, or the first command of a pipeline. */
   command: string[];
   commands: string[][];
-  /** How often it was executed so far. */
+  /** How many times it has been executed. */
   executed: number;
   fault?: string;
 }
@@ -33,18 +33,18 @@ export interface RestServer {
   /** The open streams of `/subscribe/<channel>`. Faults see such a request as the command `SUBSCRIBE`. */
   streams: Omit<RestStreams, "open" | "close">;
   /**
-   * How many commands Upstash would bill for what `fn` does: each one, and for a script also those
-   * inside it. Counted by the Redis server, so nobody else may use that server meanwhile.
+   * Counts the commands that Upstash would bill for `fn`, including those inside scripts. The count comes from the
+   * Redis server, so nothing else may use that server in the meantime.
    */
   countBilled<T>(fn: () => Promise<T>): Promise<{ result: T; billed: number }>;
-  /** Ends connections, timers and held requests, which are then not executed. */
+  /** Closes connections and cancels timers. Held requests are discarded without being executed. */
   close(): Promise<void>;
 }
 
 /** Commands that are not counted: clients send them to connect, and tests to inspect the server. */
 const NOT_WORK = /^(info|hello|auth|select|ping|quit|command|multi|exec|client\|.*|config\|.*)$/;
 
-/** How many commands Redis executes for what `fn` does, those inside scripts included: nobody else may use it. */
+/** Counts the commands that Redis executes during `fn`, including those in scripts. Needs exclusive use of Redis. */
 export async function countCommands<T>(
   redis: RespClient,
   fn: () => Promise<T>,
@@ -59,7 +59,7 @@ export async function countCommands<T>(
   return { result, commands: (await executed()) - before };
 }
 
-/** The Upstash REST protocol in front of a real Redis, with faults on request. */
+/** Serves the Upstash REST protocol in front of a real Redis, with fault injection. */
 export async function startRestServer(options: RestServerOptions): Promise<RestServer> {
   const token = options.token ?? randomBytes(16).toString("hex");
   const redis = respClient(options.redisUrl);
@@ -153,7 +153,7 @@ export async function startRestServer(options: RestServerOptions): Promise<RestS
 
 const SUBSCRIBE = "/subscribe/";
 
-/** The commands of a request: one, or the list of a pipeline; undefined when the body is not of that form. */
+/** Parses a single command or a pipeline from a request. Returns undefined if the request is malformed. */
 function parseCommands(path: string, body: string): string[][] | undefined {
   if (path.startsWith(SUBSCRIBE)) return [["SUBSCRIBE", decodeURIComponent(path.slice(SUBSCRIBE.length))]];
   if (path !== "/" && path !== "/pipeline") return undefined;
@@ -185,7 +185,7 @@ function send(response: ServerResponse, reply: RestReply, portion = "all"): void
   const body = Buffer.from(reply.body);
   const half = body.subarray(0, Math.ceil(body.length / 2));
   response.writeHead(reply.status, {
-    // An HTML page stands for a proxy's reply, which has no CORS header.
+    // An HTML page simulates a proxy's response, which has no CORS header.
     ...(!reply.html && CORS),
     "content-type": reply.html ? "text/html" : "application/json",
     "content-length": (portion === "truncated" ? half : body).length,

@@ -3,19 +3,19 @@ import { rawCommands } from "./raw-commands.ts";
 import type { FaultKind } from "./rest-faults.ts";
 import { startRestServer } from "./rest-server.ts";
 
-/** A command from a test in another runtime to the station, sent as one POST of JSON. */
+/** A control command from a test in another runtime, sent as a JSON POST. */
 export type StationCall =
-  /** Plans a fault for the next request about the key. */
+  /** Injects a fault into the next request that uses the key. */
   | { fault: FaultKind; about: string }
-  /** Sends a command to Redis, past the REST server. */
+  /** Sends a command directly to Redis, bypassing the REST server. */
   | { redis: string[] }
-  /** How many requests about the key have arrived. */
+  /** Counts the requests that used the key. */
   | { requests: string };
 
 export interface StationAddress {
   url: string;
   token: string;
-  /** Where the calls go. */
+  /** The URL for control commands. */
   control: string;
 }
 
@@ -23,7 +23,7 @@ export interface Station extends StationAddress {
   close(): Promise<void>;
 }
 
-/** A REST server, and a second port on which a test that has only `fetch` plans its faults. */
+/** Starts a REST server plus a control port, through which a test that only has `fetch` can inject faults. */
 export async function startStation(redisUrl: string): Promise<Station> {
   const rest = await startRestServer({ redisUrl });
   const redis = rawCommands([redisUrl]);

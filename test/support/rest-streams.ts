@@ -5,16 +5,16 @@ import { type RespReply, respClient } from "./resp.ts";
 export interface RestStreams {
   /** Streams the channel's messages to the client as server-sent events, until the client disconnects. */
   open(channel: string, response: ServerResponse): void;
-  /** How many are open. */
+  /** The number of open streams. */
   readonly count: number;
   /** Sends these bytes on every stream. */
   write(bytes: Uint8Array | string): void;
-  /** Ends every stream: as if it were complete, or by breaking the connection. */
+  /** Ends every stream, either cleanly or by dropping the connection. */
   end(how?: "complete" | "broken"): void;
   close(): void;
 }
 
-/** `/subscribe/<channel>` of Upstash: each stream has a subscribed connection to Redis of its own. */
+/** Implements Upstash's `/subscribe/<channel>`. Each stream has its own subscriber connection to Redis. */
 export function restStreams(redisUrl: string): RestStreams {
   const open = new Set<ServerResponse>();
 

@@ -5,14 +5,14 @@ import { spawnRedis } from "./redis-process.ts";
 import type { RedisServer } from "./redis-server.ts";
 import { findPrivateRedis } from "./redis-source.ts";
 
-/** A sentinel that watches this server, under the name `it`. */
+/** Starts a Sentinel that monitors this server under the name `it`. */
 export async function startSentinel({ host, port }: RedisServer): Promise<RedisServer> {
   const source = await findPrivateRedis();
   if (source.kind === "docker") throw new Error("a sentinel needs redis-server on PATH");
   const dir = await mkdtemp(join(tmpdir(), "holdfast-sentinel-"));
   const [config, binary] = [join(dir, "sentinel.conf"), join(dir, "sentinel")];
   await writeFile(config, `sentinel monitor it ${host} ${port} 1\n`);
-  // It insists on a file as its first argument.
+  // Sentinel requires a config file as its first argument.
   await writeFile(binary, `#!/bin/sh\nexec '${source.path}' '${config}' --sentinel "$@"\n`, { mode: 0o755 });
   return spawnRedis(binary, { dir });
 }

@@ -11,7 +11,7 @@ const PASSWORD = "pass-of-the-test";
 /** The servers and the folder that a cause may use. */
 interface Stage {
   client: RespClient;
-  /** Starts another of the same version, which ends with the stage. */
+  /** Starts another server of the same version, which is stopped with the stage. */
   another(...args: string[]): Promise<RespClient>;
   dir: string;
   port: number;
@@ -21,7 +21,7 @@ type Cause = (stage: Stage) => Promise<unknown>;
 
 const write = (client: RespClient, script = WRITES) => client.send("EVAL", script, "1", "lock:x", "1");
 
-/** Asks as a user with these rules. */
+/** Sends a write as a user with these ACL rules. */
 function as(...rules: string[]): Cause {
   return async ({ client, port }) => {
     await client.send("ACL", "SETUSER", "somebody", "reset", "on", `>${PASSWORD}`, "~*", "&*", "+@all", ...rules);
@@ -41,7 +41,7 @@ function full(script: string): Cause {
   };
 }
 
-/** Makes a server refuse a command, by the name that `refusal-advice.ts` has for the refusal. */
+/** Ways to make a server reject a command, keyed by the same names as in `refusal-advice.ts`. */
 export const CAUSES: Record<string, Cause> = {
   "no right to scripts": as("-eval"),
   "no right to the key": as("resetkeys", "~other:*"),
@@ -62,13 +62,13 @@ export const CAUSES: Record<string, Cause> = {
   "a disk that takes nothing": async ({ another, dir }) => {
     const saving = await another("--dir", dir, "--dbfilename", "folder.rdb");
     await saving.send("CONFIG", "SET", "save", "3600 1000000");
-    // A folder cannot be written like a file.
+    // A directory in place of the dump file makes the save fail.
     mkdirSync(join(dir, "folder.rdb"));
     await saving.send("BGSAVE");
     const failed = async () => text(await saving.send("INFO", "persistence")).includes("rdb_last_bgsave_status:err");
     await until(failed, "the save did not fail");
     const reply = await write(saving);
-    // Or it would save once more at its end.
+    // Otherwise the server would try to save again on shutdown.
     await saving.send("CONFIG", "SET", "save", "");
     return reply;
   },
@@ -76,7 +76,7 @@ export const CAUSES: Record<string, Cause> = {
   "a replica without its master": async ({ another }) => {
     const replica = await another("--replica-serve-stale-data", "no");
     const [, port = ""] = /tcp_port:(\d+)/.exec(text(await replica.send("INFO", "server"))) ?? [];
-    // It follows itself, which never comes to anything.
+    // It replicates itself, so the link to its primary never comes up.
     await replica.send("REPLICAOF", "127.0.0.1", port);
     return write(replica);
   },

@@ -11,7 +11,7 @@ import type { FaultKind, FaultOptions } from "./rest-faults.ts";
 import { type RestServer, startRestServer } from "./rest-server.ts";
 import { startTcpProxy } from "./tcp-proxy.ts";
 
-// Tests the helpers themselves: with a fault that did nothing, every other test would pass.
+// Tests for the test utilities. If a fault did nothing, the tests that rely on it would pass without proving anything.
 let own: RedisServer;
 let redis: RespClient;
 let rest: RestServer;
@@ -38,7 +38,7 @@ async function post(body: unknown, limit = 30_000): Promise<{ status: number; te
   }
 }
 
-test("a process that is killed takes its servers and their files with it", async () => {
+test("killing a process also stops its servers and removes their files", async () => {
   const module = JSON.stringify(new URL("./redis-server.ts", import.meta.url).href);
   const code = `
     const { startRedis } = await import(${module});
@@ -56,7 +56,7 @@ test("a process that is killed takes its servers and their files with it", async
   await until(async () => !existsSync(dir), "its directory was not removed", 30_000);
 });
 
-test("the proxy holds back requests, or only replies, until it is healed; a cut loses them", async () => {
+test("the proxy holds back requests or replies until it is healed, and loses them if the connection drops", async () => {
   const proxy = await startTcpProxy(own.port, own.host);
   const client = respClient(proxy.url);
   const value = async () => String(await redis.send("GET", "proxied"));
@@ -84,7 +84,7 @@ test("the proxy holds back requests, or only replies, until it is healed; a cut 
 });
 
 describe("the REST server", () => {
-  test("serves the real client, whose encoding is base64", async () => {
+  test("works with the real client, which uses base64 encoding", async () => {
     const client = new Upstash({ url: rest.url, token: rest.token, automaticDeserialization: false });
     expect(await client.set("client", "wörd", { nx: true, px: 60_000 })).toBe("OK");
     expect(await client.set("client", "other", { nx: true })).toBeNull();
@@ -93,7 +93,7 @@ describe("the REST server", () => {
     await expect(client.eval("return nonsense(", [], [])).rejects.toThrow("Error compiling script");
   });
 
-  test("counts what is billed, commands inside scripts included", async () => {
+  test("counts billed commands, including those inside scripts", async () => {
     const script = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end";
     const { billed } = await rest.countBilled(async () => {
       await post(["SET", "k", "v", "NX", "PX", "1000000"]);
@@ -127,7 +127,7 @@ describe("the REST server", () => {
     ["errorAfter", { text: "OOM x" }, { status: 400, text: '{"error":"OOM x"}' }, 1],
   ];
 
-  test.each(cases)("does what a fault says: %s %o", async (kind, options, answer, executed) => {
+  test.each(cases)("injects the fault %s %o", async (kind, options, answer, executed) => {
     const key = `fault:${kind}:${JSON.stringify(options)}`;
     const { done } = rest.faults.next(kind, options);
     expect(await post(["INCR", key], kind.startsWith("stall") ? 1000 : undefined)).toMatchObject(answer);
@@ -136,7 +136,7 @@ describe("the REST server", () => {
     expect(Number(await redis.send("GET", key))).toBe(executed);
   });
 
-  test("executes what it held when that is released, after the client has gone", async () => {
+  test("executes a held request when it is released, even after the client has disconnected", async () => {
     const held = rest.faults.next("hold", { when: ([name]) => name === "SET" });
     expect(await post(["SET", "held", "late"], 1000)).toMatchObject({ failed: "timeout" });
     expect(await post(["GET", "held"])).toMatchObject({ text: '{"result":null}' });

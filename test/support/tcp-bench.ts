@@ -9,14 +9,14 @@ export interface TcpBench extends KeyRing, AsyncDisposable {
   locks(options?: LocksOptions): Locks;
 }
 
-/** Locks over a client that reaches Redis through a network that can fail. */
+/** Locks on a client that reaches Redis through a fault-injecting proxy. */
 export async function tcpBench(kind: ClientKind, redisUrl: string, prefix: string): Promise<TcpBench> {
   const { hostname, port, username, password } = new URL(redisUrl);
   const proxy = await startTcpProxy(Number(port || 6379), hostname);
   const url = Object.assign(new URL(proxy.url), { username, password });
   const redis = respClient(redisUrl);
   const client = await tcpClient(kind, url.href);
-  // Connects now, so that a fault meets the test's requests and not the handshake.
+  // Connect now, so that faults hit the test's requests rather than the handshake.
   await client.transport.eval("return 1", [], []);
   const made: Locks[] = [];
   return {
@@ -28,7 +28,7 @@ export async function tcpBench(kind: ClientKind, redisUrl: string, prefix: strin
       return locks;
     },
     async [Symbol.asyncDispose]() {
-      // Open locks would go on trying to subscribe.
+      // Unless they are closed, the locks keep trying to subscribe.
       for (const locks of made) void locks.close();
       client.close();
       await proxy.close();

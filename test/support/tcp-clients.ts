@@ -7,13 +7,13 @@ export const CLIENTS: ClientKind[] = ["ioredis", "node-redis"];
 
 export interface TcpClient {
   transport: Transport;
-  /** Ends the connection at once, whatever state it is in. */
+  /** Closes the connection immediately, whatever state it is in. */
   close(): void;
 }
 
-/** A client as its users make it; connecting goes on in the background, and again after each loss. */
+/** Creates a client with default settings, which connects and reconnects in the background. */
 export async function tcpClient(kind: ClientKind, url: string): Promise<TcpClient> {
-  // Each only where it is used: a process that has one of them starts in half the time.
+  // Import lazily, because a process that loads only one of the clients starts in half the time.
   if (kind === "ioredis") {
     const { Redis } = await import("ioredis");
     const client = new Redis(url);

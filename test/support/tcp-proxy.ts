@@ -7,26 +7,26 @@ export interface TcpProxy {
   port: number;
   /** redis://127.0.0.1:port */
   url: string;
-  /** How many connections are open. */
+  /** The number of open connections. */
   readonly connections: number;
-  /** How many were opened so far. */
+  /** The total number of connections accepted. */
   readonly accepted: number;
-  /** Breaks every connection, and drops the bytes that it held back. Accepts new ones. */
+  /** Drops every connection and discards any bytes that were held back. New connections are still accepted. */
   cut(): void;
-  /** The same by a TCP reset, which clients see as an error of the socket. */
+  /** Like `cut`, but with a TCP reset, which clients see as a socket error. */
   reset(): void;
   /**
-   * Holds back all bytes, and keeps connections open. When it is turned off they arrive late and in order, as TCP
-   * delivers them after an outage; `cut` first to lose them.
+   * Holds back all bytes but keeps connections open. When it is turned off, the bytes arrive late and in order, as TCP
+   * delivers them after an outage. Call `cut` first to discard them.
    */
   blackhole(on: boolean, direction?: Direction): void;
-  /** Milliseconds that each direction takes from now on, so a round trip takes twice as long. */
+  /** Sets the latency of each direction in milliseconds, so a round trip takes twice as long. */
   delay(ms: number): void;
-  /** Breaks every connection, and forwards new ones to this port: where the server is now. */
+  /** Drops every connection and forwards new ones to this port, as if the server had moved. */
   retarget(port: number): void;
-  /** Forwards new connections to this port, as a name does that leads elsewhere. Those that are open stay. */
+  /** Forwards new connections to this port, like a DNS change. Open connections are not affected. */
   point(port: number): void;
-  /** Drops all bytes of the open connections without closing them, as a NAT does that forgot them. */
+  /** Discards all bytes on the open connections without closing them, like a NAT that has lost its mappings. */
   forget(): void;
   close(): Promise<void>;
 }
@@ -34,7 +34,7 @@ export interface TcpProxy {
 /** Called with all bytes, after the proxy has forwarded them or held them back. */
 export type Watch = (bytes: Buffer, direction: Exclude<Direction, "both">) => void;
 
-/** Forwards 127.0.0.1 to a Redis port, through a network that misbehaves on request. */
+/** Starts a fault-injecting proxy on 127.0.0.1 that forwards to a Redis port. */
 export async function startTcpProxy(
   targetPort: number,
   targetHost = "127.0.0.1",

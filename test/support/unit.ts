@@ -3,30 +3,30 @@ import type { QuorumBench } from "./quorum-bench.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 import type { Treatment, Wire } from "./wire.ts";
 
-/** Nobody is there. Whether something was executed before the connection broke, this does not say. */
+/** The server is down. This error does not say whether anything was executed before the connection failed. */
 export const DOWN: Treatment = { refuses: new Error("connect ECONNREFUSED 127.0.0.1:6379") };
 
-/** A refusal that passes, and says that nothing was executed. */
+/** A transient error that guarantees that nothing was executed. */
 export const LOADING: Treatment = { refuses: new Error("LOADING Redis is loading the dataset in memory") };
 
 export function sleep(clock: VirtualClock, ms: number): Promise<void> {
   return new Promise((resolve) => void clock.timer(ms, resolve));
 }
 
-/** When the signal of a lease fires, on the monotonic clock. */
+/** Records when the lease's signal fires, on the monotonic clock. */
 export function aborts({ clock }: { clock: VirtualClock }, { signal }: Lease): number[] {
   const at: number[] = [];
   signal.addEventListener("abort", () => at.push(clock.monotonic()));
   return at;
 }
 
-/** A client in a Worker: when a request ends, its timers never fire, and what waits for them never goes on. */
+/** Simulates a client in a Worker. When a request ends, its timers never fire and code waiting on them hangs. */
 export function worker(all: QuorumBench): { wires: Wire[]; locks: Locks; endRequest(pause: number): Promise<void> } {
   let over = false;
   const timer: Clock["timer"] = (ms, callback) => all.clock.timer(ms, () => over || callback());
   return {
     ...all.client({ clock: { ...all.clock, timer } }),
-    /** The next one begins after so many milliseconds. */
+    /** Ends the current request. The next one starts after `pause` milliseconds. */
     async endRequest(pause) {
       over = true;
       await all.clock.advance(pause);

@@ -10,7 +10,7 @@ export interface DialectOptions {
   delex?: boolean;
 }
 
-/** Translates commands that only Upstash has into commands of Redis 7. */
+/** Translates Upstash-only commands into Redis 7 commands. */
 export interface Dialect {
   toRedis(command: string[]): string[] | RespError;
   /** How many more commands Redis counts for this one than Upstash bills. */
@@ -39,7 +39,7 @@ export function upstashDialect({ keyLocking = "accept", delex = true }: DialectO
       if (name === "EVAL" && keyLocking === "refuse as 6.2" && first.startsWith("#")) {
         return new RespError("ERR Error compiling script (new function): user_script:1: unexpected symbol near '#'");
       }
-      // Its lines keep their numbers, which Redis names in errors.
+      // Keep the line numbers unchanged, because Redis reports them in errors.
       if (name === "EVAL" && keyLocking === "accept") {
         return [name, first.replace(/^#!lua flags=allow-key-locking$/m, ""), ...rest];
       }
