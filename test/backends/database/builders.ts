@@ -9,10 +9,10 @@ import type { TransactionOf } from "../../../adapters/database.ts";
 import { poolAt } from "./guard-bench.ts";
 import { prismaAt } from "./support/prisma.ts";
 
-/** A client that `transaction` takes. It has one connection, so that a test hangs if that is not returned. */
+/** A client that `transaction` accepts. It has only one connection, so a test hangs if that connection leaks. */
 export interface Builder {
   db: object;
-  /** Sends a statement through `db` or a transaction of it, and resolves to the rows. */
+  /** Runs a statement on `db` or on one of its transactions, and resolves to the rows. */
   run(tx: unknown, text: string): Promise<Record<string, unknown>[]>;
   end(): Promise<unknown>;
 }

@@ -1,4 +1,4 @@
-// The whole conformance suite over every client, and larger crowds than `npm test` has.
+// Runs the whole conformance suite with every client, and more concurrent callers than `npm test` does.
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { type PostgresServer, startPostgres } from "../../support/postgres.ts";
 import { storageFolder } from "../durable-object/support/site.ts";

@@ -168,7 +168,7 @@ describe.each([
 });
 
 test.each(["a new", "an existing"])(
-  "a grant that is being committed to %s row is no guarded transaction",
+  "a grant that is being committed to %s row is not mistaken for a guarded transaction",
   async (row) => {
     const spy = new Interceptor(POSTGRES.run);
     const locks = patientLocks(database({ query: spy.query }));

@@ -1,4 +1,4 @@
-// Cuts a guarded transaction of each client, goes on writing, and prints what came of it.
+// Drops the connection of a guarded transaction for each client, keeps writing, and prints the outcomes.
 import { setTimeout as sleep } from "node:timers/promises";
 import { database } from "../../../adapters/database.ts";
 import { startTcpProxy } from "../../support/tcp-proxy.ts";
@@ -7,7 +7,7 @@ import { guardBench } from "./guard-bench.ts";
 
 const url = process.argv[2] as string;
 const { pool, locks, close } = guardBench(url);
-// Whatever client the locks have.
+// A plain wrapper, because the behavior must not depend on which client the locks use.
 const store = database({ query: (text: string, values: string[]) => pool.query(text, values) });
 const ending = (call: Promise<unknown>) =>
   call.then(
@@ -40,7 +40,7 @@ for (const [client, connect] of Object.entries(BUILDERS)) {
       else await run(tx, "SET LOCAL idle_in_transaction_session_timeout = 1");
       await lease.release();
       await locks.request(lease.name, () => {});
-      // A client may reconnect for this statement, and then take the new connection for the transaction's.
+      // A client may reconnect for this statement, and then mistake the new connection for the transaction's.
       await Promise.race([ending(run(db, "SELECT 1")), sleep(100)]);
       return write(tx);
     }

@@ -8,12 +8,15 @@ export type Level = (typeof LEVELS)[number];
 export const poolAt = (connectionString: string, max = 10): Pool =>
   new Pool({ connectionString, max }).on("error", () => {});
 
-/** Locks that expire only when a test says so, and the program's own pool beside them. */
+/** Locks that expire only when a test says so, and a separate pool for the application. */
 export interface GuardBench {
   pool: Pool;
   store: DatabaseTransport;
   locks: Locks;
-  /** Ends the ttl at the server. A short ttl would not do: it is also the idle limit, which a busy machine exceeds. */
+  /**
+   * Expires the lock on the server. A short TTL would not work, because the TTL is also the idle timeout, which a busy
+   * machine would exceed.
+   */
   expire(name: string): Promise<unknown>;
   close(): Promise<unknown>;
 }

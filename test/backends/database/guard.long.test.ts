@@ -18,7 +18,7 @@ afterAll(() => pooler.stop().then(server.stop));
 describe.each([
   ["directly", server.url],
   ["through PgBouncer", pooler.url],
-])("late holders for 20 s, %s", (way, url) => {
+])("stale holders for 20 s, %s", (way, url) => {
   test.concurrent.each(LEVELS)("lose updates only without the guard: %s", async (level) => {
     const end = performance.now() + 20_000;
     const run = (isGuarded: boolean) => lateHolders(url, level, isGuarded, () => performance.now() > end);
@@ -41,7 +41,7 @@ describe.each([
 test.each([
   ["pg", () => poolAt(pooler.url)],
   ["postgres.js", () => postgres(pooler.url, { prepare: false })],
-])("behind PgBouncer %s guards, polls, and reports the reason once", async (name, connect) => {
+])("behind PgBouncer, %s guards, polls, and reports the reason once", async (name, connect) => {
   const [own, db] = [connect(), connect()];
   const store = database(own);
   const reports: string[] = [];

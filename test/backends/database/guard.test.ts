@@ -1,8 +1,8 @@
-// Each test is one order of events that could let two holders write. A grant can come
-//   before the guard's snapshot: the fence differs;
-//   between the snapshot and the guard: the row is newer than the snapshot;
-//   during the guard, not yet committed: the guard waits for the advisory lock;
-//   after the guard, also if it read the row before: the grant does not get the advisory lock.
+// Each test is one order of events that could let two holders write. A grant can happen:
+// - before the guard's snapshot, so the fencing token differs;
+// - between the snapshot and the guard, so the row is newer than the snapshot;
+// - during the guard, uncommitted, so the guard waits for the advisory lock;
+// - after the guard (even if it read the row earlier), so the grant does not get the advisory lock.
 import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, type PoolClient } from "pg";
@@ -85,7 +85,7 @@ async function nobodyGetsIt(): Promise<void> {
 describe.each(LEVELS)("%s", (level) => {
   const stale = level === "read committed" ? "HF001" : "40001";
 
-  test("a late holder passes until another caller has had the lock", async () => {
+  test("a stale holder passes the guard until another caller has acquired the lock", async () => {
     for (const options of TAKERS) {
       const lease = await expired();
       expect(await verdict(lease, level)).toBe("passed");
@@ -94,7 +94,7 @@ describe.each(LEVELS)("%s", (level) => {
     }
   });
 
-  test("a snapshot that is older than a grant is refused", async () => {
+  test("rejects a snapshot that is older than a grant", async () => {
     const lease = await expired();
     const tx = await begin(level);
     await tx.query("SELECT");
@@ -102,7 +102,7 @@ describe.each(LEVELS)("%s", (level) => {
     expect(await codeOf(tx.query(store.guard(lease)))).toBe(stale);
   });
 
-  test("a snapshot that is older than a new row of the name is refused", async () => {
+  test("rejects a snapshot that is older than the lock's recreated row", async () => {
     const lease = await locks.acquire(name);
     const tx = await begin(level);
     await tx.query("SELECT");
@@ -111,7 +111,7 @@ describe.each(LEVELS)("%s", (level) => {
     expect(await codeOf(tx.query(store.guard(lease)))).toBe(stale);
   });
 
-  test("the guard waits for a grant that is being committed, and refuses", async () => {
+  test("the guard waits for a grant that is being committed, then rejects", async () => {
     const lease = await expired();
     const granting = await begin();
     await locksOver((text, values) => granting.query(text, values))
@@ -134,7 +134,7 @@ describe.each(LEVELS)("%s", (level) => {
     expect(await slow.tryAcquire(name)).toBeNull();
   });
 
-  test("renewals go on, and the lock outlasts its ttl until the commit", async () => {
+  test("renewals continue, and the lock stays held past its TTL until the commit", async () => {
     const lease = await locks.acquire(name);
     const tx = await guarded(lease, level);
     await lease.extend("10m");
@@ -145,13 +145,13 @@ describe.each(LEVELS)("%s", (level) => {
     expect(await locks.tryAcquire(name)).not.toBeNull();
   });
 
-  test("late holders lose no update", async () => {
+  test("stale holders cause no lost updates", async () => {
     const counts = await lateHolders(server.url, level, true, ({ late, refused }) => late > 0 && refused > 0);
     expect(counts).toMatchObject({ lost: 0, conflicts: 0 });
   });
 });
 
-test("transaction begins anew if a renewal overtakes its snapshot, and calls back once", async () => {
+test("transaction restarts if a renewal invalidates its snapshot, and runs the callback once", async () => {
   const lease = await locks.acquire(name);
   const renewing = await begin();
   await renewing.query("UPDATE holdfast.locks SET version = version + 1 WHERE key = 'lock:' || $1", [name]);
@@ -162,11 +162,11 @@ test("transaction begins anew if a renewal overtakes its snapshot, and calls bac
   expect(await call).toBe(1);
 });
 
-test("outside a transaction the guard refuses", async () => {
+test("the guard fails outside a transaction", async () => {
   const text = store.guard(await locks.acquire(name));
   expect(await codeOf(pool.query(text))).toBe("HF002");
   expect(await codeOf(pool.query({ name, text }))).toBe("HF002");
-  // Statements in one text are one transaction.
+  // Statements in one query string run as one transaction.
   expect(await codeOf(pool.query(`${text}; SELECT`))).toBe("passed");
 });
 
@@ -196,7 +196,7 @@ test("the schema can run again in a guarded migration, without blocking renewals
   expect((await pool.query("SELECT FROM pg_indexes WHERE schemaname = 'holdfast'")).rowCount).toBe(2);
 });
 
-test("a holder that was refused blocks nobody, even before its rollback", async () => {
+test("a rejected holder blocks no one, even before its rollback", async () => {
   const lease = await expired();
   await locks.request(name, () => {});
   expect(await codeOf(guarded(lease))).toBe("HF001");
@@ -211,7 +211,7 @@ describe("during a guarded transaction", () => {
     let whileOpen: boolean | undefined;
     const other = locksOver(async (text, values) => {
       const result = await pool.query(text, values);
-      // A step gives up after its second refusal, so the third is of the caller's retry.
+      // A step gives up after its second refusal, so the third comes from the caller's retry.
       if (result.rows[0]?.outcome === "guarded" && ++refusals === 3) {
         whileOpen = await lease.verify();
         await tx.query("COMMIT");
@@ -257,7 +257,7 @@ describe("during a guarded transaction", () => {
   test.each([
     ["a release", (lease: Lease) => lease.release()],
     ["a deleted row", deleteRow],
-  ])("%s lets nobody in", async (_, free) => {
+  ])("%s does not let another caller acquire the lock", async (_, free) => {
     const lease = await locks.acquire(name);
     const tx = await guarded(lease);
     await free(lease);
@@ -267,7 +267,7 @@ describe("during a guarded transaction", () => {
   });
 
   test.each(["exclusive", "shared"] as const)(
-    "the first waiter follows a released %s lock after the commit",
+    "the first waiter acquires a released %s lock after the commit",
     async (mode) => {
       const lease = await locks.acquire(name, { mode, fair: true });
       const tx = await guarded(lease);
@@ -296,7 +296,7 @@ describe("during a guarded transaction", () => {
     expect(await verdict(reader)).toBe("HF001");
   });
 
-  test("the same name in another table is free, and its lease does not pass here", async () => {
+  test("the same name in another table is free, and its lease does not pass this table's guard", async () => {
     await guarded(await locks.acquire(name));
     const staging = locksOver((text, values) => pool.query(text, values), "staging.locks");
     expect(await verdict(await staging.acquire(name, { wait: 0 }))).toBe("HF001");
@@ -305,7 +305,7 @@ describe("during a guarded transaction", () => {
 
 describe("leases", () => {
   test.each(["exclusive", "shared"] as const)(
-    "a waiter passes with the %s lock that a release handed on",
+    "a waiter passes the guard with the %s lock that a release handed over",
     async (mode) => {
       const lease = await locks.acquire(name, { fair: true });
       const waiter = locks.acquire(name, { mode, fair: true });
@@ -319,7 +319,7 @@ describe("leases", () => {
     },
   );
 
-  test("each of several names is guarded", async () => {
+  test("every key of a multi-key lock is guarded", async () => {
     for (const taken of ["a", "bb"]) {
       const lease = await locks.acquire([`${name}bb`, `${name}a`]);
       const tx = await guarded(lease);
@@ -335,7 +335,7 @@ describe("leases", () => {
     }
   });
 
-  test.each(["'\"\\", "$holdfast$ $1 ? :a", "\0", "%00", "é🔒\n", "x".repeat(1024)])("odd name %#", async (odd) => {
+  test.each(["'\"\\", "$holdfast$ $1 ? :a", "\0", "%00", "é🔒\n", "x".repeat(1024)])("unusual name %#", async (odd) => {
     const lease = await locks.acquire(odd);
     const tx = await guarded(lease);
     await lease.release();
@@ -345,7 +345,7 @@ describe("leases", () => {
     await expect(guarded(lease)).rejects.toThrow(`Lost lock ${JSON.stringify(odd)} in holdfast.locks`);
   });
 
-  test("restored and traced leases pass, and those under another prefix", async () => {
+  test("restored leases, traced leases and leases with another prefix pass the guard", async () => {
     const traced = instrument().traced(locks);
     expect(await traced.request(name, (lease) => verdict(lease))).toBe("passed");
     const lease = await traced.acquire(name);
@@ -358,7 +358,7 @@ describe("leases", () => {
     expect(await bare.request(name, (each) => verdict(each))).toBe("passed");
   });
 
-  test("a lease that cannot be guarded is refused", async () => {
+  test("a lease that cannot be guarded is rejected", async () => {
     await locks.request(name, { fence: false }, (lease) =>
       expect(() => store.guard(lease)).toThrow(/no fencing token/),
     );
@@ -368,15 +368,15 @@ describe("leases", () => {
     expect(() => store.guard(serialized as never)).toThrow(/restore/);
   });
 
-  test("a lease of a quorum is refused, as the other stores can grant the lock without this one", async () => {
+  test("a quorum lease is rejected, because the other stores can grant the lock without this one", async () => {
     const others = ["second.locks", "third.locks"].map((table) => database(pool, { table, wakeups: false }));
     await using many = createLocks(quorum([store, ...others], { timeout: "30s" }), { ttl: "5m", wait: "1m" });
     await many.request(name, (lease) => expect(() => store.guard(lease)).toThrow(/quorum.*this database alone/));
   });
 });
 
-describe("the idle limit", () => {
-  test("is the ttl, for this transaction only, and never longer than the user's", async () => {
+describe("the idle timeout", () => {
+  test("is the TTL, applies to this transaction only, and never exceeds the user's setting", async () => {
     const lease = await locks.acquire(name);
     const tx = await begin();
     const setting = "idle_in_transaction_session_timeout";
@@ -394,18 +394,18 @@ describe("the idle limit", () => {
     }
   });
 
-  test("shows in pg_locks, where the manual's statement finds the transaction", async () => {
+  test("the documented pg_locks query finds the guarded transaction", async () => {
     await guarded(await locks.acquire(name));
     const [text = ""] = /SELECT pid[^`]+/.exec(read("docs/database.md")) ?? [];
     expect((await pool.query(text)).rowCount).toBe(1);
   });
 
-  test.each(["freezes", "dies during a statement"])("frees the name of a client that %s", async (fate) => {
+  test.each(["stalls", "dies during a statement"])("frees the lock of a client that %s", async (fate) => {
     const lease = locks.restore({ ...(await expired()).handOver(), ttl: 100 });
     const client = new Client(server.url).on("error", () => {});
     await client.connect();
     const opening = `BEGIN; ${store.guard(lease)}`;
-    if (fate === "freezes") await client.query(opening);
+    if (fate === "stalls") await client.query(opening);
     else {
       client.query(`${opening}; SELECT pg_sleep(600)`).catch(() => {});
       await someWaitFor("PgSleep");
@@ -417,19 +417,19 @@ describe("the idle limit", () => {
   });
 });
 
-/** It can take two sightings to find a transaction stalled. The TTL of these tests is 100 ms. */
+/** Detecting a stalled transaction can take two checks. The TTL in these tests is 100 ms. */
 async function twiceATtlApart(attempt: () => Promise<unknown>): Promise<void> {
   await attempt();
   await sleep(150);
   await attempt();
 }
 
-// PostgreSQL's idle limit does not run within a statement.
+// PostgreSQL's idle timeout does not apply during a statement.
 describe.each([
   ["before it has read a large result", "ClientWrite"],
   ["before it sends the values, which postgres.js does in a second message", "ClientRead"],
-])("a client that freezes %s", (_, event) => {
-  /** Resolves to a check of whether its transaction is still open. */
+])("a client that stalls %s", (_, event) => {
+  /** Resolves to a function that checks whether the transaction is still open. */
   async function freeze(lease: Lease, ttl: number): Promise<() => Promise<boolean>> {
     const client = new Client(server.url).on("error", () => {});
     await client.connect();
@@ -448,7 +448,7 @@ describe.each([
     return isOpen;
   }
 
-  test("is cut off after its ttl by the next caller of its name, and of no other", async () => {
+  test("is terminated after its TTL by the next caller of the same lock, but not of another lock", async () => {
     const elsewhere = await freeze(await locks.acquire(`${name}+`), 100);
     await expire(`${name}+`);
     const isOpen = await freeze(await expired(), 100);
@@ -456,13 +456,13 @@ describe.each([
     expect([await isOpen(), await elsewhere()]).toEqual([false, true]);
   });
 
-  test("is left alone until its statement is as old as its ttl", async () => {
+  test("is left alone until its statement is as old as its TTL", async () => {
     const isOpen = await freeze(await expired(), 300_000);
     await nobodyGetsIt();
     expect(await isOpen()).toBe(true);
   });
 
-  test("is left alone while its lease lasts", async () => {
+  test("is left alone while its lease is valid", async () => {
     const isOpen = await freeze(await locks.acquire(name), 100);
     await twiceATtlApart(() => failsWith("BACKEND", locks.acquire(name, { steal: true, maxAttempts: 1, wait: 0 })));
     expect(await isOpen()).toBe(true);
@@ -509,7 +509,7 @@ describe("a COPY that outlasts its lease", () => {
   });
 });
 
-test("a statement that works for longer than the ttl is left alone", async () => {
+test("a statement that runs for longer than the TTL is left alone", async () => {
   const lease = locks.restore({ ...(await expired()).handOver(), ttl: 100 });
   const other = await begin();
   await other.query("SELECT pg_advisory_xact_lock(1)");

@@ -14,7 +14,7 @@ test("in PGlite a loop of acquisitions lets timers run", async () => {
   expect(signal.aborted).toBe(true);
 });
 
-test("in PGlite the guard refuses a late holder, and sets no idle limit, which would freeze the process", async () => {
+test("in PGlite the guard rejects a stale holder, and sets no idle timeout, which would hang the process", async () => {
   await using client = new PGlite();
   const store = database(client);
   await using locks = createLocks(store, { commandTimeout: "30s", wait: "1m" });

@@ -15,7 +15,7 @@ const clients = new Clients();
 afterEach(() => clients.close());
 afterAll(() => server.stop());
 
-test("replication of all tables goes on after a refused lock, and after the error's advice", async () => {
+test("replication of all tables keeps working after a rejected acquire, and after following the error's advice", async () => {
   const admin = clients.open("pg", server.url);
   async function newDatabase(name: string) {
     await admin.query(`CREATE DATABASE ${name}`);
@@ -30,7 +30,7 @@ test("replication of all tables goes on after a refused lock, and after the erro
     await until(hasArrived, "the replication stopped");
   }
   await publisher.query("CREATE PUBLICATION everything FOR ALL TABLES");
-  // Within one server a subscription cannot make its slot itself.
+  // On the same server as its publisher, a subscription cannot create its own slot.
   await publisher.query("SELECT pg_create_logical_replication_slot('everything', 'pgoutput')");
   const { port } = (await admin.query("SHOW port")).rows[0];
   await subscriber.query(`CREATE SUBSCRIPTION everything
@@ -45,14 +45,15 @@ test("replication of all tables goes on after a refused lock, and after the erro
   await replicates(3);
 });
 
-test("a distant holder keeps its lock while a hundred near clients wait, and each gets its turn", async () => {
+test("a high-latency holder keeps its lock while 100 low-latency clients wait, and each gets its turn", async () => {
   const proxy = await startTcpProxy(server.port, server.host);
   onTestFinished(() => proxy.close());
   proxy.delay(40);
   const pool = clients.open("pg", `postgres://postgres@127.0.0.1:${proxy.port}/postgres`);
   await using distant = createLocks(database(pool), { ttl: "9s" });
   const { waiters } = await distant.request("b", async () => {
-    // In another process, or on a busy machine they would delay this event loop for longer than a reservation lasts.
+    // Run the waiters in another process, because on a busy machine they would delay this event loop for longer than a
+    // reservation lasts.
     const waiters = promisify(execFile)(process.execPath, [
       `${import.meta.dirname}/support/waiters-child.ts`,
       server.url,

@@ -55,7 +55,7 @@ function locksOver(store: Transport, options?: LocksOptions): Locks {
 
 let users = 0;
 
-/** A new user, and the name of a table in a schema that is called like the user, and does not exist yet. */
+/** Creates a user, and returns a table name in a schema that is named after the user and does not exist yet. */
 async function newUser(rights = "SUPERUSER", setting?: string) {
   const user = `user${users++}`;
   await admin.query(`CREATE USER ${user} ${rights}; ${setting ? `ALTER USER ${user} SET ${setting}` : ""}`);
@@ -68,11 +68,11 @@ conformsOver("pg", () => server.url);
 conformsOver("postgres.js", () => server.url, SHORT_SUITE);
 
 describe.each(POSTGRES)("the table, over %s", (kind) => {
-  test.each(["read committed", "serializable"])("many clients make it at once, and take turns: %s", async (level) => {
+  test.each(["read committed", "serializable"])("can be created by concurrent clients: %s", async (level) => {
     const { url, table } = await newUser("SUPERUSER", `default_transaction_isolation = '${level}'`);
     const stores = Array.from({ length: 5 }, () => storeOver(kind, url, { table, wakeups: false }));
     await Promise.all(stores.map((store) => locksOver(store).query("connect")));
-    // Below the library, whose retries would hide an error.
+    // Call the adapter directly, because the library's retries would hide an error.
     for (const key of "abc") {
       const replies = await Promise.all(stores.map((store) => store.set(key, "x", SET)));
       expect(replies.filter(Boolean)).toEqual(["OK"]);
@@ -89,7 +89,7 @@ describe.each(POSTGRES)("the table, over %s", (kind) => {
     expect(await column(`SELECT key FROM holdfast.locks WHERE key LIKE '%${user}'`)).toHaveLength(1);
   });
 
-  test("query and list do not make it; a lock does, also after it was dropped", async () => {
+  test("is not created by query or list, but by an acquire, even after it was dropped", async () => {
     const { user, url, table } = await newUser();
     const locks = locksOver(storeOver(kind, url, { table }));
     expect((await locks.query("a")).held).toBe(false);
@@ -100,7 +100,7 @@ describe.each(POSTGRES)("the table, over %s", (kind) => {
     expect(await locks.request("a", ({ fence }) => fence)).toBeGreaterThan(first);
   });
 
-  test("a user without rights gets SQL and advice that suffice", async () => {
+  test("a user without permissions gets SQL and advice that fix the problem", async () => {
     const { user, url, table } = await newUser("");
     const locks = locksOver(storeOver(kind, url, { table }));
     await admin.query(sqlIn(await outage(locks.acquire("a"), /permission denied/, /as a role that has permission/)));
@@ -119,13 +119,13 @@ describe.each(POSTGRES)("the table, over %s", (kind) => {
     expect(listed).toEqual(["a"]);
   });
 
-  test("the owner of a schema needs no other right", async () => {
+  test("the owner of a schema needs no other permission", async () => {
     const { user, url, table } = await newUser("");
     await admin.query(`CREATE SCHEMA AUTHORIZATION ${user}`);
     await locksOver(storeOver(kind, url, { table })).request("a", () => {});
   });
 
-  test("under a publication of all tables nothing is made, and the error's SQL works", async () => {
+  test("is not created if a publication covers all tables, and the error's SQL works", async () => {
     const { user, url, table } = await newUser();
     await admin.query("CREATE PUBLICATION everything FOR ALL TABLES");
     onTestFinished(async () => void (await admin.query("DROP PUBLICATION everything")));
@@ -136,7 +136,7 @@ describe.each(POSTGRES)("the table, over %s", (kind) => {
     await locks.request("a", () => {});
   });
 
-  test("new rows sweep out expired ones, and no others", async () => {
+  test("inserts sweep expired rows, and only those", async () => {
     const { url, table } = await newUser();
     const store = storeOver(kind, url, { table });
     await admin.query(`${store.schema} INSERT INTO ${table} VALUES ('old', 1, 0, 0, 0, 1, '{}')`);
@@ -148,7 +148,7 @@ describe.each(POSTGRES)("the table, over %s", (kind) => {
 });
 
 describe.each(POSTGRES)("NOTIFY, over %s", (kind) => {
-  /** A waiter that polls only until it has subscribed: then a message alone can wake it. */
+  /** The waiter polls only until it has subscribed. After that, only a notification can wake it. */
   async function setUp() {
     const { user, url, table } = await newUser();
     const store = storeOver(kind, url, { table });
@@ -184,7 +184,7 @@ describe.each(POSTGRES)("NOTIFY, over %s", (kind) => {
     };
   }
 
-  test.each([false, true])("a release wakes the first waiter; after a cut: %s", async (isCut) => {
+  test.each([false, true])("a release notifies the first waiter (after a dropped connection: %s)", async (isCut) => {
     const { holder, waiter, ready, woken } = await setUp();
     const lease = await holder.acquire("a", { fair: true });
     const next = waiter.acquire("a", { fair: true });
@@ -195,7 +195,7 @@ describe.each(POSTGRES)("NOTIFY, over %s", (kind) => {
   });
 
   test.each([false, true])(
-    "a result larger than any message wakes a flight's waiter; after a cut: %s",
+    "a singleFlight waiter is notified of a result too large for a message (after a dropped connection: %s)",
     async (isCut) => {
       const { holder, waiter, ready, woken } = await setUp();
       let second: Promise<string> | undefined;
@@ -209,7 +209,7 @@ describe.each(POSTGRES)("NOTIFY, over %s", (kind) => {
     },
   );
 
-  test("wakeups: false turns it off", () => {
+  test("wakeups: false disables it", () => {
     expect(storeOver(kind, server.url, { wakeups: false }).wakeups).toBeUndefined();
   });
 });
@@ -222,7 +222,7 @@ describe.each(POSTGRES)("errors, over %s", (kind) => {
     );
   }
 
-  test("a wrong user, database or table, and a closed client", async () => {
+  test("a wrong user, database or table, or a closed client, gets advice", async () => {
     const { user, url, table } = await newUser();
     await refused(storeOver(kind, url.replace(user, "nobody")), /"nobody"/, /Check the username and password/);
     await refused(storeOver(kind, `${url}_not`), /"postgres_not"/, /Check the database name/);
@@ -233,7 +233,7 @@ describe.each(POSTGRES)("errors, over %s", (kind) => {
     await refused(database(client), /^Could not .*the database/, /Close the locks before closing their client/);
   });
 
-  test("an error that quotes the row shows no token", async () => {
+  test("an error that quotes the row does not reveal the token", async () => {
     const { url, table } = await newUser();
     const store = storeOver(kind, url, { table });
     await admin.query(`${store.schema} ALTER TABLE ${table} ADD CHECK (expires = 0 OR state::int > 0)`);
@@ -253,7 +253,7 @@ test.each([
   });
 });
 
-test("row level security that lets no update through has advice", async () => {
+test("the error has advice if row-level security blocks updates", async () => {
   const { user, url, table } = await newUser("IN ROLE pg_read_all_data, pg_write_all_data");
   await storeOver("pg", server.url, { table }).set(user, "x", SET);
   await admin.query(`ALTER TABLE ${table} ENABLE ROW LEVEL SECURITY`);
@@ -263,7 +263,7 @@ test("row level security that lets no update through has advice", async () => {
   await expect(store.set(user, "y", SET)).rejects.toMatchObject({ hint: expect.stringMatching(/Row level security/) });
 });
 
-test("database() refuses what is not a client of its own", async () => {
+test("database() rejects unsupported clients, pooled connections and transactions", async () => {
   const pool = clients.open("pg", server.url);
   const sql = clients.open("postgres.js", server.url);
   const refuses = (client: unknown, words: string) => expect(() => database(client as object)).toThrow(words);
@@ -283,7 +283,7 @@ test("database() refuses what is not a client of its own", async () => {
   for (const table of ["locks", "My.locks", 'a.b"']) expect(() => database(pool, { table })).toThrow("schema.table");
 });
 
-test("one connection of pg serves many callers, one statement at a time, but not within a transaction", async () => {
+test("a single pg connection serves many callers one statement at a time, but not inside a transaction", async () => {
   const client = new Client(server.url);
   await client.connect();
   const warnings: Error[] = [];
@@ -297,7 +297,7 @@ test("one connection of pg serves many callers, one statement at a time, but not
   await outage(locks.acquire("a"), /a transaction is open/, /a connection of their own/);
 });
 
-test("Neon's driver for HTTP makes the table, takes locks, and guards a batch", async () => {
+test("Neon's HTTP driver creates the table, acquires locks, and guards a batch", async () => {
   const sql = neonOver(admin);
   const store = database(sql, { table: "neon.locks" });
   const locks = locksOver(store);
@@ -317,7 +317,7 @@ test("Neon's driver for HTTP makes the table, takes locks, and guards a batch", 
 test("callers in three processes take turns, and each process exits once its client has ended", () =>
   takeTurns([...POSTGRES, "pg"], server.url, 15, 2));
 
-test.each(POSTGRES)("%s: a statement that hangs does not hold up the next ones on its name", async (kind) => {
+test.each(POSTGRES)("%s: a hanging statement does not block later statements for the same lock", async (kind) => {
   const proxy = await startTcpProxy(server.port, server.host);
   const locks = locksOver(storeOver(kind, `postgres://postgres@127.0.0.1:${proxy.port}/postgres`));
   try {
@@ -337,7 +337,7 @@ test.each(POSTGRES)("%s: a statement that hangs does not hold up the next ones o
 test.each([
   [undefined, 10_000],
   [60_000, 60_000],
-])("a pool of pg with query_timeout %s replaces its silent connections after %d ms", async (own, limit) => {
+])("a pg pool with query_timeout %s replaces its unresponsive connections after %d ms", async (own, limit) => {
   const proxy = await startTcpProxy(server.port, server.host);
   const pool = new Pool({ host: "127.0.0.1", port: proxy.port, user: "postgres", max: 2, query_timeout: own });
   onTestFinished(() => proxy.close().then(() => pool.end()));
@@ -360,7 +360,7 @@ test.each([
   expect(await setBoth()).toMatchObject([{ value: "OK" }, { value: "OK" }]);
 });
 
-test("PostgreSQL crashes: the holder keeps its lock, and the waiter gets it after the release", async () => {
+test("after a PostgreSQL crash, the holder keeps its lock and the waiter gets it on release", async () => {
   const pairs = [];
   for (const kind of POSTGRES) {
     const open = () => locksOver(storeOver(kind, server.url), { ttl: "10m", wait: "100s", fair: true });
@@ -393,7 +393,7 @@ test("a write from before a crash does not match a version from after it", async
   await lease.release();
   let crashed: Promise<unknown> | undefined;
   async function crash(): Promise<void> {
-    // The release was not on the disk yet. The lock expires, and another caller takes it.
+    // Simulate losing a release that was not flushed to disk. The lock expires, and another caller acquires it.
     await admin.query(`UPDATE ${table} SET version = flushed.version FROM ${user}.flushed`);
     await other.acquire("a");
   }

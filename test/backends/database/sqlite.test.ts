@@ -30,7 +30,10 @@ afterAll(async () => {
 let files = 0;
 const newFile = () => `${folder.path}/${files++}`;
 
-/** Locks in a new file, and the program's own connection. One client for both: two copies of SQLite miss each other's locks. */
+/**
+ * Creates locks in a new file, and a separate connection for the application. Both use the same driver, because two
+ * copies of SQLite in one process do not see each other's file locks.
+ */
 function setUp(kind: (typeof SQLITE)[number]) {
   const file = newFile();
   const [client, db] = [clients.open(kind, file), clients.open(kind, file)];
@@ -38,7 +41,7 @@ function setUp(kind: (typeof SQLITE)[number]) {
   const column = async (text: string) =>
     ("batch" in db ? (await db.execute(text)).rows : db.prepare(text).all()).map((row) => Object.values(row)[0]);
   const run = async (text: string) => ("batch" in db ? db.executeMultiple(text) : db.exec(text));
-  /** Opens a transaction with this statement, and resolves to its commit. */
+  /** Opens a transaction with this statement, and resolves to a function that commits it. */
   async function begin(text: string): Promise<() => unknown> {
     if (!("batch" in db)) return run(`BEGIN; ${text}`).then(() => () => run("COMMIT"));
     const tx = await db.transaction("deferred");
@@ -65,7 +68,7 @@ function setUp(kind: (typeof SQLITE)[number]) {
 for (const kind of SQLITE) conformsOver(kind, () => `${folder.path}/conformance`, SHORT_SUITE);
 
 describe.each(SQLITE)("%s", (kind) => {
-  test.each(["invoice", ODD])("the guard of %j passes until another caller has had the lock", async (name) => {
+  test.each(["invoice", ODD])("the guard of %j passes until another caller has acquired the lock", async (name) => {
     const { locks, write, column } = setUp(kind);
     const lease = await locks.acquire(name);
     await write(lease, "held");
@@ -76,7 +79,7 @@ describe.each(SQLITE)("%s", (kind) => {
     expect(await column("SELECT * FROM notes")).toEqual(["held", "still the last", "next"]);
   });
 
-  test("the guard of several names fails once one of them was taken, even without a fence", async () => {
+  test("the guard of a multi-key lock fails once another caller has acquired one key, even without a fencing token", async () => {
     const { locks, write } = setUp(kind);
     const lease = await locks.request(["a", "b"], (both) => write(both, "held").then(() => both));
     await locks.request("b", { fence: false }, () => {});
@@ -99,7 +102,7 @@ describe.each(SQLITE)("%s", (kind) => {
     },
   );
 
-  test("a grant whose commit a reader held up is committed", async () => {
+  test("a grant is committed even if a reader delays its commit", async () => {
     const { client, locks, begin, column } = setUp(kind);
     if ("exec" in client) client.exec("PRAGMA busy_timeout = 0");
     await locks.request("a", () => {});
@@ -113,7 +116,7 @@ describe.each(SQLITE)("%s", (kind) => {
     const { client, locks, begin, run } = setUp(kind);
     if ("exec" in client) client.exec("PRAGMA busy_timeout = 0");
     await locks.request("a", () => {});
-    // A write that outgrows the cache keeps readers out, too.
+    // A write that outgrows the cache also blocks readers.
     const commit = await begin("CREATE TABLE large AS SELECT randomblob(20000000)");
     await Promise.all([locks.request("a", { wait: "1m" }, () => {}), sleep(50).then(commit)]);
     await run("CREATE TABLE small (id)");
@@ -131,7 +134,7 @@ describe.each(SQLITE)("%s", (kind) => {
     expect(hasFired).toBe(true);
   });
 
-  test("query and list make no table; the schema makes one that works", async () => {
+  test("query and list do not create the table, and the schema creates one that works", async () => {
     const { store, locks, run, column } = setUp(kind);
     expect((await locks.query("a")).held).toBe(false);
     for await (const { name } of locks.list()) expect.unreachable(name);
@@ -140,7 +143,7 @@ describe.each(SQLITE)("%s", (kind) => {
     await locks.request("a", () => {});
   });
 
-  test("new rows sweep out expired ones, and no others", async () => {
+  test("inserts sweep expired rows, and only those", async () => {
     const { store, run, column } = setUp(kind);
     await run(`${store.schema} INSERT INTO holdfast_locks VALUES ('old', 1, 0, 0, 0, 1, '{}')`);
     const keys = () => column("SELECT key FROM holdfast_locks");
@@ -149,7 +152,7 @@ describe.each(SQLITE)("%s", (kind) => {
     expect(await keys()).toHaveLength(made);
   });
 
-  test("errors have advice: another table of this name, a closed client", async () => {
+  test("errors have advice for an unrelated table with the same name, and for a closed client", async () => {
     const { client, locks, run } = setUp(kind);
     await run("CREATE TABLE holdfast_locks (id)");
     await outage(locks.acquire("a"), /no such column/, /the "table" option/);
@@ -161,7 +164,7 @@ describe.each(SQLITE)("%s", (kind) => {
 test("callers in several processes take turns in one new file", () => takeTurns(SQLITE, newFile(), 5, 4));
 
 test.each(["node:sqlite", "better-sqlite3", "libsql's Database"] satisfies Kind[])(
-  "%s: no lock joins the program's transaction",
+  "%s: locks never join the application's transaction",
   async (kind) => {
     const db = clients.open(kind, ":memory:");
     db.exec("BEGIN");
@@ -169,7 +172,7 @@ test.each(["node:sqlite", "better-sqlite3", "libsql's Database"] satisfies Kind[
   },
 );
 
-test("errors have advice: a file that is read-only, or is not a database", async () => {
+test("errors have advice for a file that is read-only or is not a database", async () => {
   const file = newFile();
   writeFileSync(file, "");
   using readOnly = new DatabaseSync(file, { readOnly: true });
@@ -182,7 +185,7 @@ test("errors have advice: a file that is read-only, or is not a database", async
   );
 });
 
-/** A database in memory. `before` sees each statement with its values, and may throw. */
+/** An in-memory database. `before` receives each statement with its values, and may throw. */
 function watched(before: (statement: string) => void) {
   const db = clients.open("node:sqlite", ":memory:");
   function prepare(text: string) {
@@ -195,7 +198,7 @@ function watched(before: (statement: string) => void) {
   return { db, store: database({ prepare }) };
 }
 
-test("the index is made although the file was busy just then", async () => {
+test("the index is created even if the file is busy on the first attempt", async () => {
   let tries = 0;
   const { db, store } = watched((statement) => {
     if (statement.startsWith("CREATE INDEX") && !tries++) throw new Error("database is locked");
@@ -204,7 +207,7 @@ test("the index is made although the file was busy just then", async () => {
   expect(db.prepare("SELECT * FROM sqlite_master WHERE name = 'holdfast_locks_lives'").all()).toHaveLength(1);
 });
 
-test("a statement is not repeated after the client itself blocked the process for long", async () => {
+test("a statement is not retried if the client already blocked the process for a long time", async () => {
   let tries = 0;
   const { store } = watched(() => {
     if (!tries++) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1600);
@@ -214,7 +217,7 @@ test("a statement is not repeated after the client itself blocked the process fo
   expect(tries).toBe(1);
 });
 
-test("a refused step does not fail the steps that shared its write", async () => {
+test("a rejected step does not fail the steps that shared its write", async () => {
   const { store } = watched((statement) => {
     if (statement.includes("large")) throw new Error("string or blob too big");
   });
@@ -222,14 +225,14 @@ test("a refused step does not fail the steps that shared its write", async () =>
   expect(replies).toMatchObject([{ reason: { definitive: true } }, { value: "OK" }]);
 });
 
-test("the limit of a Worker's requests has advice", async () => {
+test("the error for a Worker's request limit has advice", async () => {
   const { store } = watched(() => {
     throw new Error("Too many API requests by single worker invocation.");
   });
   await outage(createLocks(store).acquire("a"), /Too many/, /subrequest limit of this Worker/);
 });
 
-test("the option table takes a keyword, and refuses what would need escaping", async () => {
+test("the table option accepts a keyword, and rejects names that would need escaping", async () => {
   const db = clients.open("node:sqlite", ":memory:");
   for (const table of ["", "Locks", "main.locks", 'a"b']) expect(() => database(db, { table })).toThrow(TypeError);
   for (const table of ["order", undefined]) expect(await database(db, { table }).set("a", "x", SET)).toBe("OK");
@@ -239,7 +242,7 @@ describe("D1 in workerd", () => {
   const run = useD1();
   conformsOverD1(run, SHORT_SUITE);
 
-  test("the guard fails the batch of a late holder", async () => {
+  test("the guard fails the batch of a stale holder", async () => {
     expect(await run({ task: "batches", name: ODD })).toEqual({
       refusal: expect.stringContaining(LATE),
       notes: ["in time"],

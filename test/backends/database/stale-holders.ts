@@ -8,18 +8,21 @@ export interface Counts {
   committed: number;
   /** Commits after the lease had expired. */
   late: number;
-  /** By the guard. */
+  /** Transactions that the guard rejected. */
   refused: number;
-  /** By PostgreSQL, as two holders wrote at once: at the stricter levels this takes the place of some lost updates. */
+  /**
+   * Transactions that PostgreSQL aborted because two holders wrote concurrently. At the stricter isolation levels,
+   * these replace some lost updates.
+   */
   conflicts: number;
-  /** By the idle limit, on a busy machine. */
+  /** Transactions that the idle timeout terminated, which happens on a busy machine. */
   cut: number;
   lost: number;
 }
 
 const TTL = 100;
 
-/** Four callers add to one counter, and often outlast their ttl before or within the transaction. */
+/** Four callers increment one counter, and often outlast their TTL before or during the transaction. */
 export async function lateHolders(
   url: string,
   isolation: Level,
@@ -29,7 +32,7 @@ export async function lateHolders(
   const counts = { committed: 0, late: 0, refused: 0, conflicts: 0, cut: 0, lost: 0 };
   const name = `counter_${crypto.randomUUID().slice(0, 8)}`;
   const pool = poolAt(url);
-  // The server counts the commits, as a client whose connection was cut may not know.
+  // The server counts the commits, because a client whose connection dropped may not know whether it committed.
   await pool.query(`CREATE TABLE ${name} AS SELECT 0 AS value, 0 AS writes`);
   const read = async (db: Pool | PoolClient) => (await db.query(`SELECT * FROM ${name}`)).rows[0];
 
@@ -46,7 +49,7 @@ export async function lateHolders(
     const delay = () => (Math.random() < 0.3 ? Math.random() * 2.5 * TTL : 0);
     while (!isEnough(counts)) {
       await sleep(Math.random() * 30);
-      // On a busy machine a grant may expire before its reply comes.
+      // On a busy machine the lock may expire before the reply arrives.
       const lease = await locks.tryAcquire(name).catch(() => null);
       if (!lease) continue;
       // No isolation level protects what was read before the transaction.
@@ -68,7 +71,7 @@ export async function lateHolders(
           counts.cut++;
         else throw error;
       }
-      // On a busy machine the reply may take longer than the ttl, which ends the lock anyway.
+      // On a busy machine the reply may take longer than the TTL, which frees the lock anyway.
       await lease.release().catch((error) => isLockError(error, "BACKEND") || Promise.reject(error));
     }
     await locks.close();

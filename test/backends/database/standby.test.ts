@@ -6,7 +6,7 @@ import { startPostgres } from "../../support/postgres.ts";
 import { poolAt } from "./guard-bench.ts";
 import { patientLocks } from "./support/intercept.ts";
 
-// The standby has a lock table and one lease, but replicates nothing: it stands for one that lags.
+// The standby has a lock table and one lease but replicates nothing, which simulates replication lag.
 const [first, second] = await Promise.all([startPostgres(), startPostgres()]);
 const [primary, standby] = [poolAt(first.url), poolAt(second.url)];
 afterAll(() => Promise.all([primary.end().finally(first.stop), standby.end().finally(second.stop)]));

@@ -43,7 +43,7 @@ async function refuses(call: Promise<unknown>, advice: RegExp): Promise<void> {
 }
 
 describe.each([...clients])("%s", (_, { db, run }) => {
-  test.each(LEVELS)("commits at %s, and keeps others out until then", async (isolation) => {
+  test.each(LEVELS)("commits at %s, and excludes other callers until then", async (isolation) => {
     async function work(tx: unknown) {
       await run(tx, WRITE);
       await lease.release();
@@ -57,7 +57,7 @@ describe.each([...clients])("%s", (_, { db, run }) => {
   });
 
   test.each(["40001", "HF001"])(
-    "rolls back, and does not take the callback's error %s for the guard's",
+    "rolls back, and does not mistake the callback's error %s for the guard's",
     async (code) => {
       const error = Object.assign(new Error("of the callback"), { code });
       let calls = 0;
@@ -77,7 +77,7 @@ describe.each([...clients])("%s", (_, { db, run }) => {
     expect(await written()).toBe(0);
   });
 
-  test.each(["COMMIT;", "ROLLBACK;", "COMMIT AND CHAIN"])("rejects if a script ended the guard by %s", async (end) => {
+  test.each(["COMMIT;", "ROLLBACK;", "COMMIT AND CHAIN"])("rejects if %s ended the guard early", async (end) => {
     const call = store.transaction(db, lease, (tx) => run(tx, end));
     await expect(call).rejects.toThrow(/COMMIT or ROLLBACK.*without transaction\(\)/);
     expect(await store.transaction(db, lease, () => "next")).toBe("next");
@@ -90,7 +90,7 @@ describe.each([...clients])("%s", (_, { db, run }) => {
     expect(await written()).toBe(0);
   });
 
-  test("runs no statement of a branch that outlives the callback", async () => {
+  test("runs no statements from a branch that outlives the callback", async () => {
     let branch: Promise<unknown> | undefined;
     const call = store.transaction(db, lease, (tx) => {
       branch = run(tx, "SELECT pg_sleep(0.01)::text").then(() => run(tx, WRITE));
@@ -101,23 +101,23 @@ describe.each([...clients])("%s", (_, { db, run }) => {
     expect(await written()).toBe(0);
   });
 
-  test("names the ttl if the callback was idle for that long", async () => {
+  test("reports the TTL if the callback was idle for that long", async () => {
     await expire(lease.name);
     const short = locks.restore({ ...lease.handOver(), ttl: 50 });
     const call = store.transaction(db, short, (tx) => locks.request(short.name, () => run(tx, WRITE)));
     await expect(call).rejects.toThrow(/idle for the lease's TTL \(50 ms\).*increase "ttl"/);
   });
 
-  test("refuses a late holder", async () => {
+  test("rejects a stale holder", async () => {
     await locks.forceRelease(lease.name);
     const error = await failsWith("LOST", store.transaction(db, lease, never));
     expect(error).toMatchObject({ lockName: lease.name, reason: "taken" });
   });
 
-  test("refuses a transaction as db, which it could not commit", () =>
+  test("rejects a transaction as the db argument, because it could not commit it", () =>
     store.transaction(db, lease, (tx) => refuses(store.transaction(tx, lease, never), /store\.guard/)));
 
-  test("the guard refuses outside a transaction", async () => {
+  test("the guard fails outside a transaction", async () => {
     expect(codeOf((await outcome(run(db, store.guard(lease)))).error)).toBe("HF002");
   });
 });
@@ -126,13 +126,13 @@ test.each([
   ["pg", () => new PostgresDialect({ pool: new Pool({ connectionString: server.url }) })],
   ["pg's pipeline", () => new PostgresDialect({ pool: new Pool({ connectionString: server.url, pipeline: true }) })],
   ["postgres.js", () => new PostgresJSDialect({ postgres: postgres(server.url, { max: 1 }) })],
-])("under Kysely the probe of a connection does no harm to %s", async (_, dialect) => {
+])("with Kysely, the connection probe is harmless to %s", async (_, dialect) => {
   await using db = new Kysely({ dialect: dialect(), log: ({ level }) => void expect.soft(level).toBe("query") });
   await store.transaction(db, lease, (tx) => sql.raw(WRITE).execute(tx));
   expect(await written()).toBe(1);
 });
 
-test("under Kysely a connection of pg gets one probe, which leaves no timer of query_timeout", async () => {
+test("with Kysely, a pg connection is probed once, which leaves no query_timeout timer", async () => {
   const [set, clear] = [vi.spyOn(globalThis, "setTimeout"), vi.spyOn(globalThis, "clearTimeout")];
   onTestFinished(() => void vi.restoreAllMocks());
   const sent: string[] = [];
@@ -159,7 +159,7 @@ test("a connection goes back to its pool, unless its rollback was not confirmed"
   expect(db.totalCount).toBe(0);
 });
 
-test("a connection of pg has a listener even if its cut comes with the end of its login", async () => {
+test("a pg connection has an error listener even if it drops just as authentication completes", async () => {
   let replies = "";
   const proxy = await startTcpProxy(server.port, server.host, (bytes) => {
     replies += bytes;
@@ -180,7 +180,7 @@ test("a connection of pg has a listener even if its cut comes with the end of it
   expect(listeners[0]).toBe(1);
 });
 
-test("a callback that releases pg's connection does not give its transaction to the pool", async () => {
+test("a callback that releases its pg connection does not leak the transaction into the pool", async () => {
   const db = clients.get("pg")?.db as Pool;
   await store.transaction(db, lease, async (tx) => {
     await tx.query(WRITE).finally(tx.release);
@@ -194,21 +194,21 @@ test("postgres.js sends an array of statements, as in its own transactions", asy
   expect(await written()).toBe(1);
 });
 
-test("the callback may end the transaction in its client's own way", async () => {
+test("the callback may end the transaction with its client's own API", async () => {
   await store.transaction(clients.get("postgres.js")?.db as Sql, lease, (tx) =>
     tx.unsafe(WRITE).then(() => tx.rollback()),
   );
   expect(await written()).toBe(0);
   await store.transaction(clients.get("Knex")?.db as Knex, lease, (tx) => tx.raw(WRITE).then(() => tx.commit()));
   expect(await written()).toBe(1);
-  // As Drizzle's migrator does.
+  // Drizzle's migrator does this.
   await store.transaction(drizzle(pool), lease, (tx) =>
     tx._.session.transaction((own) => own.execute("DELETE FROM notes")),
   );
   expect(await written()).toBe(0);
 });
 
-test("a wrong call is refused with advice", async () => {
+test("invalid arguments are rejected with advice", async () => {
   for (const db of [new Client(server.url), server.url, undefined, lease])
     await refuses(store.transaction(db as object, lease, never), /expects a pg pool.*store\.guard/);
   await refuses(store.transaction(pool, lease, undefined as never), /callback/);
@@ -232,7 +232,7 @@ describe.each(["postgres.js", "postgres.js 3"])("%s, at the end of the transacti
     "a savepoint with a template": (tx) => Object(tx).savepoint`INSERT INTO notes VALUES ('a')`,
   };
 
-  test("the rollback goes out behind statements that are still queued", async () => {
+  test("the rollback is sent after statements that are still queued", async () => {
     const call = store.transaction(db, lease, async (tx) => {
       for (const name of "ab") tx.unsafe("INSERT INTO notes VALUES ($1)", [name]).catch(() => {});
       await Promise.resolve();
@@ -242,7 +242,7 @@ describe.each(["postgres.js", "postgres.js 3"])("%s, at the end of the transacti
     expect([...(await db`SELECT FROM notes`)]).toEqual([]);
   });
 
-  test.each(Object.entries(WAYS))("%s is refused, also while another transaction is open", async (_, write) => {
+  test.each(Object.entries(WAYS))("%s is rejected, even while another transaction is open", async (_, write) => {
     const [late, inner] = await store.transaction(db, lease, async (tx) => {
       await write(tx);
       return [tx, await tx.savepoint((each) => each)] as const;
@@ -267,7 +267,7 @@ test("tx has the type of the client's own transaction", () => {
   expectTypeOf(() => store.transaction(pool, lease, async () => 1)).returns.toEqualTypeOf<Promise<number>>();
 });
 
-test("a cut connection neither ends the process nor lets a later statement run unguarded", async () => {
+test("a dropped connection neither crashes the process nor lets a later statement run unguarded", async () => {
   const child = fileURLToPath(new URL("dropped-connection-child.ts", import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [child, server.url], { timeout: 100_000 });
   const expected = "call rejected, statement rejected, 0 written, next call resolved";

@@ -14,9 +14,9 @@ afterAll(async () => {
 });
 
 test.each([
-  ["in line, woken by messages", { polls: false, fair: true }],
-  ["by polling", { polls: true, fair: false }],
-])("the conformance suite over objects in workerd, %s: all but list()", async (_, order) => {
+  ["with a wait queue and notifications", { polls: false, fair: true }],
+  ["with polling", { polls: true, fair: false }],
+])("Durable Objects in workerd pass the conformance suite except for list(), %s", async (_, order) => {
   const response = await miniflare.dispatchFetch("http://worker/", { method: "POST", body: JSON.stringify(order) });
   const { count, errors } = (await response.json()) as { count: number; errors: string[] };
   expect(count).toBeGreaterThan(200);

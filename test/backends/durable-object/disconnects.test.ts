@@ -8,7 +8,7 @@ const open = fleet("today");
 const visitors = (length: number) => Array.from({ length }, (_, index) => `visitor ${index}`);
 
 describe("with `waitUntil: ctx`", () => {
-  test("a computation goes on after its visitor has left, and the next visitor gets the result", async () => {
+  test("a computation continues after its client disconnects, and the next client gets the result", async () => {
     const page = open({ call: "singleFlight", name: "token" });
     const first = page.visit("first");
     await page.reached("began", "first");
@@ -21,7 +21,7 @@ describe("with `waitUntil: ctx`", () => {
     expect(await page.query()).toMatchObject({ held: false });
   });
 
-  test("a waiter whose visitor reloads the page has its turn, and releases the lock", async () => {
+  test("a waiter whose client reloads the page still acquires and releases the lock", async () => {
     const page = open({ call: "request", name: "reload" });
     page.visit("holder");
     await page.reached("began", "holder");
@@ -37,9 +37,9 @@ describe("with `waitUntil: ctx`", () => {
   });
 
   test.each([
-    { signal: false, waiters: "keep their places", places: 3 },
-    { signal: true, waiters: "give up their places by `request.signal`", places: 0 },
-  ])("an invoice that is reloaded four times is charged once; waiters $waiters", async ({ signal, places }) => {
+    { signal: false, waiters: "stay in the queue", places: 3 },
+    { signal: true, waiters: "leave the queue on `request.signal`", places: 0 },
+  ])("an invoice is charged once despite four reloads; waiters $waiters", async ({ signal, places }) => {
     const page = open({ call: "charge", name: `invoice ${signal}` });
     for (const visitor of ["first", ...visitors(3)]) {
       const { leave } = page.visit(visitor, { signal });
@@ -47,7 +47,10 @@ describe("with `waitUntil: ctx`", () => {
       leave();
       await page.reached("left", visitor);
     }
-    await until(async () => ((await page.query()).waiting ?? 0) === places, `not ${places} in line`);
+    await until(
+      async () => ((await page.query()).waiting ?? 0) === places,
+      `the queue does not have ${places} waiters`,
+    );
     const last = page.visit("last", { signal });
     await page.waiting("last");
     await page.finish();
@@ -57,14 +60,14 @@ describe("with `waitUntil: ctx`", () => {
   });
 
   test.each([1, 2, 3])(
-    "visitors of a flight leave at random, and one computation serves the rest: seed %i",
+    "one computation serves all remaining clients when others disconnect at random: seed %i",
     async (seed) => {
       const random = seededRandom(seed);
       const page = open({ call: "singleFlight", name: `random ${seed}` });
       const plans = visitors(30).map((visitor, index) => ({
         visitor,
         arrives: index * 10 + random() * 10,
-        // The first visitors always leave, as one of them computes.
+        // The first clients always disconnect, because one of them runs the computation.
         stays: index < 5 || random() < 0.5 ? random() * 100 : Infinity,
         signal: random() < 0.5,
       }));
@@ -88,7 +91,7 @@ describe("with `waitUntil: ctx`", () => {
   );
 });
 
-test("a hundred waiters of a flight stand in no line, and each gets the result by one more request", async () => {
+test("100 singleFlight waiters stay out of the wait queue, and each needs one more request for the result", async () => {
   const page = open({ call: "singleFlight", name: "crowd" });
   page.visit("first");
   await page.reached("began", "first");

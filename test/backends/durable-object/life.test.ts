@@ -4,7 +4,7 @@ import { objectBench } from "./support/bench.ts";
 const bench = objectBench();
 const LONG = { ttl: "10m", wait: "10m" } as const;
 
-/** Somebody who holds a name, and somebody who waits for it, asleep. */
+/** Sets up a holder and an idle waiter for a lock. */
 async function contended(name: string) {
   const { value: lease } = await bench.ask({ do: "acquire", name, options: LONG });
   const waiter = bench.ask({ do: "acquire", name, options: LONG });
@@ -16,7 +16,7 @@ const evict = (name: string, webSockets: "close" | "hibernate") =>
   bench.miniflare.unsafeEvictDurableObject("worker", "LocksObject", { name: `lock:${name}`, webSockets });
 
 test.concurrent.each(["hibernate", "close"] as const)(
-  "an object that is evicted (its sockets: %s) forgets neither who holds its lock nor who waits",
+  "an evicted object (sockets: %s) keeps its holder and its waiters",
   async (sockets) => {
     const name = `evicted-${sockets}`;
     const { lease, waiter } = await contended(name);
@@ -30,7 +30,7 @@ test.concurrent.each(["hibernate", "close"] as const)(
   },
 );
 
-test("who waited when a deployment cut the sockets keeps its turn, and is woken over a new one", async () => {
+test("a waiter whose socket is closed by a deployment keeps its position, and is notified on a new socket", async () => {
   const name = "cut";
   const { lease, waiter } = await contended(name);
   await evict(name, "close");
@@ -43,14 +43,14 @@ test("who waited when a deployment cut the sockets keeps its turn, and is woken 
   expect((await later).value.fence).toBeGreaterThan(next.fence);
 });
 
-test("while its object is evicted again and again, one caller at a time has the lock, and each its turns", async () => {
+test("repeated evictions preserve mutual exclusion, and every caller gets its turns", async () => {
   const name = "crowd";
   let over = false;
   const crowd = bench.ask({ do: "crowd", name, callers: 10, options: { wait: "10m" } }).finally(() => {
     over = true;
   });
   for (let times = 0; !over; times++) {
-    // It is refused while the object is not there.
+    // Eviction fails while the object is not running.
     await evict(name, times % 3 ? "hibernate" : "close").catch(() => {});
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
@@ -61,13 +61,13 @@ test("while its object is evicted again and again, one caller at a time has the 
   expect(value.fences).toEqual([...new Set(value.fences)].sort());
 });
 
-test("an object that nobody needs any more empties itself", async () => {
+test("an unused object clears its storage", async () => {
   const name = "unused";
   const stored = async () => (await bench.ask({ do: "stored", name })).value;
   const early = 300_000;
   await bench.ask({ do: "clock", name, ahead: -early });
   try {
-    // Without a fence nothing outlives the lock.
+    // With `fence: false`, no record outlives the lock.
     const { value: lease } = await bench.ask({ do: "acquire", name, options: { ttl: "1s", fence: false } });
     expect(lease.token).toBeTypeOf("string");
     const { entries, alarm } = await stored();

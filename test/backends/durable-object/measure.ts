@@ -1,4 +1,5 @@
-// Durable Objects beside Upstash's transport, in the same workerd: `node test/backends/durable-object/measure.ts`, times in milliseconds.
+// Compares Durable Objects with the Upstash adapter in the same workerd. Times are in milliseconds.
+// Usage: node test/backends/durable-object/measure.ts
 import { startRedis } from "../../support/redis-server.ts";
 import { startRestServer } from "../../support/rest-server.ts";
 import { startWorker, storageFolder } from "./support/site.ts";

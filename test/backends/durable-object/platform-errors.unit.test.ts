@@ -1,4 +1,4 @@
-// Errors of Cloudflare's platform, which workerd cannot be made to throw, in the words of its documentation.
+// Cloudflare platform errors that workerd cannot be made to throw. The messages come from Cloudflare's docs.
 import { expect, test } from "vitest";
 import { durableObject } from "../../../adapters/durable-object.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
@@ -12,7 +12,7 @@ const OVERLOADED = Object.assign(new Error("Durable Object is overloaded. Too ma
   retryable: false,
 });
 
-/** Locks whose requests fail with this error if `fails` says so of their number, from 1. `times`: when each was sent. */
+/** Locks whose nth request (from 1) fails with `error` if `fails(nth)` is true. `times` has each send time. */
 function failing(error: Error, fails: (nth: number) => boolean) {
   const { clock, store } = bench();
   const times: number[] = [];
@@ -25,7 +25,7 @@ function failing(error: Error, fails: (nth: number) => boolean) {
 test.each([
   [API_LIMIT, "Acquire fewer locks per invocation"],
   [DEPTH_LIMIT, "through fewer Workers"],
-])("a limit that is used up ends the wait at once: %s", async (error, advice) => {
+])("an exhausted limit ends the wait immediately: %s", async (error, advice) => {
   const { locks, times } = failing(error, () => true);
   const refusal = {
     code: "BACKEND",
@@ -33,23 +33,23 @@ test.each([
   };
   expect(await rejection(locks.acquire("x"))).toMatchObject(refusal);
   expect(await rejection(singleFlight(locks, "x", { keep: "1m" }, () => 1))).toMatchObject(refusal);
-  // One request each, and a clean-up of the place that the first may have got.
+  // One request per call, plus a cleanup of the queue entry that the first call may have created.
   expect(times).toHaveLength(3);
 });
 
-test("an overloaded object gets the next request, or release, after a second or more", async () => {
+test("an acquire or a release waits at least a second before it retries an overloaded object", async () => {
   const { clock, locks, pauses } = failing(OVERLOADED, (nth) => nth % 3 > 0);
   await clock.runUntilSettled(locks.request("x", () => {}));
   expect(pauses().map((pause) => pause >= 1000)).toEqual([true, true, false, true, true]);
 });
 
-test.each([API_LIMIT, DEPTH_LIMIT, OVERLOADED])("a release is repeated after %s", async (error) => {
+test.each([API_LIMIT, DEPTH_LIMIT, OVERLOADED])("a release is retried after %s", async (error) => {
   const { clock, locks, store } = failing(error, (nth) => nth === 2);
   expect(await clock.runUntilSettled((await locks.acquire("x")).release())).toBe(true);
   expect(lockKeys(store)).toEqual([]);
 });
 
-test("the cause has the platform's marks, and the clean-up is repeated", async () => {
+test("the error's cause keeps the platform's flags, and the cleanup is retried", async () => {
   const { clock, locks, times } = failing(OVERLOADED, (nth) => nth < 4);
   const error = await clock.runUntilSettled(rejection(locks.acquire("x", { wait: "500ms" })));
   expect(error).toMatchObject({ code: "BACKEND", cause: { overloaded: true, retryable: false } });

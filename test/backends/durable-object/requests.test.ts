@@ -3,22 +3,22 @@ import { objectBench } from "./support/bench.ts";
 
 const bench = objectBench();
 
-test("a wait of a minute costs a handful of requests, whoever is before", async () => {
+test("a one-minute wait costs only a few requests at any queue position", async () => {
   const name = "busy";
-  // A minute takes six seconds here.
+  // At this speed, a minute takes six seconds.
   await bench.ask({ do: "clock", name, speed: 10 });
   const { value: lease } = await bench.ask({ do: "acquire", name, options: { ttl: "30m" } });
   const options = { ttl: "30m", wait: "1m" } as const;
   const waits = await Promise.all([1, 2, 3].map(() => bench.ask({ do: "acquire", name, options })));
   for (const { error, asked } of waits) {
     expect(error?.code).toBe("TIMEOUT");
-    // It takes its place, subscribes, asks what it missed, keeps its place, and is told that it is next.
+    // It joins the queue, subscribes, checks what it missed, refreshes its entry, and is notified that it is next.
     expect(asked.length, asked.join()).toBeLessThanOrEqual(8);
   }
   expect((await bench.ask({ do: "verify", name, lease })).value).toBe(true);
 });
 
-test("a waiter sleeps until it is woken, and asks once", async () => {
+test("a waiter stays idle until it is notified, then sends one request", async () => {
   const name = "woken";
   const options = { ttl: "5m", wait: "5m" } as const;
   const { value: lease } = await bench.ask({ do: "acquire", name, options });

@@ -3,12 +3,12 @@ import { objectBench } from "./support/bench.ts";
 
 const bench = objectBench();
 
-test("a lock, its fences and its line outlive workerd, which is killed", async () => {
+test("locks, fencing tokens and the wait queue survive when workerd is killed", async () => {
   const name = "restarted";
   const options = { ttl: "10m", wait: "10m" } as const;
   const { value: first } = await bench.ask({ do: "acquire", name, options });
   const { value: second } = await bench.ask({ do: "acquire", name: "other", options });
-  // Its Worker dies with workerd: it leaves a place that nobody comes back to.
+  // This waiter's Worker dies with workerd, which leaves an abandoned queue entry.
   const lost = bench.ask({ do: "acquire", name, options }).catch(() => "gone");
   await expect.poll(async () => (await bench.ask({ do: "query", name })).value.waiting).toBe(1);
   await bench.restart();
@@ -23,14 +23,14 @@ test("a lock, its fences and its line outlive workerd, which is killed", async (
   expect((await bench.ask({ do: "acquire", name: "other", options })).value.fence).toBeGreaterThan(second.fence);
 });
 
-test("a waiter that vanished does not keep those behind it from a lock that expires", async () => {
+test("a vanished waiter does not block later waiters when the lock expires", async () => {
   const name = "vanished";
   await bench.ask({ do: "acquire", name, options: { ttl: "8s" } });
   const lost = bench.ask({ do: "acquire", name, options: { wait: "10m" } }).catch(() => "gone");
   await expect.poll(async () => (await bench.ask({ do: "query", name })).value.waiting).toBe(1);
   await bench.restart();
   await lost;
-  // By itself it would ask after 30 s.
+  // Without a notification, this waiter would only retry after 30 s.
   const { error, asked } = await bench.ask({ do: "acquire", name, options: { wait: "28s" } });
   expect(error, asked.join()).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-// The pages' own samples in workerd, with their own ttl and wait, in real time.
+// Runs the examples from the docs in workerd, in real time and with their own `ttl` and `wait`.
 import { setTimeout as sleep } from "node:timers/promises";
 import { Response } from "miniflare";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -32,34 +32,39 @@ interface Program {
   start(work: () => unknown): Promise<Sample>;
   call(sample: Sample): Promise<unknown>;
   answer: unknown;
-  /** How often two callers have the work done. */
+  /** How many times the work runs for two callers. */
   runs?: number;
 }
 
 describe.each<Program>([
   {
-    name: "the mail",
+    name: "the email example",
     start: (work) => startSample(blockWith("edge.md", "sendMail"), work),
     call: ({ visit }) => visit("/orders/42"),
     answer: "200 Sent",
   },
-  { name: "the rates", start: startUpstashSample, call: ({ visit }) => visit("/"), answer: "200 null" },
-  { name: "the token", start: startTokenSample, call: ({ visit }) => visit("/products"), answer: "200 access-1" },
+  { name: "the rates example", start: startUpstashSample, call: ({ visit }) => visit("/"), answer: "200 null" },
   {
-    name: "the nightly job",
+    name: "the token example",
+    start: startTokenSample,
+    call: ({ visit }) => visit("/products"),
+    answer: "200 access-1",
+  },
+  {
+    name: "the nightly job example",
     start: (work) => startSample(blockWith("workers.md", "sendReport"), work),
     call: ({ tick }) => tick("2026-12-01T03:00Z"),
     answer: "ok",
   },
   {
-    name: "the queue",
+    name: "the queue example",
     start: (work) => startSample(blockWith("workers.md", "handleMessage"), work),
     call: ({ deliver }) => deliver("a1"),
     answer: { acked: ["a1"], retried: [] },
     runs: 2,
   },
 ])("$name", ({ start, call, answer, runs = 1 }) => {
-  test("serves a second caller behind work of 15 s", LONG, async () => {
+  test("serves a second caller that waits for 15 s of work", LONG, async () => {
     const work = vi.fn().mockImplementationOnce(() => sleep(15_000));
     const sample = await start(work);
     expect(await Promise.all([call(sample), call(sample)])).toEqual([answer, answer]);
@@ -78,7 +83,7 @@ describe.each<Program>([
 });
 
 test(
-  "a provider that fails gets one attempt for all waiting requests, and the next request succeeds",
+  "a provider that fails is called only once for all waiting requests, and the next request succeeds",
   LONG,
   async () => {
     const refresh = vi

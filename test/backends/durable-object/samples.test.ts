@@ -1,10 +1,10 @@
-// The pages' own samples in workerd. samples.long.test.ts has them with slow work and killed holders.
+// Runs the examples from the docs in workerd. samples.long.test.ts covers slow work and killed holders.
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { read } from "../../docs/markdown.ts";
 import { blockWith, startSample, startTokenSample } from "./support/samples.ts";
 
-test("the guarded route answers a bad name with 400, and a missing token with 401", async () => {
+test("the protected route responds with 400 to an invalid name, and with 401 to a missing token", async () => {
   const { visit } = await startSample(blockWith("edge.md", "ADMIN_TOKEN"), undefined, { ADMIN_TOKEN: "secret" });
   const headers = { authorization: "Bearer secret" };
   for (const method of ["GET", "DELETE"]) {
@@ -19,7 +19,7 @@ test("the guarded route answers a bad name with 400, and a missing token with 40
 test.each([
   [{ LOCAL: "1" }, /^200 Sent/],
   [{}, /^500 .*jurisdiction/is],
-])("the switch for a jurisdiction, in a local run with %j", async (variables, answer) => {
+])("the jurisdiction example behaves as documented in a local run with %j", async (variables, answer) => {
   const [, binding = ""] = /Pass `(.*?)` to `durableObject`/.exec(read("docs/edge.md")) ?? [];
   const { visit } = await startSample(
     blockWith("edge.md", "sendMail").replace("env.LOCKS", binding),
@@ -29,7 +29,7 @@ test.each([
   expect(await visit("/orders/42")).toMatch(answer);
 });
 
-test("the nightly job is repeated until it succeeds, and runs again the next night", async () => {
+test("the nightly job is retried until it succeeds, and runs again the next night", async () => {
   const report = vi.fn().mockRejectedValueOnce(new Error("down"));
   const { tick } = await startSample(blockWith("workers.md", "sendReport"), report);
   expect(await tick("2026-12-01T03:00Z")).toBe("exception");
@@ -51,7 +51,7 @@ test("ten requests rotate the token once, and once more after the provider revok
   }
 });
 
-test("consumers handle one message of a customer at a time, and retry only the one that failed", async () => {
+test("consumers handle one message per customer at a time, and retry only the one that failed", async () => {
   const busy: string[] = [];
   const seen = new Set<string>();
   const { deliver } = await startSample(blockWith("workers.md", "handleMessage"), async (request) => {

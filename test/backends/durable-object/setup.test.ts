@@ -5,14 +5,14 @@ import { blocksOf, read } from "../../docs/markdown.ts";
 import { type Declaration, startWorker, storageFolder } from "./support/site.ts";
 import type { Answer } from "./workers/locks.ts";
 
-/** Both ways to declare the class: wrangler refuses them together. */
+/** The two ways to declare the class. Wrangler rejects a configuration that uses both. */
 const BOTH = [
   /your wrangler configuration, in wrangler\.jsonc.*"exports".*"new_sqlite_classes".*in wrangler\.toml/s,
   /\[exports\.LocksObject]\ntype = "durable-object"\nstorage = "sqlite"/,
   /new_sqlite_classes = \["LocksObject"]/,
 ];
 
-/** What a caller reads in a Worker whose class is declared like this. */
+/** Returns the error message that a caller gets in a Worker with this class declaration. */
 async function messageWith(durableObject: Declaration, wait = 0): Promise<string> {
   const storage = storageFolder();
   const miniflare = await startWorker("locks", { storage: storage.path, durableObject });
@@ -32,13 +32,13 @@ test("without a binding the error says what to add to the configuration, and wha
     expect(without).toThrow(part);
 });
 
-test("the error has the page's configuration, in both formats", () => {
+test("the error contains the documented configuration in both formats", () => {
   const blocks = blocksOf({ path: "", text: read("docs/edge.md") }).filter(({ language }) => language !== "ts");
   expect(blocks.map(({ language }) => language)).toEqual(["jsonc", "toml"]);
   for (const { code } of blocks) expect(() => durableObject(undefined as never)).toThrow(code);
 });
 
-test("if the Worker of script_name is not running, the wait ends at once and the error names that Worker", async () => {
+test("if the script_name Worker is not running, the wait fails immediately and the error names that Worker", async () => {
   const message = await messageWith({ className: "LocksObject", useSQLite: true, scriptName: "shop-locks" }, 600_000);
   expect(message).toMatch(/Worker "shop-locks" not found.*script_name/);
 });
@@ -46,7 +46,7 @@ test("if the Worker of script_name is not running, the wait ends at once and the
 test.each([
   ["Bad gateway", "Bad gateway"],
   ["", "HTTP 502"],
-])("a response of the platform with the body %j is reported as %j", async (body, reason) => {
+])("a platform response with the body %j is reported as %j", async (body, reason) => {
   const fetch = async () => new Response(body, { status: 502 });
   const transport = durableObject({ idFromName: (name) => ({ name }), get: () => ({ fetch }) });
   const error = await transport.set("a", "token", { nx: true, px: 1000 }).catch((thrown) => thrown);
@@ -55,17 +55,17 @@ test.each([
   expect(error).not.toHaveProperty("definitive");
 });
 
-test("a class that was declared without SQLite says what to declare instead", async () => {
+test("if the class is declared without SQLite, the error says what to declare instead", async () => {
   const message = await messageWith({ className: "LocksObject", useSQLite: false });
   for (const part of BOTH) expect(message).toMatch(part);
 });
 
-test("where the Worker does not export the class, a caller is told what to add", async () => {
+test("if the Worker does not export the class, the error says what to add", async () => {
   const message = await messageWith({ className: "Missing", useSQLite: true });
   for (const part of [...BOTH, /export \{ LocksObject }/]) expect(message).toMatch(part);
 });
 
-test("locks made once, of what cloudflare:workers exports, serve every request", async () => {
+test("module-level locks created from the cloudflare:workers exports work in every request", async () => {
   const storage = storageFolder();
   const miniflare = await startWorker("imported", { storage: storage.path });
   try {
@@ -76,7 +76,7 @@ test("locks made once, of what cloudflare:workers exports, serve every request",
   }
 });
 
-test("when the free plan is used up, which no local runtime does, a call ends at once and says until when", async () => {
+test("when the free plan's quota is exhausted (mocked), a call fails immediately and says when it resets", async () => {
   const used = new Error("Exceeded allowed volume of requests in Durable Objects free tier.");
   const binding: LocksNamespace = {
     idFromName: (name) => ({ name }),

@@ -10,14 +10,14 @@ const retry = { min: 5, max: 30 };
 const send = (route: string, order: Order): Promise<Answer> => bench.isolate.send(route, order).answer;
 const releases = (lock: Subject) => bench.sent(lock).filter(({ command }) => isRelease(command)).length;
 
-/** A later request of the same isolate, on the same `locks`. */
+/** Asserts that a later request in the same isolate can acquire the lock through the same `locks`. */
 async function nextGetsIt({ name }: Subject): Promise<void> {
   const { error } = await send("hold", { name, options: { wait: "30s", retry } });
   expect(error).toBeUndefined();
   expect((await bench.isolate.log()).filter((line) => line.startsWith("unhandled"))).toEqual([]);
 }
 
-/** Waits until no request comes any more. */
+/** Waits until no more requests arrive for this lock. */
 async function silence(lock: Subject): Promise<void> {
   let before = -1;
   await until(async () => {
@@ -29,8 +29,8 @@ async function silence(lock: Subject): Promise<void> {
   }, "it goes on");
 }
 
-describe.concurrent("a client that leaves", () => {
-  test("while it waits: the wait ends there and leaves nothing", async () => {
+describe.concurrent("when the client disconnects", () => {
+  test("during a wait, the wait stops and leaves nothing behind", async () => {
     const lock = bench.rest.fresh();
     await bench.rest.redis.send("SET", lock.key, "somebody else", "PX", "600000");
     const gone = bench.isolate.send("hold", { name: lock.name, options: { wait: "10m", retry } });
@@ -42,7 +42,7 @@ describe.concurrent("a client that leaves", () => {
     await nextGetsIt(lock);
   });
 
-  test("while it holds: neither release nor renewal follows, and the ttl frees the name", async () => {
+  test("while the lock is held, no release or renewal follows and the TTL frees the lock", async () => {
     const lock = bench.rest.fresh();
     const gone = bench.isolate.send("hold", { name: lock.name, hold: 60_000, options: { ttl: "9s" } });
     await bench.held(lock);
@@ -52,7 +52,7 @@ describe.concurrent("a client that leaves", () => {
     await nextGetsIt(lock);
   });
 
-  test("while it holds, with `waitUntil`: the work goes on and gives the lock back", async () => {
+  test("while the lock is held with `waitUntil`, the work continues and releases the lock", async () => {
     const lock = bench.rest.fresh();
     const order = { name: lock.name, hold: 1000, options: { ttl: "10m" }, waitUntil: true };
     const gone = bench.isolate.send("hold", order);
@@ -62,7 +62,7 @@ describe.concurrent("a client that leaves", () => {
     await nextGetsIt(lock);
   });
 
-  test("while its acquire is under way, or its release: Redis executes it all the same", async () => {
+  test("while an acquire or a release is in flight, Redis executes it anyway", async () => {
     for (const released of [false, true]) {
       const lock = bench.rest.fresh();
       const when = (command: string[]) => lock.about(command) && isRelease(command) === released;
@@ -75,12 +75,12 @@ describe.concurrent("a client that leaves", () => {
       await fault.done;
       expect((await bench.rest.holder(lock)) === null).toBe(released);
       expect(releases(lock)).toBe(released ? 1 : 0);
-      // What was granted to nobody comes free by its ttl.
+      // A lock that was granted to an abandoned request is freed by its TTL.
       await nextGetsIt(lock);
     }
   });
 
-  test("thirty of them, at any point of a wait, a hold or a release: nobody after them hangs", async () => {
+  test("in thirty requests at any point of a wait, a hold or a release, a later request does not hang", async () => {
     const lock = bench.rest.fresh();
     const options = { ttl: "1500ms", wait: "20s", retry };
     const calls = Array.from({ length: 30 }, (_, i) =>
@@ -93,7 +93,7 @@ describe.concurrent("a client that leaves", () => {
     await nextGetsIt(lock);
   });
 
-  test("while it computes for others: they ask for themselves, and get a result", async () => {
+  test("during a single-flight computation, the other callers send their own requests and get a result", async () => {
     const { name, about } = bench.rest.fresh();
     const order = { name, hold: 1000, options: { ttl: "2s", retry } };
     const first = bench.isolate.send("flight", order);
@@ -106,13 +106,13 @@ describe.concurrent("a client that leaves", () => {
   });
 });
 
-describe.concurrent("a request that ends", () => {
+describe.concurrent("when a request ends", () => {
   test.each([true, false])(
-    "while a clean-up runs: by waitUntil (%s) it goes on, else it stops there",
+    "during a cleanup, the cleanup continues only if it was passed to waitUntil (%s)",
     async (waitUntil) => {
       const lock = bench.rest.fresh();
       const { faults } = bench.rest.server;
-      // Granted and not answered, so that the call ends with an outage; and the clean-up after it takes its time.
+      // The lock is granted but the reply is lost, so the call fails. Dropped releases then prolong the cleanup.
       faults.next("stall", { executed: true, when: (command) => lock.about(command) && !isRelease(command) });
       faults.next("dropRequest", { times: 4, when: (command) => lock.about(command) && isRelease(command) });
       const options = { wait: 0, ttl: waitUntil ? "10m" : "9s", commandTimeout: 1000 };
@@ -125,7 +125,7 @@ describe.concurrent("a request that ends", () => {
     },
   );
 
-  test("with a lease: nothing renews it, and another request may verify it, and sees its end", async () => {
+  test("with a lease, renewal stops, but another request can verify the lease and see it expire", async () => {
     const lock = bench.rest.fresh();
     await send("take", { name: lock.name, options: { ttl: "9s", renew: true } });
     expect(await send("verifyLeft", { name: lock.name })).toEqual({ value: true });
@@ -137,12 +137,12 @@ describe.concurrent("a request that ends", () => {
   });
 });
 
-// Last, and alone: locks that were closed stay closed.
-test("close() in another request ends waits and leases, those too whose request has ended", async () => {
+// This must run last and on its own, because closed locks stay closed.
+test("close() in another request ends waits and leases, even those whose request has ended", async () => {
   const [left, cut, busy, held] = [1, 2, 3, 4].map(() => bench.rest.fresh()) as [Subject, Subject, Subject, Subject];
   const options = { ttl: "10m", commandTimeout: 1000 };
   for (const { name } of [left, cut]) await send("take", { name, options });
-  // A verify() that the end of its request cut off.
+  // Start a verify() that is abandoned when its request ends.
   const fault = bench.rest.server.faults.next("stall", { when: cut.about });
   await send("verifyLeftAndEnd", { name: cut.name });
   await fault.done;

@@ -7,19 +7,18 @@ import { outcome } from "../../support/outcome.ts";
 import { type VirtualClock, virtualClock } from "../../support/virtual-clock.ts";
 import { wire } from "../../support/wire.ts";
 
-/** What a deployed Worker sees of time: the moment of its last I/O, however long it has computed since. */
+/** The clock of a deployed Worker, which shows the time of the last I/O no matter how long it has computed since. */
 interface FrozenClock extends Clock {
-  /** I/O came back: the clock shows the time again. */
+  /** Simulates completed I/O, which updates the clock. */
   thaw(): void;
-  /** The transport, whose answers are I/O. */
+  /** Wraps a transport so that its responses count as I/O. */
   over(transport: Transport): Transport;
 }
 
 /**
- * A clock that stands still between I/O, over one that does not. A timer is I/O.
+ * A clock that does not advance between I/O, on top of one that does. Timers count as I/O.
  *
- * @param base Whether a timer counts from the moment of the last I/O, or from the true time: what a runtime does is not
- *   documented.
+ * @param base Whether a timer counts from the last I/O or from the true time. Runtimes do not document this.
  */
 function frozenClock(time: Clock, base: "last I/O" | "true time" = "last I/O"): FrozenClock {
   let mono = time.monotonic();
@@ -58,7 +57,7 @@ function frozenClock(time: Clock, base: "last I/O" | "true time" = "last I/O"): 
   };
 }
 
-/** A Worker with a clock that stands still between I/O, and a rival whose clock moves, over one store. */
+/** A Worker whose clock does not advance between I/O, and a rival with a normal clock, sharing one store. */
 function world(base: "last I/O" | "true time" = "last I/O", latency = 0) {
   const time = virtualClock();
   const store = memory({ clock: time });
@@ -69,12 +68,12 @@ function world(base: "last I/O" | "true time" = "last I/O", latency = 0) {
   return { time, store, clock, locks, rival };
 }
 
-/** Milliseconds for which the server still keeps the name for this lease. */
+/** The remaining TTL of this lease's key on the server, in milliseconds. */
 function leftAtServer(store: MemoryTransport, { token }: Lease): number {
   return store.entries().find(({ value }) => value === token)?.pttl ?? 0;
 }
 
-test("a computation that outlasts the ttl: held cannot see it, and any answer or timer lets it see", async () => {
+test("held does not notice a computation that outlasts the TTL until a response or a timer updates the clock", async () => {
   const burnt = async (taken = false) => {
     const all = world();
     const lease = await all.locks.acquire("n", { ttl: "2s" });
@@ -99,7 +98,7 @@ test("a computation that outlasts the ttl: held cannot see it, and any answer or
 });
 
 test.each([false, true])(
-  "request() does not pass off such work as protected (another holds by now: %s)",
+  "request() rejects with LOST if the computation outlasts the TTL (another holder by then: %s)",
   async (taken) => {
     const { time, locks, rival } = world();
     const work = locks.request("n", { ttl: "2s" }, async () => {
@@ -112,7 +111,7 @@ test.each([false, true])(
 );
 
 test.each(["last I/O", "true time"] as const)(
-  "renewal keeps a lease through short computations (timers count from the %s)",
+  "renewal keeps a lease alive across short computations (timers count from the %s)",
   async (base) => {
     const { time, store, clock, locks } = world(base, 5);
     const lease = await time.runUntilSettled(locks.acquire("n", { ttl: "3s", renew: true, maxHold: "1h" }));
@@ -128,7 +127,7 @@ test.each(["last I/O", "true time"] as const)(
   },
 );
 
-test("after a computation that outlasts commandTimeout verify() may find no time left, and never answers wrongly", async () => {
+test("after a computation that outlasts commandTimeout, verify() may time out but never returns a wrong result", async () => {
   const { time, clock, locks } = world("last I/O", 5);
   const lease = await time.runUntilSettled(locks.acquire("n", { ttl: "30s" }));
   time.block(6000);
@@ -136,12 +135,12 @@ test("after a computation that outlasts commandTimeout verify() may find no time
   expect([value, lease.held]).toEqual([true, true]);
   if (error) expect(error).toMatchObject({ code: "BACKEND" });
   time.block(6000);
-  // The clock moves on with any I/O, which a timer of no length is.
+  // Any I/O updates the clock, including a zero-length timer.
   await time.runUntilSettled(new Promise<void>((resolve) => void clock.timer(0, resolve)));
   expect(await time.runUntilSettled(lease.verify())).toBe(true);
 });
 
-/** What a step works on. */
+/** The state that a step operates on. */
 interface At {
   time: VirtualClock;
   clock: FrozenClock;
@@ -150,13 +149,13 @@ interface At {
   store: MemoryTransport;
 }
 
-/** One step of a Worker, or of the world around it. */
+/** One action of the Worker or its environment. */
 interface Step {
   label: string;
   run(at: At): Promise<void>;
 }
 
-/** What Redis answered is what the lease says from then on. No answer in time is none. */
+/** Asserts that the lease reflects the response from Redis. A call that timed out is ignored. */
 async function tells(
   { time, store }: Pick<At, "time" | "store">,
   lease: Lease,
@@ -182,7 +181,7 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
   fc.constant(step("a rival tries", async ({ rival }) => void (await rival.tryAcquire("n", { ttl: "1s" })))),
 );
 
-test("never held, after I/O, for longer than the server keeps it, whatever the Worker does", async () => {
+test("after I/O, a lease never outlives its key on the server, whatever the Worker does", async () => {
   const history = fc.record({
     base: fc.constantFrom("last I/O" as const, "true time" as const),
     latency: fc.integer({ min: 0, max: 200 }),
@@ -202,7 +201,7 @@ test("never held, after I/O, for longer than the server keeps it, whatever the W
           expect(lease.remaining()).toBeLessThanOrEqual(leftAtServer(store, lease));
           if (lease.held) expect(lease.expiresAt).toBeLessThanOrEqual(time.now() + leftAtServer(store, lease));
         }
-        // Once over it stays over, and the signal agrees.
+        // A lease that has ended never comes back, and its signal agrees.
         if (over) expect(lease.held).toBe(false);
         over = !lease.held;
         expect(lease.signal.aborted).toBe(over);

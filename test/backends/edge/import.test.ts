@@ -9,7 +9,7 @@ const entries = Object.keys(exports)
   .filter((subpath) => subpath !== "./package.json")
   .map((subpath) => subpath.replace(/^\./, "holdfast"));
 
-/** What a module of a Worker may well call where no request is there yet. */
+/** The calls that a Worker may make at module scope, before any request exists. */
 const FACTORIES = `
 import { createLocks, isLockError, LockError } from "holdfast";
 import { upstash } from "holdfast/upstash";
@@ -41,9 +41,9 @@ const FORBIDDEN =
   "AbortController AbortSignal fetch Request Response Headers Event EventTarget MessageChannel process Buffer " +
   "require module global eval Function navigator window document";
 
-/** A realm in which to touch any of it is an error. */
+/** Creates a realm in which accessing any forbidden global throws. */
 function forbidding(): { found?: unknown[] } {
-  // Not of JavaScript, but of every runtime, and harmless.
+  // These are not part of the language, but every runtime has them and they are harmless.
   const realm = createContext({ TextEncoder, URL });
   runInContext(
     `for (const name of ${JSON.stringify(FORBIDDEN.split(" "))}) {
@@ -55,17 +55,17 @@ function forbidding(): { found?: unknown[] } {
   return realm;
 }
 
-test("they touch nothing that a Worker forbids at import, or that only some runtimes have", async () => {
+test("imports and factories touch nothing that Workers forbid at import or that only some runtimes have", async () => {
   const realm = forbidding();
   runInContext(await bundle(ALL, { format: "iife" }), realm);
   expect(realm.found).toHaveLength(4);
-  // That realm finds out what touches one.
+  // Check that the realm detects forbidden access.
   for (const code of ["new AbortController()", "Date.now()", "Math.random()", "typeof process"]) {
     expect(() => runInContext(code, forbidding())).toThrow("at import");
   }
 });
 
-test("workerd starts with all of them at the global scope, and refuses what is forbidden there", async () => {
+test("workerd starts with all imports and factories at global scope, but not with a forbidden call there", async () => {
   const program = await bundle(`${ALL}export default { fetch: () => Response.json(found) };`);
   expect(await answerOf({ "index.mjs": program })).toHaveLength(4);
   const refused = 'new AbortController();\nexport default { fetch: () => Response.json("") };';

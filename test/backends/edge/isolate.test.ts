@@ -25,21 +25,21 @@ describe.each([
   ["workerd", "memory"],
   ["edge-runtime", "rest"],
   ["edge-runtime", "memory"],
-] as const)("many requests of one isolate in %s, locks over %s at module level", (runtime, over) => {
+] as const)("concurrent requests in one %s isolate, with module-level locks over %s", (runtime, over) => {
   const send = (route: string, order: Order) =>
     (runtime === "workerd" ? bench.isolate : edge).send(route, { over, ...order }).answer;
 
-  test("on one name: each holds it, one after another; some give up by a signal of their own, some time out", async () => {
+  test("hold one lock in turn, while some abort with their own signal and some time out", async () => {
     const { name } = bench.rest.fresh();
     const { value: lease } = await send("pass", { name, options: { ttl: "10m" } });
     const quitters = times(3, () => send("hold", { name, options: { wait: "60s", retry }, abortAfter: 50 }));
-    // A short wait would end as an outage on a busy machine, before the first reply.
+    // Use maxAttempts, because on a busy machine a short wait could fail with BACKEND before the first reply.
     const late = times(3, () => send("hold", { name, options: { wait: "60s", maxAttempts: 3, retry } }));
     const patient = times(20, () => send("hold", { name, hold: 5, options: { wait: "60s", retry } }));
     for (const { error } of await Promise.all(quitters)) expect(error?.message).toBe("this request gave up");
     for (const { error } of await Promise.all(late)) expect(error?.code).toBe("TIMEOUT");
 
-    // It was handed over by one request, and is verified, extended and released by another.
+    // One request handed the lease over, and another one verifies, extends and releases it.
     const seen = { before: false, verified: true, held: true, extended: true, released: true };
     expect((await send("receive", { lease })).value).toEqual({ ...seen, fence: lease.fence });
     const answers = await Promise.all(patient);
@@ -48,7 +48,7 @@ describe.each([
     for (const [i, turn] of turns.entries()) if (i) expect(turn.began).toBeGreaterThanOrEqual(turns[i - 1].ended);
   });
 
-  test("in one flight: one computes, and each is answered", async () => {
+  test("share one singleFlight computation, and all get its result", async () => {
     const { name } = bench.rest.fresh();
     const answers = await Promise.all(times(20, () => send("flight", { name, hold: 300, options: { retry } })));
     expect(answers).toEqual(times(20, () => ({ value: { made: name, nth: 1 } })));
@@ -59,18 +59,19 @@ describe.each(["workerd", "edge-runtime"] as const)("in %s", (runtime) => {
   const send = (route: string, order: Order) =>
     (runtime === "workerd" ? bench.isolate : edge).send(route, order).answer;
 
-  test("each request hears what is meant for it, and leaves no stream", async () => {
+  test("each request receives its own pub/sub message, and leaves no stream open", async () => {
     const channels = times(5, () => bench.rest.fresh().key);
     for (const some of [channels.slice(0, 1), channels]) {
       const heard = await Promise.all(some.map((name) => send("listen", { name })));
       expect(heard).toEqual(some.map((name) => ({ value: `for ${name}` })));
     }
-    // What nobody ends ends with its request; in edge-runtime, which has one life for all, it would go on.
+    // In workerd an abandoned stream closes with its request. In edge-runtime, requests share one lifetime, so it would
+    // stay open.
     if (runtime === "workerd") await send("listen", { name: "left", hold: 1 });
     await until(async () => bench.rest.server.streams.count === 0, "a stream is still open");
   });
 
-  test("a clean-up is handed to waitUntil", async () => {
+  test("cleanup is passed to waitUntil", async () => {
     const lock = bench.rest.fresh();
     const when = (command: string[]) => lock.about(command) && !isRelease(command);
     bench.rest.server.faults.next("stall", { executed: true, when });

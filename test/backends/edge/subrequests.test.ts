@@ -13,8 +13,8 @@ afterAll(() => rest?.close());
 
 const sent = (lock: Subject) => rest.server.requests.filter(({ command }) => lock.about(command));
 
-// What verify() and extend() cost is in docs/cost.md, and seen by its test.
-test("a release is one subrequest, of what is gone two", async () => {
+// The cost of verify() and extend() is listed in docs/cost.md, and checked by that page's test.
+test("a release takes one subrequest, or two if the lock is gone", async () => {
   const lock = rest.fresh();
   async function releasing(lease: Lease): Promise<number> {
     const before = sent(lock).length;
@@ -29,7 +29,7 @@ test("a release is one subrequest, of what is gone two", async () => {
 });
 
 test.each(["busy", "badGateway", "stall"] as const)(
-  "a wait (%s) is no more requests than maxAttempts, and a clean-up of two at most",
+  "a wait (%s) sends no more than maxAttempts requests, plus at most two for cleanup",
   async (trouble) => {
     const lock = rest.fresh();
     if (trouble === "busy") await rest.redis.send("SET", lock.key, "somebody else", "PX", "600000");
@@ -49,7 +49,7 @@ test.each(["busy", "badGateway", "stall"] as const)(
   },
 );
 
-test("a clean-up that nobody answers goes on for one ttl, in some twenty to fifty requests", async () => {
+test("a cleanup that keeps failing retries for one TTL, with 20 to 50 requests", async () => {
   for (const ttl of ["5s", "30s"]) {
     const clock = virtualClock();
     let count = 0;

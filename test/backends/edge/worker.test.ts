@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { bundle } from "./support/bundle.ts";
 import { answerOf } from "./support/isolate.ts";
 
-/** Hands over the clean-up of a wait that ended without an answer, in each way that a Worker may write it. */
+/** A Worker that passes `waitUntil` in every possible way, for the cleanup of a wait that gets no response. */
 const CLEANING = `
 import { waitUntil } from "cloudflare:workers";
 import { createLocks } from "./library.mjs";
@@ -20,7 +20,7 @@ export default {
   },
 };`;
 
-test("in a Worker ctx and functions that work alone are taken; ctx.waitUntil without its ctx is refused", async () => {
+test("waitUntil accepts ctx and standalone functions in a Worker, but rejects an unbound ctx.waitUntil", async () => {
   const library = await bundle('export { createLocks } from "holdfast";');
   const asked = expect.stringMatching(/^BACKEND /);
   const refused = "OPTIONS waitUntil cannot be called without its object. Pass the object instead: waitUntil: ctx.";
@@ -28,7 +28,7 @@ test("in a Worker ctx and functions that work alone are taken; ctx.waitUntil wit
   expect(seen).toEqual({ object: asked, bound: asked, imported: asked, method: refused });
 });
 
-/** A Worker whose locks are watched in every way. */
+/** A Worker whose locks use every observability feature. */
 const WATCHED = `
 import { context, trace } from "@opentelemetry/api";
 import { createLocks } from "holdfast";
@@ -58,7 +58,7 @@ export default {
 test.each([
   ["without Node's API", [], 0],
   ["with nodejs_compat", ["nodejs_compat"], 1],
-])("in a Worker %s locks are traced, and published where there are channels", async (_, flags, published) => {
+])("in a Worker %s, locks are traced and publish to channels if available", async (_, flags, published) => {
   const seen = await answerOf({ "index.mjs": await bundle(WATCHED) }, flags);
   expect(seen).toEqual({ held: true, events: ["acquired", "released"], published });
 });

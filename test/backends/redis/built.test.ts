@@ -3,7 +3,7 @@ import { ioredis } from "holdfast/ioredis";
 import { Redis } from "ioredis";
 import { afterAll, inject, test, vi } from "vitest";
 
-// What is published differs from the sources: its Lua is shortened, and its classes are shared between entries.
+// The published build differs from the sources: its Lua is minified, and its entry points share classes.
 vi.setConfig({ maxConcurrency: 40 });
 
 const clients: Redis[] = [];

@@ -7,7 +7,7 @@ interface Outcome {
   failure: string | null;
 }
 
-/** The whole suite in one Bun process, which is started by the first test. */
+/** The results of the whole suite, which runs in a single Bun process. */
 const outcomes = bun("conformance.ts", inject("redisUrl"), inject("redisPrefix")).ended.then((lines) => {
   return new Map(lines.map((line) => JSON.parse(line) as Outcome).map(({ name, failure }) => [name, failure]));
 });

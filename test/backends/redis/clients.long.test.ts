@@ -1,4 +1,4 @@
-// The whole conformance suite over every client. Over most of them `npm test` runs only its short form.
+// Runs the whole conformance suite with every client. For most clients, `npm test` runs only the short form.
 import { describe } from "vitest";
 import { CLIENTS, CLUSTERS, REST } from "../../support/clients.ts";
 import { conforms, conformsOnCluster } from "../../support/conformance.ts";

@@ -5,8 +5,8 @@ import { outage } from "../../support/outcome.ts";
 import { startRedis } from "../../support/redis-server.ts";
 import { RespError, respClient, text } from "../../support/resp.ts";
 
-test("Deno's own client leaves the protocol's dash in front of an error, which is known all the same", async () => {
-  // One that has no script yet.
+test("recognizes errors from Deno's client, which keeps the protocol's leading dash", async () => {
+  // Use a new server, so that no script is cached yet.
   const server = await startRedis();
   const redis = respClient(server.url);
   const texts = (reply: unknown): unknown =>

@@ -25,7 +25,7 @@ afterAll(async () => {
 });
 
 test.concurrent.each(names)(
-  "a lock that is held over %s is held for all others, and then free for them",
+  "a lock that is held through %s excludes all other clients until it is released",
   async (name) => {
     const own = locks.get(name) as Locks;
     const others = names.filter((other) => other !== name).map((other) => [other, locks.get(other) as Locks] as const);
@@ -48,7 +48,7 @@ test.concurrent.each(names)(
   },
 );
 
-test.concurrent("leases are handed from each transport to the next", async () => {
+test.concurrent("a lease can be handed over from each adapter to the next", async () => {
   let serialized = (await (locks.get(names[0] as string) as Locks).acquire("handed over")).handOver();
   for (const name of names) {
     const lease = (locks.get(name) as Locks).restore(serialized);

@@ -7,10 +7,10 @@ import { conforms } from "../../support/conformance.ts";
 
 conforms(CLIENTS["ioredis 6"], { inLine: true });
 
-test("what many callers ask at once leaves in two writes", async () => {
+test("concurrent requests are batched into two socket writes", async () => {
   const client = new Redis(inject("redisUrl"));
   const locks = createLocks(ioredis(client), { prefix: `${inject("redisPrefix")}writes:` });
-  // The script is known from then on.
+  // Make the server cache the script.
   await (await locks.acquire("first")).release();
   const writes = (["_write", "_writev"] as const).map((name) => vi.spyOn(client.stream, name));
   const leases = await Promise.all(Array.from({ length: 50 }, (_, index) => locks.acquire(`${index}`)));
@@ -19,7 +19,7 @@ test("what many callers ask at once leaves in two writes", async () => {
   client.disconnect();
 });
 
-test("an answer that came while the event loop was blocked counts, however late it is read", async () => {
+test("a reply that arrives while the event loop is blocked does not time out, however late it is read", async () => {
   const client = new Redis(inject("redisUrl"));
   const locks = createLocks(ioredis(client), { prefix: `${inject("redisPrefix")}blocked:`, commandTimeout: 50 });
   await (await locks.acquire("first")).release();
@@ -30,11 +30,11 @@ test("an answer that came while the event loop was blocked counts, however late 
   client.disconnect();
 });
 
-test("fake timers silence neither locks nor the client, then and afterwards", async () => {
+test("fake timers stall neither the locks nor the client, while installed or afterwards", async () => {
   const client = new Redis(inject("redisUrl"));
   const locks = createLocks(ioredis(client), { prefix: `${inject("redisPrefix")}fake:` });
   await client.ping();
-  // As Jest and Sinon do, unless they are told otherwise.
+  // Jest and Sinon fake these by default.
   vi.useFakeTimers({ toFake: ["Date", "setTimeout", "clearTimeout", "queueMicrotask", "performance"] });
   try {
     expect(await locks.request("x", () => "done")).toBe("done");

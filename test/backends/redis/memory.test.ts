@@ -5,4 +5,4 @@ import { conformance } from "../../../src/conformance/index.ts";
 vi.setConfig({ maxConcurrency: 100, testTimeout: 60_000 });
 const store = memory();
 conformance({ test: test.concurrent, transport: () => store });
-conformance({ test: (name, fn) => test.concurrent(`in line, ${name}`, fn), transport: () => store, fair: true });
+conformance({ test: (name, fn) => test.concurrent(`fair, ${name}`, fn), transport: () => store, fair: true });

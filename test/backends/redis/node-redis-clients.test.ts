@@ -13,7 +13,7 @@ const prefix = `${inject("redisPrefix")}node-redis:`;
 
 let names = 0;
 
-/** A whole life of a lock, with somebody who waits for it. */
+/** Runs a lock through its whole lifecycle, with one waiter. */
 async function works(transport: Transport): Promise<void> {
   const locks = createLocks(transport, { prefix, fair: true, owner: "it" });
   const name = `it:${names++}`;
@@ -27,7 +27,7 @@ async function works(transport: Transport): Promise<void> {
   await locks.close();
 }
 
-test("a client that maps replies to Buffers for its own callers", async () => {
+test("works with a client that maps replies to Buffers", async () => {
   const six = {
     url,
     commandOptions: { typeMapping: { [RESP_TYPES.BLOB_STRING]: Buffer, [RESP_TYPES.NUMBER]: String } },
@@ -45,7 +45,7 @@ test("a client that maps replies to Buffers for its own callers", async () => {
 const SENTINELS = { "redis 5": createSentinel5 as unknown as typeof createSentinel, "redis 6": createSentinel };
 
 test.each(Object.entries(SENTINELS))(
-  "a client of Redis Sentinel, by %s; who waits is woken by a message",
+  "works with a Sentinel client of %s, including pub/sub notifications",
   async (_, create) => {
     const master = await startRedis();
     const sentinel = await startSentinel(master);
@@ -75,7 +75,7 @@ test.each(Object.entries(SENTINELS))(
   },
 );
 
-describe("what cannot work is refused when the adapter is made, with what to do:", () => {
+describe("creating the adapter throws with advice for an unsupported client:", () => {
   const sentinel = { name: "it", sentinelRootNodes: [{ host: "127.0.0.1", port: 1 }] };
   const keyPrefix = "staging:";
   const method = () => {};
@@ -84,12 +84,12 @@ describe("what cannot work is refused when the adapter is made, with what to do:
     ["legacyMode of redis 4", () => createClient4({ url, legacyMode: true })],
     ["legacy() of redis 5", () => createClient5({ url }).legacy()],
     ["legacy() of redis 6", () => createClient({ url }).legacy()],
-    ["one like redis 3's", () => ({ sendCommand: method, send_command: method, multi: method })],
-  ])("callbacks, by %s", (_, make) => {
+    ["a redis 3 client", () => ({ sendCommand: method, send_command: method, multi: method })],
+  ])("a callback API, such as %s", (_, make) => {
     expect(() => nodeRedis(make() as never)).toThrow(/callbacks.* redis 4 or later, without legacyMode/);
   });
 
-  test("its client of promises is taken", async () => {
+  test("the promise API of a legacyMode client is accepted", async () => {
     const client = createClient4({ url, legacyMode: true });
     await client.connect();
     await works(nodeRedis(client.v4 as never));
@@ -101,7 +101,7 @@ describe("what cannot work is refused when the adapter is made, with what to do:
     ["pool", () => createClientPool({ url, keyPrefix })],
     ["cluster", () => createCluster({ rootNodes: [{ url }], keyPrefix })],
     ["sentinel", () => createSentinel({ ...sentinel, keyPrefix })],
-  ])("the keyPrefix of a %s, which would not be before the keys of a lock", (_, make) => {
+  ])("a %s with a keyPrefix, which would not be applied to lock keys", (_, make) => {
     expect(() => nodeRedis(make() as never)).toThrow(/has a keyPrefix.* pass "prefix"/);
   });
 
@@ -110,8 +110,8 @@ describe("what cannot work is refused when the adapter is made, with what to do:
     ["createMultiDbClientPool", { url }],
     ["createMultiDbCluster", { rootNodes: [{ url }] }],
     ["createMultiDbSentinel", sentinel],
-  ])("%s: two independent servers would grant the same lock", (name, options) => {
-    // Their types are more than the compiler can take.
+  ])("%s, because two independent servers would grant the same lock", (name, options) => {
+    // Their types are too complex for the compiler.
     const makers = redis as unknown as Record<string, (options: object) => { client: never }>;
     const made = makers[name]?.({ databases: [{ weight: 1, options }] });
     expect(() => nodeRedis(made?.client as never)).toThrow(/two callers could hold the same lock.* quorum\(\)/);

@@ -1,7 +1,7 @@
 import type { Connect, Speak } from "../../support/clients.ts";
 import { type RestServerOptions, startRestServer } from "../../support/rest-server.ts";
 
-/** Connects a REST client through a REST server of its own. */
+/** Connects a REST client through a dedicated REST server. */
 export function overRest(speak: Speak, options?: Partial<RestServerOptions>): Connect {
   return async (redisUrl) => {
     const server = await startRestServer({ redisUrl, ...options });

@@ -10,24 +10,24 @@ import { rawCommands } from "../../support/raw-commands.ts";
 
 vi.setConfig({ maxConcurrency: 40, testTimeout: 60_000 });
 
-/** Of several stores one that fails, or has a key, is outvoted; and there are more requests to count. */
+/** These tests assume a single store. A quorum outvotes one that fails or has the key, and sends more requests. */
 const OF_ONE_STORE = new RegExp(
   "^(port|neighbours|malformed replies|lost replies): |^stragglers: (a release that overtakes|a slow answer|a lease's own)" +
     "|^keys: (a key that|a lock without expiry|another library)|^keeping: a ttl of 100 ms" +
     "|^waiting: (tryAcquire of a held lock is null, after|wait: 0 is|wait bounds the call when a request hangs)",
 );
-/** A quorum asks by script at once: it has to know how long the server has been running. */
+/** A quorum always uses the script instead of a plain SET, because it needs the server's uptime. */
 const PLAIN = /^waiting: without a fence a null is believed/;
-/** A round ends a little before its wait, which may do for one more. */
+/** A round ends slightly before the wait does, which can leave time for another round. */
 const LAST_MOMENT = /^(waiting: wait bounds the call when a request hangs|stragglers: a release that overtakes)/;
-/** An attempt and its give-back are two requests: of every other one it is always the attempt that is lost. */
+/** An attempt and its cleanup are two requests, so dropping every second request always drops the attempt. */
 const RESONANCE = /^lost replies: request succeeds although every other time/;
 
 function but(...left: RegExp[]): (name: string, run: () => Promise<void>) => unknown {
   return (name, run) => left.some((pattern) => pattern.test(name)) || test.concurrent(name, run);
 }
 
-/** Another store on the same server: its keys have something in front. */
+/** Simulates a separate store on the same server by prefixing its keys. */
 function apart(transport: Transport, front: string): Transport {
   return {
     set: (key, value, options) => transport.set(front + key, value, options),
@@ -54,7 +54,7 @@ describe.concurrent("one store", () => {
   });
 });
 
-describe.concurrent("three over Redis", () => {
+describe.concurrent("three stores on Redis", () => {
   const redisUrl = inject("redisUrl");
   const commands = rawCommands([redisUrl]);
   const client = new Redis(redisUrl);

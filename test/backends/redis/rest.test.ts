@@ -7,8 +7,8 @@ import { overRest } from "./over-rest.ts";
 for (const [name, speak] of Object.entries(REST))
   describe.concurrent(name, () => conforms(overRest(speak), name === "REST" ? {} : { only: SHORT_SUITE }));
 
-// A server of the same protocol that is not Upstash's: no DELEX, no flag that lets scripts run side by side.
-describe.concurrent("REST, another server", () =>
+// A third-party server for the same protocol, without DELEX or the flag that lets scripts run concurrently.
+describe.concurrent("REST, third-party server", () =>
   conforms(overRest(REST.REST, { delex: false, keyLocking: "refuse" }), {
     only: /^(port|basics|release|replays|keys):/,
   }));

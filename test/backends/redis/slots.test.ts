@@ -12,14 +12,14 @@ afterAll(() => cluster.close());
 
 const keySlots = (keys: string[]) => cluster.sendAll(keys.map((key) => ["CLUSTER", "KEYSLOT", key]));
 
-test("the keys beside a lock are in the slot of its own, whatever its braces", async () => {
+test("a lock's auxiliary keys hash to the same slot as the lock key, whatever braces it contains", async () => {
   const { random } = virtualClock();
   const part = () => PARTS[Math.floor(random() * PARTS.length)];
   const keys = Array.from({ length: 1000 }, () => Array.from({ length: 1 + Math.floor(random() * 8) }, part).join(""));
   const alone = await keySlots(keys);
   expect(keys.map(slotOf)).toEqual(alone);
   for (const prefix of AUXILIARY) expect(await keySlots(keys.map((key) => prefix + key)), prefix).toEqual(alone);
-  // The check can fail: a hash tag around the key changes the slot of many of them.
+  // Show that this check can fail: wrapping the keys in a hash tag changes the slot of many of them.
   const tagged = await keySlots(keys.map((key) => `{${key}}:fence`));
   expect(alone.filter((slot, index) => slot !== tagged[index]).length).toBeGreaterThan(250);
 });

@@ -17,7 +17,7 @@ test.each<[string, () => Transport]>([
   ["node-redis 4", () => nodeRedis(createCluster4({ rootNodes }))],
   ["node-redis 5", () => nodeRedis(createCluster5({ rootNodes }))],
   ["node-redis 6", () => nodeRedis(createCluster({ rootNodes }))],
-])("list() says that a cluster of %s is not connected, not that nothing is locked", async (_, make) => {
+])("list() throws for an unconnected %s cluster instead of reporting no locks", async (_, make) => {
   const listed = createLocks(make()).list()[Symbol.asyncIterator]().next();
   await expect(listed).rejects.toThrow("the cluster is not connected yet. Await connect()");
 });

@@ -15,16 +15,16 @@ for (const name of Object.keys(VERSIONS)) {
   const { value: started, error } = await outcome(startVersion(name));
   describe(name, () => {
     if (!started) {
-      test("can be had", () => {
+      test("is available", () => {
         throw error;
       });
       return;
     }
     const { server, binary } = started;
-    describe("by TCP", () => conforms(CLIENTS["ioredis 6"], { inLine: true }, server.url));
-    describe("by REST", () => conforms(overRest(REST.REST, { delex: false, keyLocking: "refuse" }), {}, server.url));
-    // Provoking the refusals needs the server's binary, so a server in a container is left out.
-    if (binary) test("what it says when it refuses is understood", () => understands(binary));
+    describe("over TCP", () => conforms(CLIENTS["ioredis 6"], { inLine: true }, server.url));
+    describe("over REST", () => conforms(overRest(REST.REST, { delex: false, keyLocking: "refuse" }), {}, server.url));
+    // Provoking the errors needs the server binary, so this is skipped for a server in a container.
+    if (binary) test("its error messages are recognized", () => understands(binary));
     afterAll(() => server.stop());
   });
 }

@@ -4,7 +4,7 @@ import { conformance } from "../../../../src/conformance/index.ts";
 import type { useD1 } from "./d1.ts";
 import { Clients, type Kind } from "./open.ts";
 
-/** Runs those tests of the conformance suite whose names match. */
+/** Runs the conformance tests whose names match `only`. */
 export function conformsOver(kind: Kind, address: () => string, only: RegExp = /^/, fair = false): void {
   describe(`the conformance suite over ${kind}`, () => {
     const clients = new Clients();

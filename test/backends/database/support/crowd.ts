@@ -7,7 +7,10 @@ import { expect, onTestFinished } from "vitest";
 import { storageFolder } from "../../durable-object/support/site.ts";
 import type { Kind } from "./open.ts";
 
-/** A process for each client, all on one name: no update is lost, no request fails, and each process exits by itself. */
+/**
+ * Runs one process per client, all on one lock. Asserts that no update is lost, no request fails, and every process
+ * exits on its own.
+ */
 export async function takeTurns(
   kinds: readonly Kind[],
   address: string,

@@ -30,7 +30,7 @@ const TASKS: Record<Order["task"], (db: D1, order: Order) => Promise<unknown>> =
       for (let test = queue.shift(); test; test = queue.shift()) await test[1]().catch(() => test && failed.push(test));
     }
     await Promise.all(Array.from({ length: 6 }, work));
-    // On a busy machine a test may be late. A real fault fails again, alone.
+    // Retry the failed tests one at a time, because timing can fail on a busy machine. A real failure repeats.
     const errors: string[] = [];
     for (const [name, fn] of failed) await fn().catch((error) => errors.push(`${name}: ${error.message}`));
     return { count, errors };

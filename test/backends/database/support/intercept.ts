@@ -3,14 +3,14 @@ import { createLocks, type Locks, type LocksOptions, type Transport } from "../.
 
 export type Run = (text: string, values: string[]) => Promise<unknown>;
 
-/** Locks whose time limits a busy machine does not reach. They are closed when the test ends. */
+/** Locks with timeouts that are long enough for a busy machine. They are closed when the test ends. */
 export function patientLocks(store: Transport, options?: LocksOptions): Locks {
   const locks = createLocks(store, { ttl: "5m", wait: "1m", commandTimeout: "30s", renew: false, ...options });
   onTestFinished(() => locks.close({ grace: 0 }));
   return locks;
 }
 
-/** Records the statements of a client, and lets a test act before each of them. Sweeps are random, so it ignores them. */
+/** Records a client's statements, and lets a test act before each one. Ignores sweeps, because they are random. */
 export class Interceptor {
   readonly #run: Run;
   #before: (count: number, text: string) => unknown = () => {};
@@ -20,7 +20,7 @@ export class Interceptor {
     this.#run = run;
   }
 
-  /** Forgets the recorded statements. `before` gets the number of each further statement, counting from 1. */
+  /** Clears the recorded statements. `before` gets the 1-based number of each later statement. */
   reset(before: (count: number, text: string) => unknown = () => {}): void {
     this.statements = [];
     this.#before = before;

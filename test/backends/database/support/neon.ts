@@ -8,7 +8,7 @@ interface Statement {
 
 const AS_TEXT = { getTypeParser: () => (text: string) => text };
 
-/** Neon's own driver for HTTP. This pool takes the place of Neon's endpoint: one request is one statement, or a transaction. */
+/** Neon's HTTP driver, with `pool` in place of Neon's endpoint. Each request is one statement or one transaction. */
 export function neonOver(pool: Pool, options: object = {}): NeonQueryFunction<false, false> {
   neonConfig.fetchFunction = async (_: string, { body }: { body: string }) => {
     const request: Statement & { queries?: Statement[] } = JSON.parse(body);

@@ -8,7 +8,7 @@ import type { Sql } from "postgres";
 // A child process loads only the client that it uses.
 const require = createRequire(import.meta.url);
 
-/** Each client as a user opens it, by an address or the path of a file. The pool has no listener for errors. */
+/** Opens each client as a user would, from a URL or a file path. The pg pool has no error listener. */
 export const OPEN = {
   pg: (url: string): Pool => new (require("pg").Pool)({ connectionString: url, max: 2 }),
   "postgres.js": (url: string): Sql =>

@@ -5,7 +5,7 @@ import { getPrismaClient } from "@prisma/client/runtime/client";
 const require = createRequire(import.meta.url);
 const COMPILER = "@prisma/client/runtime/query_compiler_fast_bg.postgresql";
 
-/** The client of a schema without models. `prisma generate` would make it, but is 200 MB to install. */
+/** The client for a schema without models. `prisma generate` would create it, but takes 200 MB to install. */
 const PrismaClient = getPrismaClient({
   activeProvider: "postgresql",
   clientVersion: "",
@@ -28,7 +28,7 @@ export interface Prisma {
   $disconnect(): Promise<void>;
 }
 
-/** Its limits are long enough for a busy machine. */
+/** The timeouts are long enough for a busy machine. */
 export const prismaAt = (connectionString: string): Prisma =>
   new PrismaClient({
     adapter: new PrismaPg({ connectionString, max: 1 }),

@@ -1,5 +1,5 @@
-// A stand-in for a Turso database, over a real SQLite file: statements by Hrana over HTTP, and the log frames that embedded
-// replicas pull. It has its own thread because libSQL blocks the event loop during a request.
+// A mock Turso server on a real SQLite file. It serves statements through Hrana over HTTP, and the WAL frames that
+// embedded replicas pull. It runs in its own thread because libSQL blocks the event loop during a request.
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

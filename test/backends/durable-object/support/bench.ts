@@ -3,12 +3,12 @@ import { afterAll, beforeAll } from "vitest";
 import type { Answer, Order } from "../workers/locks.ts";
 import { startWorker, storageFolder } from "./site.ts";
 
-/** A Worker with its objects, from the first test of a file to the last. */
+/** A Worker and its objects, shared by all tests in a file. */
 export interface ObjectBench {
   miniflare: Miniflare;
-  /** What the Worker answers to an order. */
+  /** Sends an order to the Worker and returns its response. */
   ask(order: Order): Promise<Answer>;
-  /** Kills workerd, and starts it on the same storage. */
+  /** Kills workerd and restarts it with the same storage. */
   restart(): Promise<void>;
 }
 

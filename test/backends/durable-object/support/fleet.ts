@@ -9,16 +9,19 @@ import { type Call, call } from "../../edge/support/isolate.ts";
 import type { Reply, Steps, Visit } from "../workers/visitors.ts";
 import { storageFolder } from "./site.ts";
 
-/** One name at one Worker. */
+/** One lock on one Worker. */
 export interface Page {
-  /** Sends a request on a connection of its own. */
+  /** Sends a request on a new connection. */
   visit(visitor: string, more?: Partial<Visit>): Call<Reply>;
   steps(): Promise<Steps>;
-  /** Resolves when all these visitors have taken the step. */
+  /** Resolves when all these visitors have reached the step. */
   reached(step: keyof Steps, ...visitors: string[]): Promise<void>;
-  /** Resolves when all these visitors wait: each has three replies, to polls or to two attempts and a subscription. */
+  /**
+   * Resolves when all these visitors are waiting. That takes three replies each: to polls, or to two attempts and a
+   * subscription.
+   */
   waiting(...visitors: string[]): Promise<void>;
-  /** Lets the work end, now and from now on. */
+  /** Lets current and future work finish. */
   finish(): Promise<unknown>;
   query(): Promise<LockSnapshot>;
 }
@@ -60,8 +63,9 @@ function pageAt(url: URL, subject: Subject): Page {
 }
 
 /**
- * One workerd for the tests of a file, with a Worker of workers/visitors.ts for each version: "today", or a released commit.
- * Each Worker has a binding to the objects of each version. Returns the pages of a Worker, by default of the first.
+ * Starts one workerd for a test file, with a workers/visitors.ts Worker for each version ("today" or a released
+ * commit). Each Worker has a binding to the objects of every version. Returns a function that opens a page on a Worker,
+ * by default the first.
  */
 export function fleet(...versions: [string, ...string[]]): (subject: Subject, worker?: string) => Page {
   const urls = new Map<string, URL>();
@@ -79,7 +83,7 @@ export function fleet(...versions: [string, ...string[]]): (subject: Subject, wo
         LOCKS: objectsOf(name),
         ...Object.fromEntries(versions.map((each) => [each, objectsOf(each)])),
       },
-      // Past miniflare's own Worker, so that this one sees a visitor leave.
+      // Bypass Miniflare's proxy Worker, so that our Worker notices when a client disconnects.
       unsafeDirectSockets: [{ host: "127.0.0.1", port: 0 }],
     }));
     miniflare = new Miniflare({

@@ -5,7 +5,7 @@ import { onTestFinished } from "vitest";
 import { blocksOf, read, root } from "../../../docs/markdown.ts";
 import { storageFolder } from "./site.ts";
 
-/** The samples' work, as requests to the test. */
+/** Implements the functions that the examples call as requests to the test. */
 const WORK = `
 const work = (name) => async (argument = null) => {
   const response = await fetch("https://work.example/" + name, { method: "POST", body: JSON.stringify(argument) });
@@ -14,18 +14,18 @@ const work = (name) => async (argument = null) => {
 };
 const [sendMail, sendReport, fetchRates, handleMessage] = ["mail", "report", "rates", "message"].map(work);`;
 
-/** Answers every `fetch` of a Worker: with a response, with a value as JSON, or with a 500 if it throws. */
+/** Handles every `fetch` of a Worker. It can return a response or a value to send as JSON, or throw for a 500. */
 export type World = (request: Request) => unknown;
 
 export interface Sample {
   /** Resolves to the status and the body. */
   visit(path: string, init?: { method?: string; headers?: Record<string, string> }): Promise<string>;
-  /** Resolves to the outcome. */
+  /** Triggers a scheduled run, and resolves to its outcome. */
   tick(time: string): Promise<string>;
-  /** Delivers one batch. The first letter of a message's id is its customer. */
+  /** Delivers one batch. The first letter of a message ID is its customer. */
   deliver(...ids: string[]): Promise<{ acked: string[]; retried: string[] }>;
   sql(statements: string): Promise<unknown>;
-  /** Kills workerd, and starts it on the same storage. */
+  /** Kills workerd and restarts it with the same storage. */
   restart(): Promise<void>;
 }
 
@@ -41,7 +41,7 @@ export function blockWith(page: string, text: string): string {
   return block.code;
 }
 
-/** Runs a sample in workerd until the test ends. */
+/** Runs an example in workerd until the test ends. */
 export async function startSample(
   code: string,
   world: World = () => {},
@@ -97,7 +97,7 @@ export async function startSample(
   };
 }
 
-/** The token's sample, before a provider that accepts each refresh token once and runs `before` ahead of each refresh. */
+/** Runs the token example against a provider that accepts each refresh token once. Calls `before` on each refresh. */
 export async function startTokenSample(before: () => unknown): Promise<Sample & { revoke(): void }> {
   let [issued, access, refresh] = [0, "", "the first refresh token"];
   const sample = await startSample(blockWith("workers.md", "grant_type"), async (request) => {

@@ -7,13 +7,13 @@ import { Miniflare } from "miniflare";
 
 const folder = fileURLToPath(new URL("../workers", import.meta.url));
 
-/** A folder for the storage of objects, in memory where there is such a place: a disk takes ten times as long. */
+/** A directory for object storage. Uses /dev/shm if it exists, because a disk is ten times slower. */
 export function storageFolder(): { path: string; remove(): void } {
   const path = mkdtempSync(`${existsSync("/dev/shm") ? "/dev/shm" : tmpdir()}/holdfast-objects-`);
   return { path, remove: () => rmSync(path, { recursive: true, force: true, maxRetries: 3 }) };
 }
 
-/** A class of objects, as a Worker's configuration declares it. */
+/** A Durable Object class as declared in a Worker's configuration. */
 export interface Declaration {
   className: string;
   useSQLite: boolean;
@@ -27,7 +27,7 @@ interface Options {
   durableObject?: Declaration;
 }
 
-/** A Worker of test/backends/durable-object/workers in workerd, with objects of the class that it exports. */
+/** Starts a Worker from test/backends/durable-object/workers in workerd, bound to the class that it exports. */
 export async function startWorker(program: string, { storage, durableObject }: Options): Promise<Miniflare> {
   const { outputFiles } = await build({
     entryPoints: [`${folder}/${program}.ts`],

@@ -8,7 +8,7 @@ interface Test {
   fn: () => Promise<void>;
 }
 
-/** The whole suite in one request: answers how many tests there are, and what failed. */
+/** Runs the whole suite in one request, and responds with the number of tests and the failures. */
 export default {
   async fetch(request: Request, env: { LOCKS: LocksNamespace }): Promise<Response> {
     const { polls, fair } = (await request.json()) as { polls: boolean; fair: boolean };
@@ -24,7 +24,7 @@ export default {
       }
     }
     await Promise.all(Array.from({ length: 20 }, work));
-    // On a busy machine one may come late. What is wrong fails again, alone.
+    // Retry the failed tests one at a time, because timing can fail on a busy machine. A real failure repeats.
     const errors: string[] = [];
     for (const { name, fn } of failed) await fn().catch((error) => errors.push(`${name}: ${error.message}`));
     return Response.json({ count: tests.length, errors });

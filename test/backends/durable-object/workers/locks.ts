@@ -5,7 +5,7 @@ import { type AcquireOptions, createLocks, isLockError, type SerializedLease } f
 import { singleFlight } from "../../../../src/single-flight.ts";
 import { lockManager } from "../../../../src/web-locks.ts";
 
-/** What a test asks the Worker to do, and what it is answered. */
+/** An operation that a test asks the Worker to perform. */
 export interface Order {
   do:
     | "acquire"
@@ -27,19 +27,19 @@ export interface Order {
   name: string;
   options?: AcquireOptions;
   lease?: SerializedLease;
-  /** Of "fly": how long the result is, and how many ask for it at once. */
+  /** For "fly": the length of the result, and the number of concurrent callers. */
   length?: number;
   callers?: number;
   keep?: string;
-  /** Of "clock": milliseconds to add, and how fast it goes. */
+  /** For "clock": the offset in milliseconds, and the speed factor. */
   ahead?: number;
   speed?: number;
 }
 
 export interface Answer {
-  /** What the object was asked for, in order. */
+  /** The operations sent to the object, in order. */
   asked: string[];
-  /** How many rows of storage all objects have written since the order came. */
+  /** The number of storage rows that all objects have written since the order arrived. */
   written: number;
   // biome-ignore lint/suspicious/noExplicitAny: each order has its own.
   value?: any;
@@ -49,7 +49,7 @@ export interface Answer {
 const now = Date.now.bind(Date);
 const timer = setTimeout;
 
-/** Lets the time of this isolate, its objects included, go on faster, or from another moment. */
+/** Shifts or speeds up the clock of this isolate, including its objects. */
 function setClock(ahead = 0, speed = 1): void {
   const began = now();
   Date.now = () => began + ahead + Math.floor((now() - began) * speed);
@@ -62,7 +62,7 @@ function setClock(ahead = 0, speed = 1): void {
 
 let written = 0;
 
-/** The same state, whose billed writes are counted. */
+/** Wraps the state to count billed writes. */
 function counted(state: ObjectState): ObjectState {
   const { storage } = state;
   function counts<Args extends unknown[], Result>(write: (...args: Args) => Result) {
@@ -94,7 +94,7 @@ function counted(state: ObjectState): ObjectState {
   };
 }
 
-/** The object, which a test may look into. */
+/** The Durable Object, with extra routes that let tests inspect it. */
 export class LocksObject extends NamedObject {
   readonly #state: ObjectState;
 
@@ -125,7 +125,7 @@ export class LocksObject extends NamedObject {
   }
 }
 
-/** A binding that notes what is asked through it. */
+/** Wraps a binding to record the operations sent through it. */
 function noting({ idFromName, get }: LocksNamespace, binding: LocksNamespace, asked: string[]): LocksNamespace {
   return {
     idFromName: (name) => idFromName.call(binding, name),
@@ -153,7 +153,7 @@ export default {
 
     const does: Record<Order["do"], () => unknown> = {
       acquire: async () => (await locks.acquire(name, options)).handOver(),
-      /** Callers that take ten turns each: the fences in their order, and how many were ever inside at once. */
+      /** Each caller takes ten turns. Returns the fencing tokens in order, and the most concurrent holders seen. */
       async crowd() {
         const fences: number[] = [];
         let [inside, most] = [0, 0];
@@ -172,7 +172,7 @@ export default {
         return { fences, most };
       },
       request: () => locks.request(name, options ?? {}, () => "done"),
-      // JSON cannot carry this option.
+      // JSON cannot represent Infinity.
       endless: () => locks.request(name, { maxHold: Infinity }, () => "done"),
       try: async () => !!(await locks.tryAcquire(name, options)),
       extend: () => locks.restore(lease as SerializedLease).extend(),

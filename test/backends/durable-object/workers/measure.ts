@@ -14,14 +14,14 @@ async function median(times: number, measure: () => Promise<number>): Promise<nu
   return found.sort((a, b) => a - b)[times >> 1] as number;
 }
 
-/** A lock that nobody else wants, taken and given back. */
+/** The time to acquire and release an uncontended lock. */
 async function cycle(locks: Locks): Promise<number> {
   const began = performance.now();
   for (let at = 0; at < 20; at++) await locks.request("free", () => {});
   return (performance.now() - began) / 20;
 }
 
-/** From the call of a release to the next holder, which has slept meanwhile. */
+/** The time from calling release until an idle waiter has the lock. */
 async function wakeUp(locks: Locks): Promise<number> {
   const lease = await locks.acquire("passed");
   const next = locks.acquire("passed").then((waited) => ({ waited, at: performance.now() }));
@@ -33,7 +33,7 @@ async function wakeUp(locks: Locks): Promise<number> {
   return at - released;
 }
 
-/** What a wait of 20 s sends that never gets the lock, its subscription included. */
+/** Counts the requests of a 20 s wait that times out, including its subscription. */
 async function requestsOfWait(transport: Transport): Promise<number> {
   const { wakeups } = transport;
   let sent = 0;
@@ -55,7 +55,7 @@ async function requestsOfWait(transport: Transport): Promise<number> {
   return sent;
 }
 
-/** Each of so many callers at once has one turn: milliseconds for a turn. */
+/** The milliseconds per turn when `callers` concurrent waiters each take one turn. */
 async function crowd(locks: Locks, callers: number): Promise<number> {
   const lease = await locks.acquire("crowd");
   const waits = Array.from({ length: callers }, () => locks.request("crowd", { wait: "10m" }, () => {}));

@@ -5,23 +5,23 @@ import { singleFlight } from "holdfast/single-flight";
 
 export { LocksObject } from "holdfast/durable-object";
 
-/** One request of a visitor, whose work returns the visitor's name. */
+/** One client request. Its work returns the visitor's name. */
 export interface Visit {
-  /** "charge" is a `request` that works only if no earlier one has stored a receipt. */
+  /** "charge" is a `request` that does the work only if no earlier one has stored a receipt. */
   call: "request" | "charge" | "singleFlight";
   name: string;
   visitor: string;
-  /** The version of the objects' class. @default that of the Worker */
+  /** The version of the Durable Object class. @default the Worker's version */
   objects?: string;
   /** How long the work takes, in milliseconds. @default until the test calls `finish` */
   takes?: number;
-  /** Whether the work throws at its end. */
+  /** Whether the work throws at the end. */
   fails?: boolean;
   /** Pads the result to this length. */
   length?: number;
   /** Whether the call gets `signal: request.signal`. */
   signal?: boolean;
-  /** `false`: the caller does not poll while it subscribes, so that its requests are the same on a slow machine. */
+  /** With `false`, the caller does not poll while subscribing, so it sends the same requests on a slow machine. */
   polls?: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface Reply {
 
 type Step = "arrived" | "replied" | "left" | "began" | "finished" | "settled";
 
-/** For each step the visitors of one name that took it, in order. "replied" has an entry for each reply of the object. */
+/** For each step, the visitors of one lock that reached it, in order. "replied" has one entry per object reply. */
 export type Steps = Record<Step, string[]>;
 
 type Env = Record<string, LocksNamespace>;
@@ -71,7 +71,7 @@ async function serve(visit: Visit, signal: AbortSignal, binding: LocksNamespace,
       },
     }),
   });
-  // All times are longer than a test may take: no timer rescues a caller from an abandoned lock or a missing message.
+  // All durations exceed the test timeout, so that no timer can hide an abandoned lock or a missing message.
   const locks = createLocks(
     { ...transport, wakeups: { ...(transport.wakeups as Wakeups), interval: 600_000 } },
     {
@@ -88,7 +88,7 @@ async function serve(visit: Visit, signal: AbortSignal, binding: LocksNamespace,
   async function work(): Promise<string> {
     note("began");
     if (visit.takes !== undefined) await sleep(visit.takes);
-    // Polls, as one request cannot settle the promise of another.
+    // Poll, because one request cannot settle another request's promise.
     else while (!state.mayFinish) await sleep(10);
     if (visit.fails) throw new Error("the work failed");
     note("finished");

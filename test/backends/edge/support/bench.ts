@@ -5,24 +5,24 @@ import { type RestBench, restBench } from "../../../support/rest-bench.ts";
 import type { RestRequest } from "../../../support/rest-server.ts";
 import { type Isolate, type Rest, startIsolate } from "./isolate.ts";
 
-/** An isolate of workerd, the REST server that it asks, and the Redis behind that. */
+/** A workerd isolate, the REST server that it calls, and the Redis behind that server. */
 export interface EdgeBench {
-  /** Waits until somebody has the lock. */
+  /** Waits until the lock is held. */
   held(lock: Subject): Promise<void>;
-  /** Waits until nobody has it. */
+  /** Waits until the lock is free. */
   free(lock: Subject): Promise<void>;
   rest: RestBench;
-  /** How a program finds the REST server, and the prefix of its keys. */
+  /** The REST server's URL and token, and the key prefix. */
   address: Rest;
   isolate: Isolate;
-  /** The requests about a lock that have arrived so far. */
+  /** The requests received so far for this lock. */
   sent(lock: Subject): RestRequest[];
 }
 
-/** For a ttl to be over on a busy machine. */
+/** Long enough for a TTL to expire on a busy machine. */
 const PATIENCE = 45_000;
 
-/** Call it at the top of a file; what it gives is there when the tests run. */
+/** Call this at the top of a test file. The result is populated before the tests run. */
 export function edgeBench(): EdgeBench {
   const bench = {} as EdgeBench;
   const prefix = `${inject("redisPrefix")}edge:`;
@@ -43,7 +43,7 @@ export function edgeBench(): EdgeBench {
   return bench;
 }
 
-/** Whether a request is of a release: `DELEX`, or the script that does the same. */
+/** Whether a command is a release: `DELEX`, or the equivalent script. */
 export function isRelease([command, script = ""]: string[]): boolean {
   return command === "DELEX" || (command === "EVAL" && script.includes("unrecorded"));
 }

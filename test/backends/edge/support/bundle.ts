@@ -6,11 +6,14 @@ const resolveDir = fileURLToPath(new URL("../workers", import.meta.url));
 interface BundleOptions {
   /** @default "esm" */
   format?: "esm" | "iife";
-  /** Constants of the program. */
+  /** Constants to inline in the bundle. */
   define?: Record<string, unknown>;
 }
 
-/** A program in test/backends/edge/workers, over the built package, as one text. Fails on any import that is not bundled. */
+/**
+ * Bundles code with the built package into one string, resolving imports from test/backends/edge/workers. Fails on any
+ * import that cannot be bundled.
+ */
 export function bundle(contents: string, { format = "esm", define = {} }: BundleOptions = {}): Promise<string> {
   const constants = Object.entries(define).map(([name, value]) => [name, JSON.stringify(value)]);
   const stdin = { contents, resolveDir, loader: "ts" } as const;

@@ -8,7 +8,7 @@ import { bundle } from "./bundle.ts";
 
 const COMPATIBILITY_DATE = "2026-07-30";
 
-/** Starts a Worker of these modules, the first as its entry, and returns its response. Rejects if it does not start. */
+/** Starts a Worker from these modules (the first is the entry) and returns its response. Rejects if it cannot start. */
 export async function answerOf(modules: Record<string, string>, compatibilityFlags: string[] = []): Promise<unknown> {
   const miniflare = new Miniflare({
     cf: false,
@@ -25,15 +25,15 @@ export async function answerOf(modules: Record<string, string>, compatibilityFla
   }
 }
 
-/** A client of a Worker that may leave at any moment. */
+/** A request to a Worker from a client that can disconnect at any time. */
 export interface Call<T> {
-  /** The Worker's response. Rejects if the client left, or the Worker threw. */
+  /** The Worker's response. Rejects if the client disconnected or the Worker threw. */
   answer: Promise<T>;
-  /** Resets the connection, as a browser does that is closed. */
+  /** Resets the connection, as closing a browser does. */
   leave(): void;
 }
 
-/** Sends one request on a connection of its own. */
+/** Sends one request on a new connection. */
 export function call<T>(url: URL, body: unknown): Call<T> {
   const request = httpRequest(url, { method: "POST", agent: false });
   const answer = new Promise<T>((resolve, reject) => {
@@ -54,12 +54,12 @@ export function call<T>(url: URL, body: unknown): Call<T> {
   request.end(JSON.stringify(body));
   return {
     answer,
-    // A plain close looks to workerd like a client that has sent everything and still reads.
+    // workerd would treat a plain close as a client that has finished sending but is still reading.
     leave: () => void request.socket?.resetAndDestroy(),
   };
 }
 
-/** How a route ended. */
+/** The result or the error of a route. */
 export interface Answer {
   // biome-ignore lint/suspicious/noExplicitAny: what a route answers is its own affair.
   value?: any;
@@ -69,7 +69,7 @@ export interface Answer {
 /** One isolate that runs test/backends/edge/workers/routes.ts. */
 export interface Isolate {
   send(route: string, order: Order): Call<Answer>;
-  /** What the isolate noted so far: events, unhandled rejections. */
+  /** The events and unhandled rejections that the isolate has logged so far. */
   log(): Promise<string[]>;
   close(): Promise<void>;
 }
@@ -84,7 +84,10 @@ const WORKER = `
 import { handle } from "./routes.ts";
 export default { fetch: (request, env, context) => handle(request, context) };`;
 
-/** workerd warns, with a stack trace, when `close()` ends a call whose request is over. ends.test.ts does so on purpose. */
+/**
+ * workerd logs this with a stack trace when `close()` ends a call whose request has already ended. ends.test.ts does
+ * that on purpose.
+ */
 const EXPECTED = "Warning: A promise was resolved or rejected from a different request context";
 
 /** Prints the output of workerd, except for that warning once the locks are closed. */
@@ -96,7 +99,7 @@ function printUnexpected(stream: Readable, isClosed: () => boolean): void {
   });
 }
 
-/** In workerd. */
+/** Starts the routes in workerd. */
 export async function startIsolate(rest: Rest): Promise<Isolate> {
   const contents = await bundle(WORKER, { define: { REST: rest } });
   let isClosed = false;
@@ -110,7 +113,7 @@ export async function startIsolate(rest: Rest): Promise<Isolate> {
         name: "edge",
         modules: [{ type: "ESModule", path: "index.mjs", contents }],
         compatibilityDate: COMPATIBILITY_DATE,
-        // Bypasses miniflare's own Worker, so that ours notices a client that leaves.
+        // Bypass Miniflare's proxy Worker, so that our Worker notices when a client disconnects.
         unsafeDirectSockets: [{ host: "127.0.0.1", port: 0 }],
       },
     ],
@@ -131,7 +134,7 @@ const FUNCTION = `
 import { handle } from "./routes.ts";
 addEventListener("fetch", (event) => event.respondWith(handle(event.request, event)));`;
 
-/** In edge-runtime. A call resolves after the promises passed to waitUntil, and no client can leave. */
+/** Starts the routes in edge-runtime. A call resolves after its waitUntil promises, and clients cannot disconnect. */
 export async function startEdgeRuntime(rest: Rest): Promise<Pick<Isolate, "send">> {
   const initialCode = await bundle(FUNCTION, { format: "iife", define: { REST: rest } });
   const runtime = new EdgeRuntime({ initialCode });

@@ -1,4 +1,4 @@
-/** One isolate's program: `locks` at module level, and what its requests do with them. */
+/** The code of one isolate: module-level `locks`, and the routes that use them. */
 import { type AcquireOptions, createLocks, type Lease, type Locks, type SerializedLease } from "holdfast";
 import { memory } from "holdfast/memory";
 import { singleFlight } from "holdfast/single-flight";
@@ -11,15 +11,15 @@ interface Context {
   waitUntil(promise: Promise<unknown>): void;
 }
 
-/** What a request is asked to do. */
+/** The parameters of a request. */
 export interface Order {
   name?: string;
   options?: AcquireOptions;
   /** Milliseconds to hold the lock. */
   hold?: number;
-  /** Aborts the wait after so many milliseconds, by a signal of this request. */
+  /** Aborts the wait after this many milliseconds, with a signal that belongs to this request. */
   abortAfter?: number;
-  /** Hands calls and clean-ups to this request's context. */
+  /** Passes calls and cleanups to this request's context. */
   waitUntil?: boolean;
   over?: "rest" | "memory";
   lease?: SerializedLease;
@@ -32,7 +32,7 @@ const all: Record<string, Locks> = {
   memory: createLocks(memory(), { onEvent }),
 };
 const { wakeups } = upstash({ ...REST, subscribe });
-/** Left behind by a request, for others to try what they must not. */
+/** Leases that outlive their request, so that tests can misuse them from another request. */
 const left = new Map<string, Lease>();
 
 addEventListener("unhandledrejection", (event) => {
@@ -55,7 +55,7 @@ function locksFor({ over = "rest", waitUntil, options, abortAfter }: Order, cont
 const leaseLeft = ({ name = "" }: Order) => left.get(name) as Lease;
 
 const ROUTES: Record<string, (order: Order, locks: Locks) => unknown> = {
-  /** Holds the lock for a while, in the callback form. */
+  /** Holds the lock for a while, using the callback API. */
   hold: ({ name = "", hold = 0 }, locks) =>
     locks.request(name, async (lease) => {
       const began = Date.now();
@@ -65,7 +65,7 @@ const ROUTES: Record<string, (order: Order, locks: Locks) => unknown> = {
       return { fence: lease.fence, began, ended: Date.now() };
     }),
 
-  /** Computes for all of the requests. */
+  /** Runs one computation for all concurrent requests. */
   flight: ({ name = "", hold = 0 }, locks) =>
     singleFlight(locks, name, { keep: "1m" }, async () => {
       log.push(`computing ${name}`);
@@ -74,17 +74,17 @@ const ROUTES: Record<string, (order: Order, locks: Locks) => unknown> = {
       return { made: name, nth };
     }),
 
-  /** Takes it and ends without giving it back. */
+  /** Acquires the lock and ends without releasing it. */
   take: async ({ name = "" }, locks) => {
     const lease = await locks.acquire(name);
     left.set(name, lease);
     return { token: lease.token, signal: lease.signal.aborted };
   },
 
-  /** Takes it and passes it on to another request. */
+  /** Acquires the lock and hands it over to another request. */
   pass: async ({ name = "" }, locks) => (await locks.acquire(name)).handOver(),
 
-  /** Goes on with a lease that another request passed on. */
+  /** Restores and uses a lease that another request handed over. */
   receive: async ({ lease }, locks) => {
     const mine = locks.restore(lease as SerializedLease);
     const before = mine.held;
@@ -93,7 +93,7 @@ const ROUTES: Record<string, (order: Order, locks: Locks) => unknown> = {
     return { before, verified, held: mine.held, extended, fence: mine.fence, released: await mine.release() };
   },
 
-  /** Hears a message of its own on a channel; or is left with `hold`, and ends while it listens. */
+  /** Subscribes to a channel and receives its own message. With `hold`, the request ends while still subscribed. */
   listen: async ({ name = "", hold }) => {
     let hear = (_: string) => {};
     const message = new Promise<string>((resolve) => {
@@ -113,11 +113,11 @@ const ROUTES: Record<string, (order: Order, locks: Locks) => unknown> = {
     return heard;
   },
 
-  /** What another request may still do with a lease object that it should not have. */
+  /** Operations on a lease object that belongs to an earlier request. */
   verifyLeft: (order) => leaseLeft(order).verify(),
   releaseLeft: (order) => leaseLeft(order).release(),
   heldLeft: (order) => leaseLeft(order).held,
-  /** Begins something on it and does not wait for it: the request ends first. */
+  /** Starts a verify() without awaiting it, so the request ends first. */
   verifyLeftAndEnd: (order) => {
     leaseLeft(order)
       .verify()
@@ -129,7 +129,7 @@ const ROUTES: Record<string, (order: Order, locks: Locks) => unknown> = {
   log: () => log,
 };
 
-/** Answers a request; what its work rejects with is an answer too. */
+/** Handles a request. Errors are returned as JSON too. */
 export async function handle(request: Request, context: Context): Promise<Response> {
   const order = (await request.json()) as Order;
   const route = ROUTES[new URL(request.url).pathname.slice(1)] as (typeof ROUTES)[string];

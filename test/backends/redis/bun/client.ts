@@ -1,4 +1,4 @@
-/** What is used here of Bun's Redis client. */
+/** The part of Bun's Redis client that the tests use. */
 export interface BunRedis {
   send(command: string, args: string[]): Promise<unknown>;
   close(): void;
@@ -6,12 +6,12 @@ export interface BunRedis {
 
 declare const Bun: { RedisClient: new (url: string) => BunRedis };
 
-/** Bun's own client; only Bun has it. */
+/** Bun's built-in client, which only exists in Bun. */
 export function client(url: string): BunRedis {
   return new Bun.RedisClient(url);
 }
 
-/** How `command` wants it. */
+/** Adapts the client to the function that `command` expects. */
 export function commandOf(redis: BunRedis): (args: string[]) => Promise<unknown> {
   return ([name = "", ...args]) => redis.send(name, args);
 }

@@ -2,7 +2,7 @@ import { command } from "../../../../adapters/command.ts";
 import { conformance } from "../../../../src/conformance/index.ts";
 import { client, commandOf } from "./client.ts";
 
-/** Runs in Bun: the suite with a runner of ten lines. Prints each test's name and what became of it, as JSON lines. */
+/** Runs the suite in Bun with a minimal test runner. Prints each test's name and result as JSON lines. */
 const [, , url = "", prefix = ""] = process.argv;
 const open: ReturnType<typeof client>[] = [];
 

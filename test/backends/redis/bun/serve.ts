@@ -2,7 +2,7 @@ import { createInterface } from "node:readline";
 import { command } from "../../../../adapters/command.ts";
 import { client, commandOf } from "./client.ts";
 
-/** Runs in Bun: a transport that is called by lines of JSON, for a test in Node. Ends with its input. */
+/** Runs in Bun and exposes a transport to a test in Node through JSON lines. Exits when stdin closes. */
 const redis = client(process.argv[2] ?? "");
 const transport = command(commandOf(redis));
 const calls = new Set<Promise<void>>();

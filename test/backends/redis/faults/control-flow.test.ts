@@ -8,17 +8,17 @@ import { noUnhandledRejections, outcome } from "../../../support/outcome.ts";
 
 noUnhandledRejections();
 
-/** As the sources of Next.js 16 mark them, and React. */
+/** The markers that Next.js 16 and React put on control flow errors, taken from their sources. */
 const MARKS: [string, object][] = [
   ["a page that cannot be static", { digest: "DYNAMIC_SERVER_USAGE" }],
-  ["a prerendering that is over", { digest: "HANGING_PROMISE_REJECTION" }],
-  ["a prerendering that was interrupted", { digest: "NEXT_PRERENDER_INTERRUPTED" }],
+  ["a prerender that has finished", { digest: "HANGING_PROMISE_REJECTION" }],
+  ["an interrupted prerender", { digest: "NEXT_PRERENDER_INTERRUPTED" }],
   ["a redirect", { digest: "NEXT_REDIRECT;replace;/login;307;" }],
   ['a page with dynamic = "error"', { code: "NEXT_STATIC_GEN_BAILOUT" }],
-  ["a part that is postponed", { $$typeof: Symbol.for("react.postpone") }],
+  ["a postponed component", { $$typeof: Symbol.for("react.postpone") }],
 ];
 
-/** A `fetch` that throws instead of sending, and how often it was called. */
+/** A transport whose `fetch` throws instead of sending, and counts its calls. */
 function steered(mark: object) {
   const thrown = Object.assign(new Error("Dynamic server usage"), mark);
   const seen = { thrown, calls: 0 };
@@ -33,7 +33,7 @@ function steered(mark: object) {
   return { seen, transport };
 }
 
-test.each(MARKS)("what a framework steers itself by reaches the caller at once, and whole: %s", async (_, mark) => {
+test.each(MARKS)("a framework's control flow error is rethrown immediately and unchanged: %s", async (_, mark) => {
   const { seen, transport } = steered(mark);
   const events: unknown[] = [];
   const locks = createLocks(transport, { wait: Infinity, onEvent: (event) => events.push(event) });
@@ -46,13 +46,13 @@ test.each(MARKS)("what a framework steers itself by reaches the caller at once, 
   ];
   for (const call of calls) expect((await outcome<unknown>(call())).error).toBe(seen.thrown);
   await locks.close();
-  // Nothing was sent, so there is nothing to give back, and nothing that anybody should be told of.
+  // Nothing was sent, so there is nothing to release and no event to report.
   expect(seen.calls).toBe(calls.length);
   expect(events).toEqual([]);
   expect((await outcome(createLocks(transport).forceRelease("it"))).error).toBe(seen.thrown);
 });
 
-test("it does so where most stores of a quorum throw it", async () => {
+test("a control flow error reaches the caller when most servers of a quorum throw it", async () => {
   const [first, second] = [steered({ digest: "DYNAMIC_SERVER_USAGE" }), steered({ digest: "DYNAMIC_SERVER_USAGE" })];
   const locks = createLocks(quorum([first.transport, memory(), second.transport]), { wait: Infinity });
   const { error } = await outcome(locks.acquire("it"));

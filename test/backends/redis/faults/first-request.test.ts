@@ -1,4 +1,7 @@
-/** The first request of a wait writes the lock by SET NX before it knows whether it may grant. Its twin has no such step. */
+/**
+ * The first request of a wait writes the lock with SET NX before it knows whether it may grant it. The JavaScript port
+ * of the script has no such step.
+ */
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { ACQUIRE, RELEASE } from "../../../../src/protocol/lock-scripts.ts";
 import { type RedisServer, startRedis } from "../../../support/redis-server.ts";
@@ -22,27 +25,27 @@ const run = (script: string, ...args: string[]) =>
 const acquire = () => run(ACQUIRE, "60000", "90000", "1");
 const outcome = async () => String(((await acquire()) as unknown[])[0]);
 
-test("a free lock is taken for its ttl, and only the record is read", async () => {
+test("acquires a free lock with its TTL, and reads only the record", async () => {
   await redis.send("CONFIG", "RESETSTAT");
   expect(await outcome()).toBe("granted");
   expect(text(await redis.send("INFO", "commandstats"))).toContain("cmdstat_get:calls=1,");
   expect(Math.ceil(Number(await redis.send("PTTL", "lock:x")) / 60_000)).toBe(1);
 });
 
-test("a taken lock stays with its holder", async () => {
+test("leaves a held lock with its holder", async () => {
   await redis.send("SET", "lock:x", "another");
   expect(await outcome()).toBe("busy");
   expect(text(await redis.send("GET", "lock:x"))).toBe("another");
 });
 
-test("a copy that arrives after its release is spent, and leaves the lock free", async () => {
+test("a duplicate that arrives after the release is spent, and leaves the lock free", async () => {
   await acquire();
   await run(RELEASE, "0", "90000");
   expect(await outcome()).toBe("spent");
   expect(await redis.send("EXISTS", "lock:x")).toBe(0);
 });
 
-test("Redis refuses TIME: the request fails, and leaves the lock free", async () => {
+test("if Redis denies TIME, the request fails and leaves the lock free", async () => {
   await redis.send("ACL", "SETUSER", "default", "-time");
   onTestFinished(async () => void (await redis.send("ACL", "SETUSER", "default", "+time")));
   expect(await acquire()).toBeInstanceOf(RespError);

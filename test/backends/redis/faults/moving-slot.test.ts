@@ -7,14 +7,14 @@ import { askOnce } from "../../../support/resp.ts";
 
 noUnhandledRejections();
 
-test("while a Cluster moves a slot, its locks are held on: alone, without a fence, by several", async () => {
+test("exclusive, unfenced and shared locks stay held while a Cluster migrates their slot", async () => {
   const cluster = await startOwnCluster();
   onTestFinished(() => cluster.stop());
   const { transport, close } = await CLUSTERS["ioredis 6"](cluster.nodes);
   onTestFinished(async () => void (await close()));
   const locks = createLocks(transport, { ttl: "5m" });
   const polling = createLocks({ ...transport, wakeups: undefined }, { ttl: "5m" });
-  // One slot for all.
+  // The hash tag puts all locks in one slot.
   const leases = await Promise.all([
     locks.acquire("{q}alone"),
     polling.acquire("{q}no fence", { fence: false }),
@@ -34,7 +34,7 @@ test("while a Cluster moves a slot, its locks are held on: alone, without a fenc
     await lease.extend("10m");
     expect(lease.remaining()).toBeGreaterThan(500_000);
   }
-  // A release that looks for the next in line names a key that is not there.
+  // A release that checks the wait queue refers to a key that does not exist.
   expect(await leases[0]?.release()).toBe(true);
   expect(await leases[1]?.release()).toBe(true);
 });

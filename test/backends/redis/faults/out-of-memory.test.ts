@@ -29,7 +29,7 @@ afterAll(async () => {
   await server.stop();
 });
 
-/** One server of a quorum, for which the full Redis stands: it has keys of its own there. */
+/** Uses the out-of-memory Redis as one server of a quorum, with a separate key prefix. */
 function vote(index: number): Transport {
   const own = (key: string) => `${index}${key}`;
   return {
@@ -45,7 +45,7 @@ beforeEach(async () => {
   await redis.send("FLUSHALL");
 });
 
-/** The lease of a caller that waits behind another until that one releases. */
+/** Returns a lease that was acquired from the wait queue, after another holder released the lock. */
 async function inLine(name: string, options: object = {}): Promise<Lease | SharedLease> {
   const first = await others.acquire(name);
   const next = locks.acquire(name, options);
@@ -54,27 +54,27 @@ async function inLine(name: string, options: object = {}): Promise<Lease | Share
   return next;
 }
 
-describe("on a full Redis, what is held can be verified, extended and released:", () => {
+describe("when Redis is out of memory, a held lock can be verified, extended and released:", () => {
   test.each<[string, () => Promise<Lease | SharedLease>]>([
     ["a lock", () => locks.acquire("x")],
-    ["one without a fence", () => locks.acquire("x", { fence: false })],
-    ["one that was polled for", () => locks.acquire("x", { fair: false })],
-    ["one that was waited for", () => inLine("x")],
-    ["one with a minHold", () => locks.acquire("x", { minHold: "5m" })],
-    ["a place of a semaphore", () => locks.acquire("x", { limit: 2 })],
-    ["a place with a minHold", () => locks.acquire("x", { limit: 2, minHold: "5m" })],
-    ["a shared lock that was waited for", () => inLine("x", { mode: "shared" })],
-    ["several names", () => locks.acquire(["x", "y"])],
+    ["a lock without a fencing token", () => locks.acquire("x", { fence: false })],
+    ["a lock acquired by polling", () => locks.acquire("x", { fair: false })],
+    ["a lock acquired from the wait queue", () => inLine("x")],
+    ["a lock with minHold", () => locks.acquire("x", { minHold: "5m" })],
+    ["a semaphore permit", () => locks.acquire("x", { limit: 2 })],
+    ["a permit with minHold", () => locks.acquire("x", { limit: 2, minHold: "5m" })],
+    ["a shared lock acquired from the wait queue", () => inLine("x", { mode: "shared" })],
+    ["a multi-key lock", () => locks.acquire(["x", "y"])],
     [
-      "one that was taken by force",
+      "a stolen lock",
       async () => {
         await others.acquire("x");
         return locks.acquire("x", { steal: true });
       },
     ],
-    ["a lock of a quorum", () => ofQuorum.acquire("x")],
-    ["one of a quorum without a fence", () => ofQuorum.acquire("x", { fence: false })],
-    ["one of a quorum with a minHold", () => ofQuorum.acquire("x", { minHold: "5m" })],
+    ["a quorum lock", () => ofQuorum.acquire("x")],
+    ["a quorum lock without a fencing token", () => ofQuorum.acquire("x", { fence: false })],
+    ["a quorum lock with minHold", () => ofQuorum.acquire("x", { minHold: "5m" })],
   ])("%s", async (_, take) => {
     const lease = await take();
     await fill();
@@ -86,11 +86,11 @@ describe("on a full Redis, what is held can be verified, extended and released:"
   });
 });
 
-test("on a full Redis a caller in line is handed the lock, alone, with others, and with a second name", async () => {
+test("when Redis is out of memory, exclusive, shared and multi-key waiters still get the lock", async () => {
   const calls = [
     () => locks.acquire("x"),
     () => locks.acquire("x", { mode: "shared" }),
-    // It has the first name before Redis is full.
+    // This call acquires its first key before Redis runs out of memory.
     () => locks.acquire(["a", "x"]),
   ];
   for (const call of calls) {
@@ -104,7 +104,7 @@ test("on a full Redis a caller in line is handed the lock, alone, with others, a
   }
 });
 
-test("on a full Redis an operator frees a name, and a computation keeps its result", async () => {
+test("when Redis is out of memory, forceRelease works and singleFlight returns its result", async () => {
   await others.acquire("x");
   const result = singleFlight(locks, "flight", { keep: "1m" }, async () => {
     await fill();

@@ -11,7 +11,7 @@ const program = (name: string) => fileURLToPath(new URL(`../../../support/${name
 
 noUnhandledRejections();
 
-/** Runs the process to its end; what does not end is killed, and has no code. */
+/** Runs the process until it exits. A process that hangs is killed, and has no exit code. */
 async function run(...args: string[]): Promise<{ code: number | null; printed: string }> {
   const child = spawn(process.execPath, [program("life-child"), ...args], { stdio: ["ignore", "pipe", "inherit"] });
   const limit = setTimeout(() => child.kill("SIGKILL"), 45_000);
@@ -30,14 +30,14 @@ describe.concurrent("a Node process", () => {
   });
 
   test.each([
-    ["a wait, until it is granted", "wait", "granted"],
+    ["a wait, until it acquires the lock", "wait", "granted"],
     ["a wait, until it times out", "time out", "TIMEOUT"],
-    ["a release that waits for a renewal which is not answered", "release behind a renewal", "true"],
+    ["a release that waits behind a renewal that gets no response", "release behind a renewal", "true"],
   ])("is kept alive by %s", async (_, what, printed) => {
     expect(await run(what)).toEqual({ code: 0, printed });
   });
 
-  test("over REST it is the same", async () => {
+  test("behaves the same over REST", async () => {
     const { url, token, close } = await startRestServer({ redisUrl: inject("redisUrl") });
     const over = (what: string) => run(what, url, token, `${inject("redisPrefix")}life, ${what}:`);
     const ended = await Promise.all(["hold and watch", "renew", "wait"].map(over));
@@ -48,14 +48,14 @@ describe.concurrent("a Node process", () => {
 
 const touching = (...modules: string[]) => promisify(execFile)(process.execPath, [program("import-child"), ...modules]);
 
-test("importing any entry touches no timer, clock, randomness, crypto, network or AbortController", async () => {
+test("no entry point touches timers, clocks, randomness, crypto, the network or AbortController at import", async () => {
   const root = new URL("../../../../", import.meta.url);
   const files = ["src", "adapters"].flatMap((folder) =>
     readdirSync(new URL(folder, root)).flatMap((file) => (file.endsWith(".ts") ? [`${folder}/${file}`] : [])),
   );
   const { stdout } = await touching(...files.map((file) => new URL(file, root).href));
   expect(Number(stdout)).toBeGreaterThan(files.length);
-  // What touches one is found out.
+  // Check that the detection works.
   for (const code of ["setTimeout(() => {}, 1)", "new AbortController()", "Math.random()"]) {
     const module = `data:text/javascript,export const x = ${encodeURIComponent(code)}`;
     await expect(touching(module)).rejects.toThrow("was touched at import");

@@ -1,4 +1,5 @@
-// node test/backends/redis/faults/record-refusals.ts NAME BINARY: writes into refusals.json what a server of another version says when it refuses.
+// Records the error messages of another server version in refusals.json.
+// Usage: node test/backends/redis/faults/record-refusals.ts NAME BINARY
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

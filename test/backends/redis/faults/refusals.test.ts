@@ -4,12 +4,12 @@ import { read, tableUnder } from "../../../docs/markdown.ts";
 import { bench, rejection } from "../../../support/bench.ts";
 import { ADVICE } from "../../../support/refusal-advice.ts";
 
-/** What servers said, and which: written by `node test/backends/redis/faults/record-refusals.ts`. */
+/** Error messages and the versions that sent them, recorded by `record-refusals.ts`. */
 const RECORDED: Record<string, Record<string, string[]>> = JSON.parse(
   readFileSync(new URL("refusals.json", import.meta.url), "utf8"),
 );
 
-/** By Upstash's documentation, Redis' sources, and of clients that put something in front. */
+/** Error messages from the Upstash docs, from the Redis sources, and from clients that add a prefix. */
 const OTHERS: Record<string, string[]> = {
   "no right to scripts": [
     "-NOPERM this user has no permissions to run the 'eval' command",
@@ -40,7 +40,7 @@ const troubleshooting = tableUnder(read("docs/troubleshooting.md"), "BACKEND").m
 describe.each(Object.entries(ADVICE))("%s", (cause, { advice, passes }) => {
   const words = [...Object.keys(RECORDED[cause] ?? {}), ...(OTHERS[cause] ?? [])];
 
-  test(`${passes ? "is waited out" : "ends the call at once"}, with advice that fits, in the words of every version`, async () => {
+  test(`${passes ? "is retried" : "fails immediately"} with the right advice, for every version's wording`, async () => {
     expect(words).not.toEqual([]);
     expect(troubleshooting).toContain(`\`${advice}\``);
     for (const text of words) {
@@ -63,7 +63,7 @@ describe.each(Object.entries(ADVICE))("%s", (cause, { advice, passes }) => {
   });
 });
 
-test("what surrounds the words is not repeated to the user", async () => {
+test("error messages omit the script details that surround the server's error", async () => {
   for (const said of Object.values(RECORDED).flatMap((words) => Object.keys(words))) {
     const { locks, network } = bench();
     network.treat = () => ({ refuses: new Error(said) });

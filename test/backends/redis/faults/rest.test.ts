@@ -35,15 +35,15 @@ describe.concurrent.each(CALLERS)("%s, fence: %s", (caller, fence) => {
   }
 
   test.each(PASSING)(
-    "%s at each request of a lock's life: every answer is right, and nothing is left",
+    "%s on each request of a lock's lifecycle: every result is correct, and no keys are left",
     async (mishap) => {
       const { lock, locks, hurt } = stage(mishap);
-      /** What is never answered is an outage when its time is over, and neither true nor false. */
+      /** A request without a response times out with a `BACKEND` error, rather than returning true or false. */
       async function hurtIn<T>(call: () => Promise<T>, answer: T): Promise<void> {
         const { done } = hurt();
         if (mishap.silent) await failsWith("BACKEND", call());
         else expect(await call()).toEqual(answer);
-        // The client of Upstash has no limit of its own: what stalls goes on until the server closes.
+        // The Upstash client has no timeout, so a stalled request stays open until the server closes.
         if (!mishap.silent || caller === "own") await done;
       }
       hurt();
@@ -53,14 +53,14 @@ describe.concurrent.each(CALLERS)("%s, fence: %s", (caller, fence) => {
       await hurtIn(() => lease.verify(), true);
       await hurtIn(() => locks.query(lock.name), expect.objectContaining({ held: true }));
       expect(lease.held).toBe(true);
-      // A release is DELEX, and where that does not say "deleted" a script: both are hurt.
+      // A release sends DELEX, then a script unless DELEX reports a deletion. Inject the fault into both.
       hurt(2);
       expect(await lease.release()).toBe(true);
       await rest.expectNothingLeft(lock);
     },
   );
 
-  test.each(DEFINITIVE)("%s: each call is refused at once, in words that help", async (mishap, says, hint) => {
+  test.each(DEFINITIVE)("%s: every call fails immediately with a helpful message", async (mishap, says, hint) => {
     const { lock, locks, hurt, sent } = stage(mishap);
     async function refused(call: () => Promise<unknown>, times = 1): Promise<void> {
       const before = sent();
@@ -83,7 +83,7 @@ describe.concurrent.each(CALLERS)("%s, fence: %s", (caller, fence) => {
   });
 });
 
-test("list goes on after a failed page, and throws when nothing answers", async () => {
+test("list continues after a failed page, and throws if the server never responds", async () => {
   const one = rest.fresh();
   const locks = rest.locks({ prefix: `${prefix}list:` });
   await using _held = await locks.acquire(one.name);
@@ -97,7 +97,7 @@ test("list goes on after a failed page, and throws when nothing answers", async 
   await expect(locks.list()[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: "BACKEND" });
 });
 
-test("a release whose reply was lost reports released, however many held the lock before it asked again", async () => {
+test("a release whose reply was lost returns true, however many others held the lock before the retry", async () => {
   const lock = rest.fresh();
   const locks = rest.locks({ ttl: "30s" });
   rest.server.faults.next("dropReply", { when: (command) => lock.about(command) && command[0] === "DELEX" });
@@ -105,14 +105,14 @@ test("a release whose reply was lost reports released, however many held the loc
   const lease = await rest.locks({ ttl: "30s", fence: false }).acquire(lock.name);
   const first = lease.release();
   await second.hit;
-  // The record of a name remembers the last eight tokens.
+  // A lock's record keeps only the last eight tokens.
   for (let n = 0; n < 10; n++) await locks.request(lock.name, () => {});
   second.release();
   expect(await first).toBe(true);
   await rest.expectNothingLeft(lock);
 });
 
-/** The network while a server restarts: the reply of the first request is lost, the next connection is refused. */
+/** Simulates a server restart: the reply to the first request is lost, and the next connection is refused. */
 function restarting(): typeof fetch {
   const platforms = fetch;
   const failed = (code: string) => new TypeError("fetch failed", { cause: Object.assign(new Error(code), { code }) });
@@ -126,8 +126,8 @@ function restarting(): typeof fetch {
   };
 }
 
-// A client that asks again by itself reports the last failure; an earlier copy may have been executed.
-test.each([true, false])("a refused connection after a lost reply leaves no orphan (fence: %s)", async (fence) => {
+// A client that retries on its own reports only the last failure, but an earlier attempt may have been executed.
+test.each([true, false])("a refused connection after a lost reply leaks no lock (fence: %s)", async (fence) => {
   const lock = rest.fresh();
   const { url, token } = rest.server;
   const client = new UpstashRedis({ url, token, retry: { retries: 1, backoff: () => 10 } });

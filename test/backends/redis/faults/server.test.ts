@@ -15,7 +15,7 @@ import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../../../su
 
 noUnhandledRejections();
 
-describe("a server that refuses", () => {
+describe("a server that rejects commands", () => {
   let server: RedisServer;
   let redis: RespClient;
   let keys: KeyRing;
@@ -32,7 +32,7 @@ describe("a server that refuses", () => {
   });
 
   let count = 0;
-  /** Alternates between the clients: each passes on all errors of the server in the same way. */
+  /** Alternates between the clients, because both pass on server errors in the same way. */
   async function locksAt(
     url: string,
     options?: LocksOptions,
@@ -48,7 +48,7 @@ describe("a server that refuses", () => {
     return `redis://${name}:pass-of-user@${server.host}:${server.port}`;
   }
 
-  /** Expects a temporary refusal: a caller retries, and gets the lock once `end` has removed the cause. */
+  /** Expects a transient error: a caller retries, and gets the lock once `end` has removed the cause. */
   async function passes(locks: Locks, says: RegExp, hint: RegExp, end: () => Promise<unknown>): Promise<void> {
     await outage(locks.acquire("x", { wait: "1m", maxAttempts: 2 }), says, hint);
     const waiting = locks.acquire("x", { wait: "1m", retry: () => 50 });
@@ -57,7 +57,7 @@ describe("a server that refuses", () => {
     expect(await (await waiting).release()).toBe(true);
   }
 
-  test("a replica: READONLY, until it is promoted", async () => {
+  test("retries READONLY until the replica is promoted", async () => {
     const replica = await startRedis({ args: ["--replicaof", server.host, String(server.port)] });
     const admin = respClient(replica.url);
     await passes(await locksAt(replica.url), /READONLY/, /primary/, () => admin.send("REPLICAOF", "NO", "ONE"));
@@ -66,7 +66,7 @@ describe("a server that refuses", () => {
     await replica.stop();
   });
 
-  test("too few replicas: NOREPLICAS, until there are enough", async () => {
+  test("retries NOREPLICAS until there are enough replicas", async () => {
     const demand = (replicas: string) => redis.send("CONFIG", "SET", "min-replicas-to-write", replicas);
     await demand("1");
     await passes(await locksAt(server.url), /NOREPLICAS/, /Check that the replicas are connected/, () =>
@@ -74,11 +74,11 @@ describe("a server that refuses", () => {
     ).finally(() => demand("0"));
   });
 
-  test("a disk that takes nothing: MISCONF, until the server does without", async () => {
+  test("retries MISCONF from a failing disk until saving is disabled", async () => {
     const dir = mkdtempSync(join(tmpdir(), "disk-"));
-    // Only a server that saves by itself refuses.
+    // A server only rejects writes if automatic saving is enabled.
     const saving = await startRedis({ dir, args: ["--save", "3600 1000000", "--dbfilename", "x.rdb"] });
-    // A folder cannot be written like a file.
+    // A directory in place of the dump file makes the save fail.
     mkdirSync(join(dir, "x.rdb"));
     const admin = respClient(saving.url);
     const locks = await locksAt(saving.url);
@@ -97,7 +97,7 @@ describe("a server that refuses", () => {
     }
   });
 
-  test.each([true, false])("out of memory: OOM at once, and what is held is extended and released", async (fence) => {
+  test.each([true, false])("OOM fails an acquire immediately, but not extend or release", async (fence) => {
     const [held, lock] = [keys.fresh(), keys.fresh()];
     const locks = await locksAt(server.url, { fence });
     const lease = await locks.acquire(held.name);
@@ -119,9 +119,9 @@ describe("a server that refuses", () => {
     ["no scripts", ["-eval", "-evalsha"]],
     ["other keys only", ["resetkeys", "~other:*"]],
     ["lock keys only", ["resetkeys", "~lock:*"]],
-    ["no time in scripts", ["-time"]],
-    ["no set in scripts", ["-set"]],
-  ])("a user who is allowed %s: refused at once, with what to allow, and no orphan", async (what, rules) => {
+    ["no TIME in scripts", ["-time"]],
+    ["no SET in scripts", ["-set"]],
+  ])("an ACL that allows %s fails immediately, lists the permissions, and leaves no lock", async (what, rules) => {
     const lock = keys.fresh();
     const locks = await locksAt(await user(`user-${what.replaceAll(" ", "-")}`, ...rules), { wait: "1h" });
     const error = await outage(locks.acquire(lock.name), /NOPERM|can't run this command/, /Grant.* eval evalsha/);
@@ -130,12 +130,12 @@ describe("a server that refuses", () => {
     await keys.expectNothingLeft(lock);
   });
 
-  test.each(CLIENTS)("a wrong password (%s): an outage that says so, without the password", async (kind) => {
+  test.each(CLIENTS)("a wrong password (%s) causes a BACKEND error that omits the password", async (kind) => {
     await redis.send("ACL", "SETUSER", "default", "resetpass", ">the-right-password");
     const admin = respClient(`redis://:the-right-password@${server.host}:${server.port}`);
     try {
       const locks = await locksAt(`redis://:wrong-password@${server.host}:${server.port}`, {}, kind);
-      // ioredis passes on the error of Redis; node-redis keeps trying to connect.
+      // ioredis passes on the Redis error, while node-redis keeps trying to connect.
       const ends = kind === "ioredis" ? { wait: "1m", maxAttempts: 2 } : { wait: 500 };
       const error = await failsWith("BACKEND", locks.acquire("x", ends));
       expect(error.message + error.stack + (error.cause as Error).stack).not.toContain("wrong-password");
@@ -146,7 +146,7 @@ describe("a server that refuses", () => {
     }
   });
 
-  test("something else at the key, or at its record's: WRONGTYPE at once, left as it is, and no orphan", async () => {
+  test("other data at the lock or record key fails immediately with WRONGTYPE, is not changed, and leaves no lock", async () => {
     const lock = keys.fresh();
     const locks = await locksAt(server.url);
     for (const key of [lock.key, `fence.7t5:${lock.key}`]) {
@@ -160,7 +160,7 @@ describe("a server that refuses", () => {
 });
 
 describe.each(CLIENTS)("%s", (kind) => {
-  test("down from the start: an outage within the wait, and it works once Redis is up", async () => {
+  test("fails within the wait while Redis is down, and works once it is up", async () => {
     const port = await freePort();
     const client = await tcpClient(kind, `redis://127.0.0.1:${port}`);
     const locks = createLocks(client.transport, { commandTimeout: 300 });
@@ -175,7 +175,7 @@ describe.each(CLIENTS)("%s", (kind) => {
     await server.stop();
   });
 
-  test("restarted without data: the lease is gone, and fences are still larger", async () => {
+  test("after a restart without data, the lease is lost and fencing tokens still increase", async () => {
     let server = await startRedis();
     const client = await tcpClient(kind, server.url);
     const locks = createLocks(client.transport, { ttl: "30s", wait: "1m" });
@@ -183,7 +183,7 @@ describe.each(CLIENTS)("%s", (kind) => {
     await server.kill("SIGKILL");
     await server.stop();
     server = await startRedis({ port: server.port });
-    // The client reconnects in its own time.
+    // The client takes a while to reconnect.
     let held: boolean | undefined;
     while (held === undefined) held = await lease.verify().catch(() => undefined);
     expect(held).toBe(false);
@@ -194,14 +194,14 @@ describe.each(CLIENTS)("%s", (kind) => {
   });
 });
 
-test("REST, down from the start: the refused connection is named, with what to check", async () => {
+test("when the REST server is down, the error reports the refused connection and what to check", async () => {
   const transport = upstash({ url: `http://127.0.0.1:${await freePort()}`, token: "secret-token" });
   const call = createLocks(transport).acquire("x", { wait: "1m", maxAttempts: 1 });
   const error = await outage(call, /ECONNREFUSED/, /Redis is running.* URL/);
   expect(error.message).not.toContain("secret-token");
 });
 
-test("a server that loads its data: LOADING is waited out, or said", async () => {
+test("LOADING is reported by tryAcquire and retried by a call that waits", async () => {
   const dir = mkdtempSync(join(tmpdir(), "holdfast-loading-"));
   const port = await freePort();
   const redisOf = () => respClient(`redis://127.0.0.1:${port}`);

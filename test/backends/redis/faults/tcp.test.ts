@@ -13,10 +13,10 @@ noUnhandledRejections();
 describe.concurrent.each(CLIENTS)("%s", (kind) => {
   const bench = () => tcpBench(kind, inject("redisUrl"), `${inject("redisPrefix")}tcp-${kind}:`);
 
-  test("a connection that goes silent while holding: the signal fires, and request settles", async () => {
+  test("if the connection goes silent while the lock is held, the signal fires and request settles", async () => {
     await using tcp = await bench();
     const lock = tcp.fresh();
-    // Time for two renewals that fail, also on a busy machine.
+    // Long enough for two failed renewals, even on a busy machine.
     const ttl = 4 * TTL;
     const call = tcp.locks({ ttl, commandTimeout: TTL }).request(lock.name, async (lease) => {
       tcp.proxy.blackhole(true);
@@ -25,32 +25,32 @@ describe.concurrent.each(CLIENTS)("%s", (kind) => {
       return "unprotected";
     });
     expect(await failsWith("LOST", call)).toMatchObject({ reason: "unreachable", result: "unprotected" });
-    // What was held back arrives now, and re-creates nothing.
+    // The delayed requests arrive now, and must not recreate the lock.
     tcp.proxy.blackhole(false);
     await sleep(100);
     await tcp.expectNothingLeft(lock, ttl + SLACK);
   });
 
-  test("a connection that goes silent while acquiring: an outage when the wait is over, and no orphan", async () => {
+  test("if the connection goes silent during an acquire, the call fails when the wait ends and leaves no lock", async () => {
     await using tcp = await bench();
     const lock = tcp.fresh();
     const locks = tcp.locks({ ttl: TTL });
     tcp.proxy.blackhole(true);
     const error = await failsWith("BACKEND", locks.acquire(lock.name, { wait: 400 }));
     expect(error.message).toMatch(/did not respond within .* Redis is running/);
-    // The abandoned request arrives, then its give-back.
+    // The abandoned request arrives, followed by its cleanup release.
     tcp.proxy.blackhole(false);
     await locks.close();
     await tcp.expectNothingLeft(lock, TTL + SLACK);
   });
 
   test.each(["requests", "replies"] as const)(
-    "a cut connection that loses %s, at each step: all succeed",
+    "every operation survives a dropped connection that loses %s",
     async (which) => {
       await using tcp = await bench();
       const lock = tcp.fresh();
       const locks = tcp.locks();
-      /** Cuts the connection after the request, or its reply, has gone into the void. */
+      /** Drops the connection while the proxy is holding back the request or its reply. */
       async function cutDuring<T>(step: () => Promise<T>): Promise<T> {
         tcp.proxy.blackhole(true, which);
         const call = step();
@@ -75,7 +75,7 @@ describe.concurrent.each(CLIENTS)("%s", (kind) => {
     },
   );
 
-  test("cuts all the time while ten contenders work: all are served, none overlap", async () => {
+  test("with constantly dropped connections, ten contenders all get the lock and never overlap", async () => {
     await using tcp = await bench();
     const lock = tcp.fresh();
     const locks = tcp.locks({ ttl: "20s", wait: "1m", retry: { min: 5, max: 30 } });

@@ -20,7 +20,7 @@ const SUBSCRIBED = [/subscriber mode/, /with a client of its own/] as const;
 
 Logger.init("off");
 
-/** It refuses at once: the wait would end long after the test. */
+/** Asserts that calls fail immediately. The wait is unlimited, so a call that retried would time out the test. */
 async function refuses(transport: Transport, [says, hint]: readonly [RegExp, RegExp]): Promise<void> {
   const locks = createLocks(transport, { wait: Infinity });
   const error = await outage(
@@ -41,11 +41,11 @@ test.each([
   ["a cluster of redis 6", () => createCluster({ rootNodes })],
   ["a sentinel of redis 5", () => createSentinel5(sentinel)],
   ["a sentinel of redis 6", () => createSentinel(sentinel)],
-])("a client that was never connected is refused at once, with what to do: %s", async (_, make) => {
+])("a client that was never connected fails immediately with advice: %s", async (_, make) => {
   await refuses(nodeRedis(make()), NOT_CONNECTED);
 });
 
-test("so is one that was closed", async () => {
+test("a closed client fails immediately with advice", async () => {
   const node4 = await createClient4({ url }).connect();
   const node6 = await createClient({ url }).connect();
   await node4.disconnect();
@@ -68,7 +68,7 @@ test("so is one that was closed", async () => {
   );
 });
 
-test("so is one that is subscribed to messages, where it can do nothing else then", async () => {
+test("a client in subscriber mode, which cannot run other commands, fails immediately with advice", async () => {
   for (const client of [new Redis5(url), new Redis(url, { protocol: 2 })]) {
     await client.subscribe("news");
     await refuses(ioredis(client), SUBSCRIBED);

@@ -23,13 +23,13 @@ beforeAll(async () => {
 afterEach(() => vi.unstubAllGlobals());
 afterAll(() => Promise.all([rest, stock, older].map((each) => each.close())));
 
-test("an address that cannot be right is refused", () => {
+test("rejects an invalid URL", () => {
   const host = url.slice("https://".length);
   for (const wrong of [undefined, "", host, `redis://default:pw@${host}:6379`, `https://user@${host}`, `ftp://${host}`])
     expect(() => upstash({ url: wrong as string, token }), wrong).toThrow(/"url" .*UPSTASH_REDIS_REST_URL/);
 });
 
-test("a token or a time limit that cannot be right is refused, and not shown", () => {
+test("rejects an invalid token or timeout, without showing the token", () => {
   for (const wrong of [undefined, "", "two words", '"quoted"', "'quoted'", "line\n", "tab\t", "umläut"]) {
     const make = () => upstash({ url, token: wrong as string });
     expect(make, wrong).toThrow(/"token" .*UPSTASH_REDIS_REST_TOKEN/);
@@ -39,7 +39,7 @@ test("a token or a time limit that cannot be right is refused, and not shown", (
     expect(() => upstash({ url, token, timeout: wrong as number }), `${wrong}`).toThrow(/timeout .*milliseconds/);
 });
 
-test("no token goes over plain http to another host, unless that is allowed", () => {
+test("does not send the token to a remote host over plain HTTP unless allowHttp is set", () => {
   for (const far of ["example.com", "10.0.0.5:8079", "localhost.example.com", "127.0.0.1.example.com"]) {
     expect(() => upstash({ url: `http://${far}`, token }), far).toThrow(/http:.*https:.*allowHttp/);
     upstash({ url: `http://${far}`, token, allowHttp: true });
@@ -47,7 +47,7 @@ test("no token goes over plain http to another host, unless that is allowed", ()
   for (const near of ["localhost:8079", "127.0.0.1:8079", "[::1]:8079"]) upstash({ url: `http://${near}`, token });
 });
 
-test.each([undefined, null, "https://example.com", 7, () => {}, {}])("%s is no options", (wrong) => {
+test.each([undefined, null, "https://example.com", 7, () => {}, {}])("rejects %s as options", (wrong) => {
   expect(() => upstash(wrong as unknown as UpstashOptions)).toThrow(TypeError);
 });
 
@@ -63,7 +63,7 @@ test.each([
   expect(() => upstash.fromEnv(undefined as never)).toThrow(/pass a Worker's env/);
 });
 
-test("neither the REST token nor a lock's token is in any error", async () => {
+test("errors contain neither the REST token nor a lock token", async () => {
   const wrong = createLocks(upstash({ url: rest.server.url, token: "another-secret" }));
   const unauthorized = await failsWith("BACKEND", wrong.acquire("x"));
   expect(unauthorized.message).toMatch(/401.*token/);
@@ -80,7 +80,7 @@ test("neither the REST token nor a lock's token is in any error", async () => {
   await leaky.close();
 });
 
-/** A whole life of a lock, with everything that can be asked about it. */
+/** Runs a lock through its whole lifecycle, including every kind of query. */
 async function lifeOf({ locks, fresh }: RestBench, fence: boolean) {
   const { name } = fresh();
   const all = locks({ fence, owner: "life" });
@@ -93,7 +93,7 @@ async function lifeOf({ locks, fresh }: RestBench, fence: boolean) {
   expect(await all.forceRelease(name)).toBe(false);
 }
 
-test("every argument of every command is a string, in one POST to the root", async () => {
+test("every command is one POST to the root path, with only string arguments", async () => {
   const sent: RequestInit[] = [];
   const spy: typeof fetch = (address, init) => {
     expect(new URL(String(address)).href).toBe(`${rest.server.url}/`);
@@ -110,7 +110,7 @@ test("every argument of every command is a string, in one POST to the root", asy
   }
 });
 
-test.each([true, false])("scripts ask for key locking, and deleting is one command (fence: %s)", async (fence) => {
+test.each([true, false])("scripts request key locking, and a delete is a single command (fence: %s)", async (fence) => {
   const from = rest.server.requests.length;
   await lifeOf(rest, fence);
   const commands = rest.server.requests.slice(from).map(({ command }) => command);
@@ -123,7 +123,7 @@ test.each([true, false])("scripts ask for key locking, and deleting is one comma
 test.each([
   ["Redis 7", () => stock],
   ["Redis 6.2", () => older],
-])("the flag and DELEX are tried once where the server does not know them: %s", async (_, behind) => {
+])("tries the flag and DELEX only once if the server does not support them: %s", async (_, behind) => {
   const stock = behind();
   const locks = createLocks(stock.transport(), { prefix });
   const lock = stock.fresh();
@@ -137,18 +137,18 @@ test.each([
   for (const fence of [true, false]) await lifeOf(stock, fence);
 });
 
-test.each(["stall", "stallBody"] as const)("its own timeout ends the request: %s", async (kind) => {
+test.each(["stall", "stallBody"] as const)("the adapter's timeout aborts the request: %s", async (kind) => {
   const lock = rest.fresh();
   const fault = rest.server.faults.next(kind, { when: lock.about });
   const { error } = await outcome(rest.transport("own", { timeout: 150 }).set(lock.key, "x", { nx: true, px: 500 }));
   expect((error as Error).message).toBe("no response within 150 ms");
   // It may have been executed.
   expect(error).not.toMatchObject({ definitive: true });
-  // The server sees the connection go: nothing is left open.
+  // The server sees the connection close, so nothing is left open.
   await fault.done;
 });
 
-test("cache: no-store goes only where requests know it", async () => {
+test("sets cache: no-store only if the runtime supports it", async () => {
   let cache: unknown;
   const platforms = fetch;
   const spy: typeof fetch = (address, init) => {
@@ -156,13 +156,13 @@ test("cache: no-store goes only where requests know it", async () => {
     return platforms(address, init);
   };
   vi.stubGlobal("fetch", spy);
-  /** Of the last request: a connection that ends at the wrong moment costs one more. */
+  /** Returns the option of the last request, because a connection that closes at the wrong moment causes a retry. */
   async function asked(): Promise<unknown> {
     await rest.locks().query("x");
     return cache;
   }
   expect(await asked()).toBe("no-store");
-  // Workers of before November 2024 throw on the option.
+  // Workers from before November 2024 throw on this option.
   vi.stubGlobal("Request", class {});
   expect(await asked()).toBeUndefined();
   // Jest's jsdom has no such global.
@@ -170,7 +170,7 @@ test("cache: no-store goes only where requests know it", async () => {
   expect(await asked()).toBeUndefined();
 });
 
-/** In scripts: `SET … NX GET` answers nothing where the key exists, as Upstash's page on SET says of failed conditions. */
+/** Makes `SET … NX GET` in scripts return nil if the key exists, as Upstash documents for a failed condition. */
 const AS_DOCUMENTED = `
 local redis = (function(real)
   local function ask(how)
@@ -184,9 +184,9 @@ local redis = (function(real)
 end)(redis)
 `;
 
-// Each kind of caller has a script of its own.
+// Each kind of caller uses a different script.
 test.each<AcquireOptions>([{}, { fair: true }, { mode: "shared" }])(
-  "one holder, whatever the service answers to SET with NX and GET: %o",
+  "mutual exclusion holds whatever the service replies to SET with NX and GET: %o",
   async (options) => {
     const fetch: UpstashOptions["fetch"] = (address, init) => {
       const command = JSON.parse(`${init.body}`);

@@ -1,4 +1,4 @@
-/** Faults whose errors could send their reader to the wrong place. */
+/** Faults whose error messages could point the user to the wrong cause. */
 import { Redis } from "ioredis";
 import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
 import { command, type Send } from "../../../../adapters/command.ts";
@@ -22,14 +22,14 @@ function open(transport: Parameters<typeof createLocks>[0], options = {}): Locks
 const messageOf = async (call: Promise<unknown>) => ((await rejection(call)) as Error).message;
 
 const WAITS: Record<string, (locks: Locks, name: string) => Promise<unknown>> = {
-  "in line": (locks, name) => locks.request(name, () => {}),
+  "in the queue": (locks, name) => locks.request(name, () => {}),
   "by polling": (locks, name) => locks.request(name, { fair: false }, () => {}),
   "with a limit": (locks, name) => locks.request(name, { limit: 2 }, () => {}),
-  "for a flight": (locks, name) => singleFlight(locks, name, { keep: "1m" }, () => {}),
-  "at a quorum": (_, name) => open(quorum([ioredis(redis)], { maxTtl: 0, timeout: "1m" })).request(name, () => {}),
+  "in singleFlight": (locks, name) => singleFlight(locks, name, { keep: "1m" }, () => {}),
+  "on a quorum": (_, name) => open(quorum([ioredis(redis)], { maxTtl: 0, timeout: "1m" })).request(name, () => {}),
 };
 
-test.each(Object.entries(WAITS))("a wait %s says if the key has no expiry, and only then", async (name, wait) => {
+test.each(Object.entries(WAITS))("a wait %s reports a missing expiry only if the key has none", async (name, wait) => {
   const locks = open(ioredis(redis));
   onTestFinished(async () => void (await redis.del(prefix + name)));
   await redis.set(prefix + name, "Ann");
@@ -39,7 +39,7 @@ test.each(Object.entries(WAITS))("a wait %s says if the key has no expiry, and o
   expect(await messageOf(wait(locks, name))).not.toContain("expiry");
 });
 
-test.each(Object.entries(WAITS))("the timeout of a wait %s has its caller's frame", async (name, wait) => {
+test.each(Object.entries(WAITS))("a timed-out wait %s has its caller in the stack trace", async (name, wait) => {
   await open(ioredis(redis)).acquire(name);
   async function theCaller(options: object): Promise<void> {
     await wait(open(ioredis(redis), options), name);
@@ -52,18 +52,18 @@ test.each(Object.entries(WAITS))("the timeout of a wait %s has its caller's fram
 });
 
 test.each<[string, Send]>([
-  ["passes the list as the command's name", (args) => redis.call(`${args}`)],
+  ["passes the array as the command name", (args) => redis.call(`${args}`)],
   ["drops the arguments", ([name = ""]) => redis.call(name)],
   ["has lost its client", (args) => Object(redis).client.send(args)],
   ["returns nothing", async () => {}],
-  ["gives Bun's client one list", () => Promise.reject(new Error("Arguments must be an array"))],
-])("a send function that %s is named as the cause", async (_, send) => {
+  ["passes Bun's client a single array", () => Promise.reject(new Error("Arguments must be an array"))],
+])("the error blames a send function that %s", async (_, send) => {
   expect(await messageOf(open(command(send), { commandTimeout: "1s" }).query("x"))).toContain(
     "Check the function passed to command()",
   );
 });
 
-test.each([6000, 60_000])("fake timers that jump by %i ms over memory() are named as the cause", async (ms) => {
+test.each([6000, 60_000])("the error blames fake timers that jump by %i ms with memory()", async (ms) => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const message = messageOf(createLocks(memory()).tryAcquire("x"));
@@ -71,9 +71,9 @@ test.each([6000, 60_000])("fake timers that jump by %i ms over memory() are name
   expect(await message).toContain("Advance fake timers with their Async functions");
 });
 
-test("a server that refuses TIME in scripts says so at once, and its callers have turns with fence: false", async () => {
+test("a server that rejects TIME in scripts fails immediately, but works with fence: false", async () => {
   const real = ioredis(redis);
-  // Redis refuses ROLE in scripts, in the same words.
+  // Redis rejects ROLE in scripts with the same message.
   const transport: Transport = {
     ...real,
     eval: (script, ...rest) => real.eval(script.replaceAll("'TIME'", "'ROLE'"), ...rest),
@@ -84,16 +84,16 @@ test("a server that refuses TIME in scripts says so at once, and its callers hav
   expect(await Promise.all([1, 2, 3].map((turn) => unfenced.request("time", () => turn)))).toEqual([1, 2, 3]);
 });
 
-test("a list of clients, as redlock takes it, is sent to their adapter", () => {
+test("passing an array of clients, as for redlock, gives an error that points to the adapter", () => {
   expect(() => createLocks([redis] as never)).toThrow(/ioredis\(client\).*holdfast\/quorum/);
 });
 
 test.each(["unsupported command 'subscribe'", "ERR unknown command 'subscribe'", "the connection was closed"])(
-  "a proxy without SUBSCRIBE is named as the cause: %s",
+  "the error blames a proxy without SUBSCRIBE: %s",
   (words) => expect(Object(subscriptionError(new Error(words))).hint).toMatch(/proxy.*SUBSCRIBE.*wakeups: false/),
 );
 
-test("the connection for messages sends no CLIENT command, which would hide the error of a full server", async () => {
+test("the pub/sub connection sends no CLIENT command, which would hide a server's max clients error", async () => {
   const duplicate = vi.spyOn(redis, "duplicate");
   onTestFinished(() => duplicate.mockRestore());
   (await ioredis(redis).wakeups?.listen("holdfast:causes", () => {}))?.();
@@ -103,7 +103,7 @@ test("the connection for messages sends no CLIENT command, which would hide the 
   });
 });
 
-test("Valkey 9.1 adds a line of the script to its error, which the message leaves out", async () => {
+test("the error message omits the script line that Valkey 9.1 appends", async () => {
   const words = "WRONGTYPE Operation against a key holding the wrong kind of value";
   const locks = open(command(() => Promise.reject(new Error(`${words} script: on @user_script:15.`))));
   expect(await messageOf(locks.query("x"))).toContain(`${words}. This key holds other data`);
