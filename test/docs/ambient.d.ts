@@ -1,9 +1,9 @@
-/** What the samples of the documentation use and do not declare; `prelude.ts` has it at run time. */
+/** The globals that the examples in the docs use without declaring them. `run-samples.ts` provides them at run time. */
 import type { LocksNamespace } from "../../adapters/durable-object.ts";
 import type * as holdfast from "../../src/index.ts";
 
 declare global {
-  /** As a Worker has it. */
+  /** The environment of a Worker. */
   interface Env {
     UPSTASH_REDIS_REST_URL: string;
     UPSTASH_REDIS_REST_TOKEN: string;
@@ -54,7 +54,7 @@ declare global {
   function sendReport(): Promise<void>;
   function rebuildCache(): Promise<void>;
   function encodeVideo(work: Work): Promise<void>;
-  /** It takes no signal: to drop the provider's answer would be to lose the token. */
+  /** Takes no signal, because discarding the provider's response would lose the token. */
   function fetchNewToken(): Promise<string>;
   function fetchRates(currency: string, work: Work): Promise<Record<string, number>>;
   const refreshTokens: { read(): Promise<string>; write(token: string, fence: number): Promise<void> };

@@ -1,4 +1,5 @@
-// What a lock costs a Redis in CPU time, beside the least that a lock can be, and in memory: `node test/docs/capacity.ts`.
+// Measures the Redis CPU time of a lock, compared with a minimal lock, and its memory use.
+// Usage: node test/docs/capacity.ts
 import { createLocks } from "../../src/index.ts";
 import { startRedis } from "../support/redis-server.ts";
 import { respClient, text } from "../support/resp.ts";
@@ -49,7 +50,7 @@ console.log("| | CPU of Redis, µs | of the least |\n|---|---|---|");
 for (const [what, each] of Object.entries(taken))
   console.log(`| ${what} | ${middle(each).toFixed(0)} | ${(middle(each) / middle(least)).toFixed(1)} |`);
 
-/** Bytes that each of many names takes after these steps. */
+/** The memory per lock in bytes after these steps, averaged over many locks. */
 async function bytes(...steps: ((name: string) => Promise<unknown>)[]): Promise<number> {
   const memory = async () => Number(/^used_memory:(\d+)/m.exec(text(await redis.send("INFO", "memory")))?.[1]);
   await redis.send("FLUSHALL");

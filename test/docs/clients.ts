@@ -1,4 +1,6 @@
-/** What samples import beside the package, over memory: the adapters are ours, and what they send to is not there. */
+/**
+ * In-memory fakes for the third-party packages that the examples import. The adapters are real, the servers are not.
+ */
 
 import { RUNS } from "../../adapters/durable-object/operations.ts";
 import type { LocksNamespace } from "../../adapters/durable-object.ts";
@@ -7,7 +9,7 @@ import { memory } from "../../adapters/memory.ts";
 
 export type Send = (args: string[]) => Promise<unknown>;
 
-/** A server of its own, as far as the commands of the protocol and GET and SET go. Its errors are Redis'. */
+/** A fake Redis server that supports the protocol's commands plus GET and SET, with Redis's error messages. */
 export function server(): Send {
   const transport = memory();
   const values = new Map<string, string>();
@@ -33,7 +35,7 @@ function connected(url = "redis://127.0.0.1:6379"): Send {
   return known;
 }
 
-/** As the package `ioredis` has it. */
+/** A fake for the `ioredis` package. */
 export class Redis {
   readonly #send: Send;
 
@@ -62,18 +64,18 @@ export class Redis {
   async quit(): Promise<void> {}
 }
 
-/** As the package `redis` has it. */
+/** A fake for the `redis` package. */
 export function createClient(): object {
   const client = { on: () => client, connect: async () => client, close: async () => {}, sendCommand: connected() };
   return client;
 }
 
-/** As the package `@vercel/functions` has it. */
+/** A fake for the `@vercel/functions` package. */
 export function waitUntil(promise: Promise<unknown>): void {
   promise.catch(() => {});
 }
 
-/** As a Worker has it: a binding of Durable Objects, one for all names, whose callers poll. */
+/** A fake Durable Object binding. One object serves all locks, and callers poll. */
 export function objects(): LocksNamespace {
   const data = new MemoryData(Date.now);
   async function fetch(url: string, { body = "" } = {}): Promise<{ status: number; json(): Promise<unknown> }> {

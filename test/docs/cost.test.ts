@@ -27,14 +27,14 @@ afterAll(async () => {
 
 interface Cost {
   requests: number;
-  /** As Upstash bills them. */
+  /** The number of commands that Upstash would bill. */
   commands: number;
 }
 type Work = (locks: Locks) => Promise<unknown>;
 
-/** What is sent until the work and its clean-ups are over. */
+/** Counts what is sent until the work and its cleanups have finished. */
 async function cost(transport: Transport | Quorum, options: LocksOptions, work: Work): Promise<Cost> {
-  // On a busy machine nothing is asked again, nor renewed.
+  // Long timeouts prevent retries and renewals on a busy machine.
   const locks = createLocks(transport, { commandTimeout: "1m", ttl: "10m", ...options });
   const before = server.requests.length;
   const { billed } = await server.countBilled(async () => {
@@ -46,7 +46,7 @@ async function cost(transport: Transport | Quorum, options: LocksOptions, work: 
 
 const done = () => "done";
 
-/** What one is counted on, after what has been there before. */
+/** Sets up one scenario and measures its cost. */
 type Way = (transport: Transport, name: string) => Promise<Cost>;
 const counted =
   (work: (locks: Locks, name: string) => Promise<unknown>, options: LocksOptions = {}, before?: typeof work): Way =>
@@ -56,7 +56,7 @@ const counted =
   };
 const held = (locks: Locks, name: string) => locks.acquire(name, { owner: "other" });
 
-/** The nth poll of a wait for a lock that another has, without the clean-up after the wait. */
+/** Measures the nth poll of a wait for a held lock, excluding the cleanup after the wait. */
 const poll =
   (
     nth: number,
@@ -80,7 +80,7 @@ const poll =
     return { requests: all.requests - before.requests, commands: all.commands - before.commands };
   };
 
-/** A cycle over three stores, for which one server stands: each has keys of its own there. */
+/** Measures a cycle on a quorum of three stores, simulated by three key prefixes on one server. */
 const overQuorum =
   (options: LocksOptions, untilGranted: number): Way =>
   async (transport, name) => {
@@ -92,19 +92,19 @@ const overQuorum =
         eval: (script, keys, args) => transport.eval(script, keys.map(own), args).finally(() => answered++),
       };
     });
-    // Work that is over before all have answered would cost a request more.
+    // If the work finished before all stores had responded, the cycle would cost an extra request.
     const work = () => until(async () => answered === untilGranted, "not all have answered");
     const { requests, commands } = await cost(quorum(stores, { maxTtl: 0, timeout: "1m" }), options, (locks) =>
       locks.request(name, work),
     );
-    // A counter that happens to be ahead of the majority's saves its store a write.
+    // A store whose counter happens to be ahead of the majority's needs one write fewer.
     return { requests, commands: commands === 46 ? 47 : commands };
   };
 
-/** Messages of a client that could hear some. */
+/** A pub/sub stub that never delivers a message. */
 const SILENT = { listen: async () => () => {} };
 
-/** By what the first table of docs/cost.md calls them. */
+/** Keyed by the row labels of the first table in docs/cost.md. */
 const WAYS: Record<string, Way> = {
   "`request`, or `acquire` and its release": counted((locks, name) => locks.request(name, done)),
   "the same, `fence: false`": counted((locks, name) => locks.request(name, done), { fence: false }),
@@ -175,13 +175,13 @@ const WAYS: Record<string, Way> = {
 
 const count = (number: number) => number.toLocaleString("en-US");
 
-test("what each method costs is what the page says", { timeout: 120_000 }, async () => {
+test("each method costs what docs/cost.md says", { timeout: 120_000 }, async () => {
   const rest = upstash({ url: server.url, token: server.token });
   const rows: string[][] = [];
   const commands: Record<string, number> = {};
   for (const [what, way] of Object.entries(WAYS)) {
     const { requests, commands: billed } = await way(rest, what);
-    // As any client does it that has no compare-and-delete.
+    // The cost for clients that have no compare-and-delete command.
     const byScript = await way({ set: rest.set, eval: rest.eval }, `${what}, by script`);
     rows.push([what, ...[requests, billed, byScript.commands].map(count)]);
     commands[what] = billed;
@@ -210,7 +210,7 @@ test("what each method costs is what the page says", { timeout: 120_000 }, async
   expect(tableUnder(page, "In a month")).toEqual(month.map(([what, all]) => [what, count(all), dollars(all)]));
 });
 
-/** The requests of waits that never get the lock, over many seeds: of callers that poll, or that hear messages. */
+/** The request counts of waits that time out, one per seed. `hears` selects pub/sub instead of polling. */
 async function requests(hears: boolean, options: LocksOptions, seeds: number): Promise<number[]> {
   const sent: number[] = [];
   for (let seed = 1; seed <= seeds; seed++) {
@@ -223,11 +223,11 @@ async function requests(hears: boolean, options: LocksOptions, seeds: number): P
   }
   return sent;
 }
-/** To two digits: other random numbers give the same. */
+/** Rounded to two significant digits, so that the result does not depend on the random numbers. */
 const mean = (numbers: number[]) =>
   Number(Math.round(numbers.reduce((sum, each) => sum + each) / numbers.length).toPrecision(2));
 
-test("waits send as many requests as the page says", async () => {
+test("waits send as many requests as docs/cost.md says", async () => {
   const ways: [string, LocksOptions, number][] = [
     ["10 s, the default", {}, 100],
     ["10 s, `retry: { min: 2000 }`", { retry: { min: 2000 } }, 100],
@@ -244,7 +244,10 @@ test("waits send as many requests as the page says", async () => {
 
 type Keep = SingleFlightOptions<void, void>["keep"];
 
-/** The requests of a caller that waits for a whole computation, its subscription included. Without `hears` it polls. */
+/**
+ * Counts the requests of a caller that waits for a whole computation, including its subscription. Without `hears`, the
+ * caller polls.
+ */
 async function flightRequests(takes: number, keep: Keep, seed: number, hears?: { interval?: number }): Promise<number> {
   const clock = virtualClock(seed);
   const store = memory({ clock });
@@ -269,7 +272,7 @@ async function flightRequests(takes: number, keep: Keep, seed: number, hears?: {
   return sent;
 }
 
-test("a caller that waits for a flight sends as many requests as the page says", async () => {
+test("a singleFlight waiter sends as many requests as docs/cost.md says", async () => {
   const interval = durableObject({ idFromName: () => ({}) } as never).wakeups?.interval;
   const ways: [string, number, Keep][] = [
     ["0.3 s", 300, "50m"],

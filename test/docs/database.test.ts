@@ -6,7 +6,7 @@ import { startPostgres } from "../support/postgres.ts";
 import { run } from "./examples/support/run.ts";
 import { blocksOf, read, root } from "./markdown.ts";
 
-/** Two replicas that ran this at once would both make the table, and one would fail. */
+/** If two replicas ran this concurrently, both would create the table and one would fail. */
 const MIGRATE = `async function migrate(db) {
   if ((await db.query("SELECT to_regclass('invoices') AS made")).rows[0].made) return;
   await db.query("SELECT pg_sleep(0.3); CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
@@ -14,7 +14,7 @@ const MIGRATE = `async function migrate(db) {
 }`;
 const END = `console.log((await db.query("SELECT paid FROM invoices")).rows[0].paid); process.exit();`;
 
-test("three replicas run the samples of the page on an empty database: one migrates, and the invoice is paid", async () => {
+test("three replicas run the documented examples on an empty database: one migrates, and the invoice is paid", async () => {
   const server = await startPostgres();
   onTestFinished(() => server.stop());
   const folder = mkdtempSync(join(tmpdir(), "holdfast-page-"));

@@ -7,7 +7,7 @@ import { memory } from "../../adapters/memory.ts";
 import { createLocks } from "../../src/index.ts";
 import { declared } from "./programs.ts";
 
-test("the shutdown of docs/long-jobs.md answers the twenty requests that came, and lets no other in", async () => {
+test("the shutdown example in docs/long-jobs.md finishes twenty pending requests and refuses new ones", async () => {
   const locks = createLocks(memory());
   const work = new EventEmitter();
   const server = createServer(async (_request, response) => {

@@ -1,12 +1,12 @@
-/** The samples that people copy, when the work is slow, a process is killed, or Redis is away. */
+/** Tests the examples that people copy against slow work, killed processes and Redis outages. */
 import { describe, expect, test, vi } from "vitest";
 import { Fleet, type Instance, sampleOf } from "./fleet.ts";
 import { blocksOf, read } from "./markdown.ts";
 
-describe("the leader", () => {
+describe("the leader election example", () => {
   const sample = sampleOf("docs/recipes.md", "function lead(");
 
-  test("outlives an outage in which its work throws an error of its own, and ends quietly at SIGTERM", async () => {
+  test("survives an outage in which its work throws its own error, and exits cleanly on SIGTERM", async () => {
     const fleet = new Fleet();
     const leaders = new Set<Instance>();
     fleet.start(3, sample, (instance) => ({
@@ -30,7 +30,7 @@ describe("the leader", () => {
     expect(fleet.states).toEqual(Array(3).fill("ended"));
   });
 
-  test("does not hide an error of work that has the lead", async () => {
+  test("does not swallow an error that the work throws while it is the leader", async () => {
     const fleet = new Fleet();
     const bug = new TypeError("a bug");
     fleet.start(1, sample, () => ({ batches: [[]], importBatch: vi.fn().mockRejectedValueOnce(bug) }));
@@ -53,7 +53,7 @@ test.each([
   ["docs/single-flight.md", "fetchRates(", 3],
   ["docs/single-flight.md", "syncShop(", 3],
 ])(
-  "%s, %s: with work of 15 s and the first of %i callers killed, all others are served",
+  "%s, %s: with 15 s of work and the first of %i callers killed, all other callers succeed",
   async (page, part, callers) => {
     const fleet = new Fleet();
     const names = [
@@ -79,7 +79,7 @@ test.each([
   },
 );
 
-describe("a tick of the first cron, on three instances and a late one", () => {
+describe("the first cron example, on three instances and a late one", () => {
   const sample = sampleOf("docs/crons.md", "cron.schedule(");
   type Job = (fleet: Fleet, instance: Instance, run: number) => unknown;
   const fails = () => Promise.reject(new Error("no mail today"));
@@ -103,24 +103,24 @@ describe("a tick of the first cron, on three instances and a late one", () => {
     [1, "the job is slow", (fleet) => fleet.sleep(120_000)],
     [1, "the job throws", fails],
     [2, "the instance dies", (_, instance, run) => run === 1 && instance.kill()],
-    [2, "Redis goes away during the run", (fleet, _, run) => run === 1 && fleet.outage(100_000)],
-  ])("has %i runs if %s", async (expected, _, job) => {
+    [2, "Redis goes down during the run", (fleet, _, run) => run === 1 && fleet.outage(100_000)],
+  ])("runs %i times if %s", async (expected, _, job) => {
     expect(await runs(job)).toBe(expected);
   });
 
-  test("runs late if Redis is away", async () => {
+  test("runs late if Redis is unavailable", async () => {
     const fleet = new Fleet();
     fleet.outage(100_000);
     expect(await runs(() => {}, { fleet })).toBe(1);
   });
 
-  test("without the job's catch is tried until an instance succeeds", async () => {
+  test("is retried until an instance succeeds, if the job's catch is removed", async () => {
     const code = sample.replace(".catch(console.error)", "");
     expect(await runs((_fleet, _, run) => run < 3 && fails(), { code })).toBe(3);
   });
 });
 
-test("the webhook answers 503 within 5 s behind a killed holder and in an outage, and the bank gets one key", async () => {
+test("the webhook responds with 503 within 5 s after a crash or in an outage, and reuses its idempotency key", async () => {
   const fleet = new Fleet();
   const sample = sampleOf("docs/recipes.md", "function webhook(").replace(
     /await Promise.all.*/,
@@ -145,7 +145,7 @@ test("the webhook answers 503 within 5 s behind a killed holder and in an outage
   expect(charge.mock.calls).toMatchObject(Array(2).fill([{ idempotencyKey: "invoice:42" }]));
 });
 
-describe("the rotating token, with three callers and a provider that takes 15 s", () => {
+describe("the token rotation example, with three callers and a provider that takes 15 s", () => {
   async function refresh(afterRequest: (fleet: Fleet, instance: Instance) => void) {
     const fleet = new Fleet();
     const stored = ["refresh 0"];
@@ -167,25 +167,25 @@ describe("the rotating token, with three callers and a provider that takes 15 s"
     return { sent, waiters: fleet.states.slice(1) };
   }
 
-  test("is refreshed once", async () => {
+  test("refreshes the token once", async () => {
     expect(await refresh(() => {})).toEqual({ sent: ["refresh 0"], waiters: ["ended", "ended"] });
   });
 
-  test("is not sent again by the waiters if the provider fails", async () => {
+  test("does not resend the token from the waiters if the provider fails", async () => {
     const { sent } = await refresh(() => {
       throw new Error("504");
     });
     expect(sent).toEqual(["refresh 0"]);
   });
 
-  test("outlives a result that never reaches Redis", async () => {
+  test("recovers if the result never reaches Redis", async () => {
     const twice = { sent: ["refresh 0", "refresh 1"], waiters: ["ended", "ended"] };
     expect(await refresh((_, instance) => instance.kill())).toEqual(twice);
     expect(await refresh((fleet) => fleet.outage(60_000))).toEqual(twice);
   });
 });
 
-test("the sample for redis-py keeps two jobs apart that outlast its timeout", async () => {
+test("the redis-py example keeps two jobs from overlapping when they outlast its timeout", async () => {
   const fleet = new Fleet();
   const sendReport = vi.fn(() => fleet.sleep(90_000));
   fleet.start(2, sampleOf("docs/migrating.md", "r.lock("), () => ({ sendReport }));
@@ -195,7 +195,7 @@ test("the sample for redis-py keeps two jobs apart that outlast its timeout", as
   expect(fleet.states).toEqual(["ended", "ended"]);
 });
 
-test("each sample that connects a server to Redis names its owner, for whoever is on call", () => {
+test("every example that connects a service to Redis sets an owner, so that operators can identify holders", () => {
   const nameless = ["README.md", "docs/recipes.md", "docs/crons.md", "docs/migrating.md"]
     .flatMap((path) => blocksOf({ path, text: read(path) }))
     .filter(({ code }) => /new Redis\(|createClient\(/.test(code) && !code.includes("owner:"));
@@ -203,7 +203,7 @@ test("each sample that connects a server to Redis names its owner, for whoever i
 });
 
 test.each(["hang", "fail"] as const)(
-  "a site answers within 250 ms while requests to Redis %s, and locks again afterwards",
+  "a site responds within 250 ms while requests to Redis %s, and locks again afterwards",
   async (fault) => {
     const fleet = new Fleet();
     const sample = sampleOf("docs/recipes.md", "function rates(");

@@ -1,4 +1,4 @@
-/** Instances of a program that run a page's sample over one store, in virtual time. */
+/** Simulated application instances that run an example from the docs against one store, in virtual time. */
 import { EventEmitter } from "node:events";
 import { transformSync } from "esbuild";
 import { memory } from "../../adapters/memory.ts";
@@ -9,7 +9,7 @@ import { Redis } from "./clients.ts";
 import { blocksOf, read } from "./markdown.ts";
 import { AsyncFunction } from "./programs.ts";
 
-/** The page's first block, or else code in a line, that contains the text: as the body of a function. */
+/** Returns the page's first code block, or else inline code, that contains `part`, as a function body. */
 export function sampleOf(page: string, part: string): string {
   const text = read(page);
   const blocks = blocksOf({ path: page, text }).map(({ code }) => code);
@@ -20,9 +20,9 @@ export function sampleOf(page: string, part: string): string {
 }
 
 export interface Instance {
-  /** "running", "ended", or what the sample threw. */
+  /** "running", "ended", or the error that the example threw. */
   state: unknown;
-  /** From now on none of its requests arrives. */
+  /** Simulates a crash: none of its later requests arrive. */
   kill(): void;
   /** Sends it SIGTERM. */
   terminate(): void;
@@ -41,13 +41,13 @@ export class Fleet {
     return new Promise((resolve) => void this.clock.timer(ms, resolve));
   }
 
-  /** Redis is away from now on, for so long. */
+  /** Makes Redis unavailable for the next `ms` milliseconds. */
   outage(ms: number, fault: "hang" | "fail" = "hang"): void {
     this.#redis.next(fault, { times: Infinity });
     this.clock.timer(ms, () => this.#redis.clear());
   }
 
-  /** Starts so many instances. `own` returns what the sample leaves to its reader, such as the work. */
+  /** Starts `count` instances. `own` returns what the example leaves undefined, such as the work function. */
   start(count: number, sample: string, own: (instance: Instance) => object): void {
     for (let started = 0; started < count; started++) {
       const network = faulty(this.#redis);
@@ -60,7 +60,7 @@ export class Fleet {
       const connect = (_?: unknown, options?: LocksOptions) => createLocks(network, { ...options, clock: this.clock });
       const imported = { Redis, ioredis() {}, hostname: () => "host", createLocks: connect, isLockError, singleFlight };
       const all = { ...imported, locks: connect(), process, console: { error() {} }, ...own(instance) };
-      // In a block, so that the sample may declare its own `locks`.
+      // The block lets the example declare its own `locks`.
       new AsyncFunction(...Object.keys(all), `{${sample}}`)(...Object.values(all)).then(
         () => Object.assign(instance, { state: "ended" }),
         (state) => Object.assign(instance, { state }),

@@ -3,17 +3,17 @@ import { join } from "node:path";
 
 export const root: string = join(import.meta.dirname, "../..");
 
-/** One of our pages. */
+/** A documentation page. */
 export interface Page {
   /** Relative to the root. */
   path: string;
   text: string;
 }
 
-/** A fenced code block, of a page or of a docstring. */
+/** A fenced code block in a page or a docstring. */
 export interface Block {
   page: string;
-  /** Line of the page on which its code begins, counted from 1. */
+  /** The 1-based line of the page on which the code starts. */
   line: number;
   language: string;
   runnable: boolean;
@@ -45,19 +45,19 @@ export function blocksOf({ path, text }: Page): Block[] {
   );
 }
 
-/** The examples in the docstrings of whatever is published. */
+/** The examples in the docstrings of the published sources. */
 export function examples(): Block[] {
   return ["src", "adapters"].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
       .filter((file) => file.endsWith(".ts"))
-      // The margin of a comment is no part of it, and taking it away leaves the lines.
+      // Strip the comment margin without changing the line numbers.
       .map((file) => ({ path: `${folder}/${file}`, text: read(`${folder}/${file}`).replace(/^ *\*(?: |$)/gm, "") }))
       .flatMap(blocksOf)
       .map((block) => ({ ...block, runnable: true })),
   );
 }
 
-/** The rows of the first table under a heading, the head excluded; each a list of its cells. */
+/** The body rows of the first table under a heading, each as a list of cells. */
 export function tableUnder(text: string, heading: string): string[][] {
   const [, section] = text.split(new RegExp(`^#+ ${heading}$`, "m"));
   if (section === undefined) throw new Error(`no heading "${heading}"`);
@@ -72,7 +72,7 @@ export function tableUnder(text: string, heading: string): string[][] {
   );
 }
 
-/** Each heading by its address on GitHub, where the second of one name is `name-1`. */
+/** Maps GitHub anchors to headings. A repeated heading gets a suffix, as in `name-1`. */
 export function headingsOf(text: string): Map<string, string> {
   const headings = new Map<string, string>();
   for (const [, title = ""] of text.replace(/^```[\s\S]*?^```$/gm, "").matchAll(/^#+ (.*)$/gm)) {

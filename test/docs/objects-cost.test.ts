@@ -6,7 +6,7 @@ import { read, tableUnder } from "./markdown.ts";
 const bench = objectBench();
 const options = { ttl: "10m", wait: "5m" } as const;
 
-/** Names whose object has been used before, as its first use sets an alarm. */
+/** Uses a lock once before it is measured, because the first use of an object also sets an alarm. */
 async function used(name: string): Promise<string> {
   await bench.ask({ do: "request", name, options });
   return name;
@@ -17,7 +17,7 @@ async function held(name: string) {
   return (await bench.ask({ do: "acquire", name, options })).value;
 }
 
-/** What the page counts, in the order of its table. */
+/** The scenarios in docs/cost.md, in the order of its table. */
 const WAYS: Record<string, () => Promise<Answer>> = {
   "`request`, or `acquire` and its release": async () =>
     bench.ask({ do: "request", name: await used("cycle"), options }),
@@ -45,13 +45,13 @@ const WAYS: Record<string, () => Promise<Answer>> = {
     const waiter = bench.ask({ do: "acquire", name: "waited", options });
     await expect.poll(async () => (await bench.ask({ do: "query", name: "waited" })).value.waiting).toBe(1);
     const released = await bench.ask({ do: "release", name: "waited", lease });
-    // What all objects write until the waiter has the lock: the rows of the release are among it.
+    // `written` covers all objects until the waiter has the lock, so it already includes the release.
     const { asked, written } = await waiter;
     return { asked: [...released.asked, ...asked], written };
   },
 };
 
-test("what a call costs in Durable Objects is as the page says", async () => {
+test("each call on Durable Objects costs what docs/cost.md says", async () => {
   const counted: string[][] = [];
   for (const [what, way] of Object.entries(WAYS)) {
     const { asked, written } = await way();
@@ -60,7 +60,7 @@ test("what a call costs in Durable Objects is as the page says", async () => {
   expect(tableUnder(read("docs/cost.md"), "In Durable Objects")).toEqual(counted);
 });
 
-test("a name that is used once costs what the page says, until its object is empty", async () => {
+test("a lock that is used once costs what docs/cost.md says, up to the point where its object is empty", async () => {
   const page = read("docs/cost.md");
   const orders: Record<string, Omit<Order, "name">> = {
     "`request`": { do: "request" },
@@ -83,7 +83,7 @@ test("a name that is used once costs what the page says, until its object is emp
   expect(tableUnder(page, "A name that is used once")).toEqual(counted);
 });
 
-test("a month costs what the page says", () => {
+test("a month costs what docs/cost.md says", () => {
   const page = read("docs/cost.md");
   const costs = new Map(tableUnder(page, "In Durable Objects").map(([what, ...cells]) => [what, cells.map(Number)]));
   const month = (what: string, times: number) => {

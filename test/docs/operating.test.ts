@@ -17,7 +17,7 @@ const folder = mkdtempSync(join(tmpdir(), "holdfast-rdb-"));
 const opened: { locks: Locks; client: TcpClient }[] = [];
 afterAll(() => {
   for (const { locks, client } of opened) {
-    // They would go on trying to listen.
+    // Unless they are closed, the locks keep trying to subscribe.
     void locks.close();
     client.close();
   }
@@ -30,7 +30,7 @@ async function locksAt(url: string) {
   return locks;
 }
 
-test("every key that is left is named on the page and expires; a restart from an old snapshot is as it says", async () => {
+test("every key is documented and expires, and a restart from an old snapshot behaves as documented", async () => {
   const first = await startRedis({ dir: folder });
   const redis = respClient(first.url);
   const [locks, other] = [await locksAt(first.url), await locksAt(first.url)];
@@ -40,7 +40,7 @@ test("every key that is left is named on the page and expires; a restart from an
   const waiting = other.acquire("NAME", { fair: true });
   const named = tableUnder(read("docs/operating.md"), "Keys").map(([key = ""]) => key.replaceAll("`", ""));
   const keys = async () => ((await redis.send("KEYS", "*NAME")) as Buffer[]).map(String);
-  await until(async () => (await keys()).length > 3, "nobody is in line");
+  await until(async () => (await keys()).length > 3, "no caller is queued");
   for (const key of await keys()) {
     expect(named).toContain(key);
     expect(await redis.send("PTTL", key), key).toBeGreaterThan(0);
@@ -64,9 +64,9 @@ test("every key that is left is named on the page and expires; a restart from an
   await second.stop();
 });
 
-test("with the page's socketTimeout ioredis leaves a connection that died without a word", async () => {
+test("with the documented socketTimeout, ioredis replaces a connection that died silently", async () => {
   const [, option = "", limit = ""] = /its option `(\w+): (\d+)`/.exec(read("docs/operating.md")) ?? [];
-  expect(Number(limit)).toBeGreaterThan(5000); // longer than a command may take
+  expect(Number(limit)).toBeGreaterThan(5000); // longer than the command timeout
   const server = await startRedis();
   const proxy = await startTcpProxy(Number(new URL(server.url).port));
   const redis = new Redis(proxy.url, { [option]: 200 }).on("error", () => {});

@@ -12,7 +12,7 @@ function leadsSomewhere(target: string, anchor: string | undefined): boolean {
   return headings.get(target)?.has(anchor) ?? false;
 }
 
-test("every relative link leads somewhere", () => {
+test("every relative link resolves", () => {
   const broken = pages().flatMap(({ path, text }) =>
     [...text.matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]*))?\)/g)].flatMap(([link, file = "", anchor]) => {
       const target = file ? join(dirname(path), file) : path;
@@ -28,7 +28,7 @@ test("the README links to every page", () => {
   expect(lost.map(({ path }) => path)).toEqual([]);
 });
 
-test("the README's figures are those of the pages on benchmarks and costs", () => {
+test("the README's figures match the benchmark and cost pages", () => {
   const [bench, cost] = [read("docs/bench.md"), read("docs/cost.md")];
   const cell = (page: string, heading: string, row: string, column: number) =>
     tableUnder(page, heading).find(([first]) => first === row)?.[column];
@@ -45,8 +45,8 @@ test("the README's figures are those of the pages on benchmarks and costs", () =
   );
 });
 
-test.each(["a free lock", "a lock that its caller waited for in line"])(
-  "%s survives an event loop that is blocked for as long as the page on long jobs says",
+test.each(["a free lock", "a lock acquired from the wait queue"])(
+  "%s survives a blocked event loop for as long as docs/long-jobs.md says",
   async (lock) => {
     const [, seconds] = /answers within 50 ms, that is ([\d.]+) s, whenever/.exec(read("docs/long-jobs.md")) ?? [];
     expect(Number(seconds)).toBeGreaterThan(19);

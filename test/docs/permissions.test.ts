@@ -13,10 +13,10 @@ import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../support/
 import { read, tableUnder } from "./markdown.ts";
 
 const page = read("docs/operating.md");
-/** What follows the name of the user. */
+/** The ACL rules that follow the user name. */
 const RULES = (/^ACL SETUSER .*$/m.exec(page)?.[0] ?? "").replace("PASSWORD", "secret").split(" ").slice(3);
 const rights = RULES.filter((each) => /^[+~&]/.test(each));
-/** Those whose lack costs a poll and no more. */
+/** The pub/sub permissions. Without them, waiters only fall back to polling. */
 const isMessage = (right: string) => /^\+(publish|(un)?subscribe)$|^&/.test(right);
 
 let server: RedisServer;
@@ -25,7 +25,7 @@ const clients: TcpClient[] = [];
 beforeAll(async () => {
   server = await startRedis();
   redis = respClient(server.url);
-  // ioredis warns that it may not ask for INFO, which it does not need.
+  // ioredis warns that it lacks permission for INFO, which it does not need.
   vi.spyOn(console, "warn").mockImplementation(() => {});
 });
 afterAll(async () => {
@@ -35,7 +35,7 @@ afterAll(async () => {
   await server?.stop();
 });
 
-/** What a user with these rules cannot do, with what is said of it. */
+/** Returns the operations that fail for a user with these ACL rules, with their error messages. */
 async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<Record<string, string>> {
   const name = `user-${clients.length}`;
   expect(text(await redis.send("ACL", "SETUSER", name, ...rules))).toBe("OK");
@@ -49,11 +49,11 @@ async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<
   const waiting = new Promise<void>((resolve) => {
     waits = resolve;
   });
-  /** Its clean-ups are over when the next one begins, so that each failure is its own. */
+  /** Waits for the operation's cleanups too, so that each failure is attributed to the right operation. */
   async function attempt(what: string, work: (locks: ReturnType<typeof createLocks>) => Promise<unknown>) {
     const errors: unknown[] = [];
     const locks = createLocks(client.transport, {
-      // A wait is counted in requests: on a busy machine any time may be too short for an answer.
+      // Limit waits by attempts, because on a busy machine any timeout may be too short for a response.
       maxAttempts: 2,
       commandTimeout: "1m",
       retry: { min: 5, max: 5 },
@@ -76,7 +76,7 @@ async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<
   await attempt("verify", async (locks) => (await locks.acquire("verified")).verify());
   await attempt("query", (locks) => locks.query("held"));
   await attempt("wait", async (locks) => {
-    // Only who may stand in line subscribes. The server may answer that later than two requests.
+    // Only a caller with permission to queue subscribes, and the subscription can take longer than two requests.
     if (!RULES.every((right) => isMessage(right) || rules.includes(right))) return locks.acquire("held");
     const over = new AbortController();
     const wait = outcome(locks.acquire("held", { wait: "1m", maxAttempts: 10_000, signal: over.signal }));
@@ -86,11 +86,11 @@ async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<
     await wait;
   });
   await attempt("fair", async (locks) => {
-    // Another process: what a release of one's own grants needs no second request.
+    // Use separate locks, because a handover within one process would not need a second request.
     const held = await createLocks(client.transport).acquire("fair", { fair: true, maxAttempts: 1 });
     const options = { fair: true, wait: "1m", maxAttempts: 1000 } as const;
     const next = outcome(locks.acquire("fair", options));
-    // Who is refused will not wait.
+    // A caller that is denied never starts waiting.
     await Promise.race([next, waiting]);
     await held.release();
     const { value, error } = await next;
@@ -106,11 +106,11 @@ async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<
   return failed;
 }
 
-test.each(CLIENTS)("the rights that the page names are enough, by %s", async (kind) => {
+test.each(CLIENTS)("the documented permissions are sufficient for %s", async (kind) => {
   expect(await failures(RULES, kind)).toEqual({});
 });
 
-/** What is lost at most with a right, where it is little: with those of a line the line, and names that several hold. */
+/** The only operations that may fail without each of these permissions. */
 const LOST: Record<string, string[]> = {
   "+scan": ["list"],
   "~result.qdb:lock:*": ["flight"],
@@ -118,7 +118,7 @@ const LOST: Record<string, string[]> = {
   "~shared.nla:lock:*": ["shared"],
 };
 
-test.each(rights)("without %s something is refused by an error that names it, or a waiter polls", async (right) => {
+test.each(rights)("without %s, an error names the missing permission or waiters poll", async (right) => {
   const failed = await failures(RULES.filter((each) => each !== right));
   const cells = tableUnder(page, "Rights").map(([cell]) => cell);
   expect(cells.some((cell) => cell?.includes(`\`${right.replace("+", "")}\``))).toBe(true);
@@ -135,7 +135,7 @@ test.each(rights)("without %s something is refused by an error that names it, or
   for (const message of refused) expect(message.split("ACL permissions for ")[1]).toContain(named);
 });
 
-test("a user without any right to lines and messages waits by polling, and query() answers", async () => {
+test("a user without queue or pub/sub permissions waits by polling, and query() works", async () => {
   const rules = RULES.filter((right) => !isMessage(right) && !/^\+z|^~(queue|shared)/.test(right));
   expect(Object.keys(await failures(rules))).toEqual(["fair", "shared"]);
   const user = `redis://user-${clients.length - 1}:secret@${server.host}:${server.port}`;
@@ -155,7 +155,7 @@ test("a user without any right to lines and messages waits by polling, and query
   expect(text(await redis.send("EXISTS", "queue.b0v5:lock:shared"))).toBe("0");
 });
 
-/** The error of a client of the Cluster whose user has also these rights, if there is one. */
+/** Uses the Cluster as a user with these additional permissions, and returns the error if there is one. */
 async function atCluster(kind: ClientKind, ...more: string[]): Promise<unknown> {
   const nodes = inject("clusterNodes");
   const username = `${inject("redisPrefix")}${kind}-${more.length}`;
@@ -188,7 +188,7 @@ async function atCluster(kind: ClientKind, ...more: string[]): Promise<unknown> 
   }
 }
 
-test("at a Cluster the clients need what the page names besides", async () => {
+test("Cluster clients need the additional documented permissions", async () => {
   for (const right of ["+cluster|slots", "+cluster|info"]) expect(page).toContain(`\`${right}\``);
   expect(await atCluster("node-redis")).toBeDefined();
   expect(await atCluster("node-redis", "+cluster|slots")).toBeUndefined();

@@ -3,7 +3,7 @@ import { oneLock } from "../../scripts/pictures/one-lock.ts";
 import { waits } from "../../scripts/pictures/waits.ts";
 import { read } from "./markdown.ts";
 
-test("the pictures are what `npm run pictures` draws from today's code and figures", async () => {
+test("the images match what `npm run pictures` generates from the current code and figures", async () => {
   expect(read("docs/images/one-lock.svg")).toBe(await oneLock());
   expect(read("docs/images/waits.svg")).toBe(waits(read("docs/bench.md")));
 });

@@ -1,4 +1,4 @@
-/** Samples as programs that run: the package from its sources, clients over memory. */
+/** Turns examples into runnable programs that use the package sources and in-memory clients. */
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,43 +9,46 @@ import { transform } from "esbuild";
 import { type Block, blocksOf, read, root } from "./markdown.ts";
 import { NODE_CRON, SOURCES } from "./type-check.ts";
 
-/** A sample's page and line, and the address of its module. */
+/** An example's page and line, and the URL of its module. */
 export type Program = readonly [name: string, url: string];
 
-/** How a sample ended. */
+/** The outcome of an example. */
 export interface Ended {
   how: string;
-  /** How often its callers called each function that `ambient.d.ts` declares, and how many of these calls ran at once. */
+  /** For each function in `ambient.d.ts`, the number of calls and the maximum number of concurrent calls. */
   calls: Record<string, { times: number; atOnce: number }>;
 }
 
 async function runnable(code: string): Promise<string> {
   const from = (path: string) => `from "${pathToFileURL(path).href}"`;
-  // Node takes the types away, and knows no decorators.
+  // Node strips types, but does not support decorators.
   const plain = code.includes("\n  @") ? (await transform(code, { loader: "ts", target: "es2022" })).code : code;
-  // `next build` imports a route where the variables may not be set.
+  // `next build` imports routes when the environment variables may not be set.
   const before = /^export async function POST/m.test(code) ? "delete process.env.UPSTASH_REDIS_REST_URL;" : "";
   return (
     before +
     plain
       .replace(/from "(?:ioredis|redis|@vercel\/functions)"/g, from(join(root, "test/docs/clients.ts")))
       .replace(/from "(holdfast[/\w-]*)"/g, (_, name) => from(SOURCES[name] ?? "nowhere"))
-      // Its timers keep a process alive, as they should.
+      // Shut node-cron down, because its timers keep the process alive by design.
       .replace(/from "node-cron";([\s\S]*)/, `${from(NODE_CRON)};$1await cron.shutdown();`)
-      // The next sample begins when this one's test is over.
+      // Await the example's test, so that the next example starts after it.
       .replace(/^test\(/gm, "await test(")
       .replace(/from "(pg|@(?:opentelemetry|upstash)\/[\w/-]+)"/g, (_, name) => `from "${import.meta.resolve(name)}"`)
   );
 }
 
-/** Writes the sample into the folder. */
+/** Writes the example into the folder. */
 export async function programOf({ page, line, code }: Block, folder: string): Promise<Program> {
   const file = join(folder, `${page.replaceAll("/", "-")}-${line}.mts`);
   writeFileSync(file, await runnable(code));
   return [`${page}:${line}`, pathToFileURL(file).href];
 }
 
-/** Runs one sample after another in a thread, each by so many callers at once. Resolves when nothing keeps the thread alive. */
+/**
+ * Runs the examples in sequence in a worker thread, each with `callers` concurrent callers. Resolves when the thread
+ * exits.
+ */
 export async function runPrograms(
   programs: readonly Program[],
   callers: number,
@@ -66,12 +69,12 @@ export async function runPrograms(
   return { ended, said: (await said).replace(/\(node:.*Warning[\s\S]*?\n\(Use .*\n/g, ""), code };
 }
 
-/** Makes a function of a sample: the names of its surroundings, then its code. */
+/** Compiles an example into a function, from the names of its free variables followed by its code. */
 export const AsyncFunction = (async () => {}).constructor as new (
   ...parts: string[]
 ) => (...given: unknown[]) => Promise<never>;
 
-/** The function of that name, from the page's sample that declares it. */
+/** Extracts the function with this name from the example on the page that declares it. */
 export async function declared<T>(page: string, name: string, surroundings: object): Promise<T> {
   const sample = blocksOf({ path: "", text: read(page) }).find(({ code }) => code.includes(`async function ${name}(`));
   const [declaration = ""] = /^async function[\s\S]*?^}/m.exec(sample?.code ?? "") ?? [];

@@ -2,24 +2,24 @@
 import ts from "typescript";
 import { SOURCES } from "./type-check.ts";
 
-/** A member of a type, or a text that a union allows. */
+/** A member of a type, or a string literal in a union. */
 export interface Member {
   name: string;
   documented: boolean;
-  /** What its docstring names as `@default`; `"required"` if it cannot be left out. */
+  /** The `@default` from its docstring, or `"required"` if it is not optional. */
   byDefault: string;
-  /** As the source writes it. */
+  /** The type as written in the source. */
   type: string;
 }
 
 export interface Exported {
   name: string;
   documented: boolean;
-  /** None of a function, nor of a type that only says what is used of somebody else's object. */
+  /** Empty for a function, and for a type that only describes the part of a third-party object that we use. */
   members: Member[];
 }
 
-/** Without the platform's types: names and docstrings are enough. */
+/** Skips the platform's types, because only names and docstrings are needed. */
 const program = ts.createProgram(Object.values(SOURCES), {
   noLib: true,
   types: [],
@@ -44,7 +44,7 @@ function memberOf(symbol: ts.Symbol): Member {
   };
 }
 
-/** The texts that a union allows; of a union of objects those of their `type`. */
+/** The string literals in a union. For a union of objects, the literals of their `type` property. */
 function textsOf(type: ts.Type): Member[] {
   if (type.isStringLiteral()) return [{ name: type.value, documented: true, byDefault: "", type: "" }];
   if (type.isUnion()) return type.types.flatMap(textsOf);
@@ -60,7 +60,7 @@ function exportedOf(symbol: ts.Symbol): Exported {
     .filter(({ flags }) => flags & (ts.SymbolFlags.Property | ts.SymbolFlags.Method))
     .filter((member) => !member.name.startsWith("__") && !tagOf(member, "internal") && !base?.getProperty(member.name))
     .map(memberOf)
-    // What one kind of event never has is there for the compiler alone.
+    // Properties that an event type never has are declared only for the compiler.
     .filter((member) => member.type !== "undefined");
   const texts = symbol.flags & ts.SymbolFlags.TypeAlias ? textsOf(type) : [];
   return {

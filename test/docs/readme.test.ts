@@ -9,7 +9,7 @@ import { blocksOf, read, root } from "./markdown.ts";
 const folder = mkdtempSync(join(tmpdir(), "holdfast-readme-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("the sample of an invoice, started twice at once, charges once, under a lock with a label", {
+test("the invoice example charges once when started twice concurrently, under a lock with an owner label", {
   timeout: 60_000,
 }, async () => {
   const blocks = blocksOf({ path: "README.md", text: read("README.md") });

@@ -1,4 +1,4 @@
-/** What the samples of docs/recipes.md do when it matters: more than that they run. */
+/** Checks that the examples in docs/recipes.md do what they promise, not only that they run. */
 import { expect, test } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { createLocks, isLockError, type Locks, type Transport } from "../../src/index.ts";
@@ -8,7 +8,7 @@ import { AsyncFunction, declared } from "./programs.ts";
 
 type Lead = (work: (signal: AbortSignal) => Promise<void>) => Promise<void>;
 
-test("a leader: one at a time; when it dies, another within the ttl; after close the next one at once", async () => {
+test("there is one leader at a time, replaced within the TTL after a crash and promptly after close()", async () => {
   const clock = virtualClock();
   const store = memory({ clock });
   const leading: { by: number; signal: AbortSignal }[] = [];
@@ -26,7 +26,7 @@ test("a leader: one at a time; when it dies, another within the ttl; after close
     const work = (signal: AbortSignal) => {
       leading.push({ by, signal });
       expect(now()).toEqual([by]);
-      // As a timer of Node does.
+      // Reject the way Node's timers do when they are aborted.
       const aborted = () => Object.assign(new Error("aborted", { cause: signal.reason }), { name: "AbortError" });
       return new Promise<void>((_, stop) => signal.addEventListener("abort", () => stop(aborted())));
     };
@@ -49,7 +49,7 @@ test("a leader: one at a time; when it dies, another within the ttl; after close
   expect(now()).not.toContain(second);
 });
 
-test("an API with a limit: at most as many in a minute, whoever asks", async () => {
+test("the rate limit example stays within its limit per minute across all callers", async () => {
   const clock = virtualClock();
   const store = memory({ clock });
   const sample = blocksOf({ path: "", text: read("docs/recipes.md") }).find(({ code }) => code.includes("limit: 60"));
@@ -63,7 +63,7 @@ test("an API with a limit: at most as many in a minute, whoever asks", async () 
   expect(Math.min(...apart)).toBeGreaterThanOrEqual(60_000);
 });
 
-test("freeing a prefix frees what is under it, and nothing else", async () => {
+test("force-releasing a prefix frees only the locks under it", async () => {
   const locks = createLocks(memory());
   for (const name of ["import:a", "import:b", "importer"]) await locks.acquire(name);
   const sample = blocksOf({ path: "", text: read("docs/recipes.md") }).find(({ code }) =>

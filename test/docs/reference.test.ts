@@ -1,16 +1,19 @@
-/** docs/reference.md beside the sources: the same names, defaults and codes. */
+/** Checks that docs/reference.md has the same names, defaults and error codes as the sources. */
 import { expect, test } from "vitest";
 import { read } from "./markdown.ts";
 import { type Member, publicApi } from "./public-api.ts";
 
 interface Table {
-  /** The types whose members its rows are; of the first table of a subpath the subpath, whose other exports they are. */
+  /**
+   * The types whose members the rows describe. For a subpath's first table, this is the subpath, and the rows are its
+   * other exports.
+   */
   of: string[];
   columns: string[];
   rows: { names: string[]; cells: string[] }[];
 }
 
-/** What a cell calls things: `` `request(name, callback)` `` is `request`. */
+/** The names in a cell. For example, `` `request(name, callback)` `` gives `request`. */
 const namesIn = (cell: string) => [...cell.matchAll(/`([\w/-]+)/g)].map(([, name = ""]) => name);
 const plain = (text = "") => text.replaceAll("`", "");
 
@@ -35,7 +38,7 @@ function tablesUnder(subpath: string): Table[] {
   });
 }
 
-test.each(publicApi())("the page has what %s exports, and nothing else", (subpath, exported) => {
+test.each(publicApi())("the reference lists exactly what %s exports", (subpath, exported) => {
   const tables = tablesUnder(subpath);
   const described = tables.flatMap(({ of }) => of);
   const others = exported.filter(({ name }) => !described.includes(name));
@@ -56,7 +59,7 @@ test.each(publicApi())("the page has what %s exports, and nothing else", (subpat
   }
 });
 
-test("the page has no section for a subpath that is not there", () => {
+test("the reference has no section for a subpath that does not exist", () => {
   const sections = [...read("docs/reference.md").matchAll(/^## (holdfast.*)$/gm)].map(([, subpath]) => subpath);
   expect(sections.sort()).toEqual(
     publicApi()
@@ -75,7 +78,7 @@ test("every export and each of its members has a docstring", () => {
   expect(silent).toEqual([]);
 });
 
-test("the page names the versions of the clients that the tests use", () => {
+test("the reference lists the client versions that the tests use", () => {
   const { devDependencies } = JSON.parse(read("package.json")) as { devDependencies: Record<string, string> };
   const transports = read("docs/reference.md").split(/^## /m)[1];
   for (const client of [

@@ -1,6 +1,6 @@
 /**
- * A thread that runs samples one after another, each by so many callers at once, and says how each ended and what its callers
- * did: what `ambient.d.ts` declares is here.
+ * A worker thread that runs examples in sequence, each with a given number of concurrent callers, and reports the
+ * outcome and the calls of each. It implements the globals that `ambient.d.ts` declares.
  */
 import { mock } from "node:test";
 import { parentPort, workerData } from "node:worker_threads";
@@ -14,7 +14,7 @@ const done = async () => {};
 const variables = { UPSTASH_REDIS_REST_URL: "https://example.upstash.io", UPSTASH_REDIS_REST_TOKEN: "token" };
 Object.assign(process.env, variables);
 const env = { ...variables, LOCKS: objects() };
-// As in Node 20.
+// Node 20 has no `navigator`.
 Reflect.deleteProperty(globalThis, "navigator");
 
 function inBase64(reply: unknown): unknown {
@@ -22,7 +22,7 @@ function inBase64(reply: unknown): unknown {
   return typeof reply === "string" && reply !== "OK" ? btoa(reply) : reply;
 }
 
-/** What the samples do under their locks. */
+/** The work that the examples do under their locks. */
 const work = {
   fetchRates: async () => ({ USD: 1.08 }),
   askProvider: async () => ({ access_token: "access", refresh_token: "next", expires_in: 3600 }),
@@ -37,7 +37,7 @@ const work = {
   syncShop: done,
 };
 
-/** The same work, counted. Among several callers it takes long enough for them to meet. */
+/** Wraps the work to count calls. With several callers, it takes long enough for them to overlap. */
 function counted(calls: Ended["calls"]): object {
   const functions = Object.entries(work).map(([name, does]) => {
     let running = 0;
@@ -55,7 +55,7 @@ function counted(calls: Ended["calls"]): object {
   return Object.fromEntries(functions);
 }
 
-/** Anew for each sample: some of them close what they are given. */
+/** Creates new globals for each example, because some examples close what they are given. */
 function surroundings(calls: Ended["calls"]): object {
   servers.clear();
   const send: Send = server();
@@ -77,7 +77,7 @@ function surroundings(calls: Ended["calls"]): object {
     receipts: new Map(),
     ...counted(calls),
 
-    /** Upstash, for whoever sends a command or several, as texts or in base64. */
+    /** A fake Upstash that supports single commands and pipelines, with plain or base64 replies. */
     async fetch(_url: string, { body, headers }: { body: string; headers: HeadersInit }): Promise<Response> {
       const encoded = new Headers(headers).has("Upstash-Encoding");
       const answer = async (command: string[]) => {
@@ -101,7 +101,7 @@ interface Sample {
   POST?(): Promise<Response>;
 }
 
-/** Runs the sample, and calls what it exports as a Worker's platform would. */
+/** Runs the example, and calls its exported handlers as the platform would. */
 async function run(sample: string): Promise<void> {
   const { default: worker = {}, POST: route } = (await import(sample)) as Sample;
   Object.assign(process.env, env);

@@ -23,15 +23,15 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test("every sample type-checks", { timeout: 120_000 }, () => {
+test("every example type-checks", { timeout: 120_000 }, () => {
   const nest = ({ code }: Block) => code.includes("@nestjs/");
   expect(typeCheck(samples.filter((sample) => !nest(sample)))).toBe("");
-  // As Nest sets up a project.
+  // The compiler options of a Nest project.
   const options = { experimentalDecorators: true, emitDecoratorMetadata: true, erasableSyntaxOnly: false };
   expect(typeCheck(samples.filter(nest), options)).toBe("");
 });
 
-test("every sample runs over memory, and nothing of them keeps a process alive", { timeout: 300_000 }, async () => {
+test("every example runs in memory, and none keeps the process alive", { timeout: 300_000 }, async () => {
   const notRun = samples.filter((sample) => !sample.runnable).map(({ page }) => page);
   expect(notRun).toEqual([
     "docs/database.md",
@@ -63,7 +63,7 @@ test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ c
   const redis = respClient(server.url);
   await redis.send("FLUSHALL");
   await redis.send("SET", "lock:import:nightly", "somebody's", "PX", "600000");
-  // A watch ends when somebody interrupts it.
+  // Remove --watch, because it runs until it is interrupted.
   const child = spawn("/bin/sh", ["-ec", code.replace(" --watch", "")], {
     cwd: folder,
     env: { PATH: `${folder}:${process.env.PATH}`, REDIS_URL: server.url },

@@ -1,4 +1,4 @@
-/** Samples do the task of their page for twenty callers at once, who are instances of one program. */
+/** Checks that the examples do their job with twenty concurrent callers, each acting as one application instance. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { programOf, runPrograms } from "./programs.ts";
 const folder = mkdtempSync(join(tmpdir(), "holdfast-twenty-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** By page, the work that its samples do under a lock. */
+/** For each page, the work that its examples do under a lock. */
 const ONCE: Record<string, RegExp> = {
   "README.md": /\bfetchNewToken\(/,
   "docs/edge.md": /\b(?:fetchRates|sendMail)\(/,
@@ -29,7 +29,7 @@ async function byTwenty(page: string, work: RegExp) {
 }
 
 test.concurrent.each(Object.entries(ONCE))(
-  "%s: the work is done once, and each caller is served",
+  "%s: the work is done once, and every caller succeeds",
   async (page, work) => {
     for (const { name, how, calls = {} } of await byTwenty(page, work)) {
       expect(how, name).toBe("ran");
@@ -38,9 +38,9 @@ test.concurrent.each(Object.entries(ONCE))(
   },
 );
 
-test.concurrent("docs/long-jobs.md: callers that come during the job leave it to its holder", async () => {
+test.concurrent("docs/long-jobs.md: callers that arrive during the job skip it", async () => {
   const [job] = await byTwenty("docs/long-jobs.md", /\bimportBatch\(/);
   expect(job).toMatchObject({ how: "ran", calls: { importBatch: { atOnce: 1 } } });
-  // Two batches a job. A caller that comes after the job runs it again.
+  // A job has two batches. A caller that arrives after the job has finished runs it again.
   expect(job?.calls?.importBatch?.times).toBeLessThan(40);
 });

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type Block, read, root } from "./markdown.ts";
 
-/** Each subpath of the package with its source. */
+/** Maps each subpath of the package to its source file. */
 export const SOURCES: Record<string, string> = Object.fromEntries(
   Object.entries<string>(JSON.parse(read("jsr.json")).exports).map(([subpath, source]) => [
     subpath.replace(".", "holdfast"),
@@ -12,15 +12,15 @@ export const SOURCES: Record<string, string> = Object.fromEntries(
   ]),
 );
 
-/** The package `node-cron`. */
+/** The entry point of `node-cron`. */
 export const NODE_CRON: string = join(root, "test/docs/examples/node_modules/node-cron/dist/node-cron.js");
 
-/** Type-checks samples as a user's compiler would, each as a module of its own; what it says names page and line. */
+/** Type-checks each example as a separate module, as a user's compiler would. Errors give the page and line. */
 export function typeCheck(samples: Block[], options: object = {}): string {
   const folder = mkdtempSync(join(tmpdir(), "holdfast-samples-"));
   try {
     const files = samples.map(({ page, line, code }) => {
-      // One that another sample imports begins with its name in a comment.
+      // An example that another one imports starts with its file name in a comment.
       const file = /^\/\/ (\S+\.ts)\n/.exec(code)?.[1] ?? `${page.replaceAll("/", "-")}-${line}.ts`;
       mkdirSync(dirname(join(folder, file)), { recursive: true });
       writeFileSync(join(folder, file), "\n".repeat(line - 1) + code);
@@ -30,10 +30,10 @@ export function typeCheck(samples: Block[], options: object = {}): string {
     writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
     const compilerOptions = {
       moduleDetection: "force",
-      // As Node resolves: what passes here passes with a bundler, and the other way round it does not.
+      // Node's resolution is the stricter one: code that passes here also passes with a bundler.
       module: "nodenext",
       moduleResolution: "nodenext",
-      // A sample shows a part of a program.
+      // An example is only part of an application.
       isolatedDeclarations: false,
       declaration: false,
       noUnusedLocals: false,
@@ -54,7 +54,7 @@ export function typeCheck(samples: Block[], options: object = {}): string {
       include: [],
     };
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
-    // TypeScript 7: the same types in a fifth of the time of TypeScript 6.
+    // TypeScript 7 checks the same types five times faster than TypeScript 6.
     const tsc = join(root, "node_modules/typescript7/bin/tsc");
     return spawnSync(process.execPath, [tsc, "-p", folder, "--singleThreaded"], { encoding: "utf8" }).stdout;
   } finally {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { databaseSuite } from "../../../bench/database/suite.ts";
 
-test("each work over a database runs at both distances, with fsync, and nobody fails", async () => {
+test("every database workload runs at both latencies, with fsync and without failures", async () => {
   const titles: string[] = [];
   const stage = { progress() {}, scale: 1, only: "", quick: true, peers: false };
   for await (const { title, notes, rows } of databaseSuite.run(stage)) {

@@ -15,21 +15,21 @@ import {
 } from "../../../bench/support/statistics.ts";
 import type { Section } from "../../../bench/support/suite.ts";
 
-describe("the figures of many turns", () => {
-  test("median, quantile and deviation; one turn that took for ever moves none of them", () => {
+describe("statistics", () => {
+  test("median, quantile and deviation are not skewed by a single outlier", () => {
     expect([median([5, 1, 3]), median([4, 1, 3, 2]), median([1, 2, Number.POSITIVE_INFINITY])]).toEqual([3, 2.5, 2]);
     expect([quantile([10, 20, 30, 40, 50], 0.25), quantile([10, 20], 0.25)]).toEqual([20, 12.5]);
     expect(medianDeviation([1, 2, 3, 4, 1e9])).toBe(1);
     expect(median([])).toBeNaN();
   });
 
-  test("two are compared round by round, without those in which either failed", () => {
+  test("two series are compared round by round, skipping rounds in which either failed", () => {
     expect(ratios([2, 9, 8], [1, 3, 4])).toEqual([2, 3, 2]);
     expect(differences([2, 9, 8], [1, 3, 4])).toEqual([1, 6, 4]);
     expect(ratios([2, undefined, 8], [1, 3])).toEqual([2]);
   });
 
-  test("the majority's slowest reply is the k-th good one, whoever sends it", async () => {
+  test("whenFulfilled settles on the k-th successful reply, from any server", async () => {
     const bad = () => Promise.reject(new Error("no"));
     expect(await whenFulfilled([bad(), Promise.resolve(), Promise.resolve(), new Promise(() => {})], 2, () => 5)).toBe(
       5,
@@ -38,7 +38,7 @@ describe("the figures of many turns", () => {
   });
 });
 
-test("everyone has one turn in every round; the warm-up and turns that fail have no figure", async () => {
+test("every contestant runs once per round, and warm-up and failed turns are not measured", async () => {
   const order: string[] = [];
   const contestant = (name: string, fails = 0) => ({
     name,
@@ -59,8 +59,8 @@ test("everyone has one turn in every round; the warm-up and turns that fail have
   expect(played.get("unlucky")).toMatchObject({ failures: 1, firstFailure: "not now" });
 });
 
-test("a crowd is judged by the time of all over the time in which the lock was held, and by who held at once", () => {
-  // Three who all asked at 100, and then had the lock for 10 ms each, 2 and 4 ms apart.
+test("contention is measured by total time over time held, and by overlapping holders", () => {
+  // Three callers all start waiting at 100, then hold the lock for 10 ms each, with gaps of 2 and 4 ms.
   const takes: Take[] = [
     [100, 126, 136],
     [100, 100, 110],
@@ -77,7 +77,7 @@ test("a crowd is judged by the time of all over the time in which the lock was h
   expect(passageOf([...takes, [100, 101, 130]]).overlaps).toBe(3);
 });
 
-test("a quorum is compared with its replies, with the same requests sent raw, and with itself while one hangs", () => {
+test("a quorum is compared with its slowest reply, with raw requests, and with itself while a server hangs", () => {
   const always = (ms: number, slowest = 0): Played => ({
     rounds: Array.from({ length: 4 }, () => ({ acquire: ms, release: 1, ...(slowest && { slowest }) })),
     failures: 0,
@@ -96,7 +96,7 @@ test("a quorum is compared with its replies, with the same requests sent raw, an
   expect(targets.map(({ measured }) => measured)).toEqual([1.1, 1.25, 1.1, 1.25, 1, 1.2]);
 });
 
-test("a target without a figure is not met", () => {
+test("a target without a measurement is not met", () => {
   const targets = [1.1, 1.3, Number.NaN].map((measured) => ({ what: "total", limit: 1.2, measured }));
   const suites = [{ suite: "quorum", sections: [{ title: "3 servers", targets } as unknown as Section] }];
   expect(drawVerdict(suites)).toBe("1 of 3 targets met, 1 not measured");

@@ -2,10 +2,10 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { WORKS } from "../../../bench/suites.ts";
 import type { Section, Stage } from "../../../bench/support/suite.ts";
 
-/** As little of everything as shows that it works, without the peers: counts, not times. */
+/** The smallest run that shows that the benchmarks work, without other libraries. Tests check counts, not times. */
 const stage: Stage = { progress() {}, scale: 1, only: "", quick: true, peers: false };
 
-describe("each work runs", () => {
+describe("every workload runs", () => {
   const shown = new Map<string, Section>();
   beforeAll(async () => {
     await Promise.all(
@@ -20,13 +20,13 @@ describe("each work runs", () => {
     return Object.fromEntries(rows.map((row) => [row[0], Number(row[head.indexOf(title)])]));
   };
 
-  test.for(WORKS.map(({ name }) => name))("%s: nobody fails, and nobody holds what another holds", (name) => {
+  test.for(WORKS.map(({ name }) => name))("%s: no failures and no overlapping holders", (name) => {
     const { rows, notes } = shown.get(name)!;
     expect(rows.some(([first]) => first?.startsWith("holdfast"))).toBe(true);
     expect(notes.filter((note) => /failed|AT ONCE/.test(note))).toEqual([]);
   });
 
-  test.for(["uncontended", "names"])("%s: a cycle is two requests, as sent raw", (name) => {
+  test.for(["uncontended", "names"])("%s: a cycle takes two requests, like the raw commands", (name) => {
     expect(column(name, "requests a cycle")).toMatchObject({
       "raw SET NX PX, EVALSHA": 2,
       holdfast: 2,
@@ -34,16 +34,16 @@ describe("each work runs", () => {
     });
   });
 
-  test.for(["processes", "rest"])("%s: an acquisition is a request or more", (name) => {
+  test.for(["processes", "rest"])("%s: an acquisition takes at least one request", (name) => {
     expect(column(name, "requests an acquisition")["holdfast, request"]).toBeGreaterThanOrEqual(1);
   });
 
-  test("waiters: hand-overs are counted, and what they cost the server", () => {
+  test("waiters: measures the requests and the server CPU time per handover", () => {
     expect(column("waiters", "requests a hand-over, 4")["holdfast, request"]).toBeGreaterThanOrEqual(1);
     expect(column("waiters", "Redis CPU µs, 4")["holdfast, request"]).toBeGreaterThan(0);
   });
 
-  test("billed: as Upstash bills", () => {
+  test("billed: counts commands the way Upstash bills them", () => {
     expect(column("billed", "an uncontended cycle")).toMatchObject({ holdfast: 6, "holdfast, fence: false": 2 });
     expect(column("billed", "a failed poll")).toMatchObject({ holdfast: 2, "holdfast, fence: false": 2 });
   });

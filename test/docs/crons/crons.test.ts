@@ -1,4 +1,4 @@
-/** The samples of "At most once" in docs/crons.md, on instances whose clocks are wrong, whose timers are late, and that die. */
+/** Runs the "At most once" examples from docs/crons.md on instances with clock skew, late timers and crashes. */
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks, isLockError, type Locks, type Transport } from "../../../src/index.ts";
@@ -11,26 +11,26 @@ const [, first = "", second = ""] = blocksOf({ path: "", text: read("docs/crons.
 const AsyncFunction = (async () => {}).constructor as new (...parts: string[]) => Recipe;
 const recipe = (sample: string) => new AsyncFunction("locks", "sendReport", "Date", sample);
 const [ONE_NAME, A_NAME_EACH] = [recipe(first), recipe(second)];
-/** The first sample with other options. */
+/** The first example, with different options. */
 const oneName = (options: string) => recipe(first.replace('minHold: "50s"', options));
 
 const MINUTE = 60_000;
 const TICKS = 60;
 const once = Array(TICKS).fill(1);
-/** By how many milliseconds the clocks of the instances are ahead. */
+/** How far each instance's clock is ahead, in milliseconds. */
 const WRONG = [0, 7_000, -12_000, 19_000, -25_000];
 
 interface Options {
   ahead?: number[];
-  /** How long the work takes, milliseconds. */
+  /** How long the work takes, in milliseconds. */
   work?: number;
-  /** How late a timer is, milliseconds; early if negative. */
+  /** How late a timer fires, in milliseconds. A negative value makes it early. */
   late?(): number;
-  /** Whether an instance dies in the middle of its work. It is there again at its next tick. */
+  /** Whether an instance crashes halfway through its work. It is back for its next scheduled run. */
   dies?(): boolean;
 }
 
-/** How often each tick was run, by the minute that is nearest on the clock of who ran it. */
+/** How many times each scheduled run was executed, grouped by the nearest minute on the executing instance's clock. */
 async function runs(
   recipe: Recipe,
   { ahead = WRONG, work = 1000, late = () => 0, dies = () => false }: Options = {},
@@ -40,7 +40,7 @@ async function runs(
   const begun = new Map<number, number>();
   let over = false;
 
-  /** A process: one that dies takes its connection with it. */
+  /** One run in one process. After a crash, its connection sends nothing more. */
   function tick(own: Clock): void {
     let dead = false;
     const connection: Transport = {
@@ -62,7 +62,7 @@ async function runs(
       if (!isLockError(error)) throw error;
     });
   }
-  /** As crontab, node-cron and others do: at the full minute of the machine's own clock. */
+  /** Fires on the minute by the machine's own clock, like crontab and node-cron. */
   function schedule(own: Clock, minute: number): void {
     clock.timer(minute * MINUTE - own.now() + late(), () => {
       if (over) return;
@@ -71,7 +71,7 @@ async function runs(
     });
   }
 
-  // Half-way between two ticks, so that a whole number of them follows on every clock.
+  // Start halfway between two scheduled runs, so that every clock sees the same number of them.
   await clock.advance(MINUTE - (clock.now() % MINUTE) + MINUTE / 2);
   for (const by of ahead) {
     const own: Clock = { ...clock, now: () => clock.now() + by };
@@ -86,19 +86,19 @@ const random = seededRandom(7);
 const between = (least: number, most: number) => () => least + Math.floor(random() * (most - least));
 const sometimes = () => random() < 0.3;
 
-test("one name for all ticks: each is run once, whatever clocks say, timers do and instances die of", async () => {
+test("with one lock for all runs, each runs once despite clock skew, late timers and crashes", async () => {
   expect(await runs(ONE_NAME)).toEqual(once);
   expect(await runs(ONE_NAME, { ahead: WRONG.slice(0, 4), late: between(0, 5000) })).toEqual(once);
   expect(await runs(ONE_NAME, { dies: () => true })).toEqual(once);
   expect(await runs(oneName('ttl: "10s", minHold: "30s"'), { ahead: [0, 7_000, -12_000], work: 55_000 })).toEqual(once);
 });
 
-test("without minHold, or with one that is shorter than the clocks are apart, it is run again", async () => {
+test("a run is duplicated if minHold is missing or shorter than the clock skew", async () => {
   expect(await runs(oneName(""))).toEqual(Array(TICKS).fill(WRONG.length));
   expect(await runs(oneName('minHold: "20s"'))).not.toEqual(once);
 });
 
-test("an instance that dies after a renewal may cost the next tick, but not with a name for each", async () => {
+test("a crash after a renewal can skip the next run, unless each run has its own lock", async () => {
   const dying = { ahead: [0, 700, -900], work: 45_000, dies: sometimes };
   const left = await runs(ONE_NAME, dying);
   expect(new Set(left)).toEqual(new Set([1]));
@@ -106,7 +106,7 @@ test("an instance that dies after a renewal may cost the next tick, but not with
   expect(await runs(A_NAME_EACH, dying)).toEqual(once);
 });
 
-test("a name for each tick: work may run into the next one, and timers may be early or late by half a minute", async () => {
+test("with one lock per run, work may overlap the next run, and timers may be off by half a minute", async () => {
   expect(await runs(A_NAME_EACH, { work: 70_000 })).toEqual(once);
   expect(await runs(A_NAME_EACH, { ahead: [0, 700, -900], late: between(-29_000, 29_000) })).toEqual(once);
 });

@@ -22,12 +22,12 @@ const sendReport = ({ date }) => console.log("ran", date.toISOString());
 process.on("SIGTERM", () => process.exit());
 `;
 
-test("by the page's run coordinator three instances of node-cron run each tick once", { timeout: 60_000 }, async () => {
+test("the documented coordinator makes three node-cron instances do each run once", { timeout: 60_000 }, async () => {
   const blocks = blocksOf({ path: "", text: read("docs/crons.md") });
   const recipe = blocks.find(({ code }) => code.includes("setRunCoordinator"))?.code ?? "";
   expect(recipe).toContain('"* * * * *"');
   const program = PRELUDE + recipe.replace('"node-cron"', JSON.stringify(pathToFileURL(NODE_CRON).href));
-  // Each second instead of each minute, and each instance says which ticks it has left to others.
+  // Run every second instead of every minute, and have each instance log the runs that it skips.
   writeFileSync(
     join(folder, "instance.mts"),
     `${program.replace('cron.schedule("* * * * *"', 'const task = cron.schedule("* * * * * *"')}
@@ -36,7 +36,7 @@ task.on("execution:skipped", ({ date, reason }) => console.log(reason, date.toIS
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
   const fleet = [1, 2, 3].map(() => start(folder, [NODE, "instance.mts"], { REDIS_URL: redis.url }));
-  /** What became of each tick that all three have had, by its time. */
+  /** The outcomes of each scheduled run that all three instances have reported. */
   const ticks = () => {
     const by = new Map<string, string[]>();
     for (const [, how = "", tick = ""] of fleet.flatMap((one) => [...one.printed().matchAll(/^(\S+) (\S+Z)$/gm)]))

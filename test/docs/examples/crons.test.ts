@@ -1,4 +1,4 @@
-// Crons in every instance: each tick is run once, whoever is late, killed, or called twice.
+// Crons that run on every instance: each scheduled run happens once, despite delays, crashes and duplicate calls.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Redis } from "ioredis";
@@ -11,7 +11,7 @@ import { BUN, CLOCK_AHEAD, NODE, start } from "./support/run.ts";
 import { stated } from "./support/stated.ts";
 import { startWorker } from "./support/worker.ts";
 
-/** What is left of each key becomes less by so many milliseconds: to a Redis the passing of time is nothing else. */
+/** Simulates the passing of time in Redis by reducing the TTL of every key by `ms`. */
 async function later(redis: RespClient, ms: number): Promise<void> {
   const script = `
     for _, key in ipairs(redis.call('KEYS', '*')) do
@@ -32,7 +32,7 @@ describe("bun-cron", () => {
   const tick = (job: string, chat: string) =>
     start(app.folder, [BUN, "run", "cron.ts"], { REDIS_URL: app.redisUrl, CHAT_WEBHOOK_URL: chat, JOB: job });
 
-  test("of the hosts that tick in one minute one does the work; the next minute is another's", async () => {
+  test("only one host does the work in a given minute, and the next minute runs again", async () => {
     const chat = await outside(() => ({ body: "" }));
     await app.redis.send("SET", "visits:digest", "42");
     const ends = await Promise.all([1, 2, 3].map(() => tick("digest", chat.url).ended));
@@ -51,7 +51,7 @@ describe("bun-cron", () => {
     expect(chat.calls).toHaveLength(2);
   });
 
-  test("a job that fails, is killed or is stopped keeps its tick: the next host does not send it again", async () => {
+  test("a job that fails, is killed or is stopped keeps its lock, so the next host does not repeat it", async () => {
     const chat = await outside(({ body }) => (chat.calls.length === 1 ? { status: 500, body } : new Promise(() => {})));
     expect(await tick("fails", chat.url).ended).toMatchObject({ code: 1 });
     expect(await tick("fails", chat.url).ended).toMatchObject(TAKEN);
@@ -66,15 +66,15 @@ describe("bun-cron", () => {
   });
 });
 
-/** Who asked for a lock, as its Redis sees it. */
+/** The lock requests that Redis has seen. */
 interface Asked {
-  /** The process ids at the end of the labels, by the name that they asked for, in the order of the first question. */
+  /** For each lock name, the process IDs from the owner labels of its callers, in the order of first request. */
   by: Map<string, Set<number>>;
-  /** Resolves when a command has been run whose first words are these; to all of its words. */
+  /** Resolves to the arguments of the next command that starts with these words. */
   runs(...words: (string | RegExp)[]): Promise<string[]>;
 }
 
-/** Watches who asks for names with this prefix. Nothing is asked before it resolves. */
+/** Monitors requests for locks with this prefix. Monitoring is active once the promise resolves. */
 async function asked(url: string, prefix: string): Promise<Asked> {
   const client = new Redis(url);
   const monitor = await client.monitor();
@@ -108,9 +108,9 @@ describe("node-scheduler", () => {
   const app = deployed("node-scheduler");
   const EVERY = 2500;
 
-  test("instances whose clocks are apart make the report of each tick once, though one is killed at it", async () => {
+  test("instances with clock skew create each report once, even if one is killed during a run", async () => {
     const { by, runs } = await asked(app.redisUrl, "lock:cron:report:");
-    // Apart by less than half of the time between two ticks, as the README has it.
+    // Each clock is off by less than half the interval between runs, as the README requires.
     const fleet = [900, -300, -900].map((ahead) =>
       start(app.folder, [NODE, "--import", CLOCK_AHEAD, "main.ts"], {
         REDIS_URL: app.redisUrl,
@@ -118,7 +118,7 @@ describe("node-scheduler", () => {
         CLOCK_AHEAD_MS: String(ahead),
       }),
     );
-    /** The ticks that all of these have asked for, each by its own clock. */
+    /** The scheduled runs that all of these instances have requested, each by its own clock. */
     const ticksOf = (all: typeof fleet, after = 0) =>
       [...by]
         .filter(([name, pids]) => Date.parse(name) > after && all.every(({ pid }) => pids.has(pid)))
@@ -145,7 +145,7 @@ describe("cloudflare-cron", () => {
   const app = deployed("cloudflare-cron");
   const at = (minute: number) => new Date(Date.UTC(2026, 10, 1, 0, minute));
 
-  test("deliveries of a tick come again for an hour, those of later ticks between them: each is run once", async () => {
+  test("each scheduled run happens once, even if it is redelivered for an hour between later runs", async () => {
     const chat = await outside(({ body }) => ({ status: body.includes(at(90).toISOString()) ? 500 : 200, body: "" }));
     const env = { ...app.upstash, CHAT_WEBHOOK_URL: chat.url };
     const entry = join(app.folder, "src/index.ts");
@@ -172,10 +172,10 @@ describe("vercel-cron", () => {
   const SENT = [200, "Sent\n"];
   const HAS_BEEN = [200, "This tick has been run\n"];
 
-  test("calls of a tick come together, or half a day apart: one sends, and the next day's sends again", async () => {
+  test("duplicate calls, concurrent or half a day apart, send once, and the next day's call sends again", async () => {
     const { crons } = JSON.parse(readFileSync(join(app.folder, "vercel.json"), "utf8"));
     expect(crons).toEqual([{ path: "/api/digest", schedule: "0 8 * * *" }]);
-    // As Vercel does it: with a Request, in a process of its own.
+    // Call the function as Vercel does: with a Request, in a separate process.
     const url = "https://x.vercel.app/api/digest";
     writeFileSync(
       join(app.folder, "call.ts"),

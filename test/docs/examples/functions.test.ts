@@ -1,4 +1,4 @@
-// What runs at the edge: a Worker that charges an order once, and a route of Next.js that has a summary written once.
+// The edge examples: a Worker that charges an order once, and a Next.js route that generates a summary once.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
@@ -13,7 +13,7 @@ import { startSite } from "./support/worker.ts";
 describe("cloudflare-worker", () => {
   const app = deployed("cloudflare-worker");
 
-  /** The Worker before a payment provider that knows idempotency keys. */
+  /** Starts the Worker and a payment provider that supports idempotency keys. */
   async function started(answer: () => Promise<void> = async () => {}) {
     const provider = await outside(async ({ headers }) => {
       await answer();
@@ -27,12 +27,12 @@ describe("cloudflare-worker", () => {
     return { charge, provider };
   }
 
-  test("clients that charge one order at once move the money once; Redis out of reach moves none", async () => {
+  test("concurrent requests charge an order once, and nothing is charged while Redis is unavailable", async () => {
     const { charge, provider } = await started();
     const paid = { status: 200, receipt: "receipt of order-crowd" };
     const answers = await Promise.all(Array.from({ length: 5 }, () => charge("crowd")));
     expect(answers).toContainEqual(paid);
-    // Whoever is not served in time is told to come back.
+    // A client that times out gets a 409 and can retry.
     for (const answer of answers) if (answer.status !== 409) expect(answer).toEqual(paid);
     expect(provider.calls).toHaveLength(1);
 
@@ -46,7 +46,7 @@ describe("cloudflare-worker", () => {
     expect(provider.calls).toHaveLength(2);
   });
 
-  test("a client that goes away does not cut its charge in two; who lost the lock does not overwrite the next one's", async () => {
+  test("a disconnect does not interrupt a charge, and a stale holder does not overwrite the next holder's result", async () => {
     const { opened, open: letGo } = latch();
     const { charge, provider } = await started(() => opened);
     const leaving = new AbortController();
@@ -55,7 +55,7 @@ describe("cloudflare-worker", () => {
     await provider.called(2);
     leaving.abort();
     expect(await gone).toBe("AbortError");
-    // As a failover does that loses the key.
+    // Simulate a failover that loses the key.
     await app.redis.send("DEL", "lock:order:lost");
     const second = charge("lost");
     await provider.called(3);
@@ -67,12 +67,12 @@ describe("cloudflare-worker", () => {
     expect(provider.calls).toHaveLength(3);
   });
 
-  test("a wait in vain costs at most as many commands as the README says", async () => {
+  test("a wait that times out costs no more commands than the README says", async () => {
     const { charge } = await started();
     await app.redis.send("SET", "lock:order:busy", "somebody else", "PX", "60000");
     const busy = await app.rest.countBilled(async () => {
       const answer = await charge("busy");
-      // In the background the token of the wait is given back: by DELEX, and by the script when that found nothing.
+      // The wait's token is released in the background: by DELEX, and then by the script because DELEX found nothing.
       await vi.waitUntil(
         () => {
           const sent = app.rest.requests.filter(({ command }) => command.includes("lock:order:busy"));
@@ -90,7 +90,7 @@ describe("cloudflare-worker", () => {
     );
   });
 
-  test("with nothing configured its locks are Durable Objects, and money moves once, too", async () => {
+  test("without configuration it uses Durable Objects, and still charges once", async () => {
     const provider = await outside(({ headers }) => ({
       body: JSON.stringify({ receipt: `receipt of ${headers["idempotency-key"]}` }),
     }));
@@ -106,9 +106,9 @@ describe("cloudflare-worker", () => {
 describe("vercel-edge-next", () => {
   const app = deployed("vercel-edge-next");
 
-  test("requests at once, to instances apart, have the summary written once, at the stated cost", async () => {
+  test("concurrent requests to separate instances generate the summary once, at the documented cost", async () => {
     const summarizer = await outside(({ path }) => ({ body: `summary of ${path}` }));
-    // Next.js itself builds and serves the example in next.long.test.ts.
+    // next.long.test.ts builds and serves the example with Next.js itself.
     writeFileSync(join(app.folder, "after.js"), "export const after = () => {};");
     await build({
       entryPoints: [join(app.folder, "app/api/articles/[id]/summary/route.ts")],
@@ -137,7 +137,7 @@ console.log(JSON.stringify(await answer.json()));`,
     const warm = await app.rest.countBilled(() => call("2"));
     expect(warm).toMatchObject({ result: { made: false }, billed: cost("a request that finds it written") });
 
-    // Who finds the lock taken, and the summary written when it gets it.
+    // A caller that waits for the lock, and then finds that the summary already exists.
     await app.redis.send("SET", "lock:summary:3", "another's", "PX", "60000");
     const polls = () =>
       app.rest.requests.filter(({ command: [name, , , key] }) => name === "EVAL" && key === "lock:summary:3").length;

@@ -1,4 +1,4 @@
-// The example and the samples of docs/nextjs.md, in one build with `cacheComponents`.
+// Tests the example app and the code in docs/nextjs.md in one build with `cacheComponents`.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -26,24 +26,24 @@ function action({ url }: Service): Promise<string> {
   return textOf(`${url}/form`, { method: "POST", headers: { "next-action": id }, body: "[]" });
 }
 
-test("Next.js builds them without an environment, for Node", LONG, async () => {
+test("Next.js builds the examples for the Node runtime without their environment variables", LONG, async () => {
   addSamples(app.folder);
   expect(await run(app.folder, next("build"), QUIET)).toMatch(/Cache Components/i);
   expect(manifest("middleware").functions).toEqual({});
 });
 
-test("the example has its summary written once", LONG, async () => {
+test("the example generates its summary once", LONG, async () => {
   const summarizer = await outside(({ path }) => ({ body: `summary of ${path}` }));
   const service = await instance({ SUMMARIZER_URL: summarizer.url });
   const ask = () => fetch(`${service.url}/api/articles/1/summary`, { method: "POST" }).then((answer) => answer.json());
   const answers = (await Promise.all([ask(), ask(), ask()])) as { made: boolean }[];
   expect(answers.map(({ made }) => made).sort()).toEqual([false, false, true]);
   service.kill("SIGTERM");
-  // 143 is what Next.js says after it has answered what was under way: 128 and the number of SIGTERM.
+  // Next.js exits with 143 (128 + SIGTERM) after it has finished the requests in flight.
   expect(await service.ended).toMatchObject({ code: 143, signal: null });
 });
 
-test("when the holder is killed during work of 15 s, another instance serves all its visitors", LONG, async () => {
+test("when the holder is killed during 15 s of work, another instance serves its clients", LONG, async () => {
   const shop = await outside(() => sleep(15_000, { body: "42 orders" }));
   const [killed, other] = await Promise.all([instance({ SHOP_URL: shop.url }), instance({ SHOP_URL: shop.url })]);
   void Promise.allSettled([page(killed), route(killed)]);
@@ -56,7 +56,7 @@ test("when the holder is killed during work of 15 s, another instance serves all
   expect(shop.calls.map(({ path }) => path).sort()).toEqual(["/report", "/report", "/sync", "/sync"]);
 });
 
-test("while Redis is away each sample says so and does no work, and afterwards it works again", LONG, async () => {
+test("while Redis is unavailable each example reports it and does no work, then recovers", LONG, async () => {
   await app.redis.send("FLUSHALL");
   let away = true;
   const gateway = await outside(async ({ body, headers }) => {
@@ -78,7 +78,7 @@ test("while Redis is away each sample says so and does no work, and afterwards i
   expect(await action(service)).toContain("Synced");
 });
 
-test("without connection() the build fails with the message that the page quotes", LONG, async () => {
+test("without connection() the build fails with the message that the docs quote", LONG, async () => {
   const file = join(app.folder, "app/report/page.tsx");
   writeFileSync(file, readFileSync(file, "utf8").replace("await connection();", ""));
   await expect(run(app.folder, next("build"), { ...QUIET, ...app.upstash })).rejects.toThrow(

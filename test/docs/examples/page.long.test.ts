@@ -6,7 +6,7 @@ import { startSite } from "./support/worker.ts";
 
 const app = deployed("cloudflare-worker");
 
-/** What the Worker tells the page. The times are the Worker's. */
+/** A message from the Worker to the page. Times are on the Worker's clock. */
 interface Told {
   type: "granted" | "offline" | "written" | "refused";
   at: number;
@@ -14,7 +14,7 @@ interface Told {
   until: number;
 }
 
-/** What is wider than the screen, or not in the first one. */
+/** Lists the elements that extend beyond the initial viewport. */
 const outside = (page: Page) =>
   page.evaluate(() => {
     const { scrollWidth, clientWidth, clientHeight } = document.documentElement;
@@ -25,9 +25,9 @@ const outside = (page: Page) =>
     return [...lost.map(({ outerHTML }) => outerHTML), ...(scrollWidth > clientWidth ? ["the page scrolls"] : [])];
   });
 
-// Installing a browser, where there is none, takes minutes.
+// Installing a browser can take minutes.
 test.each(["Durable Objects", "Upstash"])(
-  "over %s the page shows one holder at a time, a killed one until its ttl, and the refused write of one that was offline",
+  "with %s, the page shows one holder at a time, a killed holder's lock expiring, and a stale write being rejected",
   { timeout: 600_000 },
   async (store) => {
     const executablePath = await findChromium();
@@ -45,14 +45,14 @@ test.each(["Durable Objects", "Upstash"])(
       );
       const shown = (selector: string) => page.locator(selector).first().waitFor();
       const press = (name: string) => page.getByRole("button", { name }).click();
-      /** The numbers in the text that a screen reader is given. */
+      /** The numbers in the status text for screen readers. */
       const news = async (text: RegExp) => {
         const status = page.getByRole("status").filter({ hasText: text });
         return (await status.textContent())?.match(/\d+/g)?.map(Number) as [number, number];
       };
 
       await page.goto(url.href);
-      // It begins by itself.
+      // The demo starts automatically.
       await shown('[data-state="holding"] >> text="3"');
       expect(await outside(page)).toEqual([]);
 
@@ -80,7 +80,7 @@ test.each(["Durable Objects", "Upstash"])(
         const next = grants[index + 1];
         if (!next) break;
         expect(next.fence).toBeGreaterThan(fence);
-        // Its lock ended when it had written, or by its ttl.
+        // A lock ends after its holder's write, or when its TTL expires.
         const end =
           cutOff.find((one) => one.at >= at && one.at < next.at)?.until ??
           told.find((one) => one.type === "written" && one.fence === fence)?.at;

@@ -1,4 +1,4 @@
-// Replicas over one PostgreSQL: one of them migrates, and an invoice is paid once.
+// Replicas that share one PostgreSQL: one of them migrates, and an invoice is paid once.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,7 +36,7 @@ async function connect(): Promise<(statement: string) => Promise<unknown[]>> {
   return async (statement) => (await client.query(statement)).rows;
 }
 
-test("of three replicas on an empty database one migrates, and six requests pay an invoice once", async () => {
+test("one of three replicas migrates an empty database, and six requests pay an invoice once", async () => {
   const replicas = await Promise.all([replica(), replica(), replica()]);
   expect(replicas.map(({ printed }) => /applied (\d+)/.exec(printed())?.[1]).sort()).toEqual(["0", "0", "3"]);
   const replies = await Promise.all([...replicas, ...replicas].map((each) => pay(each, 42)));
@@ -48,10 +48,10 @@ test("of three replicas on an empty database one migrates, and six requests pay 
   for (const { ended } of replicas) expect(await ended).toMatchObject({ code: 0, signal: null });
 });
 
-test("a replica freezes in its transaction: another pays, and the first does not pay again", async () => {
+test("if a replica stalls in its transaction, another one pays and the first does not pay again", async () => {
   const [frozen, other] = await Promise.all([replica("2s"), replica()]);
   const query = await connect();
-  // Holds the replica up after it has read that the invoice is unpaid.
+  // Blocks the replica after it has read that the invoice is unpaid.
   await query("BEGIN; LOCK payments");
   const late = pay(frozen, 43);
   const blocked = () => query("SELECT FROM pg_locks WHERE relation = 'payments'::regclass AND NOT granted");

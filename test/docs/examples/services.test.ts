@@ -1,4 +1,4 @@
-// Services in several instances: the lock's work is done once, and SIGTERM cuts none of it in two.
+// Services with several instances: the work under the lock is done once, and SIGTERM does not interrupt it.
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +21,7 @@ async function stop(services: Service[]): Promise<void> {
   for (const { ended } of services) expect(await ended).toMatchObject({ code: 0, signal: null });
 }
 
-/** A warehouse that answers once it is let go. */
+/** A warehouse that does not respond until `letGo` is called. */
 async function heldWarehouse() {
   const { opened, open: letGo } = latch();
   const warehouse = await outside(() => opened.then(() => ({ body: "100" })));
@@ -32,7 +32,7 @@ describe("deno-server", () => {
   const app = deployed("deno-server");
   const deliver = (service: Service | undefined, id: string) =>
     post(service, "/", JSON.stringify({ id, order: `order of ${id}` }));
-  /** As the example starts itself, without leave to download anything. */
+  /** Runs the example's start task, with downloads disabled. */
   const started = (url: string) => {
     const [, run = "", ...rest] = JSON.parse(readFileSync(join(app.folder, "deno.json"), "utf8")).tasks.start.split(
       " ",
@@ -40,7 +40,7 @@ describe("deno-server", () => {
     return serve(app.folder, [DENO, run, "--cached-only", ...rest], { REDIS_URL: app.redisUrl, WAREHOUSE_URL: url });
   };
 
-  test("an event that comes again and again, to two instances, ships one parcel, also when the first try failed", async () => {
+  test("an event that is redelivered to two instances ships one parcel, even if the first attempt failed", async () => {
     const warehouse = await outside(() => ({ status: warehouse.calls.length === 1 ? 500 : 200, body: "" }));
     const services = await Promise.all([started(warehouse.url), started(warehouse.url)]);
     expect(await deliver(services[0], "e1")).toBe("503 come again");
@@ -57,7 +57,7 @@ describe("deno-server", () => {
     await stop(services);
   });
 
-  test("SIGTERM lets the parcel under way be sent and recorded, and releases the lock", async () => {
+  test("on SIGTERM, the parcel in progress is sent and recorded, and the lock is released", async () => {
     const { warehouse, letGo } = await heldWarehouse();
     const service = await started(warehouse.url);
     const delivery = deliver(service, "e3");
@@ -78,7 +78,7 @@ describe("node-service", () => {
   const started = (url: string, grace = "20s") =>
     serve(app.folder, [NODE, "main.ts"], { REDIS_URL: app.redisUrl, WAREHOUSE_URL: url, GRACE: grace });
 
-  test("one instance exports, the others say that it runs; SIGTERM lets it end, and then the next one may", async () => {
+  test("one instance exports while others report a conflict, and on SIGTERM it finishes before the next starts", async () => {
     const { warehouse, letGo } = await heldWarehouse();
     const [first, second] = (await Promise.all([started(warehouse.url), started(warehouse.url)])) as [Service, Service];
     const running = post(first, "/exports/1");
@@ -97,7 +97,7 @@ describe("node-service", () => {
     await stop([second]);
   });
 
-  test("after the grace the export is stopped, and its lock is free for the next instance", async () => {
+  test("after the grace period the export is aborted, and its lock is free for the next instance", async () => {
     const { warehouse } = await heldWarehouse();
     const service = await started(warehouse.url, "300ms");
     const running = post(service, "/exports/2");
@@ -112,13 +112,13 @@ describe("node-service", () => {
 describe("oauth-refresh", () => {
   const app = deployed("oauth-refresh");
 
-  /** An authorization server that refuses a refresh token used twice, and the API behind it. */
+  /** An authorization server that rejects a reused refresh token, and the API that it protects. */
   async function startProvider(name: string, held?: Promise<void>) {
     let [refresh, access, refreshes] = [randomUUID(), "", 0];
     const { url, called } = await outside(async ({ path, body, headers }) => {
       if (path === "/me")
         return headers.authorization === `Bearer ${access}` ? { body: "hello" } : { status: 401, body };
-      // The provider that holds its first answer back accepts an old token once more.
+      // When the provider delays its first response, it also accepts an old token.
       if (!held && new URLSearchParams(body).get("refresh_token") !== refresh)
         return { status: 400, body: "invalid_grant" };
       const issued = { access_token: randomUUID(), refresh_token: randomUUID(), expires_in: 3600 };
@@ -139,7 +139,7 @@ describe("oauth-refresh", () => {
     };
   }
 
-  test("two instances with eight requests at once refresh once, each time the token expires", async () => {
+  test("eight concurrent requests to two instances refresh once each time the token expires", async () => {
     const provider = await startProvider("acme");
     const services = await Promise.all([provider.instance(), provider.instance()]);
     for (const expiry of [1, 2]) {
@@ -155,7 +155,7 @@ describe("oauth-refresh", () => {
     await stop(services);
   });
 
-  test("a token that the provider revoked before its time is refreshed once, and every visitor is served", async () => {
+  test("a token that the provider revoked early is refreshed once, and every request succeeds", async () => {
     const provider = await startProvider("revoking");
     const services = await Promise.all([provider.instance(), provider.instance()]);
     const visit = () => Promise.all([1, 2, 3, 4].flatMap(() => services.map((service) => post(service, "/"))));
@@ -167,7 +167,7 @@ describe("oauth-refresh", () => {
     await stop(services);
   });
 
-  test("an instance that was paused past its ttl does not overwrite the newer token, and goes on with that one", async () => {
+  test("an instance that was paused past its TTL uses the newer token instead of overwriting it", async () => {
     const { opened: held, open: letGo } = latch();
     const provider = await startProvider("paused", held);
     const [slow, fast] = (await Promise.all([provider.instance(), provider.instance()])) as [Service, Service];

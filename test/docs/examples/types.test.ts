@@ -10,7 +10,7 @@ import { DENO, NODE, start, TSC } from "./support/run.ts";
 const examples = fileURLToPath(new URL("../../../examples", import.meta.url));
 const commands: Record<string, (folder: string) => string[]> = {
   "deno-server": () => [DENO, "check", "--cached-only", "main.ts"],
-  // It has the library of this checkout.
+  // This example is checked in place, because it uses the library from this checkout.
   "cloudflare-worker": () => [NODE, TSC, "--noEmit", "-p", join(examples, "cloudflare-worker")],
 };
 

@@ -1,4 +1,4 @@
-/** The examples of docs/fencing.md, each with a holder that was paused past its ttl and writes late. */
+/** Tests each example in docs/fencing.md with a stale holder that was paused past its TTL and then writes. */
 import { DatabaseSync } from "node:sqlite";
 import { Redis } from "ioredis";
 import { Miniflare } from "miniflare";
@@ -9,10 +9,10 @@ import { type Bucket, writeFenced } from "../../../examples/fencing/fenced-objec
 import { GUARD, READ, TABLES, UPDATE, UPSERT } from "../../../examples/fencing/fenced-row.ts";
 import { read } from "../markdown.ts";
 
-/** Fences as leases have them, 16 digits, of which only the last differs. */
+/** Realistic 16-digit fencing tokens that differ only in the last digit. */
 const [stale, current] = [1_793_491_200_000_001, 1_793_491_200_000_002];
 
-test("a key in Redis refuses the stale holder, and from the later one's reading on", async () => {
+test("a Redis key rejects the stale holder as soon as the newer holder has read it", async () => {
   const client = new Redis(inject("redisUrl"));
   const name = `${inject("redisPrefix")}fenced`;
   const key = new FencedKey(ioredis(client), name);
@@ -22,7 +22,7 @@ test("a key in Redis refuses the stale holder, and from the later one's reading 
   await expect(key.read(stale)).rejects.toMatchObject({ fence: stale, seen: current });
   await key.write(current, String(seen + 1));
   expect(await key.read(current)).toBe("42");
-  // An empty text keeps the fence.
+  // Writing an empty string keeps the fencing token.
   await key.write(current, "");
   await expect(key.write(stale, "late")).rejects.toThrow(StaleFenceError);
   for (const wrong of [0, 1.5, Number.NaN, 2 ** 53]) await expect(key.write(wrong, "")).rejects.toThrow(TypeError);
@@ -30,9 +30,9 @@ test("a key in Redis refuses the stale holder, and from the later one's reading 
   await client.quit();
 });
 
-test("a row in SQL refuses the stale holder, by each statement", () => {
+test("each SQL statement rejects the stale holder", () => {
   const database = new DatabaseSync(":memory:");
-  /** How many rows were changed. `$1` is a name to SQLite, which wants it given by that. */
+  /** Returns the number of changed rows. SQLite treats `$1` as a named parameter, so values are bound by name. */
   function run(statement: string, ...values: (number | string)[]): number {
     const named = Object.fromEntries(values.map((value, index) => [`$${index + 1}`, value]));
     return Number(database.prepare(statement).run(named).changes);
@@ -48,8 +48,8 @@ test("a row in SQL refuses the stale holder, by each statement", () => {
   database.close();
 });
 
-test("two holders that read a row and add to it lose no confirmed update, in any order of their steps", () => {
-  /** Each holder has two steps: s is one of the stale holder, c of the current one. */
+test("two holders that read and increment a row lose no confirmed update in any interleaving", () => {
+  /** Each holder takes two steps: `s` is a step of the stale holder, and `c` a step of the current one. */
   const orders = ["sscc", "scsc", "sccs", "cssc", "cscs", "ccss"];
   const losesUpdate = (reading: string) => (order: string) => {
     const database = new DatabaseSync(":memory:");
@@ -75,7 +75,7 @@ test("two holders that read a row and add to it lose no confirmed update, in any
   ]);
 });
 
-test("an object in R2 refuses the stale holder, also one that was paused between reading the fence and writing", async () => {
+test("an R2 object rejects the stale holder, even if it was paused between reading the fencing token and writing", async () => {
   const cloud = new Miniflare({ modules: true, script: "export default {}", r2Buckets: ["BUCKET"], cf: false });
   const bucket = (await cloud.getR2Bucket("BUCKET")) as unknown as Bucket;
   const paused: Bucket = {
@@ -93,7 +93,7 @@ test("an object in R2 refuses the stale holder, also one that was paused between
   await cloud.dispose();
 });
 
-test("the page shows what is tried here", () => {
+test("docs/fencing.md shows the code that is tested here", () => {
   const page = read("docs/fencing.md");
   for (const statement of [READ, UPDATE, UPSERT, GUARD])
     expect(page).toContain(`\`\`\`sql\n${statement.trim()}\n\`\`\``);

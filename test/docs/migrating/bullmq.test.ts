@@ -8,7 +8,7 @@ import { startRedis } from "../../support/redis-server.ts";
 import { blocksOf, read } from "../markdown.ts";
 import { AsyncFunction } from "../programs.ts";
 
-test("the worker of docs/recipes.md does twenty jobs, one at a time for each of two customers", async () => {
+test("the BullMQ worker in docs/recipes.md runs twenty jobs, one at a time for each of two customers", async () => {
   const server = await startRedis();
   onTestFinished(() => server.stop());
   const connection = new Redis(server.url, { maxRetriesPerRequest: null });

@@ -28,7 +28,7 @@ afterAll(async () => {
 
 type Release = () => Promise<unknown>;
 
-/** One attempt of each library: how to release the lock, or something else when another has it. */
+/** One acquire attempt with each library. Returns a release function, or else rejects or returns undefined. */
 const LIBRARIES: Record<string, (name: string) => Promise<Release | undefined>> = {
   async redlock(name) {
     const lock = await new Redlock([client], { retryCount: 0 }).acquire([name], MINUTE);
@@ -63,7 +63,7 @@ const LIBRARIES: Record<string, (name: string) => Promise<Release | undefined>> 
   },
 };
 
-/** What the page says that the library puts before a name. */
+/** The library's key prefix according to docs/migrating.md. */
 function prefixOf(library: string): string {
   const rows = tableUnder(read("docs/migrating.md"), "Moving from another lock");
   const [, keys = ""] = rows.find(([from]) => from?.includes(`[${library}]`)) ?? [];
@@ -83,7 +83,7 @@ test.each(Object.entries(LIBRARIES))("%s and holdfast exclude each other on one 
 
   const ours = await locks.acquire(name);
   expect(await take()).toBeUndefined();
-  // What either sends as if it still held the lock leaves the other's alone.
+  // A stale release from either library must not affect the other's lock.
   await theirs?.().catch(() => {});
   expect(await ours.verify()).toBe(true);
   await client.del(prefix + name);

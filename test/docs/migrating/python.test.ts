@@ -5,7 +5,7 @@ import { createLocks, type Locks } from "../../../src/index.ts";
 import { blocksOf, read } from "../markdown.ts";
 import { AsyncFunction } from "../programs.ts";
 
-test("a release wakes a waiter of python-redis-lock, by what the page adds", async () => {
+test("with the documented code, a release notifies a python-redis-lock waiter", async () => {
   const [redis, waiter] = [new Redis(inject("redisUrl")), new Redis(inject("redisUrl"))];
   onTestFinished(() => {
     redis.disconnect();

@@ -3,11 +3,11 @@ import { createLocks } from "../../../src/index.ts";
 import { bench } from "../../support/bench.ts";
 import { read } from "../markdown.ts";
 
-/** How long each library pauses between two attempts, from a random number: its own default. */
+/** Each library's default delay between attempts, given a random number. */
 const PAUSES = { redlock: (random: number) => 100 + 200 * random, "redis-semaphore": () => 10 };
 
 test.each(Object.entries(PAUSES))(
-  "with the `retry` of the page callers get their share beside %s",
+  "with the documented `retry`, callers get a fair share alongside %s",
   async (library, pauseOf) => {
     const [, min, max] = new RegExp(`[Bb]eside ${library} (?:set )?\`retry: { min: (\\d+), max: (\\d+) }\``).exec(
       read("docs/migrating.md"),

@@ -12,7 +12,7 @@ const INSTALLED = {
   holdfast: ".",
 };
 
-test("the sample of docs/recipes.md runs as Nest compiles it, with the locks in memory as the page says", () => {
+test("the example in docs/recipes.md runs with Nest's compiler options and in-memory locks", () => {
   const text = read("docs/recipes.md");
   const sample = blocksOf({ path: "docs/recipes.md", text }).find(({ code }) => code.includes("@nestjs/"));
   const { outputText } = ts.transpileModule(sample?.code ?? "", {

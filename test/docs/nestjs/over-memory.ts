@@ -1,4 +1,4 @@
-// The sample's service over memory, as a user's test has it: no Redis is there.
+// Runs the example's service with in-memory locks and no Redis, as a user's test would.
 import "reflect-metadata";
 import { Test } from "@nestjs/testing";
 import { memory } from "../../../adapters/memory.ts";

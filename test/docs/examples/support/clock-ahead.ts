@@ -1,5 +1,5 @@
-// Preloaded by Node (`--import`) or Bun (`--preload`) before an example: its clock is wrong by so many milliseconds. Only
-// what Date says of now is changed; timers and the monotonic clock run as they do on a machine whose clock is set wrong.
+// Preload this with Node (`--import`) or Bun (`--preload`) to skew an example's clock by CLOCK_AHEAD_MS. Only the
+// current time of Date changes. Timers and the monotonic clock are unaffected, as on a machine with a wrong clock.
 const ahead: number = Number(process.env.CLOCK_AHEAD_MS);
 const right: DateConstructor = globalThis.Date;
 const now = (): number => right.now() + ahead;

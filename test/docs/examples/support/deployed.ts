@@ -19,20 +19,22 @@ import { type RespClient, respClient } from "../../../support/resp.ts";
 import { type RestServer, startRestServer } from "../../../support/rest-server.ts";
 
 const root = fileURLToPath(new URL("../../../..", import.meta.url));
-/** What the examples alone need comes before what everything here shares. */
+/** The examples' own dependencies take precedence over the shared ones. */
 const SOURCES = [join(root, "test/docs/examples/node_modules"), join(root, "node_modules")];
 
-/** An example, ready to be run, and a Redis that nobody else uses, over TCP and over REST. */
+/** An installed example, and a private Redis that is reachable over TCP and REST. */
 export interface Deployed {
   folder: string;
   redisUrl: string;
   redis: RespClient;
   rest: RestServer;
-  /** The variables by which a serverless function finds its Redis. */
+  /** The environment variables that point a serverless function at the Redis. */
   upstash: { UPSTASH_REDIS_REST_URL: string; UPSTASH_REDIS_REST_TOKEN: string };
 }
 
-/** Call it at the top of a file or of a group: it is there from the first test to the last. `whole`: see `install`. */
+/**
+ * Call this at the top of a file or a `describe` block to set up the example for its tests. For `whole`, see `install`.
+ */
 export function deployed(example: string, { whole = false }: { whole?: boolean } = {}): Deployed {
   const app = {} as Deployed;
   let server: RedisServer;
@@ -55,8 +57,9 @@ export function deployed(example: string, { whole = false }: { whole?: boolean }
 }
 
 /**
- * Copies an example, with what it depends on beside it: the package as it would be published, from `dist`, and the
- * installed version of everything else but wrangler, in whose place is Miniflare. `whole`: with all of it inside the folder, for a build that follows no link.
+ * Copies an example and its dependencies: holdfast as it would be published, from `dist`, and the installed version of
+ * everything else except wrangler, which Miniflare replaces. With `whole`, all dependencies are placed inside the
+ * folder, for builds that do not follow symlinks.
  */
 export function install(example: string, folder: string, whole = false): void {
   cpSync(join(root, "examples", example), folder, {
@@ -66,7 +69,7 @@ export function install(example: string, folder: string, whole = false): void {
   for (const path of readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((path) =>
     path.endsWith(".ts"),
   )) {
-    // A machine that runs many tests at once may take longer to answer than Redis ever should.
+    // Raise the timeout, because responses can be slow on a machine that runs many tests concurrently.
     const source = readFileSync(join(folder, path), "utf8");
     writeFileSync(join(folder, path), source.replace('commandTimeout: "2s"', 'commandTimeout: "60s"'));
   }
@@ -87,7 +90,7 @@ export function install(example: string, folder: string, whole = false): void {
   }
 }
 
-/** The same files under another name, which costs no copy; without what no build here looks at. */
+/** Mirrors a directory with hard links to avoid copying, and skips what the builds do not need. */
 function linkTree(from: string, to: string): void {
   mkdirSync(to, { recursive: true });
   for (const entry of readdirSync(from, { withFileTypes: true })) {

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { blocksOf, read } from "../../markdown.ts";
 
-/** The samples' work, as requests to `SHOP_URL`. */
+/** Implements the functions that the examples call as requests to `SHOP_URL`. */
 const SHOP = `// app/shop.ts
 const work = (path: string) => async ({ signal }: { signal: AbortSignal }) =>
   (await fetch(process.env.SHOP_URL + path, { method: "POST", signal })).text();
@@ -19,7 +19,7 @@ export default function Page() {
   return <form action={action}>{text}</form>;
 }`;
 
-/** Writes the samples of docs/nextjs.md unchanged into a project. The first line of each names its file. */
+/** Writes the examples from docs/nextjs.md into a project unchanged. The first line of each names its file. */
 export function addSamples(folder: string): void {
   const samples = blocksOf({ path: "", text: read("docs/nextjs.md") }).map(({ code }) => code);
   for (const code of [...samples, SHOP, FORM]) {

@@ -14,13 +14,13 @@ interface Reply {
 
 interface Outside {
   url: string;
-  /** What it was asked, in the order of arrival. */
+  /** The requests received, in order. */
   calls: Call[];
-  /** Waits until it was called so often. */
+  /** Waits until it has been called this many times. */
   called(times: number): Promise<void>;
 }
 
-/** The world that an example acts on: what arrives here was done, and how often. */
+/** A mock external service. Its calls show which side effects an example had, and how often. */
 export async function outside(answer: (call: Call) => Promise<Reply> | Reply): Promise<Outside> {
   const calls: Call[] = [];
   const waiting = new Set<() => void>();

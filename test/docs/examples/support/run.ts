@@ -7,10 +7,10 @@ import { onTestFinished } from "vitest";
 const path = (file: string) => fileURLToPath(new URL(`../../../../${file}`, import.meta.url));
 export const NODE: string = process.execPath;
 export const DENO: string = path("test/package/runtimes/node_modules/.bin/deno");
-/** The native compiler: starts in a tenth of the time. */
+/** The native compiler, which starts ten times faster. */
 export const TSC: string = path("node_modules/typescript7/bin/tsc");
 export const BUN: string = path("node_modules/.bin/bun");
-/** Preloaded, it sets the clock of a process wrong by `CLOCK_AHEAD_MS`. */
+/** Preload this to skew a process's clock by `CLOCK_AHEAD_MS`. */
 export const CLOCK_AHEAD: string = path("test/docs/examples/support/clock-ahead.ts");
 
 export interface End {
@@ -23,7 +23,7 @@ export interface Running {
   pid: number;
   /** Everything printed so far. */
   printed(): string;
-  /** Waits until it has printed this; rejects if it ends without. */
+  /** Waits until the output matches. Rejects if the process exits first. */
   prints(pattern: RegExp): Promise<RegExpExecArray>;
   kill(signal: NodeJS.Signals): void;
   ended: Promise<End>;
@@ -32,7 +32,7 @@ export interface Running {
 const groups = new Set<number>();
 process.on("exit", () => groups.forEach(killGroup));
 
-/** Whether anything is left of a process and of what it has started. */
+/** Whether any process in the group is still running. */
 function alive(group: number): boolean {
   try {
     return process.kill(-group, 0);
@@ -46,13 +46,13 @@ function killGroup(group: number): void {
   groups.delete(group);
 }
 
-/** Whether something is left a while after the end: a build may end a moment before its helpers. */
+/** Whether a process is still running after a grace period, because a build can exit just before its children. */
 async function leftBehind(group: number): Promise<boolean> {
   for (let look = 0; look < 100 && alive(group); look++) await sleep(50);
   return alive(group);
 }
 
-/** Starts a program in a process group of its own, so that what it starts and leaves behind is found. */
+/** Starts a command in its own process group, so that leaked child processes can be detected. */
 export function start(folder: string, command: string[], env: Record<string, string> = {}): Running {
   const [file = "", ...args] = command;
   const { PATH = "", HOME = "", TMPDIR } = process.env;
@@ -108,7 +108,7 @@ export function start(folder: string, command: string[], env: Record<string, str
   };
 }
 
-/** Runs a program to its end, which has to be a good one. */
+/** Runs a command and returns its output. Rejects unless it exits with code 0. */
 export async function run(folder: string, command: string[], env?: Record<string, string>): Promise<string> {
   const { code, signal, printed } = await start(folder, command, env).ended;
   if (code !== 0) throw new Error(`${command.join(" ")} ended with ${code ?? signal}:\n${printed}`);
@@ -119,7 +119,7 @@ export interface Service extends Running {
   url: string;
 }
 
-/** Starts a server on a free port, and waits until it has printed which. */
+/** Starts a server on a free port, and waits until it has printed the port. */
 export async function serve(folder: string, command: string[], env: Record<string, string>): Promise<Service> {
   const running = start(folder, command, { ...env, PORT: "0" });
   const [, port] = await running.prints(/(?:port: |localhost:|0\.0\.0\.0:|127\.0\.0\.1:)(\d+)/);

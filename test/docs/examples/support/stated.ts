@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-/** The last number in the row of that label, in the table of costs of an example's README. */
+/** Reads the last number in the row with this label, from the cost table in an example's README. */
 export function stated(example: string, label: string): number {
   const readme = readFileSync(new URL(`../../../../examples/${example}/README.md`, import.meta.url), "utf8");
   const row = readme.split("\n").find((line) => line.startsWith(`| ${label} |`));

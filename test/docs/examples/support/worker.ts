@@ -8,11 +8,11 @@ import { onTestFinished } from "vitest";
 interface Worker {
   url: URL;
   miniflare: Miniflare;
-  /** Delivers a cron trigger; resolves to its outcome. */
+  /** Delivers a cron trigger and resolves to its outcome. */
   scheduled(scheduledTime: Date): Promise<string>;
 }
 
-/** A Worker in workerd, until the test has finished. */
+/** Runs a Worker in workerd until the test has finished. */
 export async function startWorker(
   entry: string,
   bindings: Record<string, string>,
@@ -32,7 +32,7 @@ export async function startWorker(
     url: await miniflare.ready,
     miniflare,
     async scheduled(scheduledTime) {
-      // Miniflare's types have lost it on the way.
+      // Miniflare's types omit `scheduled`.
       const worker = (await miniflare.getWorker()) as unknown as {
         scheduled(options: { scheduledTime: Date }): Promise<{ outcome: string }>;
       };
@@ -43,7 +43,7 @@ export async function startWorker(
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
-/** examples/cloudflare-worker with its page and its database, by the file that `wrangler dev` reads. */
+/** Starts examples/cloudflare-worker with its page and database, configured from the file that `wrangler dev` reads. */
 export function startSite(bindings: Record<string, string> = {}): Promise<Worker> {
   const config = readFileSync(`${root}wrangler.toml`, "utf8");
   const value = (name: string) => new RegExp(`^${name} = "(.+)"$`, "m").exec(config)?.[1] as string;
