@@ -1,14 +1,14 @@
 /**
- * A process of one version, run by versions.test.ts: its callers for each contested lock. They all go on until each caller of
- * the versions with a line has had its turns, so that no lock is left to whoever is there alone. Callers of 1e1ffc4 take their
- * own turns only: they know no line, and may keep the lock among themselves.
+ * A process of one version, started by versions.test.ts, that runs the callers for each contested lock. Callers keep
+ * going until every caller of a version with a wait queue has had its turns, so that the lock stays contended. Callers
+ * of 1e1ffc4 stop after their own turns, because they ignore the queue and could starve the others.
  */
 import { Redis } from "ioredis";
 import { type Caller, CONTESTED, TURNS, VERSIONS, type Version } from "./versions.ts";
 
 const [version = "", redisUrl = "", restUrl = "", token = "", prefix = ""] = process.argv.slice(2);
 const { createLocks, ioredis, upstash } = VERSIONS[version] as Version;
-/** How much a holder that is alone adds to the number of those inside: more than all who share. */
+/** What an exclusive holder adds to the holder counter: more than all shared holders combined. */
 const ALONE = 1000;
 
 const redis = new Redis(redisUrl);
@@ -21,7 +21,7 @@ const isFirst = version === "1e1ffc4";
 
 async function compete(name: string, { over: way, options }: Caller, callers: number): Promise<void> {
   const { limit: asked = 1, mode, ...others } = options;
-  // The first version cannot share: it wants the lock alone.
+  // The first version has no shared locks, so it acquires exclusively.
   const limit = isFirst ? 1 : mode === "shared" ? ALONE - 1 : asked;
   const sharing = limit === 1 ? {} : mode ? { mode } : { limit };
   const weight = limit === 1 ? ALONE : 1;

@@ -52,7 +52,7 @@ test.each([undefined, false])("Redis stores a fencing token and the last eight t
   expect(await redis.get(record)).toBe(`${fence}+${ids.slice(0, 8).join(".")}`);
 });
 
-test("Redis skips a queue entry that expires 12 s from now or later, as its clock must have been set back", async () => {
+test("Redis skips a queue entry that expires in 12 s or more, because its clock must have been set back", async () => {
   const redis = new Redis(inject("redisUrl"));
   const prefix = `${inject("redisPrefix")}formats:`;
   const keys = ["", "fence.7t5:", "queue.b0v5:"].map((auxiliary) => `${auxiliary}${prefix}a`) as [

@@ -1,7 +1,7 @@
 /**
- * A waiter of ab04b0e begins to work when a message says that it has the lock, and tells Redis later. So every later version
- * that hands it a lock publishes `<id> <fence>`, with a fence larger than any before, and lets the lock last at least until
- * the waiter's place lapses.
+ * A waiter of ab04b0e starts its work as soon as a message says that it has the lock, and confirms with Redis later. So
+ * when a later version hands it a lock, that version must publish `<id> <fence>` with a new highest fencing token, and
+ * must keep the lock key alive at least until the waiter's queue entry expires.
  */
 import { Redis } from "ioredis";
 import { afterAll, expect, inject, test } from "vitest";
@@ -19,7 +19,7 @@ const ab04b0e = RELEASED.ab04b0e as Version;
 const options = { prefix, wait: "1m", ttl: "1m" };
 const now = today.createLocks(today.ioredis(redis), options);
 
-/** The transport of a process, with the messages that it hears and the number of its requests. */
+/** Wraps a transport to record the messages that it receives and count its requests. */
 function observed(transport: Transport) {
   const process = { messages: [] as string[], requests: 0, isListening: false };
   const listen: NonNullable<Transport["wakeups"]>["listen"] = async (channel, onMessage) => {
@@ -37,7 +37,7 @@ function observed(transport: Transport) {
   return Object.assign(process, { transport: { ...transport, eval: run, wakeups: { listen } } });
 }
 
-/** Somebody who works under a lock until told to end. */
+/** Holds a lock until `finish` is called. */
 function working(begin: (work: (lease: Lease) => Promise<string>) => Promise<string>) {
   let end = () => {};
   const ended = new Promise<string>((resolve) => {
@@ -51,7 +51,7 @@ function working(begin: (work: (lease: Lease) => Promise<string>) => Promise<str
     });
     work.catch(reject);
   });
-  // Whoever asks for the lease learns why there is none.
+  // Avoids an unhandled rejection. A test that awaits the lease still gets the error.
   lease.catch(() => {});
   const finish = async () => {
     end();
@@ -60,7 +60,7 @@ function working(begin: (work: (lease: Lease) => Promise<string>) => Promise<str
   return { lease, finish };
 }
 
-/** The lock's value, and when it expires, on the server's clock. */
+/** Returns the lock's value and its expiry on the server's clock. */
 async function stored(name: string): Promise<{ value: string | null; time: number; expires: number }> {
   const replies = await redis.multi().time().pttl(`${prefix}${name}`).get(`${prefix}${name}`).exec();
   const [clock, left, value] = (replies ?? []).map(([, reply]) => reply) as [[number, number], number, string | null];
@@ -68,11 +68,11 @@ async function stored(name: string): Promise<{ value: string | null; time: numbe
   return { value, time, expires: time + left };
 }
 
-/** Lets all places in line last for as long as any may, so that no busy machine is too late; answers until when. */
+/** Gives every queue entry the maximum TTL, so that none expires on a busy machine. Returns the new expiry. */
 async function prolongPlaces(name: string): Promise<number> {
   const line = `${LINE}${prefix}${name}`;
   const lapses = (await stored(name)).time + LONGEST_PLACE;
-  // Places have small numbers, times have large ones.
+  // Queue entries have small scores, and expiry times have large ones.
   const times = await redis.zrangebyscore(line, 1e12, "+inf", "WITHSCORES");
   for (let at = 0; at < times.length; at += 2)
     await redis.zadd(line, `${lapses + (Number(times[at + 1]) % 1)}`, times[at] as string);
@@ -82,8 +82,8 @@ async function prolongPlaces(name: string): Promise<number> {
 let seed = 0;
 
 /**
- * A waiter of ab04b0e that is next. Its clock stands still: from here on it sends nothing unless a message wakes it. The
- * server's clock goes on, so its place is prolonged.
+ * Starts a waiter of ab04b0e at the head of the queue. Its clock does not advance, so it sends nothing more until it is
+ * notified. The server's clock keeps running, so its queue entry is extended.
  */
 async function nextInLine(name: string) {
   const clock = virtualClock(++seed);
@@ -91,13 +91,15 @@ async function nextInLine(name: string) {
   const locks = ab04b0e.createLocks(process.transport, { ...options, clock });
   const worker = working((work) => locks.request(name, work));
   const last = () => redis.zrange(`${LINE}${prefix}${name}`, "-1", "-1", "WITHSCORES");
-  // A whole number says that it listens.
+  // An integer score means that the waiter has subscribed.
   await until(async () => /^\d{13}$/.test((await last())[1] ?? ""), "nobody listens");
   const lapses = await prolongPlaces(name);
   return { ...worker, process, clock, lapses };
 }
 
-/** How today's version lets go of a lock: each takes it, and answers what hands it on. */
+/**
+ * The ways in which the current version hands over a lock. Each acquires it and returns a function that hands it over.
+ */
 const WAYS: Record<string, (name: string) => Promise<() => Promise<unknown>>> = {
   "a release": async (name) => {
     const lease = await now.acquire(name);
@@ -126,7 +128,7 @@ const WAYS: Record<string, (name: string) => Promise<() => Promise<unknown>>> = 
 };
 
 test.concurrent.each(Object.entries(WAYS))(
-  "%s: a waiter of ab04b0e begins by the message alone, and keeps the lock",
+  "%s: a waiter of ab04b0e starts on the notification alone and keeps the lock",
   async (name, take) => {
     const record = `${RECORD}${prefix}${name}`;
     await redis.set(record, `${FENCE}`, "PX", 60_000);
@@ -144,7 +146,7 @@ test.concurrent.each(Object.entries(WAYS))(
     // Redis rounds to milliseconds, which the waiter allows for.
     expect((await stored(name)).expires).toBeGreaterThanOrEqual(lapses - 2);
 
-    // Whoever of today's version waits leaves it the lock, which is its own for a whole ttl once it has renewed it.
+    // A waiter of the current version respects the lock, and the first renewal extends it to the full TTL.
     const later = now.request(name, ({ fence }) => fence);
     await until(async () => (await now.query(name)).waiting === 1, "nobody waits");
     expect(await now.tryAcquire(name)).toBeNull();
@@ -159,7 +161,7 @@ test.concurrent.each(Object.entries(WAYS))(
   },
 );
 
-test.concurrent("no other message makes a waiter of ab04b0e begin", async () => {
+test.concurrent("a waiter of ab04b0e does not start on any other message", async () => {
   const name = "kept";
   const first = await now.acquire(name, { minHold: "1m" });
   const waiter = await nextInLine(name);
@@ -168,7 +170,7 @@ test.concurrent("no other message makes a waiter of ab04b0e begin", async () => 
     hasBegun = true;
   });
   expect(await first.release()).toBe(true);
-  // Whatever the release has published arrives before this.
+  // Anything that the release published arrives before this message.
   const [place = ""] = await redis.zrange(`${LINE}${prefix}${name}`, "0", "0");
   await redis.publish(place.split(" ")[0] as string, "the last");
   await until(async () => waiter.process.messages.includes("the last"), "no message");
@@ -179,12 +181,12 @@ test.concurrent("no other message makes a waiter of ab04b0e begin", async () => 
   expect(await waiter.finish()).toBe("done");
 });
 
-test.concurrent("a caller of ab04b0e that polls sees that it has to stand in line, and is handed the lock", async () => {
+test.concurrent("a polling caller of ab04b0e joins the queue and is handed the lock", async () => {
   const name = "polled";
   const first = await now.acquire(name);
   const locks = ab04b0e.createLocks(ab04b0e.ioredis(redis, { wakeups: false }), options);
   const waiter = working((work) => locks.request(name, work));
-  // Without the colon in the token of today's holder it would never take a place.
+  // It joins the queue only because the current version's token contains a colon.
   await until(async () => (await now.query(name)).waiting === 1, "nobody in line");
   const later = now.request(name, ({ fence }) => fence);
   await until(async () => (await now.query(name)).waiting === 2, "nobody behind");
@@ -196,7 +198,7 @@ test.concurrent("a caller of ab04b0e that polls sees that it has to stand in lin
   expect(await later).toBeGreaterThan(lease.fence);
 });
 
-test.concurrent("today's version goes on with a lock that a waiter of ab04b0e has not confirmed", async () => {
+test.concurrent("the current version can restore a lock that a waiter of ab04b0e has not confirmed", async () => {
   for (const ask of ["verify", "extend"] as const) {
     const name = `${ask} by another`;
     const first = await now.acquire(name);
@@ -213,7 +215,7 @@ test.concurrent("today's version goes on with a lock that a waiter of ab04b0e ha
   }
 });
 
-test.concurrent("ab04b0e hands the lock to a waiter of today's version, which hears of it and keeps the lock", async () => {
+test.concurrent("ab04b0e hands the lock to a waiter of the current version, which is notified and keeps it", async () => {
   const name = "to today's";
   const locks = ab04b0e.createLocks(ab04b0e.ioredis(redis), options);
   const first = await locks.acquire(name);
@@ -228,7 +230,7 @@ test.concurrent("ab04b0e hands the lock to a waiter of today's version, which he
   expect(lease.fence).toBeGreaterThan(first.fence);
   await until(async () => process.messages.length > 0, "no message");
   expect(process.messages).toEqual([`${lease.token.slice(0, 23)} ${lease.fence}`]);
-  // No place in line lasts for so long.
+  // No queue entry lasts 15 s, so a longer TTL means that the lock was confirmed.
   const isItsOwn = async () => {
     const { value, time, expires } = await stored(name);
     return value === lease.token && expires > time + 15_000;

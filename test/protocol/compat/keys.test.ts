@@ -21,7 +21,7 @@ import {
   TAKEN,
 } from "./keys.ts";
 
-// Real time: the server's own clock decides when a key is over. Nothing here says how soon somebody is let in.
+// These tests use real time, because the server's clock decides when a key expires. None of them asserts on latency.
 const redis = new Redis(inject("redisUrl"));
 const prefix = `${inject("redisPrefix")}keys:`;
 afterAll(() => redis.disconnect());
@@ -34,20 +34,20 @@ const places: [string, Transport][] = [
 let count = 0;
 const name = () => `name-${++count}`;
 
-describe.each(places)("what the released versions left in %s", (_, transport) => {
+describe.each(places)("keys that released versions left in %s", (_, transport) => {
   const locksWith = (options: LocksOptions = {}) => createLocks(transport, { prefix, wait: "1m", ...options });
   const locks = locksWith();
   const inLine = locksWith({ fair: true });
 
   async function write(lock: string, keys: Record<string, string>, px = 60_000): Promise<void> {
     for (const [before, value] of Object.entries(keys)) {
-      // The lock's own key ends first.
+      // The lock key expires before the auxiliary keys.
       const written = await transport.set(before + prefix + lock, value, { nx: true, px: before ? 60_000 : px });
       expect(written).toBe("OK");
     }
   }
 
-  test.concurrent.each(Object.entries(TAKEN))("%s: nobody else gets it before its time is over", async (_, state) => {
+  test.concurrent.each(Object.entries(TAKEN))("%s: the lock cannot be acquired before it expires", async (_, state) => {
     const lock = name();
     await write(lock, state.keys);
     for (const others of [locks, inLine]) expect(await others.tryAcquire(lock)).toBeNull();
@@ -64,7 +64,7 @@ describe.each(places)("what the released versions left in %s", (_, transport) =>
   });
 
   test.concurrent.each(Object.entries(TAKEN))(
-    "%s: whoever waits gets it then, each with a later fence",
+    "%s: waiters acquire the lock after it expires, with larger fencing tokens",
     async (_, state) => {
       const lock = name();
       await write(lock, state.keys, 300);
@@ -75,7 +75,7 @@ describe.each(places)("what the released versions left in %s", (_, transport) =>
 
   const leases = Object.entries(TAKEN).filter(([, { lease }]) => lease);
   test.concurrent.each(leases)(
-    "%s: it is verified, extended and released by its lease alone",
+    "%s: only its own lease can verify, extend and release the lock",
     async (_, { keys, lease, owner }) => {
       const lock = name();
       await write(lock, keys);
@@ -92,7 +92,7 @@ describe.each(places)("what the released versions left in %s", (_, transport) =>
     },
   );
 
-  test.concurrent.each(Object.entries(TAKEN))("%s: an operator frees it", async (_, { keys, lease }) => {
+  test.concurrent.each(Object.entries(TAKEN))("%s: forceRelease frees the lock", async (_, { keys, lease }) => {
     const lock = name();
     await write(lock, keys);
     const restored = lease && locks.restore({ name: lock, ttl: 30_000, ...lease });
@@ -103,7 +103,7 @@ describe.each(places)("what the released versions left in %s", (_, transport) =>
     expect(await locks.tryAcquire(lock)).not.toBeNull();
   });
 
-  test.concurrent("a record: fences go on from it, and what was taken by force stays so", async () => {
+  test.concurrent("fencing tokens continue from a stored record, and a force-released token stays revoked", async () => {
     const lock = name();
     await write(lock, { [RECORD]: RECORDED });
     const forced = locks.restore({ name: lock, token: "tOgfupilgO1UbYJUFxzI7DO", ttl: 30_000 });
@@ -114,7 +114,7 @@ describe.each(places)("what the released versions left in %s", (_, transport) =>
     expect((await inLine.acquire(lock)).fence).toBeGreaterThan(first.fence);
   });
 
-  test.concurrent("a flight's result is everybody's; a failure is only theirs who waited for it", async () => {
+  test.concurrent("a stored single-flight result is reused, but an earlier failure is not", async () => {
     const [made, failed] = [name(), name()];
     await write(made, { [RECORD]: `${FENCE}+twAusfujmev658oV6y9MA3q`, [RESULT]: `${FENCE} ={"made":1}` });
     await write(failed, { [RECORD]: `${FENCE}+tQTZjI8iwzINZtnG3wgDzDa`, [RESULT]: `${FENCE} !` });
@@ -123,7 +123,7 @@ describe.each(places)("what the released versions left in %s", (_, transport) =>
   });
 });
 
-/** Who stands in line, as the released version writes it: places in order of arrival, then until when they last. */
+/** Writes a wait queue in the released format: the entries in order of arrival, then their expiry times. */
 async function stand(lock: string, lasting: number): Promise<void> {
   const [seconds, micros] = await redis.time();
   const until = Number(seconds) * 1000 + Math.floor(Number(micros) / 1000) + lasting;
@@ -134,14 +134,13 @@ async function stand(lock: string, lasting: number): Promise<void> {
   await redis.pexpire(LINE + prefix + lock, 60_000);
 }
 
-test.concurrent("a line: who joins it stands behind those who are there, until their places lapse", async () => {
+test.concurrent("a new waiter queues behind the stored entries until they expire", async () => {
   const inLine = createLocks(ioredis(redis), { prefix, fair: true, wait: "1m" });
   const lock = name();
   await stand(lock, LONGEST_PLACE);
   expect(await inLine.query(lock)).toMatchObject({ held: false, waiting: 2 });
   expect(await inLine.tryAcquire(lock)).toBeNull();
-  // Whoever was there first has been handed the lock, and dies with everybody else of that line.
-  // Nobody listens for the first, so it is passed over.
+  // The lock was handed to a stored waiter. Simulate the crash of that waiter and of the rest of the queue.
   expect((await redis.get(prefix + lock))?.[0]).toBe("?");
   await redis.del(prefix + lock);
   await stand(lock, -1);
@@ -152,7 +151,7 @@ test.concurrent("a line: who joins it stands behind those who are there, until t
   expect(await (await createLocks(ioredis(redis), { prefix, wait: "1m" }).acquire(left)).release()).toBe(true);
 });
 
-test.concurrent("a quorum: what a majority of servers has is held, and what one has is not", async () => {
+test.concurrent("a quorum lock is held if a majority of servers has the key, but not if only one does", async () => {
   const [held, rest] = [name(), name()];
   const servers = [1, 2, 3].map(() => memory());
   const value = "t0rcTwNsk0xVkJha33RdBwH";
@@ -170,7 +169,7 @@ test.concurrent("a quorum: what a majority of servers has is held, and what one 
   expect(await (await locks.acquire(rest)).release()).toBe(true);
 });
 
-/** Writes a sorted set by times on the server's clock, which are given from now on. */
+/** Writes a sorted set whose scores are times on the server's clock. `times` are offsets from now. */
 async function writeTimes(key: string, times: Record<string, number>): Promise<void> {
   const [seconds, micros] = await redis.time();
   const now = Number(seconds) * 1000 + Math.floor(Number(micros) / 1000);
@@ -178,7 +177,7 @@ async function writeTimes(key: string, times: Record<string, number>): Promise<v
   await redis.pexpire(key, 90_000);
 }
 
-describe("a name that callers of ab04b0e share", () => {
+describe("a shared lock held by callers of ab04b0e", () => {
   const locks = createLocks(ioredis(redis), { prefix, wait: "1m" });
   const inLine = locks.withOptions({ fair: true });
 
@@ -192,7 +191,7 @@ describe("a name that callers of ab04b0e share", () => {
   const restore = (lock: string, tokens: Record<string, number>) =>
     Object.keys(tokens).map((token) => locks.restore({ name: lock, token, fence: FENCE, ttl: 30_000 }));
 
-  test.concurrent("others join them as far as their limits go, and nobody has it alone", async () => {
+  test.concurrent("admits other shared callers up to their limits, but no exclusive caller", async () => {
     const lock = await share({ ...SHARING, ...SHARED_KEPT, ...SHARED_BEFORE });
     for (const others of [locks, inLine]) {
       expect(await others.tryAcquire(lock)).toBeNull();
@@ -214,7 +213,7 @@ describe("a name that callers of ab04b0e share", () => {
     expect(await fifth?.release()).toBe(true);
   });
 
-  test.concurrent("each is verified, extended and released by its lease alone, and a `minHold` keeps its place", async () => {
+  test.concurrent("only its own lease can verify, extend and release each permit, and `minHold` keeps a permit in use", async () => {
     const lock = await share({ ...SHARING, ...SHARED_KEPT, ...SHARED_BEFORE });
     for (const lease of restore(lock, SHARED_BEFORE)) {
       expect(await lease.verify()).toBe(false);
@@ -232,7 +231,7 @@ describe("a name that callers of ab04b0e share", () => {
     expect(await locks.tryAcquire(lock)).toBeNull();
   });
 
-  test.concurrent("an operator takes it from all", async () => {
+  test.concurrent("forceRelease revokes every holder", async () => {
     const lock = await share(SHARING);
     const leases = restore(lock, SHARING);
     expect(await Promise.all(leases.map((lease) => lease.verify()))).toEqual([true, true, true]);
@@ -243,7 +242,7 @@ describe("a name that callers of ab04b0e share", () => {
     expect((await locks.query(lock)).holders).toHaveLength(1);
   });
 
-  test.concurrent("whoever waits gets it when the time of all is over", async () => {
+  test.concurrent("waiters acquire it once every holder has expired", async () => {
     const lock = await share(Object.fromEntries(Object.keys(SHARING).map((token) => [token, 300])), 300);
     const fences = await Promise.all([locks, inLine].map((others) => others.request(lock, ({ fence }) => fence)));
     expect(Math.min(...fences)).toBeGreaterThan(FENCE);

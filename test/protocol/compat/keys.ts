@@ -1,11 +1,13 @@
-/** What the released versions wrote into Redis, as it was found there. Only the fences are of a later time than any clock's. */
+/**
+ * Keys that released versions wrote to Redis. They are verbatim, except that the fencing tokens are far in the future.
+ */
 export interface State {
-  /** The values of the lock's key and of those beside it, by what is put before that key. */
+  /** The values of the lock key and its auxiliary keys, by key prefix. */
   keys: Record<string, string>;
-  /** Who holds it, as the program that has it would hand it over. */
+  /** The holder's lease, as `handOver` would serialize it. */
   lease?: { token: string; fence?: number };
   owner?: string;
-  /** Whether the name is released, but locked for a while. */
+  /** Whether the lock was released but is still kept by `minHold`. */
   kept?: boolean;
 }
 
@@ -64,41 +66,41 @@ export const TAKEN: Record<string, State> = {
   },
 };
 
-/** Entries of a record: the last grant, spent tokens, one taken by force, one given back to a server of a quorum. */
+/** A record with the last grant, a spent token, a force-released token and a token released on a quorum server. */
 export const RECORDED: string = `${FENCE}+txkS-lLgqlUKYU1rhzn4QwA.tvf2iMy3JvxH5gjfJ0nil47!tOgfupilgO1UbYJUFxzI7DO,tUZcxj1EplQieH5O9MP8SVC`;
 
-/** A name that callers of ab04b0e hold together. Beside it stands a sorted set of them, by the time until which each does. */
+/** A shared lock of ab04b0e. Its holders are in a separate sorted set, scored by expiry. */
 export const SHARED: Record<string, string> = {
   "": `t${FENCE}:`,
   [RECORD]: `${FENCE}+tJaCXQp5un8HR3vlK9HyEG9`,
 };
 
-/** These hold it: any number at once, three, and two. The last was let in from the line, which the half says. */
+/** The current holders, with no limit, limit 3 and limit 2. The fraction 0.5 marks a holder admitted from the queue. */
 export const SHARING: Record<string, number> = {
   "tJaCXQp5un8HR3vlK9HyEG9:* r1": 60_000,
   "tB5G8Pwpj0oDMZN1jXv6ixX:3 r2": 50_000,
   "tEGQJxCqiNFoB8-tjAYxiqj:2 l3": 40_000.5,
 };
 
-/** What the `minHold` of one that was released keeps. */
+/** A permit that was released but is still kept by `minHold`. */
 export const SHARED_KEPT: Record<string, number> = { ".tXValRCxaLwFOSX2dWF6VFM:3 r3": 30_000 };
 
-/** These held it: one was released, another lost it, as the quarter says. */
+/** Former holders: one released its permit, and the other lost it (marked by the fraction 0.25). */
 export const SHARED_BEFORE: Record<string, number> = {
   "tXValRCxaLwFOSX2dWF6VFM:3 r3": -100,
   "tEaE-lnGyvbYJUHVlk00UJH:3 r4": -0.75,
 };
 
-/** No released version keeps a place in line for longer without asking again, in milliseconds. */
+/** The longest that a released version keeps a queue entry without a new request, in milliseconds. */
 export const LONGEST_PLACE = 11_000;
 
-/** A place in a line of ab04b0e. */
+/** A queue entry written by ab04b0e. */
 export interface Place {
   who: string;
   token: string;
-  /** When it lapses, in milliseconds from now. Today no fraction has a meaning. */
+  /** When it expires, in milliseconds from now. The current version ignores the fraction. */
   lapses: number;
-  /** Whether the lock is for it after a release. */
+  /** Whether a release hands the lock to this entry. */
   isNext: boolean;
 }
 

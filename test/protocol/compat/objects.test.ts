@@ -21,7 +21,7 @@ afterAll(async () => {
 const play = (object: string, recorded: Recorded) =>
   miniflare.dispatchFetch(`http://worker/play?object=${object}`, { method: "POST", body: JSON.stringify(recorded) });
 
-test.each(files)("an object goes on from what an earlier version stored, and replies as that did: %s", async (file) => {
+test.each(files)("a Durable Object reads the state of an earlier version and returns the same responses: %s", async (file) => {
   const recorded = JSON.parse(readFileSync(new URL(file, folder), "utf8")) as Recorded[];
   expect(recorded.length).toBeGreaterThan(100);
   for (const [index, each] of recorded.entries()) {
@@ -30,7 +30,7 @@ test.each(files)("an object goes on from what an earlier version stored, and rep
   }
 });
 
-test("a waiter of version 1 hears its token's id and the fence", async () => {
+test("a version 1 waiter is notified with its token id and fencing token", async () => {
   const object = "told";
   const listening = await miniflare.dispatchFetch(`http://worker/listen/1?channel=holdfast:a.1&object=${object}`, {
     headers: { upgrade: "websocket" },
@@ -51,7 +51,7 @@ test("a waiter of version 1 hears its token's id and the fence", async () => {
   socket.close();
 });
 
-test("waiters of versions 1 and 2 stand in one line, and a lost place comes back by its number", async () => {
+test("waiters of versions 1 and 2 share one queue, and a lost entry is restored to its position", async () => {
   const at = Date.now();
   const join = async (version: number, letter: string, had = "") => {
     const args = [`t${letter.repeat(22)}:`, "30000", "90000000", `holdfast:${letter}`, "3000", had, ""];
@@ -68,7 +68,7 @@ test("waiters of versions 1 and 2 stand in one line, and a lost place comes back
   expect(await join(2, "e", "200")).toEqual(["waiting", 30_000, "", "=", 1]);
 });
 
-test("an object that is asked for what it does not know says so, and what to do", async () => {
+test("an unknown operation fails with an error that says what to do", async () => {
   const recorded = { at: Date.now(), stored: [], operation: "acquire/99", body: [["lock:a"], []], reply: undefined };
   const response = await play("asked", recorded);
   expect(response.status).toBe(400);

@@ -1,7 +1,7 @@
 /**
- * Programs as users wrote them for the versions in `released`: each has to compile and to do the same with today's. What a
- * program may rely on stands here as a value; what has been left open, such as the pauses of `retry`, does not. Those that
- * 1e1ffc4 could not run yet begin with "ab04b0e".
+ * Application code written against the versions in `released`. It must still compile and behave the same with the
+ * current version. The tests pin what users may rely on, but not unspecified behavior such as the delays of `retry`.
+ * Tests that need features added after 1e1ffc4 start with "ab04b0e".
  */
 import diagnosticsChannel from "node:diagnostics_channel";
 import { createRequire } from "node:module";
@@ -55,7 +55,7 @@ function world(options: AcquireOptions = {}) {
   return { clock, store, network, events, locks, others };
 }
 
-/** What a program does with an error: it asks for the code, and then reads the fields of that class. */
+/** Handles an error as an application would: checks the code, which narrows it to its class. */
 async function caught<Code extends LockErrorCode>(code: Code, promise: Promise<unknown>) {
   const error: unknown = await promise.then(
     () => undefined,
@@ -65,7 +65,7 @@ async function caught<Code extends LockErrorCode>(code: Code, promise: Promise<u
   throw new Error(`no error with the code ${code}`, { cause: error });
 }
 
-test("every subpath can be required too, with the same values", () => {
+test("every subpath also loads with require() and has the released exports", () => {
   const errors = ["LockBackendError", "LockClosedError", "LockError", "LockLostError", "LockOptionsError"];
   const values = {
     "": [...errors, "LockTimeoutError", "createLocks", "isLockError"],
@@ -91,7 +91,7 @@ test("every subpath can be required too, with the same values", () => {
   expect(require("holdfast/package.json").bin).toHaveProperty("holdfast");
 });
 
-test("holdfast: a lease, with the defaults of `acquire`", async () => {
+test("holdfast: `acquire` returns a lease with the default options", async () => {
   const { clock, store, locks, others } = world();
   const lease: Lease = await locks.acquire("invoice:42", { owner: "worker 7" });
   expect(lease).toMatchObject({ name: "invoice:42", owner: "worker 7", mode: "exclusive", held: true });
@@ -120,14 +120,14 @@ test("holdfast: a lease, with the defaults of `acquire`", async () => {
   const free = { name: "invoice:42", held: false, kept: false, holders: [], remaining: 0 };
   expect(await others.query("invoice:42")).toEqual(free);
 
-  // Nothing renews what `acquire` gives.
+  // A lease from `acquire` is not renewed by default.
   const dropped = await locks.acquire("invoice:42");
   await clock.advance(31_000);
   expect([dropped.held, dropped.signal.aborted, await dropped.release()]).toEqual([false, true, false]);
   expect(isLockError(dropped.signal.reason, "LOST") && dropped.signal.reason.reason).toBe("expired");
 });
 
-test("holdfast: `request` renews, and `minHold`, `wrap`, `withOptions` and `await using` are there", async () => {
+test("holdfast: `request` renews, and `minHold`, `wrap`, `withOptions` and `await using` work", async () => {
   const { clock, events, locks, others } = world();
   const work = locks.request("invoice:42", { ttl: "9s" }, async ({ fence }) => {
     await new Promise<void>((resolve) => void clock.timer(20_000, resolve));
@@ -148,7 +148,7 @@ test("holdfast: `request` renews, and `minHold`, `wrap`, `withOptions` and `awai
   expect((await others.query("invoice:42")).held).toBe(false);
 });
 
-test("holdfast: a lease goes to another process and comes back", async () => {
+test("holdfast: a lease can be handed over to another process", async () => {
   const { clock, locks, others } = world();
   const given: SerializedLease = (await locks.acquire("video:9", { ttl: "1m", minHold: "10s" })).handOver();
   expect(Object.keys(given).sort()).toEqual(["fair", "fence", "minHold", "name", "token", "ttl"]);
@@ -160,7 +160,7 @@ test("holdfast: a lease goes to another process and comes back", async () => {
   expect((await others.query("video:9")).remaining).toBe(0);
 });
 
-test("holdfast: errors say what can be done about them", async () => {
+test("holdfast: errors keep their classes, codes and fields", async () => {
   const { clock, network, events, locks, others } = world();
   const held = await others.acquire("x", { owner: "them", ttl: "1m" });
   const late = await clock.runUntilSettled(caught("TIMEOUT", locks.acquire("x")));
@@ -213,7 +213,7 @@ test("holdfast: errors say what can be done about them", async () => {
   }
 });
 
-/** A transport of a program's own: the two methods that there had to be. */
+/** A custom adapter with only the two required methods. */
 function own(redis: Redis): Transport {
   return {
     set: (key, value, { px }) => redis.set(key, value, "PX", px, "NX"),
@@ -221,7 +221,7 @@ function own(redis: Redis): Transport {
   };
 }
 
-test("holdfast/ioredis, /node-redis, /command, /upstash, /upstash-subscribe: each client holds the same lock", async () => {
+test("holdfast/ioredis, /node-redis, /command, /upstash, /upstash-subscribe: all adapters share the same lock", async () => {
   const url = inject("redisUrl");
   const redis = new Redis(url);
   const client = createClient({ url });
@@ -261,7 +261,7 @@ test("holdfast/ioredis, /node-redis, /command, /upstash, /upstash-subscribe: eac
   redis.disconnect();
 });
 
-test("holdfast/memory: shows what is stored", async () => {
+test("holdfast/memory: entries() lists the stored keys", async () => {
   const store = memory();
   const unfenced = await createLocks(store, { prefix: "app:" }).acquire("x", { fence: false });
   expect(() => unfenced.fence).toThrow(LockOptionsError);
@@ -269,7 +269,7 @@ test("holdfast/memory: shows what is stored", async () => {
   expect(entries).toEqual([{ key: "app:x", value: expect.any(String), pttl: expect.any(Number) }]);
 });
 
-test("holdfast/quorum: of three stores one may be away, and two may not", async () => {
+test("holdfast/quorum: three servers tolerate one failure, but not two", async () => {
   const clock = virtualClock();
   const stores = [1, 2, 3].map(() => faulty(memory({ clock })));
   const three = quorum(stores, { timeout: "1s" });
@@ -285,7 +285,7 @@ test("holdfast/quorum: of three stores one may be away, and two may not", async 
   expect(errors).toMatchObject([{ position: 0 }, { position: 1 }]);
 });
 
-test("holdfast/single-flight: one computes, the others have the result", async () => {
+test("holdfast/single-flight: one caller computes and the others get its result", async () => {
   const { clock, locks, others } = world();
   let computed = 0;
   const rates = (own: Locks) => singleFlight(own, "rates", { keep: "1m" }, () => ({ EUR: ++computed }));
@@ -305,14 +305,14 @@ test("holdfast/single-flight: one computes, the others have the result", async (
   expect(reason).toMatchObject({ name: "SingleFlightError", code: "FAILED", lockName: "down" });
 });
 
-test("holdfast/decorators: a method runs under the lock that its arguments name", async () => {
+test("holdfast/decorators: a method runs under a lock named after its arguments", async () => {
   const { locks, others } = world();
   class Invoices {
     async charge(id: number) {
       return (await others.query(`invoice:${id}`)).holders[0]?.owner;
     }
   }
-  // As compilers call it, for standard decorators and for the older kind.
+  // Calls the decorator as a compiler would, first as a standard decorator and then as a legacy one.
   const decorate = locked({ name: (id: number) => `invoice:${id}`, locks: () => locks, owner: "billing" });
   const { charge } = Invoices.prototype;
   const standard = decorate(charge, { kind: "method" } as ClassMethodDecoratorContext<unknown, typeof charge>);
@@ -322,7 +322,7 @@ test("holdfast/decorators: a method runs under the lock that its arguments name"
   expect(await descriptor.value.call(new Invoices(), 42)).toBe("billing");
 });
 
-test("holdfast/otel: spans of the same names, with the same attributes", async () => {
+test("holdfast/otel: span names and attributes are unchanged", async () => {
   const exporter = new InMemorySpanExporter();
   const tracer = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).getTracer("test");
   const { onEvent, traced } = instrument({ tracer });
@@ -337,7 +337,7 @@ test("holdfast/otel: spans of the same names, with the same attributes", async (
   ]);
 });
 
-test("holdfast/diagnostics: a channel for each type of event", async () => {
+test("holdfast/diagnostics: each event type has its own channel", async () => {
   const told: unknown[] = [];
   const types = ["waiting", "acquired", "renewed", "released", "lost", "failed"];
   const listener = (event: unknown, channel: string | symbol) => void told.push([channel, event]);
@@ -350,7 +350,7 @@ test("holdfast/diagnostics: a channel for each type of event", async () => {
   ]);
 });
 
-test("holdfast/testing: time stands still, and the network fails as it is told", async () => {
+test("holdfast/testing: the virtual clock advances on demand, and faults can be injected", async () => {
   const { clock, network, locks } = world({ commandTimeout: "1s" });
   const began = [clock.now(), clock.monotonic()];
   await clock.advance(1000);
@@ -366,7 +366,7 @@ test("holdfast/testing: time stands still, and the network fails as it is told",
   expect(Math.abs(dateClock().now() - Date.now())).toBeLessThan(60_000);
 });
 
-test('ab04b0e, holdfast: `limit` and `mode: "shared"` let several hold a lock', async () => {
+test("ab04b0e, holdfast: `limit` and `mode: \"shared\"` allow concurrent holders", async () => {
   const { clock, locks, others } = world();
   const one: SharedLease = await locks.acquire("api", { limit: 2, owner: "one", ttl: "1m" });
   const two = await others.acquire("api", { limit: 2, owner: "two" });
@@ -386,7 +386,7 @@ test('ab04b0e, holdfast: `limit` and `mode: "shared"` let several hold a lock', 
     remaining: 60_000,
   });
 
-  // A place goes to another process, and is free after its own ttl.
+  // A permit can be handed over to another process, and each permit expires after its own TTL.
   const given = others.restore(JSON.parse(JSON.stringify(one.handOver())));
   expect([await given.verify(), await given.release(), await given.release()]).toEqual([true, true, true]);
   await clock.advance(30_001);
@@ -395,7 +395,7 @@ test('ab04b0e, holdfast: `limit` and `mode: "shared"` let several hold a lock', 
   expect([alone.mode, alone.fence > two.fence]).toEqual(["exclusive", true]);
 });
 
-test("ab04b0e, holdfast: no reader passes a writer that waits, and the line is counted", async () => {
+test("ab04b0e, holdfast: a reader does not overtake a waiting writer, and `query` counts the waiters", async () => {
   const { clock, locks, others } = world({ wait: "1m" });
   const order: string[] = [];
   const reader = await others.acquire("cache", { mode: "shared" });
@@ -421,7 +421,7 @@ test("ab04b0e, holdfast: `steal` takes a lock from its holder", async () => {
   expect(await lease.release()).toBe(true);
 });
 
-test("ab04b0e, holdfast: several names are one lock", async () => {
+test("ab04b0e, holdfast: an array of names acquires a multi-key lock", async () => {
   const { locks, others } = world({ owner: "bank" });
   const before = await others.request("account:9", ({ fence }) => fence);
   const lease = await locks.acquire(["account:9", "account:7"]);
@@ -447,7 +447,7 @@ test("ab04b0e, holdfast: several names are one lock", async () => {
   expect((await locks.acquire("account:2")).names).toEqual(["account:2"]);
 });
 
-test("ab04b0e, holdfast/web-locks: the platform's interface over the same locks", async () => {
+test("ab04b0e, holdfast/web-locks: the Web Locks API operates on the same locks", async () => {
   const { clock, locks, others } = world();
   const [here, there] = [lockManager(locks, { clientId: "here" }), lockManager(others, { clientId: "there" })];
   let end = () => {};
@@ -480,7 +480,7 @@ test("ab04b0e, holdfast/web-locks: the platform's interface over the same locks"
   await expect(here.request("x", { mode: "read" } as object, () => {})).rejects.toThrow(TypeError);
 });
 
-test("ab04b0e, holdfast/decorators: `locks` is whatever has a `request`, and the method keeps what is on it", async () => {
+test("ab04b0e, holdfast/decorators: `locks` only needs `request`, and the method keeps its properties", async () => {
   const { locks, others } = world();
   class Invoices {
     async charge(id: number) {
@@ -502,7 +502,7 @@ test("ab04b0e, holdfast/decorators: `locks` is whatever has a `request`, and the
   expect(asked).toEqual(["invoice:42"]);
 });
 
-test("ab04b0e, holdfast/upstash: finds what Vercel's integration sets, and says what is missing", async () => {
+test("ab04b0e, holdfast/upstash: reads the variables of Vercel's integration and reports a missing one", async () => {
   const rest = await startRestServer({ redisUrl: inject("redisUrl") });
   const prefix = `${inject("redisPrefix")}vercel:`;
   const locks = createLocks(upstash.fromEnv({ KV_REST_API_URL: rest.url, KV_REST_API_TOKEN: rest.token }), { prefix });
@@ -511,7 +511,7 @@ test("ab04b0e, holdfast/upstash: finds what Vercel's integration sets, and says 
   expect(() => upstash.fromEnv({ KV_REST_API_URL: rest.url })).toThrow(/KV_REST_API_TOKEN/);
 });
 
-test("holdfast/conformance: a program's own transport passes", { timeout: 240_000 }, async () => {
+test("holdfast/conformance: a custom adapter passes", { timeout: 240_000 }, async () => {
   const store = memory();
   const minimal: Transport = {
     set: (key, value, options) => store.set(key, value, options),

@@ -9,7 +9,7 @@ import { until } from "../../support/redis-process.ts";
 
 const server = await startPostgres();
 const pool = new Pool({ connectionString: server.url }).on("error", () => {});
-// The database's clock seems to stand in 2050, so that nothing has expired when a test reads the rows.
+// Fakes a database time in 2050, so that the rows have not expired when a test reads them.
 const time = `${Date.UTC(2050, 0) * 1000}`;
 const query = async (text: string, values: string[]) =>
   (await pool.query(text, values)).rows.map((row) => ({ ...row, time }));

@@ -1,4 +1,4 @@
-// Today's version over a table that an earlier one made and filled.
+// Runs the current version against a table that an earlier version created and populated.
 import { readFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { Pool } from "pg";

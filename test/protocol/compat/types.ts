@@ -1,4 +1,4 @@
-/** Checked by tsc and never run: today's declarations beside the released ones. */
+/** Type-checked but never run: compares the current declarations with the released ones. */
 import type * as Now from "holdfast";
 import type * as Command from "holdfast/command";
 import type * as Conformance from "holdfast/conformance";
@@ -21,10 +21,10 @@ import type * as Fourth from "./released/8a1e511.js";
 import type * as Second from "./released/ab04b0e.js";
 import type * as Third from "./released/d8d891c.js";
 
-/** The second fits wherever the first did. */
+/** Asserts that `Given` is assignable to `Wanted`. */
 type Fits<Wanted, Given extends Wanted> = Given;
 
-/** What a program receives has all that it had. A union that grows would leave a gap in a program's own table of it. */
+/** Output types keep all their members. A union must not grow, because that would break exhaustive checks. */
 export type Receives = [
   Fits<First.Locks, Now.Locks>,
   Fits<First.Lease, Awaited<ReturnType<Now.Locks["acquire"]>>>,
@@ -46,7 +46,7 @@ export type Receives = [
   Fits<First.Instrumentation, Otel.Instrumentation>,
 ];
 
-/** What a program hands in is still taken, whatever has been added. */
+/** Input types still accept everything that they accepted before. */
 export type HandsIn = [
   Fits<Now.AcquireOptions, First.AcquireOptions>,
   Fits<Now.RequestOptions, First.RequestOptions>,
@@ -73,7 +73,7 @@ export type HandsIn = [
   Fits<Upstash.UpstashOptions, First.UpstashOptions>,
 ];
 
-/** What ab04b0e added to what a program receives, and to what it hands in. */
+/** The output and input types that ab04b0e added. */
 export type Since = [
   Fits<Second.Locks, Now.Locks>,
   Fits<Second.Lease, Awaited<ReturnType<Now.Locks["tryAcquire"]>> & Now.Lease>,
@@ -109,7 +109,7 @@ export type SinceFourth = [
   Fits<Database.TransactionOptions, Fourth.TransactionOptions>,
 ];
 
-/** What is optional could be gone, and the types above would still fit: so its names have to be there. */
+/** Removing an optional property would pass the checks above, so the keys are compared too. */
 export type Names = [
   Fits<keyof Now.LocksOptions, keyof Second.LocksOptions>,
   Fits<keyof Now.RequestOptions, keyof Second.RequestOptions>,
@@ -132,7 +132,7 @@ export type Names = [
   Fits<keyof WebLocks.LockOptions, keyof Second.LockOptions>,
 ];
 
-/** Every function and class is there, and called as it was. */
+/** Every function and class still exists, with a compatible signature. */
 export type Calls = Fits<
   typeof First & typeof Second & typeof Third & typeof Fourth,
   typeof Now &

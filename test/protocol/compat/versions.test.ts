@@ -19,7 +19,7 @@ afterAll(async () => {
   await rest.close();
 });
 
-/** One of several servers: keys of its own on the shared one. */
+/** Simulates one server of a quorum with a key prefix on the shared Redis. */
 const server = (index: number): Transport => ({
   set: (key, value, { px }) => redis.set(`${index}${key}`, value, "PX", px, "NX"),
   eval: (script, keys, args) => redis.eval(script, keys.length, ...keys.map((key) => `${index}${key}`), ...args),
@@ -34,12 +34,12 @@ const OVER: Record<string, (version: Version) => Locks> = {
   ioredis: overTcp,
   upstash: ({ createLocks, upstash }) =>
     createLocks(upstash({ url: rest.url, token: rest.token, allowHttp: true }), options),
-  // The shared server may have been started just now, and a store that young may have forgotten a lock.
+  // The shared Redis may have just started, and a quorum does not count a server whose uptime is below `maxTtl`.
   "a quorum": ({ createLocks, quorum }) => createLocks(quorum(servers, { maxTtl: 0 }), options),
 };
 
 const released = Object.entries(RELEASED);
-/** Each released version beside today's: whose lock it is, and who else wants it. */
+/** Pairs each released version with the current one, once as the holder and once as the contender. */
 const PAIRS = released.flatMap(([commit, version]) => [
   { holder: commit, other: "today", ours: version, theirs: today },
   { holder: "today", other: commit, ours: today, theirs: version },
@@ -47,7 +47,7 @@ const PAIRS = released.flatMap(([commit, version]) => [
 
 describe.each(Object.entries(OVER))("over %s", (over, locksOf) => {
   test.concurrent.each(PAIRS)(
-    "what $holder holds is its own, beside $other",
+    "a lock held by $holder excludes $other",
     async ({ holder, other, ...versions }) => {
       const [ours, theirs] = [locksOf(versions.ours), locksOf(versions.theirs)];
       const name = `${over}, ${holder}, ${other}`;
@@ -55,7 +55,7 @@ describe.each(Object.entries(OVER))("over %s", (over, locksOf) => {
       expect(await theirs.tryAcquire(name)).toBeNull();
       expect((await theirs.query(name)).holders).toMatchObject([{ owner: "worker 7", fence: lease.fence }]);
 
-      // The lease goes to a process of the other version, which works on with it and gives it back to those who wait.
+      // Hand the lease over to the other version, which extends it and then releases it to the waiters.
       const next = [ours, theirs].map((locks) => locks.request(name, ({ fence }) => fence));
       const given = theirs.restore(JSON.parse(JSON.stringify(lease.handOver())));
       expect(await given.verify()).toBe(true);
@@ -64,7 +64,7 @@ describe.each(Object.entries(OVER))("over %s", (over, locksOf) => {
       expect(await given.release()).toBe(true);
       for (const fence of await Promise.all(next)) expect(fence).toBeGreaterThan(lease.fence);
 
-      // What was taken from a holder by the other version is no longer its own, whoever has it now.
+      // A holder loses a lock that the other version force-releases, and cannot affect the next holder.
       const stale = await ours.acquire(name);
       expect(await theirs.forceRelease(name)).toBe(true);
       const later = await theirs.acquire(name);
@@ -77,7 +77,7 @@ describe.each(Object.entries(OVER))("over %s", (over, locksOf) => {
 });
 
 test.concurrent.each(released)(
-  "what %s computed is today's result, and the other way round",
+  "%s and the current version reuse each other's single-flight results",
   async (commit, version) => {
     const [before, now] = [overTcp(version), overTcp(today)];
     const [a, b] = [`a ${commit}`, `b ${commit}`];
@@ -89,7 +89,7 @@ test.concurrent.each(released)(
   },
 );
 
-test.concurrent("1e1ffc4 finds a name that several hold taken, changes nothing, and by force takes it from all", async () => {
+test.concurrent("1e1ffc4 treats a shared lock as held, leaves it intact, and can force-release all its holders", async () => {
   const [before, now] = [overTcp(RELEASED["1e1ffc4"] as Version, { ttl: "1m" }), overTcp(today, { ttl: "1m" })];
   const leases = [await now.acquire("shared", { mode: "shared" }), await now.acquire("shared", { limit: 3 })];
   expect(await before.tryAcquire("shared")).toBeNull();
@@ -107,7 +107,7 @@ test.concurrent("1e1ffc4 finds a name that several hold taken, changes nothing, 
 });
 
 test.concurrent.each(PAIRS.slice(2))(
-  "$holder shares a name with $other, as far as its limit goes",
+  "$holder shares a lock with $other up to the limit",
   async ({ holder, other, ours, theirs }) => {
     const [first, second] = [overTcp(ours, { ttl: "1m" }), overTcp(theirs, { ttl: "1m" })];
     const name = `${holder} shares with ${other}`;
@@ -123,7 +123,7 @@ test.concurrent.each(PAIRS.slice(2))(
       );
     }
 
-    // Somebody who wants it alone comes first in line, and one more that shares stands behind.
+    // Queue an exclusive waiter, then a shared waiter behind it.
     const untilWaiting = (count: number) =>
       until(async () => (await first.query(name)).waiting === count, `not ${count} in line`);
     const alone = second.request(name, { fair: true }, ({ fence }) => fence);
@@ -139,7 +139,7 @@ test.concurrent.each(PAIRS.slice(2))(
   },
 );
 
-test.concurrent("processes of all versions want one lock: each gets it, none beside another, with a later fence", async () => {
+test.concurrent("processes of all versions take turns on one lock without overlap and with increasing fencing tokens", async () => {
   const program = fileURLToPath(new URL("competitor.ts", import.meta.url));
   const words = [inject("redisUrl"), rest.url, rest.token, `${prefix}crowd:`];
   const run = (version: string) => promisify(execFile)(process.execPath, [program, version, ...words]);

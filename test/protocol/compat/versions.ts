@@ -7,7 +7,7 @@ import * as first from "./released/1e1ffc4.js";
 import * as second from "./released/ab04b0e.js";
 import * as third from "./released/d8d891c.js";
 
-/** What the tests use of a version. */
+/** The exports that the tests need from each version. */
 export interface Version {
   createLocks: typeof createLocks;
   ioredis: typeof ioredis;
@@ -18,7 +18,7 @@ export interface Version {
 
 export const today: Version = { createLocks, ioredis, quorum, singleFlight, upstash };
 
-/** The released versions by their commits. The first has fewer options than its type says here. */
+/** The released versions, by commit. The first supports fewer options than this type suggests. */
 export const RELEASED: Record<string, Version> = {
   "1e1ffc4": first as Version,
   ab04b0e: second as Version,
@@ -26,7 +26,7 @@ export const RELEASED: Record<string, Version> = {
 };
 export const VERSIONS: Record<string, Version> = { ...RELEASED, today };
 
-/** One caller of a process: over REST it polls, over TCP it hears messages. */
+/** One caller in a process. It polls over REST and uses pub/sub over TCP. */
 export interface Caller {
   over: "TCP" | "REST";
   options: AcquireOptions;
@@ -35,7 +35,7 @@ export interface Caller {
 const tcp = (options: AcquireOptions = {}): Caller => ({ over: "TCP", options });
 const rest = (options: AcquireOptions = {}): Caller => ({ over: "REST", options });
 
-/** The locks that processes of all versions compete for: the callers that each process has for one. */
+/** The locks that all versions compete for, each with the callers that every process runs for it. */
 export const CONTESTED: Record<string, Caller[]> = {
   TCP: [tcp(), tcp()],
   "TCP, fair": [tcp({ fair: true }), tcp({ fair: true })],
@@ -48,5 +48,5 @@ export const CONTESTED: Record<string, Caller[]> = {
   "a writer and a reader": [tcp(), rest({ mode: "shared" })],
 };
 
-/** So many turns each caller has at least. */
+/** The minimum number of acquisitions per caller. */
 export const TURNS = 2;

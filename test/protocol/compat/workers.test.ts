@@ -1,4 +1,4 @@
-/** Workers and their objects are deployed at different times. A caller that waits for a message that cannot come hangs here. */
+/** Workers and their Durable Objects are deployed separately. These tests hang if a waiter is never notified. */
 import { describe, expect, test } from "vitest";
 import { fleet } from "../../backends/durable-object/support/fleet.ts";
 import type { Visit } from "../../backends/durable-object/workers/visitors.ts";
@@ -16,7 +16,7 @@ const MIXES = VERSIONS.flatMap((objects) =>
 describe.each(MIXES)(
   "objects of $objects, a holder of $holder, waiters of $waiters",
   ({ objects, holder, workers }) => {
-    /** Two callers of each Worker wait until the holder has ended. Returns their results, and the waiters that worked. */
+    /** Two callers in each Worker wait for the holder. Returns their results and the waiters whose callback ran. */
     async function behind(held: Partial<Visit>, call: Visit["call"]) {
       const subject = { call, objects, name: JSON.stringify([objects, holder, workers, held, call]) };
       const first = open(subject, holder);
@@ -37,7 +37,7 @@ describe.each(MIXES)(
       return { results, worked: steps.flatMap(({ began }) => began).filter((visitor) => visitor !== "holder") };
     }
 
-    test.concurrent("all get the result of the holder's flight", async () => {
+    test.concurrent("every waiter gets the holder's single-flight result", async () => {
       const { results, worked } = await behind({}, "singleFlight");
       expect([...new Set(results)]).toEqual(["holder"]);
       expect(worked).toEqual([]);
@@ -47,13 +47,13 @@ describe.each(MIXES)(
       ["a flight that fails", { fails: true }],
       ["a result that is too large", { length: 3_000_000 }],
       ["a plain lock", { call: "request" }],
-    ])("after %s one waiter computes for all", async (_, held) => {
+    ])("after %s, one waiter computes the result for all", async (_, held) => {
       const { results, worked } = await behind(held, "singleFlight");
       expect(worked).toHaveLength(1);
       expect([...new Set(results)]).toEqual(worked);
     });
 
-    test.concurrent("after a flight each waiter for the plain lock has its turn", async () => {
+    test.concurrent("after a single-flight call, each waiter for the plain lock gets its turn", async () => {
       const { results, worked } = await behind({ call: "singleFlight" }, "request");
       expect(worked.sort()).toEqual(results.sort());
     });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 
-/** What has a meaning to Lua, to Redis, to its patterns, to a Cluster, to JSON, to JavaScript or to this library. */
+/** Fragments that are special to Lua, Redis, glob patterns, Redis Cluster, JSON, JavaScript or this library. */
 const FRAGMENTS = [
   ..."{}[]()*?^-\\'\"`$%.:/# \0\r\n\tab",
   ...["' .. redis.call('FLUSHALL') .. '", "]] return 1 --", "*\r\n$8\r\nFLUSHALL\r\n"],
@@ -11,7 +11,7 @@ const FRAGMENTS = [
 
 const wide = fc.tuple(fc.constantFrom("a", "é", "鎖", "🔒", "*"), fc.integer({ min: 250, max: 1030 }));
 
-/** Texts that mean something to somebody, any texts, texts that are no Unicode, and long ones. */
+/** Strings of special fragments, arbitrary strings, invalid Unicode and long strings. */
 export const text: fc.Arbitrary<string> = fc.oneof(
   { weight: 4, arbitrary: fc.array(fc.constantFrom(...FRAGMENTS), { maxLength: 8 }).map((parts) => parts.join("")) },
   { weight: 2, arbitrary: fc.string({ unit: "binary", maxLength: 12 }) },
@@ -51,7 +51,7 @@ const NO_NUMBERS = [Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINI
 const DURATIONS = ["", "0", "30s", "30 s", "250ms", "1h", "24h", "0.0001s", "1e3ms", `${"9".repeat(400)}ms`, "-1s"];
 const OBJECTS = [[], {}, () => 5, () => Number.NaN, Object.create(null), new Date(0), /x/, unprintable, Symbol("s")];
 
-/** Values of every type, with the ones that numbers go wrong at. */
+/** Values of every type, including numeric edge cases. */
 export const value: fc.Arbitrary<unknown> = fc.oneof(
   { weight: 3, arbitrary: fc.constantFrom<unknown>(...NUMBERS, ...NO_NUMBERS, ...DURATIONS) },
   { weight: 1, arbitrary: fc.constantFrom<unknown>(...OBJECTS) },

@@ -9,11 +9,11 @@ import { AUXILIARY, assertInside, ending, texts, type Watched, watched } from ".
 
 const bytes = (name: string) => new TextEncoder().encode(name).length;
 
-/** Whether it comes back from UTF-8 as it was, which half a surrogate pair does not. */
+/** Whether the string survives a UTF-8 round trip, which a lone surrogate does not. */
 const isUnicode = (name: string) =>
   new TextDecoder("utf-8", { ignoreBOM: true }).decode(new TextEncoder().encode(name)) === name;
 
-/** The rule as the documentation has it. */
+/** The documented rule for lock names. */
 function isName(name: unknown, prefix: string): name is string {
   if (typeof name !== "string" || name === "" || bytes(name) > 1024) return false;
   return isUnicode(name) && !AUXILIARY.some((auxiliary) => (prefix + name).startsWith(auxiliary));
@@ -24,12 +24,12 @@ const isPrefix = (prefix: string) => isUnicode(prefix) && bytes(prefix) <= 1024;
 const redis = new Redis(inject("redisUrl"));
 afterAll(() => redis.quit());
 
-test("any name is one key of its own inside the prefix, or refused with nothing sent", {
+test("every name maps to its own key under the prefix, or is rejected before any request", {
   timeout: 300_000,
 }, async () => {
   await fuzz(
     6_000,
-    // An array is of several names.
+    // An array would be a multi-key lock.
     fc.tuple(
       fc.oneof(text, value).filter((name) => !Array.isArray(name)),
       fc.constantFrom("lock:", "", "a*", "fence."),
@@ -54,10 +54,10 @@ test("any name is one key of its own inside the prefix, or refused with nothing 
   );
 });
 
-test("on Redis a prefix is no pattern and no script: list() tells its own, and nobody else's", {
+test("Redis never treats a prefix as a pattern or script, so list() returns only the locks under it", {
   timeout: 300_000,
 }, async () => {
-  // Other files have keys on the same server, and an empty prefix is tried too.
+  // Other test files use the same server, and the generated prefix may be empty.
   const base = `${inject("redisPrefix")}fuzz:`;
   const transport = ioredis(redis);
   const nameOf = text.filter((name) => isName(name, base));
@@ -83,7 +83,7 @@ const KNOWN = [
   ...["waitUntil", "mode", "steal", "ifAvailable", "prefix", "onEvent"],
 ];
 
-/** Options of any names with any values; most have one that could be right. */
+/** Options with arbitrary values. Most of the option names are valid. */
 const options = fc
   .array(
     fc.tuple(
@@ -97,7 +97,7 @@ const options = fc
   )
   .map((entries) => Object.fromEntries(entries) as object);
 
-/** Every place that takes options. */
+/** Every function that accepts options. */
 const PLACES: Record<string, (world: Watched, locks: Locks, options: object) => unknown> = {
   createLocks: ({ transport, clock }, _, options) => createLocks(transport, { clock, ...options }).tryAcquire("x"),
   withOptions: (_, locks, options) => locks.withOptions(options).tryAcquire("x"),
@@ -108,7 +108,7 @@ const PLACES: Record<string, (world: Watched, locks: Locks, options: object) => 
   restore: (_, locks, options) => locks.restore({ name: "x", token: `t${"a".repeat(22)}` }, options).verify(),
 };
 
-test("options of any kind are taken or refused: nothing else is thrown, sent or left", {
+test("arbitrary options are accepted or rejected cleanly, with no other error, request or leftover key", {
   timeout: 300_000,
 }, async () => {
   await fuzz(5_000, fc.tuple(fc.constantFrom(...Object.keys(PLACES)), options), async ([place, given]) => {
@@ -130,7 +130,7 @@ test("options of any kind are taken or refused: nothing else is thrown, sent or 
   });
 });
 
-test("a duration of any kind, given to extend and close, is taken or refused", { timeout: 300_000 }, async () => {
+test("extend and close accept or cleanly reject an arbitrary duration", { timeout: 300_000 }, async () => {
   await fuzz(1_600, fc.tuple(value, value), async ([ttl, grace]) => {
     const world = watched();
     const locks = createLocks(world.transport, { clock: world.clock });
@@ -149,7 +149,7 @@ const OTHER = `t${"Zz9-_".repeat(4)}ab`;
 const NEARLY = ["", "t", OTHER.slice(0, 22), ...["x", "\n", "+"].map((end) => OTHER + end)];
 const BEFORE = [" ", ".", "?"].map((begin) => begin + OTHER);
 
-/** A field of a lease: as it was handed over, or anything else. */
+/** A field of a serialized lease, either unchanged or replaced by an arbitrary value. */
 const field = (...others: fc.Arbitrary<unknown>[]) =>
   fc.oneof(
     { weight: 3, arbitrary: fc.constant({ keep: true }) },
@@ -164,7 +164,7 @@ const changes = fc.record({
   minHold: field(value),
 });
 
-/** A message on its way to another process, with some of its characters changed. */
+/** Character edits that corrupt a serialized lease in transit. */
 const damage = fc.array(
   fc.tuple(fc.nat(200), fc.constantFrom("", '"', "}", ",", "0", "-", "e9", "t", "null", "\\u0000", " ")),
   {
@@ -203,13 +203,13 @@ async function harmless(make: (handed: SerializedLease) => unknown): Promise<voi
   expect(world.store.entries().find(({ key }) => key === "lock:x")).toEqual(before);
   expect(await bystander.verify()).toBe(true);
   if (typeof token !== "string") return;
-  // Shorter ones, words of the messages, and a text that another field has too are nobody's secret.
+  // Only look for a leak if the token is long enough not to match by accident, and no other field contains it.
   const { token: _, ...others } = Object(serialized);
   const isElsewhere = Object.values(others).some((put) => typeof put === "string" && put.includes(token));
   if (/[\w-]{20}/.test(token) && !isElsewhere) expect(texts(errors)).not.toContain(token);
 }
 
-test("a serialized lease of any kind is restored or refused, and harms nobody else's", {
+test("an arbitrary serialized lease is restored or rejected without affecting other locks", {
   timeout: 300_000,
 }, async () => {
   await fuzz(2_400, changes, (fields) =>
@@ -220,7 +220,7 @@ test("a serialized lease of any kind is restored or refused, and harms nobody el
   );
 });
 
-test("nor does a message that was damaged on its way, or what is no lease at all", { timeout: 300_000 }, async () => {
+test("corrupted JSON or a value that is not a lease does not affect other locks", { timeout: 300_000 }, async () => {
   await fuzz(1_000, damage, (cuts) => harmless((handed) => damaged(JSON.stringify(handed), cuts)));
   await fuzz(200, value, (anything) => harmless(() => anything));
 });

@@ -1,4 +1,4 @@
-/** Twenty times as many inputs as `npm test` tries, and others each time: the seed that is printed finds them again. */
+/** Tries twenty times as many inputs as `npm test`, with a random seed. Use the printed seed to reproduce a failure. */
 process.env.FUZZ_TIMES ??= "5";
 process.env.FUZZ_SEED ??= "random";
 

@@ -17,7 +17,7 @@ import { assertInside, ending, texts, type Watched, watched } from "./watch.ts";
 
 const PASSWORD = "hunter2-of-redis";
 
-/** How an answer, or an error, is turned into another. `secret` is the token, and the address with its password. */
+/** Corrupts a response or turns it into an error. `secret` contains the token and a URL with a password. */
 type Treatment = (reply: unknown, secret: string) => unknown;
 
 const at =
@@ -78,8 +78,8 @@ const treatment: fc.Arbitrary<Treatment> = fc.oneof(
 );
 
 /**
- * A server that lies: each request takes 5 ms, and what it answers goes through the next treatment. `told`: all but the
- * answers to releases, as a clean-up may be answered after the grant.
+ * A misbehaving server: each request takes 5 ms, and its response goes through the next treatment. `told` collects the
+ * responses, except those to releases, because a cleanup may complete after the grant.
  */
 function liar(treatments: Treatment[], clock: () => VirtualClock, told: unknown[]): (store: Transport) => Transport {
   let count = 0;
@@ -97,7 +97,7 @@ function liar(treatments: Treatment[], clock: () => VirtualClock, told: unknown[
   });
 }
 
-/** Everything that can be asked of a server. */
+/** Every call that sends a request to the server. */
 const CALLS: Record<string, (locks: Locks, lease: Lease) => Promise<unknown>> = {
   acquire: (locks) => locks.acquire("x"),
   unfenced: (locks) => locks.acquire("x", { fence: false }),
@@ -121,7 +121,7 @@ function assertNoSecret(world: Watched, ...shown: unknown[]): void {
   for (const secret of [PASSWORD, ...tokens]) if (all.includes(secret)) throw new Error(`a secret in: ${all}`);
 }
 
-test("a server that answers anything makes no call crash, hang, leak or believe it", { timeout: 300_000 }, async () => {
+test("arbitrary responses never cause a crash, a hang, a leak or a false acquisition", { timeout: 300_000 }, async () => {
   const treatments = fc.array(treatment, { minLength: 1, maxLength: 4 });
   await fuzz(2_600, fc.tuple(fc.constantFrom(...Object.keys(CALLS)), treatments), async ([call, chosen]) => {
     let lying = false;
@@ -168,7 +168,7 @@ const json = (what: unknown): string => {
   }
 };
 
-/** What a gateway may send: any status, with a body that is Upstash's, nearly that, or somebody else's page. */
+/** A gateway response: any status, with a valid Upstash body, a malformed one or an unrelated page. */
 const response = fc.record({
   status: fc.constantFrom(200, 200, 200, 204, 301, 400, 401, 403, 404, 429, 500, 502, 503, 0, -1, Number.NaN),
   body: fc.oneof(
@@ -192,7 +192,7 @@ const response = fc.record({
   fails: fc.constantFrom(undefined, undefined, undefined, "fetch", "body"),
 });
 
-test("a gateway that answers anything: no crash, no fault taken for an answer, no REST token shown", {
+test("arbitrary gateway responses cause only library errors and never expose the REST token", {
   timeout: 300_000,
 }, async () => {
   await fuzz(

@@ -2,21 +2,21 @@ import { type MemoryTransport, memory } from "../../../adapters/memory.ts";
 import { isLockError, type LockEvent, type Transport } from "../../../src/index.ts";
 import { type VirtualClock, virtualClock } from "../../support/virtual-clock.ts";
 
-/** What the keys beside a lock begin with. */
+/** The prefixes of a lock's auxiliary keys. */
 export const AUXILIARY: readonly string[] = ["fence.7t5:", "queue.b0v5:", "result.qdb:", "shared.nla:"];
 
-/** Every script that was sent: the library has a few, and makes none out of what it is given. */
+/** Every distinct script that was sent. The library has a fixed set, and never builds a script from its input. */
 const scripts = new Set<string>();
 const MOST_SCRIPTS = 30;
 
-/** A request, as the transport got it. */
+/** A request as the transport received it. */
 export interface Sent {
   script: string | undefined;
   keys: string[];
   args: string[];
 }
 
-/** A store on a virtual clock, with a look at everything that is sent to it. */
+/** An in-memory backend on a virtual clock that records every request. */
 export interface Watched {
   clock: VirtualClock;
   store: MemoryTransport;
@@ -43,7 +43,7 @@ export function watched(through: (store: Transport) => Transport = (store) => st
   return { clock, store, sent, transport, events: [] };
 }
 
-/** Fails if a request has a script that was made for it, a key outside the prefix, or what is no text. */
+/** Throws if a request has a generated script, a key outside the prefix or an argument that is not a string. */
 export function assertInside({ sent }: Watched, prefix: string): void {
   for (const { script, keys, args } of sent) {
     if (script !== undefined && scripts.add(script).size > MOST_SCRIPTS) throw new Error(`one more script: ${script}`);
@@ -57,7 +57,7 @@ export function assertInside({ sent }: Watched, prefix: string): void {
 
 export type Ending<T> = { value: T; error?: undefined } | { value?: undefined; error: Error };
 
-/** How a call ended: with a value, or with an error, which has to be one of the library's; and in time. */
+/** Runs a call and returns its value or error. Throws if it exceeds `limit` ms or fails with a code not in `codes`. */
 export async function ending<T>(
   { clock }: Watched,
   limit: number,
@@ -78,7 +78,7 @@ export async function ending<T>(
   return end;
 }
 
-/** Every text in a value, its errors' causes and stacks included. */
+/** Collects every string in a value, including the causes and stacks of errors. */
 export function texts(value: unknown, seen: Set<unknown> = new Set()): string {
   if (typeof value === "string") return value;
   if (typeof value !== "object" || value === null || seen.has(value)) return "";

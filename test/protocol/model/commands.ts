@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { ScriptName } from "../../../src/protocol/all.ts";
 
-/** One step of a run, the same on both sides; locks by number, and in arguments tokens too. */
+/** One step of a run, executed on both Redis and the ports. Locks, and tokens in `args`, are given by index. */
 export type Step =
   | { do: "set"; what: "lock" | "record" | "result"; lock: number; value: string; ttl: number }
   | { do: "eval"; script: ScriptName; lock: number; args: (number | string)[] }
@@ -11,8 +11,8 @@ export type Step =
 const ID = "abcdefghijklmnopqrstuv";
 
 /**
- * Tokens with every kind of label, some that say that the lock may go from holder to holder (`:`), and one whose id differs
- * from another's in its last character only.
+ * Tokens with every kind of label. Some have the `:` that allows direct handovers, and two ids differ only in their
+ * last character.
  */
 export const TOKENS: readonly string[] = [
   `t${ID}`,
@@ -33,24 +33,24 @@ export const TOKENS: readonly string[] = [
 ];
 
 /**
- * Every ttl ends half a second after a full one and time passes in full seconds, so that no key expires at a moment at
- * which the two sides might disagree.
+ * Every TTL ends on a half second and time advances in whole seconds, so that no key expires at a moment when the two
+ * sides might disagree.
  */
 const ttl = fc.constantFrom(1500, 2500, 7500, 30_500, 86_400_500);
 const token = fc.nat(TOKENS.length - 1);
 const sharing = fc.integer({ min: 10, max: TOKENS.length - 1 });
 const lock = fc.nat(1);
 
-/** A token by its number, or by `{ of }` the value that its lock has at that moment. */
+/** A placeholder argument for the current value of the lock key. */
 export const CURRENT = "the value that is there";
 
-/** The id of the token that is asked with. */
+/** A placeholder for the id of the request's token. */
 export const ITS_ID = "the id of the token";
 
-/** Milliseconds that differ for each place, so that both sides agree on the order of the places. */
+/** A placeholder for a wait time in ms that is unique per queue entry, so that both sides agree on the queue order. */
 export const ITS_WAIT = "how long the token has waited";
 
-/** A fence that is in the record at that moment, or a little larger. */
+/** Placeholders for the record's current fencing token, and for a slightly larger one. */
 export const COUNTER = "the counter that is there";
 export const BEYOND = "a little more than the counter";
 
@@ -73,7 +73,7 @@ const ms = ttl.map(String);
 const LATER = "4102444800000000";
 const agreed = fc.constantFrom("1", COUNTER, COUNTER, BEYOND, LATER);
 
-/** What other libraries, operators and accidents leave at a lock's key. */
+/** Values that other libraries, operators or accidents may leave in a lock key. */
 const foreign = fc.constantFrom(
   "",
   "0",
@@ -90,10 +90,10 @@ const foreign = fc.constantFrom(
 
 const [FIRST, SECOND, THIRD] = TOKENS.map((each) => each.slice(0, 23));
 
-/** Seven entries that are nobody's, so that one or two more make the oldest fall out. */
+/** Seven unrelated entries, so that adding one or two more evicts the oldest. */
 const OLD = [..."1234567"].map((digit) => `.t${digit.repeat(22)}`).join("");
 
-/** Records that are full, that lost their fence, ran far ahead, or are none of ours. */
+/** Records that are full, lack a fencing token, are far ahead of the clock or were not written by holdfast. */
 const record = fc.constantFrom(
   `123+${FIRST}${OLD}`,
   `123+${SECOND}!${FIRST}${OLD.slice(24)}`,
@@ -110,7 +110,7 @@ const record = fc.constantFrom(
   "9007199254740991",
 );
 
-/** Results and failures of earlier and later grants, and what is none. */
+/** Results and failures with old and new fencing tokens. `noResult` has malformed values. */
 const result = fc.constantFrom(
   `123 ="made"`,
   "123 =",
@@ -121,22 +121,22 @@ const result = fc.constantFrom(
 );
 const noResult = fc.constantFrom("", "!", "=", "123", "123=x", " =x", "0 =x", "-1 =x", "123 ?x", "x 123 =y");
 
-/** What a result that counts is later than; "" until that is known. */
+/** The fencing token that a result must exceed to count, or "" if it is not known yet. */
 const after = fc.constantFrom("0", "0", "123", "4102444800000000", "");
 
-/** How long a place lives after each request; none is taken by who does not wait. */
+/** The TTL of a queue entry, or "" for a caller that does not join the queue. */
 const places = fc.constantFrom("", "1500", "2500", "2500", "4500", "11500");
 
-/** Who waits alone, and who does so with others of its process. */
+/** A waiter's address: its own token id, or a channel that it shares with its process. */
 const who = fc.constantFrom(ITS_ID, "holdfast:one", "holdfast:two");
 
 const flag = fc.constantFrom("", "1");
-/** For how long a caller that had a place has waited. */
+/** How long a caller that was already queued has waited. */
 const waited = fc.constantFrom("", "", ITS_WAIT);
-/** The first waiter of the process that releases. */
+/** The first waiter in the releasing process. */
 const first = fc.oneof(fc.constant(""), fc.nat(5));
 
-/** Callers who stand in one line, alone or with others. */
+/** Steps that use the wait queue or a shared lock. */
 const waiting = [
   {
     weight: 9,
@@ -155,7 +155,7 @@ const waiting = [
   { weight: 1, arbitrary: evaluate("shared-query", fc.constant("")) },
 ];
 
-/** They alone, and what takes a lock from them: so that many meet in one run. */
+/** Mostly the steps above, all on one lock, so that many callers contend in a single run. */
 export const meeting: fc.Arbitrary<Step> = fc
   .oneof(
     ...waiting,

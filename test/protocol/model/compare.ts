@@ -10,15 +10,15 @@ import { meeting, type Step, step } from "./commands.ts";
 import { allOf, type Run, runTwins, SMALL, type State } from "./ports.ts";
 import { runOnRedis } from "./redis.ts";
 
-/** Milliseconds by which ttls may differ: the server rounds, and the clock of the twins advances with each command. */
+/** How far TTLs may differ, in ms, because the server rounds and the ports' clock advances with each command. */
 const TOLERANCE = 50;
 
-/** A run that takes more milliseconds is repeated: keys may have expired on one side only. */
+/** A run that takes longer than this many ms is repeated, because keys may have expired on one side only. */
 const TOO_LONG = 400;
 
 const client = respClient(inject("redisUrl"));
 
-/** Fences are timestamps, which differ between the sides. Only their order is compared. */
+/** Fencing tokens are timestamps, which differ between the two sides, so only their order is compared. */
 class Fences {
   readonly #seen: [number, number][] = [];
 
@@ -30,7 +30,7 @@ class Fences {
   }
 }
 
-/** A record's last fence, and what follows it. */
+/** Splits a record into its last fencing token and its entries. */
 function parts(record: string): [fence: string, entries: string] {
   const fence = /^\d*/.exec(record)?.[0] ?? "";
   return [fence, record.slice(fence.length)];
@@ -42,7 +42,7 @@ const holder = (text: unknown): [left: number, token: string] => {
   return [Number(left), String(token)];
 };
 
-/** Splits the fence off the value of a shared lock. */
+/** Splits the fencing token off the value of a shared lock. */
 const shareOf = (value: unknown): [fence: string, rest: string] => {
   const [, fence] = /^=?t(\d+):$/.exec(String(value)) ?? [];
   return fence && fence !== "123" ? [fence, "shared"] : ["", String(value)];
@@ -50,7 +50,7 @@ const shareOf = (value: unknown): [fence: string, rest: string] => {
 
 const small = (number: unknown) => Math.min(Number(number), SMALL);
 
-/** Whether two lines have the same members in the same order, which lapse at about the same time. */
+/** Whether two queues have the same members in the same order, with about the same expiry times. */
 function sameLine(redis: string, fake: string): boolean {
   const [real, other]: [string, number][][] = [JSON.parse(redis), JSON.parse(fake)];
   return (
@@ -62,7 +62,7 @@ function sameLine(redis: string, fake: string): boolean {
   );
 }
 
-/** Names the first difference in the replies or the keys. Fences are compared with those of the same lock. */
+/** Describes the first difference in the replies or keys. Fencing tokens are only compared within one lock. */
 function difference(
   of: (key: string) => Fences,
   lock: string,
@@ -89,7 +89,7 @@ function difference(
     const [[shared, rest], [fakeShared, fakeRest]] = [shareOf(value), shareOf(fakeValue)];
     if (shared && !of(lock).same(shared, fakeShared)) return "fence in the reply";
     if (outcome !== fakeOutcome || rest !== fakeRest || `${more.map(small)}` !== `${others.map(small)}`) return "reply";
-    // A script may reply with the ttl as the text that it received.
+    // A script may echo the TTL as the string that it received.
     if (!(Math.abs(Number(left) - Number(fakeLeft)) <= TOLERANCE)) return "time left in the reply";
     if (!of(lock).same(fence, fakeFence)) return "fence";
   }
@@ -107,7 +107,7 @@ function difference(
     const [fakeFence, fakeEntries] = isRecord ? parts(other.value) : shareOf(other.value);
     if (entries !== fakeEntries) return `value of ${key}`;
     if (!of(key.replace(/^(fence\.7t5|result\.qdb):/, "")).same(fence, fakeFence)) return `fence in ${key}`;
-    // If a fence is ahead of the clock, the ttl of its record counts from the fence, which a "pass" step does not move.
+    // If a fencing token is ahead of the clock, the record's TTL counts from that token, which "pass" does not move.
     if (Math.abs(pttl - other.pttl) > TOLERANCE + (isRecord ? passed : 0)) return `life of ${key}`;
   }
   return undefined;
@@ -127,7 +127,7 @@ function inMemory(run: Run): Promise<State[]> {
 let storage: ReturnType<typeof storageFolder> | undefined;
 let worker: Promise<Miniflare> | undefined;
 
-/** Call it after the last comparison. */
+/** Call this after the last comparison. */
 export async function close(): Promise<void> {
   client.close();
   await (await worker)?.dispose();
@@ -147,7 +147,7 @@ async function inAnObject(run: Run): Promise<State[]> {
 
 let runs = 0;
 
-/** Tries three times: a real difference shows each time, one caused by a pause of the server does not. */
+/** Tries three times, because a real difference shows up every time and one caused by a server stall does not. */
 export async function compare(twins: Twins, steps: Step[]): Promise<void> {
   for (let attempts = 1; ; attempts++) {
     try {
@@ -181,7 +181,7 @@ async function compareOnce(twins: Twins, steps: Step[]): Promise<void> {
   }
 }
 
-/** A Durable Object is never part of a quorum, and lacks the scripts of one. */
+/** A Durable Object is never part of a quorum, so it lacks the quorum scripts. */
 const ofAnObject = step.filter((each) => each.do !== "eval" || OPERATIONS.has(SCRIPTS[each.script]));
 
 const short = { minLength: 5, maxLength: 25 };

@@ -8,30 +8,30 @@ const LOCK = "lock:x";
 const KEYS = [LOCK, `fence.7t5:${LOCK}`, `result.qdb:${LOCK}`] as const;
 const LIFE = 3_600_000;
 
-/** The result that a caller accepts: any, one begun after its call, or any but the first that it is offered. */
+/** Which result a caller accepts: any, one whose computation started after its call, or any but the first offered. */
 type Wish = "any" | "fresh" | "another";
 
 interface Caller {
   wish: Wish;
   phase: "idle" | "asks" | "waits" | "computes" | "releases" | "done";
-  /** Only a result with a larger fence counts; "" until the last fence is known. */
+  /** Only a result with a larger fencing token counts. It is "" until the last fencing token is known. */
   after: string;
-  /** The fences of computations that had begun when it called, and of the result that it refused. */
+  /** The fencing tokens of computations that started before the call, or of the result that the caller rejected. */
   early: string[];
   fence: string;
 }
 
-/** One name on one server, and its callers. Plain data: a state is its own key. */
+/** One lock on one server, with its callers. It is plain data, so its JSON identifies the state. */
 interface World {
   stored: Record<string, string>;
   callers: Caller[];
-  /** In transit. A request may be a copy of one that was executed. */
+  /** Requests in flight. One may be a duplicate of a request that was already executed. */
   requests: { from: number; args: string[]; copy: boolean }[];
   replies: { from: number; reply: string[] }[];
   begun: string[];
-  /** How many requests the server has executed: its clock, in microseconds. */
+  /** The number of executed requests, which also serves as the server's clock in microseconds. */
   executed: number;
-  /** What can go wrong once: the lock expires, Redis evicts the record. */
+  /** Keys that may disappear once: the lock can expire, and Redis can evict the record. */
   mishaps: string[];
 }
 
@@ -136,7 +136,7 @@ const copyOf = (world: World): World => ({
   begun: [...world.begun],
 });
 
-/** Takes every step from every state. Returns the shortest path on which a caller gets a result that is too old. */
+/** Explores every step from every state. Returns the shortest path on which a caller gets a stale result. */
 function explore(wishes: Wish[], depth: number, script: ScriptPort = ASK): { states: number; broken?: string } {
   const callers = wishes.map((wish): Caller => {
     return { wish, phase: "idle", after: wish === "fresh" ? "" : "0", early: [], fence: "" };
@@ -156,7 +156,7 @@ function explore(wishes: Wish[], depth: number, script: ScriptPort = ASK): { sta
         } catch (error) {
           return { states: seen.size, broken: [...path, label, (error as Error).message].join("\n") };
         }
-        // No step follows the last one, so its states need no key, which is most of the cost.
+        // States at the last depth are not expanded, so skip serializing them, which is most of the cost.
         if (taken === depth - 1 && seen.size > ENOUGH) continue;
         const after = JSON.stringify(world);
         if (seen.has(after)) continue;
@@ -173,7 +173,7 @@ test.each<[Wish, Wish, number]>([
   ["fresh", "fresh", 12],
   ["any", "fresh", 12],
   ["any", "another", 12],
-])("in every order of events nobody gets a result that does not count: %s, %s", (one, other, depth) => {
+])("no interleaving gives a caller a stale result: %s, %s", (one, other, depth) => {
   const { states, broken } = explore([one, other], depth);
   expect(broken).toBeUndefined();
   expect(states).toBeGreaterThan(1000);
@@ -188,7 +188,7 @@ test.each<[string, Wish, (after: string) => string]>([
   expect(explore(["any", wish], 12, script).broken).toMatch(/got what was there before$/);
 });
 
-test("the same without the server's time in place of a lost record", () => {
+test("a counterexample is found if the server's time does not replace a lost record", () => {
   const script: ScriptPort = (data, keys, args) => {
     const reply = ASK(data, keys, args) as unknown[];
     if (reply[0] === "busy" && !args[5] && data.get(keys[1]) === undefined) reply[2] = "1";

@@ -6,5 +6,5 @@ afterAll(close);
 
 test.each(OF_MEMORY)("random runs %s", (_, twins, runs) => fuzz(500, runs, (run) => compare(twins, run)));
 
-// Fewer runs: a Durable Object executes the same twins as memory, and only its storage differs.
+// Fewer runs, because a Durable Object executes the same ports as the memory adapter and only its storage differs.
 test.each(OF_AN_OBJECT)("random runs %s", (_, twins, runs) => fuzz(100, runs, (run) => compare(twins, run)));

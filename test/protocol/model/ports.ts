@@ -3,7 +3,7 @@ import type { Transport } from "../../../src/index.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { BEYOND, COUNTER, CURRENT, ITS_ID, ITS_WAIT, type Step, TOKENS } from "./commands.ts";
 
-/** What a step led to, in a form that both sides can be compared in. */
+/** The reply and the keys after a step, normalized so that the two sides can be compared. */
 export interface State {
   reply: unknown;
   keys: { key: string; value: string; pttl: number }[];
@@ -16,7 +16,7 @@ export interface Run {
   times: number[];
 }
 
-/** A place where the twins run. */
+/** A backend that runs the JavaScript ports of the scripts. */
 export interface Twins extends Pick<Transport, "set" | "eval"> {
   entries(): MemoryEntry[];
   /** Sets its clock. */
@@ -33,7 +33,7 @@ export const isSet = (key: string): boolean => /^(queue|shared)\./.test(key);
 export const allOf = (keys: readonly string[]): string[] =>
   keys.flatMap((key) => [key, recordOf(key), resultOf(key), queueOf(key), holdersOf(key)]);
 
-/** Those that a script has. */
+/** The keys that a script receives. */
 export const keysOf = (script: string, key: string): string[] =>
   script === "shared-extend"
     ? [key, holdersOf(key)]
@@ -46,12 +46,13 @@ export const keysOf = (script: string, key: string): string[] =>
 
 export type Member = [member: string, score: number];
 
-/** Places are numbered by the server's clock, unless the line had smaller ones: those as they are. */
+/** Queue scores come from the server's clock, so they are capped at this value. Smaller scores are compared exactly. */
 export const SMALL = 1e6;
 
 /**
- * A line, or who holds a name together, in a form that can be compared: the places in their order, then who waits or holds,
- * with the milliseconds that each has, and the fraction of its time, which says more. The time of a released one is below 0.
+ * Normalizes a wait queue or a set of shared holders for comparison. It lists the queue entries in order, then each
+ * waiter or holder with its remaining milliseconds and the fraction of its score, which encodes flags. A released
+ * holder has a negative score.
  */
 export function lineOf(members: Member[], now: number): string {
   const isTime = (score: number) => Math.abs(score) > 1e12;
@@ -78,7 +79,7 @@ export function argsOf(step: Step & { do: "eval" }, current: string, record: str
   return [token, ...rest.map((arg) => now[arg] ?? String(arg))];
 }
 
-/** Runs the steps where the twins are, at the times at which the server ran them, plus the seconds that have passed. */
+/** Runs the steps on the ports, at the times when Redis ran them plus the time skipped by "pass" steps. */
 export async function runTwins(twins: Twins, { steps, keys, times }: Run): Promise<State[]> {
   let passed = 0;
   const stored = (key: string) => twins.entries().find((entry) => entry.key === key)?.value;
@@ -95,7 +96,7 @@ export async function runTwins(twins: Twins, { steps, keys, times }: Run): Promi
       case "delete": {
         const gone = keyOf(step, key);
         const value = stored(gone);
-        // The twins have no DEL; a release of exactly the value that is there does the same.
+        // The ports have no DEL, but releasing the current value has the same effect.
         if (value !== undefined) await twins.eval(SCRIPTS.release, [gone, "none"], [value, "0", ""]);
         return value === undefined ? 0 : 1;
       }

@@ -5,14 +5,14 @@ import type { Rules, Scope } from "./small-scope/world.ts";
 
 const [lineAcquire, lineRelease] = [twinOf("line-acquire"), twinOf("line-release")];
 
-/** The first holds the lock, and the second stands in line. */
+/** The first client holds the lock, and the second is queued. */
 const held = [
   "line-acquire of t00 is executed",
   't00 hears "granted" to its line-acquire',
   "line-acquire of t10 is executed",
   't10 hears "watch" to its line-acquire',
 ];
-/** The second was handed the lock, whose message is late; a third of its process has asked since. */
+/** The lock was handed to the second client, but its notification is late. A third in its process has since polled. */
 const late = [
   ...held,
   "t00 releases",
@@ -24,7 +24,7 @@ const late = [
   "line-acquire of t20 is executed",
   't20 hears "handed" to its line-acquire',
 ];
-/** The lock is about to expire, and the place of the second is not. */
+/** The lock is about to expire, but the second client's queue entry is not. */
 const overdue = [...held, "time passes", "t10 polls", "line-acquire of t10 is executed"];
 const apart = ["process-a", "process-b", "process-c"];
 const together = ["process-a", "process-b", "process-b"];
@@ -32,7 +32,7 @@ const together = ["process-a", "process-b", "process-b"];
 const two: Scope = { clients: 2, steps: 6, line: apart };
 const afterLate: Scope = { clients: 3, steps: 7, tries: 2, calm: true, line: together, after: late };
 
-describe("every interleaving keeps every property, of callers", { timeout: 300_000 }, () => {
+describe("every interleaving preserves the invariants for callers", { timeout: 300_000 }, () => {
   test.each<[string, Scope]>([
     ["in line", { ...two, steps: 5 }],
     ["in line, after one was granted and another stands", { ...two, extends: 1, after: held }],
@@ -46,7 +46,7 @@ describe("every interleaving keeps every property, of callers", { timeout: 300_0
   });
 });
 
-/** The scripts as they would be without one of their rules. */
+/** Variants of the scripts that each omit one rule. */
 const withoutLine: Twin = (data, keys, args) => {
   if (data.get(keys[0]) === undefined) data.delete(keys[2]);
   return lineAcquire(data, keys, args);
@@ -67,7 +67,7 @@ const withoutEndOfPlace: Twin = (data, keys, args) => {
   return answer;
 };
 
-describe("the counterexample is found again without", { timeout: 300_000 }, () => {
+describe("the model checker finds a counterexample without", { timeout: 300_000 }, () => {
   const fair: Scope = { clients: 3, steps: 4, fair: true, line: apart, after: overdue };
   test.each<[string, Scope, Partial<Rules>, string]>([
     ["the request that a message makes its waiter send", afterLate, { asksWhenWoken: false }, "two believe"],

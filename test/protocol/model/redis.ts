@@ -4,7 +4,7 @@ import { RespError } from "../../support/resp.ts";
 import type { Step } from "./commands.ts";
 import { allOf, argsOf, isSet, keyOf, keysOf, lineOf, type Member, type Run, recordOf, type State } from "./ports.ts";
 
-/** Time passes by shortening every key's life: a real second costs a real second. */
+/** Simulates the passage of time by shortening every TTL, so that the test does not have to sleep. */
 const PASS = `
 for _, key in ipairs(KEYS) do
   local left = redis.call('PTTL', key)
@@ -18,7 +18,7 @@ for _, key in ipairs(KEYS) do
 end
 return 0`;
 
-/** Runs the steps on a server; answers at which times, too, for the twins to follow. */
+/** Runs the steps on Redis. Also returns the time of each step, so that the ports can replay them. */
 export async function runOnRedis(
   client: RespClient,
   steps: Step[],
@@ -33,11 +33,11 @@ export async function runOnRedis(
       isSet(key) ? ["ZRANGE", key, "0", "-1", "WITHSCORES"] : ["GET", key],
       ["PTTL", key],
     ]);
-    // One transaction: what is read is what the command left, at the time that the clock is set to.
+    // A single transaction ensures that the reads see exactly what the command left, at the recorded time.
     const replies = await client.sendAll([["MULTI"], ["TIME"], command, ...reads, ["EXEC"]]);
     const [time, reply, ...found] = replies.at(-1) as RespReply[];
     const [seconds, micros] = (time as Buffer[]).map(String);
-    // The twins' clock counts milliseconds: two commands in one would find no time between them.
+    // The ports' clock counts milliseconds, so keep the commands at least 1 ms apart.
     const now = Math.max((times.at(-1) ?? 0) + 1, Number(seconds) * 1000 + Number(micros) / 1000);
     times.push(now);
     const state = all.map((key, index) => {
@@ -78,14 +78,14 @@ export async function runOnRedis(
   return { steps, keys, times, states };
 }
 
-/** What ZRANGE says, `null` for a key that is not there. */
+/** Normalizes a ZRANGE reply. Returns `null` if the key does not exist. */
 function linedUp(reply: RespReply[], now: number): string | null {
   const texts = reply.map(String);
   const members = texts.flatMap((member, index): Member[] => (index % 2 ? [] : [[member, Number(texts[index + 1])]]));
   return members.length ? lineOf(members, now) : null;
 }
 
-/** The line's scripts answer a number where memory says the same in full. */
+/** Expands the numeric short replies of the queue scripts to the full form that the ports return. */
 function inFull(reply: unknown, step: Step): unknown {
   if (step.do !== "eval" || typeof reply !== "number") return reply;
   return reply === 1 ? ["freed", -1, "", "="] : ["granted", step.args[1], String(reply), "="];

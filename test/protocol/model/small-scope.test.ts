@@ -5,7 +5,7 @@ import { type Kind, type Rules, SCOPES, type Scope } from "./small-scope/world.t
 
 const [acquire, extend, release] = [twinOf("acquire"), twinOf("extend"), twinOf("release")];
 
-describe("every interleaving keeps every property, with", { timeout: 300_000 }, () => {
+describe("every interleaving preserves the invariants with", { timeout: 300_000 }, () => {
   test.each(Object.entries(SCOPES))("%s", (_, scope) => {
     const { broken, states } = explore(scope);
     expect(broken).toBeUndefined();
@@ -13,7 +13,7 @@ describe("every interleaving keeps every property, with", { timeout: 300_000 }, 
   });
 });
 
-/** The script, which gives a token that holds the lock its whole ttl first. */
+/** Wraps a script so that it first resets the full TTL if the token holds the lock. */
 function refreshing(script: Twin): Twin {
   return (data, keys, args) => {
     if (data.get(keys[0]) === args[0]) data.set(keys[0], args[0] as string, Number(args[1]));
@@ -21,7 +21,7 @@ function refreshing(script: Twin): Twin {
   };
 }
 
-/** The scripts as they would be without one of their rules, what that breaks, and where. */
+/** Variants of the scripts that each omit one rule, with the invariant that breaks and the scope that shows it. */
 const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?: Partial<Scope>][] = [
   [
     "the comparison in release",
@@ -109,7 +109,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
   ],
 ];
 
-describe("the counterexample is found again without", { timeout: 300_000 }, () => {
+describe("the model checker finds a counterexample without", { timeout: 300_000 }, () => {
   test.each<[string, Partial<Rules>, string, Partial<Scope>?]>([
     ["deadlines that are counted from before the request", { deadlineFrom: "reply" }, "two believe that they hold"],
     ["a new token after a clean-up", { freshTokens: false }, "two believe that they hold", { tries: 2 }],

@@ -1,6 +1,6 @@
-// `npm run mutants`: puts one bug of catalogue.txt after the other into a copy of the source, and runs its killer there.
-//   npm run mutants -- NAME...                  only these
-//   npm run mutants -- --find NAME [FOLDER...]  every test that notices: in the killer's file, or in these folders
+// `npm run mutants` applies each bug in catalogue.txt to a copy of the source, and runs its killer there.
+//   npm run mutants -- NAME...                  only these mutants
+//   npm run mutants -- --find NAME [FOLDER...]  list the tests that fail, in the killer's file or in these folders
 import { spawn } from "node:child_process";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,15 +12,15 @@ import { startCluster, startRedis } from "../../support/redis-server.ts";
 interface Mutant {
   name: string;
   killer: string;
-  /** The files that the bug changes, with their new text. */
+  /** The new contents of the files that the bug changes. */
   changed: Map<string, string>;
-  /** Why it cannot be tried. */
+  /** Why the mutant no longer applies to the source, or "". */
   stale: string;
 }
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const SIMULATION = "simulation: ";
-/** For how long a killer may run, in milliseconds: with some bugs it waits for ever. */
+/** The timeout for a killer in milliseconds, because some bugs make it hang. */
 const LONGEST = 300_000;
 
 const sources = ["src", "adapters"].flatMap((folder) =>
@@ -29,7 +29,7 @@ const sources = ["src", "adapters"].flatMap((folder) =>
     .map((path) => join(folder, path)),
 );
 
-/** What stands behind this sign in an entry. */
+/** Returns the lines of an entry that start with `sign`, without the sign. */
 const behind = (sign: string, entry: string) =>
   entry
     .split("\n")
@@ -55,7 +55,7 @@ function read(entry: string): Mutant {
   return mutant;
 }
 
-/** A tree of its own, in which a mutant may do what it likes; what is installed is shared. */
+/** Copies the source tree so that a mutant can modify it. The installed packages are shared. */
 function copyTree(): string {
   const dir = mkdtempSync(join(tmpdir(), "holdfast-mutants-"));
   const filter = (path: string) => !["node_modules", "dist", ".git"].includes(basename(path));
@@ -63,7 +63,7 @@ function copyTree(): string {
     cpSync(join(ROOT, part), join(dir, part), { recursive: true, filter });
   for (const part of ["node_modules", "test/backends/database/node_modules"])
     symlinkSync(join(ROOT, part), join(dir, part));
-  // Some bugs make a test wait for ever.
+  // Some bugs make a test hang.
   const config = `import base from "./vitest.config.ts";
     export default { ...base, cacheDir: "./.cache", test: { ...base.test, testTimeout: 30_000 } };`;
   writeFileSync(join(dir, "mutants.config.ts"), config);
@@ -72,7 +72,7 @@ function copyTree(): string {
 
 const running = new Set<() => void>();
 
-/** Runs a program in a process group of its own, which ends with it; gives what it printed. */
+/** Runs Node.js in its own process group, so that its children can be killed with it. Resolves to its output. */
 function execute(dir: string, args: string[]): Promise<string> {
   const child = spawn(process.execPath, args, { cwd: dir, env, detached: true });
   const stop = () => void (child.exitCode ?? child.signalCode ?? (child.pid && process.kill(-child.pid, "SIGKILL")));
@@ -89,11 +89,11 @@ function execute(dir: string, args: string[]): Promise<string> {
   });
 }
 
-/** Runs these killers, or all tests of these folders: what each said when it failed, nothing if it passed. */
+/** Runs the killers, or all tests in `folders`. Maps each test to its failure message, or to "" if it passed. */
 async function run(dir: string, killers: string[], folders?: string[]): Promise<Map<string, string>> {
   const tests = killers.map((killer) => /^(.+?): (.*)$/.exec(killer) ?? []);
   const files = folders ?? [...new Set(tests.map(([, file]) => `test/${file}.test.ts`))];
-  // Versions of vitest differ in what stands between a group and a test.
+  // Versions of vitest use different separators between suite and test names.
   const names = tests.map(([, , name = ""]) =>
     name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll(" > ", "( > | )"),
   );
@@ -116,7 +116,7 @@ async function run(dir: string, killers: string[], folders?: string[]): Promise<
   return results;
 }
 
-/** What notices the bug, and what it said. */
+/** Applies the mutant and returns the tests or seeds that detect it, with their failure messages. */
 async function judge(dir: string, { killer, changed }: Mutant): Promise<string[]> {
   for (const [file, text] of changed) writeFileSync(join(dir, file), text);
   try {
@@ -151,7 +151,7 @@ if (unknown.length) throw new Error(`no mutant is called ${unknown}`);
 
 const [redis, cluster] = await Promise.all([startRedis(), startCluster()]);
 const nodes = cluster.nodes.map(({ host, port }) => `redis://${host}:${port}`);
-// The killers are short tests, which `npm run test:long` would leave out.
+// The killers are short tests, which would be skipped if HOLDFAST_LONG were inherited from `npm run test:long`.
 const env = {
   ...process.env,
   REDIS_URL: redis.url,
@@ -160,7 +160,7 @@ const env = {
   HOLDFAST_LONG: "",
 };
 const copies = [copyTree(), copyTree()];
-// So that `exit` handlers run, which end the servers.
+// Signals are turned into `process.exit` below, so that the `exit` handlers run and stop the servers.
 process.on("exit", () => {
   for (const stop of running) stop();
   for (const dir of copies) rmSync(dir, { recursive: true, force: true });
@@ -176,7 +176,7 @@ function verdict({ name }: Mutant, killed: boolean, why: string): void {
   if (!killed) alive.push(name);
 }
 
-/** `npm test` runs only the seed that the catalogue names, so it misses a bug that has moved to a later seed. */
+/** `npm test` runs only the seed in the catalog, so it misses a bug that has moved to a later seed. */
 function noteMovedSeed({ name, killer }: Mutant, [first = ""]: string[]): void {
   const found = /^seed (\d+) /.exec(first)?.[1];
   if (found && found !== /--seed (\d+)/.exec(killer)?.[1])
@@ -187,7 +187,7 @@ for (const mutant of chosen) if (mutant.stale) verdict(mutant, false, mutant.sta
 let waiting = chosen.filter(({ stale }) => !stale);
 const killers = waiting.map(({ killer }) => killer).filter((killer) => !killer.startsWith(SIMULATION));
 if (killers.length && !values.find) {
-  // A killer that fails without its mutant, or is not there, proves nothing.
+  // A killer proves nothing if it does not exist or if it also fails without its mutant.
   const results = await run(copies[0] as string, killers);
   waiting = waiting.filter((mutant) => {
     const { killer } = mutant;

@@ -1,9 +1,10 @@
-// The simulation as a killer, run in the copy with the bug: prints the first world that breaks one of the given rules.
-// `node worlds.ts "5|7 --seed 33 --contended"`: the options are those of `npm run simulate`, the seed is the first one.
+// Uses the simulation as a killer in the mutated copy, and prints the first seed that violates one of the invariants.
+// Usage: `node worlds.ts "5|7 --seed 33 --contended"`, with the options of `npm run simulate` and the first seed to
+// try.
 import { planOfOptions } from "../simulation/chosen.ts";
 import { simulate } from "../simulation/run.ts";
 
-/** A change of the code, or of the planner, moves a failure to another seed. */
+/** How many seeds to try, because a change to the library or the planner can move a failure to another seed. */
 const SEEDS = 4000;
 
 const [numbers = "", ...options] = (process.argv[2] ?? "").split(" ");

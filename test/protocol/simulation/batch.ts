@@ -3,7 +3,7 @@ import { planOf } from "./planner.ts";
 import type { Range } from "./pool.ts";
 import { simulate } from "./run.ts";
 
-/** A seed that failed, with the first invariant that it broke. */
+/** A failed seed and the first invariant that it violated. */
 export interface Failed {
   seed: number;
   regime: Plan["regime"];
@@ -11,19 +11,19 @@ export interface Failed {
   text: string;
 }
 
-/** The results of many seeds, added up. */
+/** The combined results of many seeds. */
 export interface Sum {
   seeds: number;
   failed: Failed[];
   tally: Record<string, number>;
 }
 
-/** How many servers there are in the world of a seed, where several counts are wanted. */
+/** Picks the number of servers for a seed by cycling through `stores`. */
 export function storesOf(seed: number, stores: readonly number[]): number {
   return stores[Math.floor(seed / 2) % stores.length] ?? 1;
 }
 
-/** Runs one world. */
+/** Runs one plan and summarizes the result. */
 export async function sumOf(plan: Plan): Promise<Sum> {
   const { seed, regime } = plan;
   const { violations, tally } = await simulate(plan);
@@ -31,7 +31,7 @@ export async function sumOf(plan: Plan): Promise<Sum> {
   return { seeds: 1, failed, tally: Object.fromEntries(tally) };
 }
 
-/** Runs the seeds one after another, and passes their results to `hand`, `every` seeds at a time. */
+/** Runs the seeds sequentially and passes their results to `hand` in batches of `every`. */
 export async function runSeeds(
   seeds: Iterable<number>,
   { regime, stores, contended, sharing }: Pick<Range, "regime" | "stores" | "contended" | "sharing">,

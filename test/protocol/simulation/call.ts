@@ -2,16 +2,16 @@ import { isLockError } from "../../../src/index.ts";
 import type { Client } from "./client.ts";
 import type { World } from "./world.ts";
 
-/** What timers and the last command of a call may add to a limit, besides their lateness. */
+/** The ms by which timers and a call's last command may exceed its time limit, in addition to timer lateness. */
 const SLACK = 15;
 
-/** A call of the library that is under way. */
+/** A library call that is in progress. */
 export interface Call {
   client: Client;
   what: string;
 }
 
-/** Watches one call: how long the client was running meanwhile, and that it ends at all. */
+/** Runs a call and checks that it settles within `limit` ms, not counting the time that the client was paused. */
 export async function call<T>(
   world: World,
   client: Client,
@@ -29,13 +29,13 @@ export async function call<T>(
     world.calls.delete(open);
     const took = client.clock.running() - began;
     world.history.add(() => `c${client.id} is done with ${what}`);
-    // A late timer ends a sleep, the next one ends the command after it.
+    // Lateness can add up: one late timer ends a sleep, and another times out the command that follows.
     const allowed = limit * 1.001 + SLACK + 3 * client.clock.lateness;
     if (took > allowed) world.witness.fail(11, `${what} took ${took.toFixed(1)} ms, its limit is ${limit.toFixed(1)}`);
   }
 }
 
-/** The code of an error of the library; what else it may be is in `known`. Anything more is wrong. */
+/** Returns the error's code if it is in `allowed`, or "known" if it is `known`. Anything else violates invariant 10. */
 export function codeOf(world: World, what: string, thrown: unknown, allowed: string, known?: unknown): string {
   if (known !== undefined && thrown === known) return "known";
   const code = isLockError(thrown) ? thrown.code : undefined;

@@ -5,13 +5,13 @@ import { randomOf } from "./random.ts";
 import type { Server } from "./server.ts";
 import type { World } from "./world.ts";
 
-/** A client's connection for messages. It is there for as long as anything is subscribed over it. */
+/** A client's pub/sub connection, which stays open as long as it has a subscription. */
 interface Connection {
-  /** The network forgot it: nothing comes. */
+  /** The network dropped it silently, so no messages arrive. */
   silent: boolean;
 }
 
-/** Somebody who listens on a channel. */
+/** A client's subscription to a channel. */
 interface Subscription {
   client: Client;
   channel: string;
@@ -21,13 +21,13 @@ interface Subscription {
 
 const fresh = (): Connection => ({ silent: false });
 
-/** Redis' messages: each has a delay of its own, so that it overtakes others and replies, and may be lost. */
+/** Simulates pub/sub. Each message has its own delay, so it can overtake other messages and replies, or be lost. */
 export class Channels {
   readonly #world: World;
   readonly #faults: ReadonlyMap<string, WakeFault>;
   readonly #subscriptions = new Set<Subscription>();
   readonly #counts = new Map<string, number>();
-  /** By client: the last message to it. */
+  /** The last message sent to each client. */
   readonly #last = new Map<Client, string>();
 
   constructor(world: World, faults: readonly WakeFault[]) {
@@ -47,12 +47,15 @@ export class Channels {
     return [...this.#subscriptions].filter((each) => each.client === client);
   }
 
-  /** How many a client has that were not ended. */
+  /** The number of subscriptions that the client still has open. */
   left(client: Client): number {
     return this.#of(client).length;
   }
 
-  /** What ends a subscription is given `true` where nothing came: then the client's connection is made anew. */
+  /**
+   * Subscribes and resolves to an unsubscribe function. Passing `true` to that reports a dead connection and
+   * reconnects.
+   */
   listen(client: Client, channel: string, heard: (message: string) => void): Promise<(broken?: boolean) => void> {
     const { timeline, plan, witness, history } = this.#world;
     const [server] = this.#world.servers as [Server];
@@ -84,7 +87,7 @@ export class Channels {
     });
   }
 
-  /** What each of these clients listens to is subscribed again, over a new connection to the master. */
+  /** Moves all subscriptions of these clients to a new connection to the primary. */
   #connectAnew(clients: readonly Client[]): void {
     for (const client of clients) {
       const over = fresh();
@@ -125,7 +128,7 @@ export class Channels {
     );
   }
 
-  /** Somebody else publishes to this client: that one who waits has the lock, or the last message once more. */
+  /** Forges a notification for each of the client's waiters, or with `again` replays its last message. */
   forge(client: Client, again: boolean): boolean {
     const { witness, servers, history } = this.#world;
     const waiting = [...witness.waits.open].filter((wait) => wait.client === client && wait.token);
@@ -139,13 +142,13 @@ export class Channels {
     return sent.length > 0 && this.left(client) > 0;
   }
 
-  /** The network forgets the connection of this client. Whether it had one. */
+  /** Silently drops the client's pub/sub connection. Returns whether it had one. */
   silence(client: Client): boolean {
     for (const { over } of this.#of(client)) over.silent = true;
     return this.left(client) > 0;
   }
 
-  /** Connections are made again when it is up. */
+  /** Clients reconnect once the server is back up. */
   restarted({ downUntil }: Server): void {
     this.#connectAnew(this.#world.clients);
     for (const client of this.#world.clients) {

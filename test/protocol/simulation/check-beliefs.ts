@@ -2,12 +2,12 @@ import { checkTaken } from "./check-leases.ts";
 import type { Holding, TokenFacts } from "./facts.ts";
 import type { Witness } from "./witness.ts";
 
-/** How late a timer may be, as it is promised. */
+/** The maximum timer lateness that the guarantees allow for. */
 const promised = (ttl: number) => Math.min(ttl / 10, 25);
 
 /**
- * Whether the program that has this lease would be told that it is held. Read without touching the lease: asking it
- * would make it notice its own end.
+ * Whether the application would be told that this lease is held. It does not read `lease.held`, because that would make
+ * the lease notice its own expiry.
  */
 export function believes({ ended, client, lease }: Holding): boolean {
   const { clock } = client;
@@ -16,10 +16,10 @@ export function believes({ ended, client, lease }: Holding): boolean {
   return lease.expiresAt > clock.now();
 }
 
-/** Whether both may hold the same name. */
+/** Whether the two tokens may hold the same lock together. */
 export const share = (one: TokenFacts, other: TokenFacts): boolean => one.limit > 1 && other.limit > 1;
 
-/** Two who believe that they hold the same name, now. */
+/** Checks that no two clients currently believe that they hold the same lock, unless both share it. */
 export function checkBeliefs(witness: Witness): void {
   const believing = [...witness.holdings].filter(believes);
   for (const [at, one] of believing.entries()) {
@@ -41,7 +41,9 @@ function overlap(witness: Witness, one: Holding, other: Holding): void {
   witness.world.history.add(() => `two holders: ${text}`);
 }
 
-/** A server gave the name to this token: nobody else may still believe, and whoever held it has been told. */
+/**
+ * Checks a new grant: no previous holder may still believe that it holds the lock, and its signal must have aborted.
+ */
 export function checkGrant(witness: Witness, fresh: TokenFacts, byForce: boolean): void {
   const { timeline, plan } = witness.world;
   if (plan.regime !== "kept" || byForce) return;

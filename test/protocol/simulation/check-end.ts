@@ -1,6 +1,6 @@
 import type { World } from "./world.ts";
 
-/** Invariants 8 and 9: when all is over, nobody waits and nothing is left. */
+/** Invariants 8 and 9: at the end of a run, no call is still waiting and nothing has leaked. */
 export function checkEnd(world: World): void {
   const { witness, clients, calls, timeline } = world;
   for (const { client, what } of calls) if (!client.dead) witness.fail(8, `${what} never ended`);
@@ -17,11 +17,11 @@ export function checkEnd(world: World): void {
   }
   if (witness.election) witness.election.checkEnd();
   else checkGivenBack(world);
-  // Back jumps of a server's clock lengthen what is there; no key was asked for longer than this.
+  // Skip past the longest TTL. Setting a server's clock back extends its keys, so add the jumps too.
   const back = world.plan.mishaps.reduce((sum, { by }) => sum + Math.abs(by), 0);
   timeline.now += (world.longest + back) * 1.05 + 1000;
   if (!witness.election) {
-    // A lock may be kept for one who waits in line and has crashed; the line itself outlives it.
+    // A lock may be reserved for a waiter that crashed, and the queue itself outlives that reservation.
     timeline.now += 11_000;
     left(world, /^(fence|queue|shared)\./);
     timeline.now += 60_000;
@@ -34,7 +34,7 @@ function left({ servers, witness }: World, known: RegExp): void {
     for (const key of server.keys()) if (!known.test(key)) witness.fail(9, `the key ${key} is left`);
 }
 
-/** What was granted to a call that did not return it has to be given back. */
+/** A lock that was granted to a call that never returned it must be released. */
 function checkGivenBack({ witness }: World): void {
   for (const {
     id,
@@ -51,13 +51,13 @@ function checkGivenBack({ witness }: World): void {
     byForce,
     evicted,
   } of witness.tokens.values()) {
-    // What was taken by force may be taken from its taker in the same way, before that one knows.
+    // A force-acquired lock can be forced again by another client before the first one finds out.
     const taken = byForce && evicted;
     const over = spent || ranOut || foundFree || taken;
     if (grantedAt !== undefined && !leased && !releaseSent && !over && !client.dead) {
-      // What its caller was told was true when it was said, or a client's own retry made it untrue.
+      // The reply that the caller got was true at the time, or the Redis client's own retry made it false.
       if (byCopy || denied) witness.count("late copy: of a call that had its answer, it holds the name, idle");
-      // After close nothing is sent: what was taken by force then is free after the call's ttl.
+      // Nothing is sent after close, so a lock that is force-acquired then stays held until its TTL expires.
       else if (byForce && client.closed) witness.count("force: answered after close, it holds the name, idle");
       else
         witness.fail(

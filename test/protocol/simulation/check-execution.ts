@@ -8,7 +8,7 @@ import type { TokenFacts } from "./facts.ts";
 import type { Execution } from "./network.ts";
 import type { Witness } from "./witness.ts";
 
-/** Judges what one server did to a name that one caller holds at a time. */
+/** Checks one request that a single server executed on an exclusive lock. */
 export function checkExecution(witness: Witness, execution: Execution): void {
   tallyExecution(witness, execution);
   const { message, before, after, reply } = execution;
@@ -28,7 +28,7 @@ export function checkExecution(witness: Witness, execution: Execution): void {
   const given = newHolder(before?.value, after?.value);
   const holder = given?.replace("?", "");
   const granted = holder === token;
-  // A release, or the request of a waiter, may grant the lock to another token.
+  // A release or a waiter's request may grant the lock to another token.
   const other = holder !== undefined && !granted ? holder : undefined;
   const receiver = other === undefined ? facts : witness.factsOf(other, client, lock);
   noteGiven(execution, receiver);
@@ -43,7 +43,7 @@ export function checkExecution(witness: Witness, execution: Execution): void {
   note(witness, execution, facts, given === undefined ? undefined : receiver);
 }
 
-/** The value of whoever has just been given the key, as it stands there. */
+/** The raw value of the lock key if it just got a new holder. */
 function newHolder(before: string | undefined, after: string | undefined): string | undefined {
   if (after === undefined || after === before || after.startsWith(".")) return undefined;
   return before === `?${after}` ? undefined : after;
@@ -67,7 +67,7 @@ function note(
   if (wrote) witness.entries.set(lock, (witness.entries.get(lock) ?? 0) + Number(wrote));
   const now = witness.entries.get(lock) ?? 0;
   if (wrote && receiver) receiver.recordedAt = now;
-  // A call for several names may lose one while it waits for the next.
+  // A multi-key call may lose one lock while it waits for the next.
   facts.spent ||= outcome === "spent" || ((kind === "extend" || kind === "join") && outcome !== "held");
   if (granted) receiver.ranOut = false;
   else
@@ -75,7 +75,7 @@ function note(
       kind === "force" ? outcome === "gone" : kind === "acquire" && /^(busy|relayed)$/.test(`${outcome}`);
   if (!["release", "delete-if", "line-release"].includes(kind)) return;
   if (kind !== "delete-if" || outcome === 1) {
-    // A release leaves the entry of a grant where it is.
+    // A release does not move the grant's entry in the record.
     facts.releasedAt ??= recordBefore?.includes(facts.id) ? (facts.recordedAt ?? now) : now;
     facts.lossesThen = server.losses;
   }

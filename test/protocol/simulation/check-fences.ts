@@ -3,8 +3,8 @@ import type { Execution } from "./network.ts";
 import type { Witness } from "./witness.ts";
 
 /**
- * Invariant 3: larger with each grant, the same when a grant is repeated. A server that lost data may show a token an
- * earlier fence of its own once more: it is as good as the one that was lost.
+ * Invariant 3: the fencing token increases with each grant, and stays the same when a grant is replayed. A server that
+ * lost data may return one of the token's earlier fencing tokens, which is as valid as the lost one.
  */
 export function checkFences(witness: Witness, execution: Execution, facts: TokenFacts, granted: boolean): void {
   const { message, server, recordBefore, clock } = execution;
@@ -16,7 +16,7 @@ export function checkFences(witness: Witness, execution: Execution, facts: Token
   if (fence === undefined) return;
   const { lock } = message;
   const last = witness.fences.get(lock) ?? 0;
-  // A script that finds what a plain command has granted records it then.
+  // A grant by a plain SET is recorded only when a script later finds it.
   if (granted || (facts.fence === "" && witness.unfenced.has(facts.label))) {
     if (Number(fence) <= last) {
       const lost = (Number.parseInt(recordBefore ?? "", 10) || 0) < last;
@@ -30,8 +30,8 @@ export function checkFences(witness: Witness, execution: Execution, facts: Token
     if (earlier !== facts.id) witness.givenTwice.add(lock);
     witness.minted.set(minted, facts.id);
   } else if (facts.fence !== fence) {
-    // After a loss the record shows its earlier fence, or nothing of it, and then it gets another. So does a released token
-    // whose late requests are granted, when the record has forgotten it.
+    // After data loss, the record has an earlier fencing token for this token, or has none and issues a new one. A
+    // released token also gets a new one if a late request is granted after the record has forgotten it.
     const forgot = server.losses > facts.lossesAtFence || facts.releasedAt !== undefined;
     const known = recordBefore?.includes(facts.id) && !facts.fences.has(fence);
     if (known || !forgot) witness.fail(3, `${facts.label} is told fence ${fence}, and before that ${facts.fence}`);
@@ -41,7 +41,7 @@ export function checkFences(witness: Witness, execution: Execution, facts: Token
   facts.lossesAtFence = server.losses;
 }
 
-/** Names that are held together have the largest fence of all, and no later one of any of them is below it. */
+/** A multi-key lease has the largest fencing token of its locks, and each lock's record must be raised to it. */
 function joinFences(witness: Witness, { message, server, reply }: Execution, facts: TokenFacts): void {
   const { lock, record, more } = message;
   const [, , fence = ""] = more;
@@ -53,7 +53,9 @@ function joinFences(witness: Witness, { message, server, reply }: Execution, fac
   facts.fences.add(fence);
 }
 
-/** What this execution gives or shows to the token: a hand-over to another leaves it in the record. */
+/**
+ * The fencing token that this execution issued or returned for the token. After a handover it is only in the record.
+ */
 function fenceOf({ message, reply, server }: Execution, facts: TokenFacts): string | undefined {
   const [outcome, , fence] = Array.isArray(reply) ? (reply as [string, number, string]) : [];
   if (message.token.startsWith(facts.id) && outcome === "granted") return fence || undefined;

@@ -5,19 +5,19 @@ import type { Execution } from "./network.ts";
 import type { Entry } from "./server.ts";
 import type { Witness } from "./witness.ts";
 
-/** How many later entries push a token out of a record. */
+/** The number of newer entries that evict a token from a record. */
 const REMEMBERED = 7;
 
 const READING = ["verify", "query", "scan", "quorum-verify", "quorum-raise", "quorum-query"];
 const MAKING = ["acquire", "set", "force", "quorum-acquire", "quorum-repair", "line-acquire"];
 
-/** Invariant 5: what a command may do to a key that somebody has. */
+/** Invariant 5: checks that a command changed the lock key only as it is allowed to. */
 export function checkKeys(witness: Witness, execution: Execution, { label }: TokenFacts): void {
   const { message, server, before, after } = execution;
   const changed = before?.value !== after?.value || before?.expires !== after?.expires;
   if (!changed) return;
   const wrong = wrongOf(message, before, after);
-  // To a clock that was set back a lock lives for longer than it was asked for.
+  // After the clock was set back, a lock has more time left than was requested, so a join may shorten it.
   if (message.kind === "join" && (server.jumps || server.losses) && after?.value === message.token) return;
   if (wrong) witness.fail(5, `${message.kind} of ${label} ${wrong}`);
 }
@@ -47,8 +47,8 @@ function wrongOf(
 }
 
 /**
- * Invariant 7: an acquire that is executed after its own release comes to nothing. Unless it has no fence: then there
- * is no record, and it may hold the name, idle, for one ttl.
+ * Invariant 7: an acquire that executes after its own release has no effect. With `fence: false` there is no record, so
+ * it may leave the lock held but unused for one TTL.
  */
 export function checkLateCopies(
   witness: Witness,
@@ -66,7 +66,7 @@ export function checkLateCopies(
     return;
   }
   const since = entries - releasedAt;
-  // A server that lost its latest data may have the grant, and not the release.
+  // A server that lost its latest writes may know about the grant but not the release.
   const marks = kind === "quorum-repair" ? ",!" : ".,!";
   const known = [...marks].some((mark) => recordBefore?.includes(mark + facts.id));
   const lost = server.losses > lossesThen;

@@ -6,12 +6,14 @@ import type { Execution } from "./network.ts";
 import type { Server } from "./server.ts";
 import type { Witness } from "./witness.ts";
 
-/** What clocks that drift apart, and whole milliseconds, may take from a life. */
+/** Subtracts what clock drift and rounding to milliseconds may cost from a TTL. */
 const lessDrift = (ms: number) => ms * 0.985 - 3;
 
-/** Notes which request gave a token its life: the caller cannot have all of it, as the reply took its time. */
+/**
+ * Records which request set a token's TTL, because the caller loses the part of it that the reply spends in transit.
+ */
 export function noteGiven({ message, before, after }: Execution, receiver: TokenFacts): void {
-  // A renewal may be under way while the names of a lease are joined.
+  // A renewal may be in flight while the locks of a multi-key lease are joined.
   if (message.kind === "extend") return;
   if (!after || after.value.replace("?", "").slice(0, 23) !== receiver.id) return;
   if (before?.value === after.value && after.expires <= before.expires) return;
@@ -19,8 +21,9 @@ export function noteGiven({ message, before, after }: Execution, receiver: Token
 }
 
 /**
- * How long ago a request of its own gave it this life; for what another's request gave, one trip of a message. If another
- * request learned of the life, its trip counts too, as the client counts from before it.
+ * How much of the TTL passed before the client got the lease: the time since its own request set the TTL, or one
+ * message delay if another client's request did. If the client learned of the TTL through a different request, that
+ * round trip counts too, because the client measures from before it was sent.
  */
 export function spentOnTheWay(
   token: TokenFacts,
@@ -33,7 +36,7 @@ export function spentOnTheWay(
   return timeline.now - given.askedAt + (asked !== given.askedAt ? timeline.now - asked : 0);
 }
 
-/** Rule 16: when a caller begins to work, its key lives for the ttl that it asked for. */
+/** Invariant 16: when a caller starts its work, the lock has the full TTL that it requested. */
 export function checkWholeTtl(witness: Witness, { token, client, ttl }: Holding): void {
   const { world } = witness;
   if (world.plan.regime !== "kept" || token.evicted) return;
@@ -46,9 +49,9 @@ export function checkWholeTtl(witness: Witness, { token, client, ttl }: Holding)
 }
 
 /**
- * Rule 17: whether nothing that happened is a reason to lose this lock. It is within the ttl that it began with, or the
- * holder renews, and nothing has kept it from Redis for as long as a ttl. `alone`: for what the holder itself believes,
- * which also depends on its clocks and timers.
+ * Invariant 17: whether the holder has no legitimate reason to lose the lock. Either it is within its first TTL, or it
+ * renews and has been able to reach Redis for a whole TTL. Set `alone` to check the holder's own view, which also
+ * depends on its clocks and timers.
  */
 export function hasNoCause(witness: Witness, holding: Holding, alone: boolean): boolean {
   const { token, client, ttl, ended, began, renewsUntil, onTheWay, suspensions } = holding;
@@ -68,13 +71,13 @@ export function hasNoCause(witness: Witness, holding: Holding, alone: boolean): 
   return command > 4 * plan.trip + 3 * clock.late + 5 && client.unsettledUntil < now - longest;
 }
 
-/** The client tells that a lock was lost. */
+/** Called when the client reports a lost lock. */
 export function checkLost(witness: Witness, holding: Holding, reason: string): void {
   if (reason !== "max-hold" && reason !== "closed" && hasNoCause(witness, holding, true))
     witness.fail(17, `${holding.token.label} is told that it lost its lock (${reason}), which it kept`);
 }
 
-/** A server gives the name to another. */
+/** Called when a server grants the lock to another token. */
 export function checkTaken(witness: Witness, fresh: TokenFacts, holding: Holding): void {
   if (hasNoCause(witness, holding, false))
     witness.fail(17, `${fresh.label} is granted what ${holding.token.label} has, which renews and reaches Redis`);

@@ -4,7 +4,7 @@ import type { TokenFacts } from "./facts.ts";
 import type { Execution } from "./network.ts";
 import type { Witness } from "./witness.ts";
 
-/** Invariant 5: a request changes no other token's lifetime, and only a release shortens its own. */
+/** Invariant 5: a request never changes another token's expiry, and only a release shortens its own. */
 export function checkOthers(
   witness: Witness,
   { message, server }: Execution,
@@ -15,7 +15,7 @@ export function checkOthers(
   const { kind, token } = message;
   for (const [other, end] of before.places) {
     const now = after.places.get(other);
-    // When the server's clock was set back a released token lives again, and a late copy of its release ends it.
+    // Setting the server's clock back revives a released token, and a late duplicate of its release ends it again.
     if (other === `.${token}` && (server.losses || server.jumps)) continue;
     if (other !== token) {
       if (now !== end) witness.fail(5, `${kind} of ${label} changed the place of ${labelOf(other)}`);
@@ -27,7 +27,7 @@ export function checkOthers(
   }
 }
 
-/** Invariant 5: the lock expires with its last holder, and no holder lives longer than the longest ttl. */
+/** Invariant 5: the lock expires with its last holder, and no holder outlives the longest TTL. */
 export function checkLife(witness: Witness, { message, server }: Execution, { fence, places, expires }: Company): void {
   const { kind, token, more } = message;
   if (!fence || server.losses || server.jumps) return;
@@ -36,7 +36,7 @@ export function checkLife(witness: Witness, { message, server }: Execution, { fe
     witness.fail(5, `after ${kind} the name is taken for ${(expires - last).toFixed(0)} ms more than the last has`);
   const end = places.get(token) ?? 0;
   const left = end - server.clock();
-  // Who was let in from the line and has not confirmed yet has as long as its place: here a late copy let in its own token.
+  // An unconfirmed holder expires with its queue entry, so skip it. A late duplicate can admit its own token this way.
   const confirmed = end % 1 === 0 && (kind === "shared-acquire" || kind === "shared-extend");
   if (confirmed && more[0] && left > witness.world.longest + 1)
     witness.fail(5, `${kind} gives ${labelOf(token)} ${left.toFixed(0)} ms`);

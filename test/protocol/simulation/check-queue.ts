@@ -4,14 +4,16 @@ import { type Company, idOf, type Place } from "./company.ts";
 import type { Execution } from "./network.ts";
 import type { Witness } from "./witness.ts";
 
-/** How long a place lasts after a request, and that of a polling caller at most, in milliseconds. */
+/** The TTL of a queue entry after each request, and the maximum for a polling caller, in milliseconds. */
 export const PLACE_TTL = 3000;
 const LONGEST_PLACE_TTL = 11_000;
 
-/** A place with so much time left is from before the server's clock was set back, and counts as lapsed. */
+/** An entry with this much time left predates a backward jump of the server's clock, and counts as expired. */
 const IMPOSSIBLE = 12_000;
 
-/** Judges what one request did to the line of a name, by the keys before and after it. No fault excuses any of this. */
+/**
+ * Checks how one request changed the wait queue, by comparing the keys before and after. This holds under any fault.
+ */
 export function checkLine(witness: Witness, execution: Execution): void {
   const { message, companyBefore: before, companyAfter: after, clock, recordBefore = "" } = execution;
   const due = before.line.filter(({ token, lapses }) => {
@@ -31,14 +33,16 @@ export function checkLine(witness: Witness, execution: Execution): void {
   else if (isQueued(execution.reply)) checkPlace(witness, execution);
 }
 
-/** Whether this reply says that the caller has a place. */
+/** Whether the reply says that the caller is queued. */
 export const isQueued = (reply: unknown): boolean => Array.isArray(reply) && /^(waiting|watch|handed)$/.test(reply[0]);
 
-/** Whether this token could hold the name now. */
+/** Whether the token could acquire the lock now. */
 const hasRoom = ({ value, fence, places }: Company, token: string) =>
   value === undefined || (!!fence && limitOf(token) > Math.max(1, places.size));
 
-/** Invariant 12: a new holder passes no waiter. Invariant 14: the lock is reserved until its place lapses, no longer. */
+/**
+ * Invariant 12: a new holder overtakes no waiter. Invariant 14: a handover lasts exactly as long as the queue entry.
+ */
 function checkTurn(witness: Witness, execution: Execution, token: string, first: Place | undefined): void {
   const { message, companyBefore: before, companyAfter: after } = execution;
   const label = labelOf(token);
@@ -51,27 +55,27 @@ function checkTurn(witness: Witness, execution: Execution, token: string, first:
   if (!first || (place && before.line.indexOf(place) < before.line.indexOf(first))) return;
   if (token === message.token) {
     if (message.kind === "force" || witness.requests.thieves.has(label)) return;
-    // A newcomer that is not `fair` takes a free lock.
+    // A new caller that is not `fair` may acquire a free lock.
     const [, , , , waited] = message.more;
     if (before.value === undefined && !waited && !witness.waits.get(label)?.fair) return;
   }
   witness.fail(12, `${label} is granted before ${labelOf(first.token)}, which stood in line before it`);
 }
 
-/** Invariant 13: a release hands the lock on in the same step. Invariant 14: a waiter that gives up delays nobody. */
+/** Invariant 13: a release hands the lock over atomically. Invariant 14: a waiter that gives up delays no other. */
 function checkRelease(witness: Witness, execution: Execution, first: Place | undefined): void {
   const { message, companyBefore: before, companyAfter: after } = execution;
   const label = labelOf(message.token);
   if (first && before.places.has(message.token) && hasRoom(after, first.token))
     witness.fail(13, `the release of ${label} hands nothing to ${labelOf(first.token)}`);
-  // A place under another address does no harm once Redis knows that its token is spent.
+  // An entry under another address is harmless once Redis knows that its token is spent.
   const isSpent =
     after.listed.has(message.token) || execution.server.peek(message.record)?.value.includes(idOf(message.token));
   if (after.line.some(({ token, address }) => token === message.token && (!isSpent || address === message.more[2])))
     witness.fail(14, `${label} has left the line, and stands in it`);
 }
 
-/** Invariant 12: a newcomer goes to the end, and a lost place comes back where it was. Invariant 14: places lapse. */
+/** Invariant 12: a new waiter goes last, and a lost entry is restored to its position. Invariant 14: entries expire. */
 function checkPlace(witness: Witness, { message, companyBefore, companyAfter, clock }: Execution): void {
   const [, , address, , waited] = message.more;
   const label = labelOf(message.token);

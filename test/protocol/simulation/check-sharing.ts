@@ -8,29 +8,29 @@ import type { TokenFacts } from "./facts.ts";
 import type { Execution } from "./network.ts";
 import type { Witness } from "./witness.ts";
 
-/** How long a server remembers a released token, milliseconds. */
+/** How long a server remembers a released token, in milliseconds. */
 const REMEMBERED = 20_000;
 
-/** A grant without a fence, which leaves no entry in the record. */
+/** Whether this is a grant without a fencing token, which leaves no entry in the record. */
 const isPlain = (kind: string, more: string[]) => kind === "set" || (kind === "acquire" && more[1] === "");
 
-/** Judges names that several tokens may hold at once, by their keys before and after each request. */
+/** Checks shared locks and semaphores by comparing their keys before and after each request. */
 export class Companies {
-  /** Tokens that shared a lock when it was taken by force. */
+  /** Tokens that shared a lock when it was force-released or stolen. */
   readonly taken: Set<string> = new Set();
   readonly #witness: Witness;
-  /** By name: the last fence. */
+  /** The last fencing token of each lock. */
   readonly #fences = new Map<string, number>();
-  /** Names of which an operator deleted a key: with it the server may have forgotten released tokens. */
+  /** Locks that had a key deleted by an operator, so that the server may have forgotten released tokens. */
   readonly deleted: Set<string> = new Set();
-  /** By token: when it was granted, on the server's clock. */
+  /** When each token was granted, on the server's clock. */
   readonly #held = new Map<string, number>();
 
   constructor(witness: Witness) {
     this.#witness = witness;
   }
 
-  /** An operator deleted a key of this name: its holders learn of it later. */
+  /** Records that an operator deleted one of the lock's keys. Its holders find out later. */
   delete(lock: string, { places }: Company): void {
     this.deleted.add(lock);
     for (const id of this.taken) if (this.#witness.tokens.get(id)?.lock === lock) this.taken.delete(id);
@@ -55,7 +55,7 @@ export class Companies {
       witness.busy.add(labelOf(token));
 
     const forgot = server.losses > 0 || server.jumps > 0;
-    // When the server's clock was set back, a holder that had expired holds the name again, beside the later ones.
+    // Setting the server's clock back revives an expired holder alongside the newer ones.
     if (forgot && after.fence && after.places.has(token)) facts.fences.add(after.fence);
     if (facts.shared && before.places.has(token) && !after.places.has(token)) facts.evicted ??= "a shared lease";
     const taken = kind === "force" && after.value !== before.value;
@@ -92,12 +92,13 @@ export class Companies {
       facts.byForce ||= byForce;
       if (!facts.leased) facts.grantedAt = witness.world.timeline.now;
       this.#checkLateCopy(execution, facts);
-      // Force took the lock before this token confirmed it. Only the record knows the token: it may be granted again.
+      // If the lock was forced before this token confirmed it, only the record knows the token, so it may be granted
+      // again.
       this.taken.delete(facts.id);
       if (after.fence) this.#held.set(facts.id, execution.server.clock());
       checkGrant(witness, facts, byForce);
     }
-    // Smallest limit first, the order that lets most in: each must find fewer holders than its limit.
+    // Each must find fewer holders than its limit. Sort by limit, because that order admits the most.
     const limits = fresh.map(limitOf).sort((one, other) => one - other);
     const others = after.places.size - fresh.length;
     if (limits.some((limit, at) => others + at >= limit))
@@ -105,20 +106,20 @@ export class Companies {
     this.#checkFence(execution, after, fresh, joins);
   }
 
-  /** Invariant 7: a token serves one grant, and none after its release. */
+  /** Invariant 7: a token is granted only once, and never after its release. */
   #checkLateCopy({ message, server, recordBefore = "" }: Execution, facts: TokenFacts): void {
     const over = facts.releasedAt ?? this.#held.get(facts.id);
     if (over === undefined || message.kind === "force") return;
     const plain = isPlain(message.kind, message.more);
     const remembered = facts.limit > 1 && server.clock() - over < REMEMBERED;
-    // After a loss of data an old line may still have this token: the lock then goes to a caller that has left.
+    // After data loss, an old queue may still contain this token, so the lock goes to a caller that has left.
     const lost = server.losses > 0 || server.jumps > 0 || this.deleted.has(facts.lock);
     if (!plain && !lost && (recordBefore.includes(facts.id) || remembered))
       this.#witness.fail(7, `${facts.label} is granted ${facts.releasedAt ? "after its own release" : "again"}`);
     else this.#witness.count("late copy: its token was forgotten, it holds the name, idle");
   }
 
-  /** Invariant 3: tokens that hold a name together have the same fence, and later ones a larger one. */
+  /** Invariant 3: concurrent holders have the same fencing token, and later holders have a larger one. */
   #checkFence({ message, server }: Execution, after: Company, fresh: string[], entered: boolean): void {
     const witness = this.#witness;
     const { lock, record, client, kind, more } = message;
@@ -131,7 +132,7 @@ export class Companies {
     const joins = entered || after.places.size > fresh.length;
     if ((joins ? Number(fence) !== highest : Number(fence) <= highest) && !forgot)
       witness.fail(3, `${fresh.map(labelOf)} get fence ${fence}, and the last was ${highest}`);
-    // Where fences went back two tokens that do not hold it together can be given the same one.
+    // If fencing tokens went backward, two holders that are not concurrent can get the same one.
     if (!joins && Number(fence) <= highest) witness.givenTwice.add(lock);
     this.#fences.set(lock, Math.max(highest, Number(fence)));
     for (const token of fresh) {
@@ -141,7 +142,7 @@ export class Companies {
     }
   }
 
-  /** Invariant 1: no more callers believe that they hold a name than the largest of their limits allows. */
+  /** Invariant 1: the number of callers that believe they hold a lock never exceeds the largest of their limits. */
   beliefs(): void {
     const witness = this.#witness;
     const believing = [...witness.holdings].filter((holding) => holding.token.limit > 1 && believes(holding));

@@ -1,11 +1,11 @@
-// Writes chosen.txt: few worlds that together reach every fault, branch and failure that coverage.ts lists.
+// Writes chosen.txt: a small set of runs that together cover every fault, branch and failure listed in coverage.ts.
 import { writeFileSync } from "node:fs";
 import { storesOf } from "./batch.ts";
 import { CHOSEN, planOfOptions } from "./chosen.ts";
 import { expectedWith } from "./coverage.ts";
 import { simulate } from "./run.ts";
 
-/** How many worlds are to reach each item, so that a change of the code seldom removes it from all of them. */
+/** How many runs should cover each item, so that a code change rarely removes it from all of them. */
 const WORLDS_PER_ITEM = 8;
 const CANDIDATES = [
   { from: 1, seeds: 1500, stores: [1] },

@@ -3,11 +3,11 @@ import { parseArgs } from "node:util";
 import type { Plan } from "./plan.ts";
 import { planOf } from "./planner.ts";
 
-/** The file that choose.ts writes: a line for each world. */
+/** The file that choose.ts writes, with one line per run. */
 export const CHOSEN: URL = new URL("chosen.txt", import.meta.url);
 const CATALOGUE = new URL("../mutants/catalogue.txt", import.meta.url);
 
-/** The plan of a world that is named by options of `npm run simulate`; with `offset`, of a later seed. */
+/** Builds a plan from the options of `npm run simulate`. `offset` is added to the seed. */
 export function planOfOptions(options: string, offset = 0): Plan {
   const { values } = parseArgs({
     args: options.split(" "),
@@ -23,7 +23,7 @@ export function planOfOptions(options: string, offset = 0): Plan {
   return planOf(Number(values.seed) + offset, { ...values, regime, stores: Number(values.stores) });
 }
 
-/** The worlds of `npm test`, as options: those of chosen.txt, and those that kill a mutant. */
+/** The options of each run in `npm test`: those in chosen.txt and those that kill a mutant. */
 export function chosenWorlds(): Set<string> {
   return new Set([
     ...(readFileSync(CHOSEN, "utf8").match(/^--.*/gm) ?? []),

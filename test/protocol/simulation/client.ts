@@ -7,42 +7,42 @@ import type { ClientPlan, QuorumPlan } from "./plan.ts";
 import { randomOf } from "./random.ts";
 import type { World } from "./world.ts";
 
-/** A process, or a Worker's isolate: clocks, one `createLocks`, and a line to each store. */
+/** A process or Worker isolate, with its clocks, one `createLocks` instance and a connection to each server. */
 export class Client {
   readonly id: number;
   readonly plan: ClientPlan;
   readonly clock: ClientClock;
   readonly locks: Locks;
-  /** What was handed to `waitUntil` and has not settled. */
+  /** The pending promises that were passed to `waitUntil`. */
   readonly background: Set<Promise<unknown>> = new Set();
   cutUntil = 0;
-  /** By server: until when this line alone is cut. */
+  /** For each server, until when the connection to it is down. */
   readonly lineCutUntil: number[] = [];
   suspensions = 0;
-  /** When its wall clock last jumped, by world time. */
+  /** When its wall clock last jumped, in simulation time. */
   jumpedAt: number = Number.NEGATIVE_INFINITY;
-  /** Until when a lease may be there from before its wall clock was set back, and from before its last sleep. */
+  /** Until when a lease may exist that predates its last backward clock jump, and its last suspension. */
   setBackUntil = 0;
   sleptUntil = 0;
   closed = false;
-  /** Until when a fault may hold up what it asks, on the world's time. */
+  /** Until when a fault may delay its requests, in simulation time. */
   unsettledUntil = 0;
-  /** Until when it hears no messages. */
+  /** Until when it receives no pub/sub messages. */
   deafUntil = 0;
-  /** Until when Redis refuses its subscriptions. */
+  /** Until when Redis rejects its subscriptions. */
   listensAgainAt = 0;
-  /** Whether Redis refuses its next request that names a line. */
+  /** Whether Redis rejects its next request on a wait queue with NOPERM. */
   lacksRights = false;
-  /** Until when it may poll after that, on its monotonic clock. */
+  /** Until when it may fall back to polling after NOPERM, on its monotonic clock. */
   pollsUntil: number = Number.NEGATIVE_INFINITY;
-  /** When its first `close` was done, in world time. */
+  /** When its first `close` call finished, in simulation time. */
   closedAt: number = Number.POSITIVE_INFINITY;
-  /** The longest grace of its `close` calls. */
+  /** The longest grace period of its `close` calls. */
   grace = 0;
   #world: World;
   #messages: number[] = [];
   #labels = 0;
-  /** The latest of its messages that a store has executed. */
+  /** For each server, the number of the newest request that it has executed. */
   readonly latest: number[] = [];
 
   constructor(world: World, plan: ClientPlan) {
@@ -71,14 +71,14 @@ export class Client {
     return this.clock.dead;
   }
 
-  /** A fault that lasts until then: afterwards a command may have to end, and a pause. */
+  /** Records a fault that lasts until `until`, and allows one command timeout and one retry delay for recovery. */
   unsettle(until: number): void {
     const { commandTimeout, retry, clock } = this.plan;
     const recovery = (commandTimeout + Math.max(retry.min, retry.max)) / clock.rate + 3 * clock.late + 20;
     this.unsettledUntil = Math.max(this.unsettledUntil, until + recovery);
   }
 
-  /** It learns that Redis refused a right that the line needs, and polls for a second. */
+  /** Records that the client got NOPERM for a queue command, after which it polls for a second. */
   refuseRight(): void {
     this.pollsUntil = this.clock.face.monotonic() + 1000;
     this.unsettle(this.#world.timeline.now + 1000 / this.plan.clock.rate);
@@ -94,7 +94,7 @@ export class Client {
     return number;
   }
 
-  /** A label that no other call has: the tokens of a call are known by it. */
+  /** Returns a unique owner label, which identifies the tokens of one call. */
   label(): string {
     return `c${this.id}-${this.#labels++}`;
   }

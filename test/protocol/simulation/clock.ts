@@ -3,32 +3,32 @@ import type { ClockPlan } from "./plan.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** Which of a client's clocks go on while it is paused. */
+/** Which of a client's clocks keep running while it is paused. */
 export type SeenBy = "both" | "wall" | "none";
 
 const EPOCH = Date.UTC(2026, 10, 1);
 const LONGEST_TIMER = 2 ** 31 - 1;
 
-/** The clocks and timers of one client, which is a process or a Worker's isolate. */
+/** The clocks and timers of one client, which is a process or a Worker isolate. */
 export class ClientClock {
-  /** What the library is given: its functions may be called unbound, and be inherited by another object. */
+  /** The clock passed to the library. Its functions may be called unbound or inherited by another object. */
   readonly face: Clock;
   readonly #timeline: Timeline;
   readonly #plan: ClockPlan;
   readonly #random: Random;
   readonly #timers = new Set<object>();
-  /** Those that the library started. */
+  /** The timers that the library started. */
   readonly #borrowed = new Set<object>();
   #pausedUntil = 0;
-  /** World time of all pauses so far, and what of it the clocks did not see. */
+  /** The total simulation time spent paused, followed by how much of it each clock missed. */
   #paused = 0;
   #monoMissed = 0;
   #wallMissed = 0;
   #jumped = 0;
   #shown = { mono: 0, wall: 0 };
-  /** Whether the process has ended: nothing of it runs any more. */
+  /** Whether the process has crashed, so that none of its code runs anymore. */
   dead = false;
-  /** Whether code ran for a while without I/O on a clock that stands still without it. */
+  /** Whether a clock that advances only on I/O is behind, because code has been running without I/O. */
   stale = false;
 
   constructor(timeline: Timeline, plan: ClockPlan, random: Random) {
@@ -53,7 +53,7 @@ export class ClientClock {
     return this.#plan.late;
   }
 
-  /** When its last pause was over, or will be, on the world's time. */
+  /** When its latest pause ended or will end, in simulation time. */
   get pausedUntil(): number {
     return this.#pausedUntil;
   }
@@ -62,12 +62,12 @@ export class ClientClock {
     return this.#timeline.now < this.#pausedUntil;
   }
 
-  /** How many timers the library has. */
+  /** The number of pending timers that the library started. */
   get pending(): number {
     return this.#borrowed.size;
   }
 
-  /** Milliseconds, as this client counts them, in which it could run. */
+  /** How long the client has been running, excluding pauses, in milliseconds of its own clock. */
   running(): number {
     return (this.#timeline.now - this.#paused) * this.#plan.rate;
   }
@@ -76,7 +76,7 @@ export class ClientClock {
     return this.#plan.start + (this.#timeline.now - this.#monoMissed) * this.#plan.rate;
   }
 
-  /** I/O: a clock that stands still without it goes on. */
+  /** Brings the clock up to date, as I/O does in a Worker. */
   look(): void {
     const { offset, rate } = this.#plan;
     const wall = EPOCH + offset + this.#jumped + (this.#timeline.now - this.#wallMissed) * rate;
@@ -94,7 +94,7 @@ export class ClientClock {
     return this.#shown.mono;
   }
 
-  /** Runs once the client can: at once, or when its pause is over. */
+  /** Calls `run` immediately, or when the client's pause ends. */
   whenAwake(run: () => void): void {
     if (this.dead) return;
     if (this.paused) this.#timeline.after(this.#pausedUntil - this.#timeline.now, () => this.whenAwake(run));
@@ -130,7 +130,7 @@ export class ClientClock {
     const fire = (): void => {
       if (this.dead || !timers.has(timer)) return;
       const left = (due - this.#mono()) / rate;
-      // Timers follow the monotonic clock: one that stood still makes them late.
+      // Timers follow the monotonic clock, so they fire late if it missed a pause.
       if (this.paused) this.#timeline.after(this.#pausedUntil - this.#timeline.now, fire);
       else if (left > 1e-6) this.#timeline.after(left, fire);
       else {

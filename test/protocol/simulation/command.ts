@@ -1,26 +1,26 @@
 import { nameOf, type ScriptName } from "./scripts.ts";
 
-/** What a command asks, whatever words it came in. */
+/** A parsed Redis command, independent of how it was encoded. */
 export interface Meaning {
   kind: ScriptName | "set" | "delete-if" | "verify" | "quorum-verify" | "quorum-raise";
-  /** Keys of the lock and of its record; none for a scan. */
+  /** The lock key and the record key. Both are empty for a scan. */
   lock: string;
   record: string;
   token: string;
   /** The arguments after the token. */
   more: string[];
   keys: string[];
-  /** The third key, where there is one: a waiting line. */
+  /** The third key, if there is one: the wait queue. */
   third?: string | undefined;
 }
 
-/** What a script is without a ttl. */
+/** What each script does when it is called without a TTL. */
 const WITHOUT_TTL: Partial<Record<Meaning["kind"], Meaning["kind"]>> = {
   extend: "verify",
   "quorum-extend": "quorum-verify",
   "quorum-repair": "quorum-raise",
 };
-/** The label in a token. */
+/** Extracts the owner label from a token. */
 export const labelOf = (token: string): string => token.replace(/^\S* ?/, "");
 
 export const recordOf = (lock: string): string => `fence.7t5:${lock}`;

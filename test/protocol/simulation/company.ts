@@ -1,21 +1,21 @@
 import type { Server } from "./server.ts";
 
-/** The holders and the line of a name, read from its keys. */
+/** The holders and the wait queue of a lock, read from its keys. */
 export interface Company {
   value: string | undefined;
   expires: number;
-  /** The fence that the holders share, if several may hold the name. */
+  /** The holders' common fencing token, if the lock is shared. */
   fence: string | undefined;
-  /** Each holder's token, and when it expires by the server's clock. */
+  /** Each holder's token and its expiry on the server's clock. */
   places: Map<string, number>;
-  /** The holders that were handed the lock, and have not confirmed it. */
+  /** The holders that were handed the lock but have not confirmed it. */
   handed: Set<string>;
-  /** The tokens that share the lock, or did so lately. */
+  /** The current and recent shared holders. */
   listed: Set<string>;
   line: Place[];
 }
 
-/** A place in line. Times are the server's. */
+/** A queue entry. Times are on the server's clock. */
 export interface Place {
   token: string;
   address: string;
@@ -23,7 +23,7 @@ export interface Place {
   lapses: number;
 }
 
-/** Places are scored in milliseconds since this time. */
+/** Queue entries are scored in milliseconds since this time. */
 const EPOCH = 1_700_000_000_000;
 
 export const idOf = (token: string): string => token.replace(/^[.?]/, "").slice(0, 23);

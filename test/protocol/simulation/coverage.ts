@@ -10,7 +10,7 @@ import {
 } from "./plan.ts";
 import type { Witness } from "./witness.ts";
 
-/** Counts which branch of the protocol this was, from what the server had and what it answered. */
+/** Counts which protocol branch an execution took, based on the server's state and its reply. */
 export function tallyExecution(witness: Witness, execution: Execution): void {
   const { message, server, reply } = execution;
   const { kind, sentAt, client, executions, number, store } = message;
@@ -26,7 +26,7 @@ export function tallyExecution(witness: Witness, execution: Execution): void {
   witness.count(kind === "shared-query" ? "shared-query: answered" : `${kind}: ${outcome}${detailOf(execution)}`);
 }
 
-/** More than the answer says. */
+/** Distinguishes branches that have the same reply. */
 function detailOf({ message, before, after, recordBefore = "", reply }: Execution): string {
   const { kind, token, more } = message;
   const [outcome, left, fence] = Array.isArray(reply) ? (reply as [string, number, string]) : [];
@@ -65,7 +65,7 @@ function detailOf({ message, before, after, recordBefore = "", reply }: Executio
   }
 }
 
-/** A line for each kind of thing, `|` between what has to be seen of it. */
+/** Parses lines of the form `kind: a | b` into the tally names `kind: a` and `kind: b`. */
 const names = (text: string): string[] =>
   text
     .trim()
@@ -136,7 +136,7 @@ const OF_A_QUORUM = names(`
   call: a partial grant was given back
 `);
 
-/** A majority of two servers is both: nobody is left to repair. */
+/** These need at least three servers, because a majority of two leaves no server to repair. */
 const OF_A_MINORITY = names(`
   quorum-raise: held, it knows a larger one
   quorum-repair: held | held, no fence | held, it was there | gone, taken | gone, late | gone, spent
@@ -144,7 +144,7 @@ const OF_A_MINORITY = names(`
   quorum: granted by a part
 `);
 
-/** What has to be seen to fail, or the simulator is too kind. */
+/** Failures that no lock can prevent. If they never occur, the simulated faults are too mild. */
 const SEEN = [
   ...names(`
   exclusion fails: force | delete | a shared lease | a clock that stands still, without verify()
@@ -159,7 +159,9 @@ const FAULTS = [...MESSAGE_FAULTS, ...ALLOWED, ...BREAKING, "late timers", "cloc
 const QUORUM_FAULTS = [...QUORUM_ALLOWED, "server that was just started", "server that does not tell its uptime"];
 const faults = (...kinds: readonly string[]) => kinds.map((kind) => `fault: ${kind}`);
 
-/** What has to occur, in worlds with so many servers at most; where all callers contend, what only they show. */
+/**
+ * The items that must occur with up to `servers` servers. `contended` and `sharing` narrow the branches to their own.
+ */
 export function expectedWith(
   servers: number,
   contended = false,

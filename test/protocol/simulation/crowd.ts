@@ -1,21 +1,21 @@
 import type { TokenFacts } from "./facts.ts";
 import type { Message } from "./network.ts";
 
-/** So many give-backs may be under way from one client to one server that does not answer. */
+/** The maximum number of releases in flight from one client to one unresponsive server. */
 const CROWD = 64;
 
-/** When a server was asked for a grant, and when its client was told of it, in world time. */
+/** When an acquire was sent to a server and when its reply arrived, in simulation time. */
 interface Asked {
   at: number;
   told: number;
   ttl: number;
 }
 
-/** What a client may leave to the ttl: it keeps only so many give-backs under way, and gives up when it is closed. */
+/** Tracks the grants that a client may leave to expire, because it limits its releases in flight and stops on close. */
 export class Crowd {
-  /** By client and server: whom it is told of, and has not answered about. */
+  /** The tokens with an unacknowledged release, by client and server. */
   readonly #untold = new Map<string, Set<string>>();
-  /** Lines on which there were once too many. */
+  /** Connections that have reached the limit at some point. */
   readonly #crowded = new Set<string>();
   readonly #asked = new Map<string, Asked>();
 
@@ -38,7 +38,9 @@ export class Crowd {
     if (kind === "quorum-release") this.#untold.get(line)?.delete(id);
   }
 
-  /** Whether nobody was left to give it back: it was one too many, and its client was closed or had tried for one ttl. */
+  /**
+   * Whether a release may be missing: its connection hit the limit, and the reply came after close or after one TTL.
+   */
   excuses({ id, client }: TokenFacts, store: number): boolean {
     const line = `${client.id} ${store}`;
     const asked = this.#asked.get(`${line} ${id}`);

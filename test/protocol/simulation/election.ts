@@ -10,25 +10,28 @@ import type { Execution, Message } from "./network.ts";
 import type { Server } from "./server.ts";
 import type { Witness } from "./witness.ts";
 
-/** A lease that was given out, with its fence. */
+/** A lease that a call returned, with its fencing token. */
 interface Given {
   facts: TokenFacts;
   fence: number;
 }
 
-/** How many later entries push a token out of a record: one less where the last grant was released, and so is no first entry. */
+/**
+ * How many newer entries evict a token from a record. It is one less than usual, because a released last grant is no
+ * longer the first entry.
+ */
 const REMEMBERED = 6;
 
 const counterOf = (record = "") => Number.parseInt(record, 10) || 0;
 
-/** Holds what several servers do to the invariants, for one server each or for a majority of them. */
+/** Checks the invariants of a quorum, both on each server and across a majority. */
 export class Election {
   readonly #witness: Witness;
   readonly crowd: Crowd = new Crowd();
-  /** By server and name: the last fence, and how many entries its record was given. */
+  /** The last fencing token and the number of record entries written, by server and lock. */
   readonly #counters = new Map<string, number>();
   readonly #entries = new Map<string, number>();
-  /** By name: the leases that were given out. */
+  /** The leases returned so far, by lock. */
   readonly #given = new Map<string, Given[]>();
 
   constructor(witness: Witness) {
@@ -83,21 +86,21 @@ export class Election {
     const now = this.#entries.get(place) ?? 0;
     if (wrote && kind !== "quorum-release") ballot.recordedAt = now;
     if (kind !== "quorum-release") return;
-    // A release leaves the entry of a grant where it is.
+    // A release does not move the grant's entry in the record.
     ballot.releasedAt ??= outcome === "unrecorded" ? now : (ballot.recordedAt ?? now);
     ballot.lossesThen = server.losses;
     if (before?.value === token && facts.shared) facts.evicted ??= "a shared lease";
   }
 
-  /** Whether a majority has this token, without servers that may have forgotten who else holds the lock. */
+  /** Whether a majority has this token, not counting servers that may have forgotten another holder. */
   #holdsMajority({ lock }: TokenFacts, token: string): boolean {
     const { servers, majority, timeline, longest } = this.#witness.world;
-    // The delay after a restart is measured by a clock that may be fast.
+    // The delay after a restart is measured on a clock that may run fast.
     const sure = ({ lostAt }: Server) => timeline.now - lostAt > longest * 0.99;
     return servers.filter((server) => sure(server) && server.peek(lock)?.value === token).length >= majority;
   }
 
-  /** Invariant 3 on one server: its counter goes up with each grant, and is the same in a repeated one. */
+  /** Invariant 3 on one server: its counter increases with each grant, and stays the same on a replay. */
   #checkCounter(
     { message, server, reply, recordBefore, clock }: Execution,
     facts: TokenFacts,
@@ -133,13 +136,15 @@ export class Election {
     ballot.lossesAtFence = server.losses;
   }
 
-  /** Invariant 6: a server has a lock again only while a majority of the others has it, or while it is not over. */
+  /**
+   * Invariant 6: a repair may restore the lock only while a majority of the others has it or the lease has not expired.
+   */
   #checkRepair(facts: TokenFacts, token: string, mended: Server): void {
     const witness = this.#witness;
     witness.count("quorum-repair: a server has the lock again");
     const { plan, servers, majority } = witness.world;
     const others = servers.filter((server) => server !== mended && server.peek(facts.lock)?.value === token);
-    // One that is under way when the lease is released will be released too.
+    // A repair that is in flight when the lease is released will be released too.
     if (plan.regime !== "kept" || others.length >= majority || facts.releaseSent) return;
     const mine = [...witness.holdings].filter(({ token }) => token === facts);
     if (!mine.length) witness.fail(6, `a repair of ${facts.label}, which nobody was given`);
@@ -152,7 +157,7 @@ export class Election {
     if (mine.length && over) witness.fail(6, `a repair of ${facts.label}, whose time is over`);
   }
 
-  /** What is over by itself when a call ends has not to be given back. */
+  /** A grant that is already gone when its call ends does not need a release. */
   callEnds(label: string): void {
     const { tokens, world } = this.#witness;
     for (const facts of tokens.values()) {
@@ -169,7 +174,7 @@ export class Election {
     ballot.releaseSent = true;
   }
 
-  /** A call returned a lease, for the first time of this token. */
+  /** Called when a call returns a lease. Only the token's first lease is checked. */
   leased(facts: TokenFacts, lease: Lease): void {
     const witness = this.#witness;
     const { world } = witness;
@@ -191,14 +196,14 @@ export class Election {
     if (agreed < world.majority) witness.fail(3, `${label} is given fence ${fence}, which ${agreed} servers know`);
   }
 
-  /** Invariant 3: fences of leases that are given one after another increase. */
+  /** Invariant 3: successive leases have increasing fencing tokens. */
   #compare(one: Given, other: Given): void {
     const witness = this.#witness;
     const { world } = witness;
     if (other.fence > one.fence) return;
     const evicted = one.facts.evicted ?? other.facts.evicted;
     const same = other.fence === one.fence;
-    // When one was not over before the other was asked for, no order is promised where exclusion fails.
+    // If the two acquisitions overlapped and mutual exclusion is not guaranteed, neither is their order.
     const apart = (one.facts.leasedAt ?? 0) < (other.facts.grantedAt ?? 0);
     if (!same && !apart && (evicted || world.plan.regime !== "kept")) return;
     const isAgreed = ({ facts, fence }: Given) =>
@@ -218,7 +223,7 @@ export class Election {
     } else witness.fail(3, text);
   }
 
-  /** Whether enough servers executed a release for it to be true. */
+  /** Whether enough servers executed the release for `release()` to return true. */
   isReleased({ ballots }: TokenFacts): boolean {
     return ballots.filter(({ releasedAt }) => releasedAt !== undefined).length >= this.#witness.world.majority;
   }
@@ -232,7 +237,7 @@ export class Election {
         if (!ballot?.granted || ballot.releaseSent || ballot.over) continue;
         if (ballot.byCopy || ballot.denied)
           witness.count("late copy: of a call that had its answer, it holds the name, idle");
-        // After close nothing is sent.
+        // Nothing is sent after close.
         else if (byForce && client.closed) witness.count("force: answered after close, it holds the name, idle");
         else if (this.crowd.excuses(facts, store))
           witness.count("close: a server was not told of one token too many, which holds the name, idle");

@@ -3,71 +3,71 @@ import { limitOf } from "../../../src/protocol/token.ts";
 import type { Client } from "./client.ts";
 import { labelOf } from "./command.ts";
 
-/** What is known of a token, from the servers' side. */
+/** What the servers' side shows about a token. */
 export interface TokenFacts {
   id: string;
   label: string;
   client: Client;
   lock: string;
-  /** How many may hold the lock with it. */
+  /** The maximum number of concurrent holders that it allows. */
   limit: number;
-  /** World time of its grant; of the last one before a call returned a lease of it. */
+  /** The simulation time of its last grant before a call returned its lease. */
   grantedAt: number | undefined;
-  /** Which request gave it its life in Redis. */
+  /** The request that set its TTL in Redis. */
   given: { client: Client; askedAt: number } | undefined;
-  /** Its fence, as it stands in the record; after a loss of data a copy of its request may have been given another. */
+  /** Its fencing token in the record. After data loss, a duplicate request may have been given a different one. */
   fence: string;
-  /** All that it was given, and how often the server had lost data when it was given or shown the last. */
+  /** All its fencing tokens, and the server's data loss count when the last one was issued or returned. */
   fences: Set<string>;
   lossesAtFence: number;
-  /** Whether it was granted by force, and the name was found free afterwards by who forced it. */
+  /** Whether it was granted by force, and whether its client later found the lock free. */
   byForce: boolean;
   foundFree: boolean;
-  /** Whether only a repeated request was granted: its caller had been told otherwise. */
+  /** Whether only a duplicate request was granted, after the caller had received a different reply. */
   byCopy: boolean;
-  /** Force, or a deletion by somebody else, took its key away. */
+  /** How its key was removed, if that was by force or by someone else's deletion. */
   evicted: string | undefined;
-  /** How many entries the record had been given when its grant's was written. */
+  /** The number of entries written to the record up to and including its grant. */
   recordedAt: number | undefined;
-  /** The same for the entry that says it was released. */
+  /** The same count for the entry that marks it as released. */
   releasedAt: number | undefined;
-  /** How often the server had lost data then. */
+  /** The server's data loss count at the release. */
   lossesThen: number;
   releaseSent: boolean;
-  /** Whether Redis said that its time is over. */
+  /** Whether Redis replied that the token is no longer valid. */
   spent: boolean;
-  /** Whether another had the lock since it was granted: there is nothing to give back. */
+  /** Whether it has lost the lock since its grant, so that there is nothing to release. */
   ranOut: boolean;
-  /** Whether a call returned a lease of it. */
+  /** Whether a call returned a lease for it. */
   leased: boolean;
   leasedAt: number | undefined;
   minHold: number;
   /** Whether two processes restored it. */
   shared: boolean;
   denied: boolean;
-  /** Where there are several servers: what each of them has to do with it. */
+  /** Its state on each server of a quorum. */
   ballots: Ballot[];
 }
 
-/** What one of several servers gave a token. */
+/** A token's state on one server of a quorum. */
 export interface Ballot {
   granted: boolean;
   byCopy: boolean;
   denied: boolean;
   releaseSent: boolean;
-  /** Whether it said later that the token has nothing, and another perhaps has. */
+  /** Whether the server later showed that the token no longer holds the lock. */
   over: boolean;
-  /** How many entries its record had been given when the token's own was written. */
+  /** The number of entries written to the record up to and including the token's own. */
   recordedAt: number | undefined;
-  /** The same for the entry that says it was released, and how often data was lost then. */
+  /** The same count for the entry that marks it as released, and the data loss count at that time. */
   releasedAt: number | undefined;
   lossesThen: number;
-  /** The counter that it was last shown, and how often the server had lost data then. */
+  /** The last counter value returned to the token, and the data loss count at that time. */
   fence: number;
   lossesAtFence: number;
-  /** The last fence of the name that the server knew just before it granted. */
+  /** The server's last fencing token for the lock just before the grant. */
   knew: number;
-  /** What its counter was, while the token held the lock. */
+  /** The values of the server's counter while the token held the lock. */
   counters: Set<number>;
 }
 
@@ -88,24 +88,24 @@ export function newBallot(): Ballot {
   };
 }
 
-/** A lease in the hands of a program. */
+/** A lease that a simulated application holds. */
 export interface Holding {
   lease: Lease;
   client: Client;
   token: TokenFacts;
   ttl: number;
-  /** The fence that its token had when it came. */
+  /** The token's fencing token when the lease was returned. */
   fence: string;
-  /** How often its client had been suspended when it began. */
+  /** The client's suspension count when the lease began. */
   suspensions: number;
-  /** When the program began to work, by world time, unless it restored the lease, and how long its grant was on the way. */
+  /** When the work started in simulation time (unset for a restored lease), and how long the grant was in transit. */
   began: number | undefined;
   onTheWay: number;
-  /** Until when it is renewed; in the past if it is not. */
+  /** Until when it is renewed. This is in the past if it is not renewed. */
   renewsUntil: number;
-  /** Set when the program gave it up, or was told that it was lost. */
+  /** Set when the application gave up the lease or was told that it was lost. */
   ended: "released" | "handed over" | "lost" | undefined;
-  /** Whether `held` was seen to be true, and then false. */
+  /** Whether `held` has been observed as true, and later as false. */
   wasHeld: boolean;
   wasOver: boolean;
 }

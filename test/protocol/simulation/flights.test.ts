@@ -3,7 +3,7 @@ import { simulateFlights, type Tamper } from "./flights.ts";
 
 const SEEDS = 300;
 
-/** What broke in the first so many worlds, and what happened in them. */
+/** Runs the first `count` seeds, and returns their violations and event counts. */
 async function worlds(count: number, tamper?: Tamper): Promise<{ failed: string[]; tally: Map<string, number> }> {
   const failed: string[] = [];
   const tally = new Map<string, number>();
@@ -15,7 +15,7 @@ async function worlds(count: number, tamper?: Tamper): Promise<{ failed: string[
   return { failed, tally };
 }
 
-test("nobody gets a result that was begun too early, and no call that has ended holds the lock", async () => {
+test("no caller gets a stale result, and no finished call still holds the lock", async () => {
   const { failed, tally } = await worlds(SEEDS);
   expect(failed).toEqual([]);
   for (const what of [
@@ -29,7 +29,7 @@ test("nobody gets a result that was begun too early, and no call that has ended 
     expect(tally.get(what), what).toBeGreaterThan(SEEDS / 20);
 });
 
-/** The last argument of the script that a flight asks with: a result counts if its fence is larger. */
+/** Changes the last argument of the single-flight acquire script: the fencing token that a result must exceed. */
 const changed = (how: (after: string) => string) => (args: string[]) =>
   args.length === 6 ? [...args.slice(0, 5), how(args[5] as string)] : args;
 
@@ -40,6 +40,6 @@ test.each<[string, Tamper, RegExp]>([
     changed((after) => `${Number(after || 1) - 1}`),
     /fresh: got version/,
   ],
-])("the simulation notices a caller that %s", async (_, tamper, broken) => {
+])("the simulation detects a caller that %s", async (_, tamper, broken) => {
   expect((await worlds(30, tamper)).failed.join()).toMatch(broken);
 });

@@ -1,5 +1,5 @@
-// Small worlds of single flights: the data behind a result changes, callers want a run that has read it, or refuse a result
-// that has not, and the network, the clocks and the processes do what they do. The library runs in them unchanged.
+// Simulates `singleFlight` with the unmodified library. The source data keeps changing, and callers either ask for a
+// fresh result or reject a stale one, while the network, the clocks and the processes misbehave.
 import { type MemoryTransport, memory } from "../../../adapters/memory.ts";
 import type { Lease, Locks, Transport } from "../../../src/index.ts";
 import { createLocks, isLockError } from "../../../src/index.ts";
@@ -13,22 +13,22 @@ import { Timeline } from "./timeline.ts";
 const EPOCH = Date.UTC(2026, 10, 1);
 const TTL = 1000;
 const HORIZON = 600_000;
-/** More than any of these worlds needs; beyond it a caller asks without a pause. */
+/** More events than any run needs. Exceeding it means that a caller is in a busy loop. */
 const MANY = 30_000;
-/** The longest way between a client and a server, in milliseconds. */
+/** The maximum one-way latency between a client and a server, in milliseconds. */
 const FAR = 60;
 
 export interface FlightsOutcome {
-  /** What no world may show. */
+  /** The invariants that were violated. */
   violations: string[];
-  /** How often each thing happened. */
+  /** How often each event occurred. */
   tally: Map<string, number>;
 }
 
-/** Changes a request on its way: so a test takes out a rule. */
+/** Modifies a request in transit, so that a test can disable a protocol rule. */
 export type Tamper = (args: string[]) => string[];
 
-/** One process: its clocks, its locks, and the line to the server. */
+/** One process, with its clock and its locks. */
 interface Client {
   clock: ClientClock;
   locks: Locks;
@@ -39,14 +39,14 @@ class World {
   readonly violations: string[] = [];
   readonly tally: Map<string, number> = new Map();
   readonly faulty: boolean;
-  /** The data behind the result. Each change makes a new version. */
+  /** The version of the source data, which each change increments. */
   version = 0;
-  /** No caller that comes now may get an older version. */
+  /** The oldest version that a new caller may get. */
   dropped = 0;
   lastTrigger = 0;
   readonly runs: { lease: Lease; began: number }[] = [];
   readonly #random: Random;
-  /** One, or three that know nothing of one another, with clocks of their own. */
+  /** One server, or three independent ones with their own clocks. */
   readonly #servers: MemoryTransport[];
   readonly #tamper: Tamper;
 
@@ -67,7 +67,10 @@ class World {
     this.violations.push(`at ${Math.round(this.timeline.now)} ms: ${text}`);
   }
 
-  /** This call has ended. No server has its token for longer than a clean-up travels, unless requests get lost. */
+  /**
+   * Checks that a finished call's token is gone once its cleanup has had time to arrive. Skipped if requests can be
+   * lost.
+   */
   judgeLock(owner: string, clock: ClientClock): void {
     if (this.faulty) return;
     this.timeline.after(4 * FAR, () => {
@@ -92,7 +95,9 @@ class World {
     };
   }
 
-  /** The way from a client to the server: requests are late, lost or doubled, and so are replies and messages. */
+  /**
+   * A connection to a server that delays, drops or duplicates requests, drops replies, and delays replies and messages.
+   */
   #line(clock: ClientClock, server: Transport, listens: boolean, longest: number): Transport {
     const after = (ms: number, run: () => void) => this.timeline.after(ms, run);
     const trip = () => this.#random.between(0.1, longest);
@@ -125,13 +130,13 @@ class World {
   }
 }
 
-/** What a run made of the data that it read when it began. */
+/** The result of a computation, with the version of the data that it read at its start. */
 interface Made {
   version: number;
   mine: boolean;
 }
 
-/** Runs the world of a seed to its end. The same seed gives the same history. */
+/** Runs one seed to completion. The same seed always gives the same history. */
 export async function simulateFlights(seed: number, tamper: Tamper = (args) => args): Promise<FlightsOutcome> {
   const world = new World(seed, tamper);
   const { timeline } = world;
@@ -163,7 +168,7 @@ export async function simulateFlights(seed: number, tamper: Tamper = (args) => a
   }
   for (const name of open) world.fail(`${name} waits for ever`);
   const late = world.runs.filter(({ began }) => began > world.lastTrigger).length;
-  // The second one is for who came between the grant of the first and its beginning.
+  // A second computation is allowed for callers that arrived between the first one's grant and its start.
   if (!world.faulty && !world.tally.has("fault: crash") && late > 2) world.fail(`${late} runs after the last trigger`);
   return world;
 }
@@ -181,7 +186,7 @@ async function program(world: World, client: Client, random: Random, pace: numbe
     return { version, mine: true };
   }
 
-  // A caller that only reads has a reply on its way whenever the data changes.
+  // A read-only caller calls often, so that it has a reply in flight whenever the data changes.
   const onlyReads = random.chance(0.3);
   for (let calls = random.whole(1, onlyReads ? 20 : 5); calls > 0; calls--) {
     await sleep(random.between(0, onlyReads ? 20 : pace));
@@ -204,7 +209,7 @@ async function program(world: World, client: Client, random: Random, pace: numbe
       if (kind === "fresh" && !world.faulty) world.dropped = Math.max(world.dropped, version);
       world.count(`${kind}: done`);
     } catch (error) {
-      // Only where requests are lost, or timers late, can a lease be lost or Redis seem away.
+      // Lost requests and late timers can cause a lost lease or a backend error, but nothing else.
       if (!isLockError(error) || error.code === "TIMEOUT" || error.code === "OPTIONS") throw error;
       world.count(`${kind}: ${error.code}`);
     }

@@ -12,11 +12,11 @@ import { checksOf } from "./report.ts";
 import { simulate } from "./run.ts";
 import { Timeline } from "./timeline.ts";
 
-test("one seed is one history, whatever ran between, whether it was written down, and in another process", async () => {
+test("a seed gives the same history regardless of earlier runs, recording or process", async () => {
   for (const seed of [1, 4, 12, 50, 113, 200, 281]) {
     const first = await simulate(planOf(seed), true);
     const unwritten = await simulate(planOf(seed));
-    // A plan survives being written as JSON.
+    // A plan survives a JSON round trip.
     const second = await simulate(JSON.parse(JSON.stringify(planOf(seed))), true);
     expect(second.digest, `seed ${seed}`).toBe(first.digest);
     expect(unwritten.tally, `seed ${seed}`).toEqual(first.tally);
@@ -28,7 +28,7 @@ test("one seed is one history, whatever ran between, whether it was written down
   expect(output).toContain(digest.slice(0, 16));
 });
 
-test("a seed that fails is shrunk to a plan that fails in the same way, and that can be run by itself", async () => {
+test("a failing seed shrinks to a smaller plan that reproduces the failure on its own", async () => {
   const { code, output } = await run("shortening.ts", "--seed", "3");
   expect(code).toBe(1);
   const [, invariant] = /breaks invariant (\d+)/.exec(output) ?? [];
@@ -43,11 +43,11 @@ test("a seed that fails is shrunk to a plan that fails in the same way, and that
   expect(again.output).toContain(`breaks invariant ${invariant}`);
 });
 
-test("many seeds run in several processes, each of them once; what failed, and what never occurred, is told", async () => {
+test("seeds are split across processes, and the report lists failures and missing coverage", async () => {
   const { code, output } = await run("main.ts", "--seeds", "12");
   expect(output).toMatch(/^12 seeds in /m);
   expect(output).toMatch(/^ok {3}kept {4}1 /m);
-  // So few seeds do not reach every fault and branch.
+  // Twelve seeds are too few to cover every fault and branch.
   expect(output).toMatch(/^FAIL each of .* but never: /m);
   expect(code).toBe(1);
   const range = { from: 3, to: 12, regime: undefined, stores: [1], of: 2 };
@@ -67,7 +67,7 @@ test.each([
   [["--seed", "many"], "--seed takes a whole number"],
   [["--stores", "1,3"], "by itself"],
   [["--seats", "3"], "--seats"],
-])("refuses %j", async (args, message) => {
+])("rejects the arguments %j", async (args, message) => {
   const { code, output } = await run("main.ts", ...args);
   expect(code).not.toBe(0);
   expect(output).toContain(message);
@@ -78,7 +78,7 @@ test.each([
   ["wall", 400, 300, 400],
   ["none", 400, 300, 300],
 ] as const)(
-  "a pause that is seen by %s: a timer fires after it, on the monotonic clock",
+  "timers follow the monotonic clock during a pause that is seen by %s",
   async (seenBy, at, mono, wall) => {
     const timeline = new Timeline();
     const clock = new ClientClock(

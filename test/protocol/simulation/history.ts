@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Timeline } from "./timeline.ts";
 
-/** What happened in a world, line by line; kept only when it is wanted. */
+/** The event log of a simulation run. It is only recorded on request. */
 export class History {
   readonly lines: string[] = [];
   readonly #timeline: Timeline;

@@ -4,10 +4,10 @@ import type { Client } from "./client.ts";
 import type { Holding } from "./facts.ts";
 import type { Witness } from "./witness.ts";
 
-/** The names of a lease. */
+/** The lock names that a lease covers. */
 export const namesOf = ({ name, names }: Lease): readonly string[] => names ?? [name];
 
-/** What the caller asked for; `renewsFor`: how long it is renewed, milliseconds. */
+/** The options that the caller requested. `renewsFor` is how long the lease is renewed, in milliseconds. */
 interface Terms {
   ttl: number;
   minHold: number;
@@ -15,14 +15,14 @@ interface Terms {
   renewsFor?: number;
 }
 
-/** A program has a lease in hands from now on. */
+/** Starts tracking a lease that the application has just received. */
 export function hold(witness: Witness, client: Client, lease: Lease, terms: Terms): Holding {
   const { ttl, minHold, fence, renewsFor = 0 } = terms;
   const { world, election, holdings } = witness;
   const { now } = world.timeline;
   const token = witness.factsOf(lease.token, client, `lock:${lease.name}`);
   election?.leased(token, lease);
-  // Who waits in line is granted with one, and shown none where it wants none.
+  // A queued caller is always granted a fencing token, but with `fence: false` the lease does not expose it.
   const shown = fence && token.fence ? `${lease.fence}` : "";
   const holding: Holding = {
     lease,
@@ -50,7 +50,7 @@ export function hold(witness: Witness, client: Client, lease: Lease, terms: Term
   return holding;
 }
 
-/** What holds the other names of a lease. They begin and end with the first: what they do not have themselves is its own. */
+/** Tracks the other locks of a multi-key lease. They inherit all but the token from `first`, so they end with it. */
 function holdOthers({ tokens, holdings }: Witness, first: Holding): Holding[] {
   const { lease, token } = first;
   return namesOf(lease).flatMap((name) => {
@@ -65,7 +65,7 @@ function holdOthers({ tokens, holdings }: Witness, first: Holding): Holding[] {
   });
 }
 
-/** Whether somebody took one of its names: then all are lost. */
+/** Whether any of the lease's locks was taken away, which loses the whole lease. */
 export function isTaken({ holdings }: Witness, { lease, token }: Holding): boolean {
   if (token.evicted || namesOf(lease).length === 1) return !!token.evicted;
   return [...holdings].some((each) => each.lease === lease && !!each.token.evicted);

@@ -1,8 +1,8 @@
-/** What a simulated world must show. */
+/** A property that every simulation run must satisfy. */
 export interface Invariant {
   number: number;
   text: string;
-  /** Whether it holds even when what the guarantees assume is broken. */
+  /** Whether it holds even when the assumptions of the guarantees are violated. */
   always: boolean;
 }
 

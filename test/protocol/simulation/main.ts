@@ -1,4 +1,4 @@
-// `npm run simulate`: many seeds on every core, or one seed's history.
+// `npm run simulate` runs many seeds on all cores, or prints the history of one seed.
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { storesOf } from "./batch.ts";
@@ -62,7 +62,7 @@ function regime(): Plan["regime"] | undefined {
   throw new Error('--regime is "kept" or "broken".');
 }
 
-/** The history of one plan; of a smaller one if it fails. */
+/** Prints the history of one plan. If it fails, also prints a shrunk plan and its history. */
 async function one(plan: Plan): Promise<boolean> {
   const whole = await simulate(plan, true);
   const [first] = whole.violations;
@@ -106,7 +106,7 @@ async function many(): Promise<boolean> {
   for (const { seed, invariant, text } of sum.failed) {
     const times = (shown.get(invariant) ?? 0) + 1;
     shown.set(invariant, times);
-    // A few of each: a frequent failure must not hide a rare one.
+    // Print only a few seeds per invariant, so that a frequent failure does not hide a rare one.
     if (times <= 4) console.log(`seed ${seed}, invariant ${invariant}: ${text.split("\n")[0]}`);
   }
   if (sum.failed.length)

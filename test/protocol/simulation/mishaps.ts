@@ -3,7 +3,7 @@ import type { Mishap } from "./plan.ts";
 import type { Server } from "./server.ts";
 import type { World } from "./world.ts";
 
-/** Lets a mishap happen in its time. */
+/** Schedules a fault on the timeline. */
 export function schedule(world: World, mishap: Mishap): void {
   world.timeline.after(mishap.at, () => {
     if (!befall(world, mishap)) return;
@@ -13,7 +13,7 @@ export function schedule(world: World, mishap: Mishap): void {
   });
 }
 
-/** Whether there was anything to befall. */
+/** Applies a fault. Returns false if there was nothing to apply it to. */
 function befall(world: World, { kind, whom, ms, by, store = 0 }: Mishap): boolean {
   const client = world.clients.find(({ id }) => id === whom);
   const server = world.servers[whom];
@@ -24,7 +24,8 @@ function befall(world: World, { kind, whom, ms, by, store = 0 }: Mishap): boolea
     case "suspend":
     case "unseen-pause": {
       if (!client || !clock || clock.paused || clock.dead) return false;
-      // What the wall clock alone shows nobody sees if that was set back since the lease's last answer.
+      // Only the wall clock reveals a suspension, so it is undetectable if that clock was set back since the last
+      // reply.
       if (kind === "suspend") {
         if (world.timeline.now < client.setBackUntil) return false;
         client.sleptUntil = world.timeline.now + ms + world.longest;

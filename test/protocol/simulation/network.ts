@@ -10,22 +10,22 @@ import { refusalOf } from "./refusals.ts";
 import type { Entry, Server } from "./server.ts";
 import type { World } from "./world.ts";
 
-/** One command on its way, and what became of it. */
+/** A command in flight, and what has happened to it. */
 export interface Message extends Meaning {
   client: Client;
   store: number;
   number: number;
   command: readonly string[];
   sentAt: number;
-  /** When the library asked for it: an adapter may send one request as two. */
+  /** When the library made the request. It may be before `sentAt`, because an adapter can send one request as two. */
   askedAt: number;
-  /** How often it was executed so far. */
+  /** How many times it has been executed. */
   executions: number;
-  /** Whether its sender was told that nothing of it was executed although it was. */
+  /** Whether the sender was told that it was not executed, even though it may have been. */
   denied: boolean;
 }
 
-/** A message was executed: what the server had before, and after. */
+/** One execution of a command, with the server's state before and after. */
 export interface Execution {
   message: Message;
   server: Server;
@@ -35,13 +35,13 @@ export interface Execution {
   companyBefore: Company;
   companyAfter: Company;
   reply: unknown;
-  /** By the server's clock, before it ran. */
+  /** The server's time before the execution. */
   clock: number;
 }
 
 type Answer = { value: unknown } | { error: Error };
 
-/** What no script answers. `"OK"`, `null` and 1 mean something to other commands than scripts. */
+/** Replies that no script returns. `"OK"`, `null` and 1 are left out because they are valid for other commands. */
 const GARBAGE: readonly unknown[] = [
   "QUEUED",
   "",
@@ -59,7 +59,7 @@ const GARBAGE: readonly unknown[] = [
   "<html>502 Bad Gateway</html>",
 ];
 
-/** The lines between clients and servers: each message has its own delays, and perhaps a fault of its own. */
+/** The network between clients and servers. Each message has its own latency, and may have its own fault. */
 export class Network {
   readonly #world: World;
   readonly #faults: ReadonlyMap<string, MessageFault>;
@@ -181,7 +181,7 @@ export class Network {
     }
   }
 
-  /** A server that hangs runs it when it goes on, unless it was started anew. */
+  /** A stalled server executes the command when it resumes, unless it has restarted in the meantime. */
   #arrive(message: Message, then: (answer: Answer) => void): void {
     const { servers, timeline } = this.#world;
     const server = servers[message.store] as Server;
@@ -200,7 +200,7 @@ export class Network {
     const server = servers[message.store] as Server;
     if (server.down) return { error: new Error("connect ECONNREFUSED") };
     if (server.refuses) {
-      // A copy of it may be executed later.
+      // A duplicate may still be executed later.
       message.denied = true;
       return { error: new Error("LOADING Redis is loading the dataset in memory") };
     }

@@ -3,13 +3,13 @@ import type { Client } from "./client.ts";
 import type { Close, Operate } from "./plan.ts";
 import type { World } from "./world.ts";
 
-/** What operators do, and the end of a client. */
+/** Runs an operator task (force, query or list), or closes the client. */
 export async function operate(world: World, client: Client, task: Operate | Close): Promise<void> {
   if (task.do === "close") return close(world, client, task.grace);
   const { locks, plan } = client;
   const { name } = task;
   const what = `${task.do} ${name} by c${client.id}`;
-  // Taking over and releasing are asked for one after another, and a take-over reads before it writes.
+  // The most commands that each task sends in sequence. `forceRelease` reads, takes over and then releases.
   const commands = {
     query: world.plan.sharing ? 2 : 1,
     force: 5,
@@ -35,19 +35,19 @@ async function close(world: World, client: Client, grace: number): Promise<void>
   if (mine.some((holding) => !holding.ended && holding.lease.held)) witness.count("close: with leases held");
   const again = client.closed;
   client.closed = true;
-  // Who closes again waits for what was begun.
+  // A second `close` waits for the first one.
   client.grace = Math.max(client.grace, grace);
   await call(world, client, `close c${client.id}`, client.grace + 6 * client.plan.commandTimeout, () =>
     client.locks.close({ grace }),
   );
   client.closedAt = Math.min(client.closedAt, world.timeline.now);
-  // What the last answer settles beside close may take some promises more.
+  // Calls that settle on the same reply as `close` may need a few more microtasks.
   for (let hop = 0; hop < 16; hop++) await undefined;
   const open = [...world.calls].filter((each) => each.client === client);
   for (const { what } of open)
     if (/^(acquire|try|request|ifAvailable) /.test(what)) witness.fail(11, `${what} goes on after close()`);
   const { pending } = client.clock;
-  // A release that a program asks for after that may leave one to tell a server of a quorum that did not answer.
+  // A release after the first `close` may leave a timer that retries an unresponsive quorum server.
   if (!open.length && pending && !(again && witness.election))
     witness.fail(9, `${pending} timers are left after close() of c${client.id}`);
   for (const { lease, token } of mine) if (lease.held) witness.fail(9, `${token.label} is held after close()`);

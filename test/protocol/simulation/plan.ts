@@ -1,40 +1,40 @@
 /**
- * A world as data. A seed makes one plan, a plan makes one history. What fails is shrunk by taking parts out of its
- * plan. Times are milliseconds of the world's own time; `null` stands for `Infinity`, which JSON does not know.
+ * A simulation run as data. A seed determines a plan, and a plan determines a history. A failure is shrunk by removing
+ * parts of its plan. Times are in milliseconds of simulation time, and `null` stands for `Infinity`, which JSON lacks.
  */
 export interface Plan {
   seed: number;
-  /** `kept`: what the guarantees assume holds. `broken`: it is broken on purpose. */
+  /** Whether the assumptions of the guarantees hold (`kept`) or are deliberately violated (`broken`). */
   regime: "kept" | "broken";
   names: string[];
-  /** The longest usual way from a client to a server, one way. */
+  /** The maximum one-way latency between a client and a server, without faults. */
   trip: number;
   servers: ServerPlan[];
-  /** What every client gives to `quorum()`, where there is more than one server. */
+  /** The options that every client passes to `quorum()` if there is more than one server. */
   quorum?: QuorumPlan;
   clients: ClientPlan[];
-  /** What befalls single messages. */
+  /** Faults that affect individual requests. */
   messages: MessageFault[];
-  /** What befalls clients, servers and lines, and when. */
+  /** Scheduled faults that affect clients, servers and connections. */
   mishaps: Mishap[];
-  /** Where callers contend: all of them stand in line, some do, or one process with many beside others with one. */
+  /** The contention pattern: all callers are `fair`, only some are, or one busy process competes with quiet ones. */
   contended?: "fair" | "mixed" | "crowd";
-  /** Whether several may hold a name at once. */
+  /** Whether callers use shared locks and semaphores. */
   sharing?: boolean;
-  /** What befalls the messages that wake who waits in line. */
+  /** Faults that affect notifications and subscriptions. */
   wakes?: WakeFault[];
 }
 
 export interface ServerPlan {
   offset: number;
   rate: number;
-  /** How long it has been running when time begins, milliseconds; very long where it is not said. */
+  /** Its uptime at the start of the run, in milliseconds. The default is very long. */
   age?: number;
-  /** Does not tell how long: a proxy, or no permission for INFO. */
+  /** Whether it hides its uptime, like a proxy or a server that denies INFO. */
   mute?: boolean;
 }
 
-/** `null`: the default. */
+/** `null` means the default. */
 export interface QuorumPlan {
   quorum: number | null;
   timeout: number | null;
@@ -45,23 +45,23 @@ export interface ClockPlan {
   start: number;
   offset: number;
   rate: number;
-  /** Timers are up to so many milliseconds late. */
+  /** The maximum timer lateness, in milliseconds. */
   late: number;
-  /** Clocks stand still between I/O, as in a Worker. */
+  /** Whether the clocks advance only on I/O, as in a Worker. */
   frozen: boolean;
 }
 
 export interface ClientPlan {
   id: number;
-  /** The transport as it is; with scripts sent by their hash; or with compare-and-delete as a command. */
+  /** A minimal adapter, one that sends scripts by hash, or one with a compare-and-delete command. */
   wire: "plain" | "hashed" | "deletes";
   clock: ClockPlan;
   commandTimeout: number;
   retry: { min: number; max: number };
-  /** Whether it hears messages, and whether its callers may wake one another. */
+  /** Whether it supports pub/sub, and whether its callers may wake one another. */
   listens?: boolean;
   shares?: boolean;
-  /** What runs side by side in this client, each a row of tasks. */
+  /** The task sequences that run concurrently in this client. */
   programs: Task[][];
 }
 
@@ -71,7 +71,7 @@ export interface Take {
   do: "acquire" | "try" | "request" | "ifAvailable";
   after: number;
   name: string;
-  /** The other names, where it takes several as one lock. */
+  /** The other names of a multi-key lock. */
   and?: string[];
   ttl: number;
   wait: number | null;
@@ -79,7 +79,7 @@ export interface Take {
   maxHold: number;
   fence: boolean;
   fair?: boolean;
-  /** How many may hold the name at once; `null`: any number. */
+  /** The maximum number of concurrent holders, or `null` for no limit. */
   limit?: number | null;
   steal?: boolean;
   renew: boolean;
@@ -93,7 +93,7 @@ export interface Restore {
   do: "restore";
   after: number;
   renew: boolean;
-  /** Leaves it for another to restore once more: two processes then share one lease. */
+  /** Whether another process may restore it too, so that the two share one lease. */
   again: boolean;
   uses: Use[];
   end: Ending;
@@ -114,11 +114,11 @@ export interface Close {
 
 export type Task = Take | Restore | Operate | Close;
 
-/** What is done with a lease. `aside`: without waiting for it. */
+/** An action on a lease. With `aside`, the caller does not await it. */
 export type Use =
   | { do: "sleep"; ms: number }
   | { do: "work"; ms: number }
-  /** The event loop stands still: no timer fires, no request is sent, no reply is read. */
+  /** Blocks the event loop, so that no timer fires, no request is sent and no reply is read. */
   | { do: "block"; ms: number }
   | { do: "write"; ms: number }
   | { do: "extend"; ttl: number | null; aside: boolean }
@@ -148,10 +148,10 @@ export interface MessageFault {
   kind: (typeof MESSAGE_FAULTS)[number];
   client: number;
   store: number;
-  /** The how-manieth message from this client to this store. */
+  /** The index of the affected request among those from this client to this server. */
   message: number;
   ms: number;
-  /** Decides between variants of the fault, from 0 to 1. */
+  /** A number from 0 to 1 that selects a variant of the fault. */
   variant: number;
 }
 
@@ -160,28 +160,28 @@ export const WAKE_FAULTS = ["wake-lost", "wake-late", "wake-twice", "listen-fail
 export interface WakeFault {
   kind: (typeof WAKE_FAULTS)[number];
   client: number;
-  /** The how-manieth message to this client, or subscription of it. */
+  /** The index of the affected message or subscription of this client. */
   message: number;
   ms: number;
 }
 
-/** Mishaps that the guarantees allow for, and those that break what they assume. */
+/** Faults that the guarantees tolerate, and faults that violate their assumptions. */
 export const ALLOWED = ["pause", "suspend", "crash", "wall-jump", "cut", "restart", "script-flush", "delete"] as const;
 export const BREAKING = ["unseen-pause", "restart-empty", "failover", "server-jump", "drift"] as const;
 
-/** Of who waits in line: the connection for messages is gone for a while, and is made again. */
+/** A tolerated fault for waiters: the pub/sub connection drops for a while and then reconnects. */
 export const WAITING_ALLOWED = ["deaf"] as const;
 
 /**
- * What becomes of subscriptions and lines while callers wait.
+ * Faults that affect subscriptions and wait queues.
  *
- * - `silence`: a network forgot the connection for messages, so nothing is heard.
- * - `refuse-listen`: Redis refuses new subscriptions for a while.
- * - `forge`: somebody publishes that a waiter has the lock, or an old message once more.
- * - `forget-line`: the keys of the lines alone are gone.
- * - `no-rights`: Redis refuses one request that names a line, and none after it.
- * - `full`: Redis refuses a script whose first write may need memory.
- * - `slot-moves`: Redis refuses a script one of whose keys is not there.
+ * - `silence`: the network silently drops the pub/sub connection, so no message arrives.
+ * - `refuse-listen`: Redis rejects new subscriptions for a while.
+ * - `forge`: someone publishes a false notification or replays an old one.
+ * - `forget-line`: the queue keys are deleted, but no others.
+ * - `no-rights`: Redis rejects a single request on a queue with NOPERM.
+ * - `full`: Redis rejects a script whose first write may need memory.
+ * - `slot-moves`: Redis rejects a script if one of its keys is missing.
  */
 export const LINE_TROUBLES = [
   "silence",
@@ -193,7 +193,7 @@ export const LINE_TROUBLES = [
   "slot-moves",
 ] as const;
 
-/** Of one of several servers. A restart without data is then allowed for too, if the servers tell their uptime. */
+/** Tolerated faults of a quorum server. A restart without data is tolerated too, if the servers report their uptime. */
 export const QUORUM_ALLOWED = ["hang", "refuse", "cut-line"] as const;
 
 export interface Mishap {
@@ -204,11 +204,11 @@ export interface Mishap {
     | (typeof WAITING_ALLOWED)[number]
     | (typeof LINE_TROUBLES)[number];
   at: number;
-  /** The client or the server that it befalls. */
+  /** The affected client or server. */
   whom: number;
-  /** The other end of a line. */
+  /** For `cut-line`, the server at the other end of the connection. */
   store?: number;
   ms: number;
-  /** A jump, a skew, or what else it takes. */
+  /** The size of a clock jump or skew, or another parameter of the fault. */
   by: number;
 }

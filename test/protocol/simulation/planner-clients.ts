@@ -6,7 +6,7 @@ interface Setting {
   seed: number;
   id: number;
   names: readonly string[];
-  /** The longest ttl in this world. */
+  /** The longest TTL in this run. */
   longest: number;
 }
 
@@ -15,7 +15,7 @@ export function planClient(setting: Setting): ClientPlan {
   const random = randomOf(seed, "client", id);
   const programs = Array.from({ length: random.chance(0.3) ? 2 : 1 }, () => planProgram(random, setting));
   const frozen = random.chance(0.15);
-  // Work without I/O matters to clocks that stand still meanwhile; to others it is a pause like any other.
+  // Work without I/O only matters if the clock advances only on I/O. For other clients it is an ordinary pause.
   for (const task of programs.flat()) {
     if ("uses" in task)
       task.uses = task.uses.map((use) =>
@@ -38,7 +38,7 @@ export function planClient(setting: Setting): ClientPlan {
   };
 }
 
-/** Within what is assumed of two clocks together, often at its edge. */
+/** Picks a clock rate within the assumed drift between two clocks, often at the limit. */
 export function planRate(random: Random): number {
   return 1 + random.pick([-0.0045, 0.0045, random.between(-0.0045, 0.0045)]);
 }

@@ -3,7 +3,7 @@ import { WAKE_FAULTS } from "./plan.ts";
 import type { Random } from "./random.ts";
 import { randomOf } from "./random.ts";
 
-/** The same world, in which callers contend for one name for longer. */
+/** Modifies a plan so that callers contend for one lock for longer. */
 export function planContended(plan: Plan, longest: number): Plan {
   const random = randomOf(plan.seed, "contended");
   const contended = random.pick(["fair", "fair", "mixed", "crowd"] as const);
@@ -26,7 +26,7 @@ export function planContended(plan: Plan, longest: number): Plan {
 
 const waits = (random: Random) => random.pick([300, 5000, 20_000, null, null]);
 
-/** Who waits for its turn is given the time for it, mostly. */
+/** Makes the client's callers queue, usually with enough time to get their turn. */
 function planWaiting(client: ClientPlan, { seed, trip }: Plan, contended: "fair" | "mixed"): ClientPlan {
   const random = randomOf(seed, "waiting", client.id);
   const shares = random.chance(0.5) && !client.clock.frozen && contended === "fair";
@@ -39,7 +39,7 @@ function planWaiting(client: ClientPlan, { seed, trip }: Plan, contended: "fair"
     return { ...task, do: how, fair, wait: waits(random), uses };
   };
   const programs = client.programs.map((tasks) => tasks.map(turned));
-  // More callers in one process: what one has done another does, too.
+  // Add more callers to the process by copying existing task sequences.
   const more = random.whole(0, 2);
   for (let left = more; left > 0; left--) programs.push(random.pick(programs).map(turned));
   return {
@@ -51,7 +51,9 @@ function planWaiting(client: ClientPlan, { seed, trip }: Plan, contended: "fair"
   };
 }
 
-/** The first process has many who want the lock again and again; in the others one waits for it now and then. */
+/**
+ * The first process has many callers that acquire the lock repeatedly. Each other process has one occasional caller.
+ */
 function planCrowd(client: ClientPlan, { seed, names: [name = ""], trip }: Plan): ClientPlan {
   const random = randomOf(seed, "crowd", client.id);
   const hold = random.pick([5, 50, 300]);

@@ -3,7 +3,7 @@ import { randomOf } from "./random.ts";
 
 const NAMES = ["a", "b", "c"];
 
-/** The same world, in which some callers take several names as one lock, and others one of them. */
+/** Modifies a plan so that some callers acquire multi-key locks, while others acquire one of the same names. */
 export function planSeveral(plan: Plan): Plan {
   const random = randomOf(plan.seed, "several");
   const names = NAMES.slice(0, random.whole(2, 3));
@@ -14,9 +14,9 @@ export function planSeveral(plan: Plan): Plan {
     const name = random.pick(names);
     if (!random.chance(share)) return { ...task, name };
     const and = random.some(names.filter((each) => each !== name));
-    // A lease of several names cannot be handed over.
+    // A multi-key lease cannot be handed over.
     const uses = task.uses.filter((use) => use.do !== "handOver");
-    // With a short ttl and slow replies a caller may never have all names at once.
+    // Limit the wait, because with a short TTL and slow replies a caller may never hold all the locks together.
     const wait = task.wait ?? 30_000;
     return { ...task, name, wait, uses, ...(and.length && { and: random.chance(0.5) ? and : and.reverse() }) } as Take;
   };

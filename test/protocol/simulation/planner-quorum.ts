@@ -10,7 +10,7 @@ interface Setting extends Pick<Plan, "seed" | "regime" | "names" | "trip" | "cli
   broken: readonly string[];
 }
 
-/** The world of a seed with several servers, each with faults of its own. */
+/** Plans a run with several servers, each with its own faults. */
 export function planQuorum(setting: Setting): Plan {
   const { seed, regime, names, longest } = setting;
   const trip = Math.min(setting.trip, longest / 10);
@@ -31,7 +31,7 @@ export function planQuorum(setting: Setting): Plan {
   };
 }
 
-/** An attempt has two rounds. Who is given less time than they take now and then hardly ever gets a lock. */
+/** Raises most timeouts and TTLs, because an attempt takes two round trips and would rarely succeed with less time. */
 function planPatience(random: Random, client: ClientPlan, trip: number): ClientPlan {
   const least = 6 * trip;
   const commandTimeout = random.chance(0.8) ? Math.max(client.commandTimeout, least) : client.commandTimeout;
@@ -47,7 +47,7 @@ function planPatience(random: Random, client: ClientPlan, trip: number): ClientP
 
 function planServers(random: Random, { stores }: Setting): ServerPlan[] {
   const apart = random.pick([3, 100, 1e7]);
-  // Where some have just been started, or do not say when.
+  // In some runs, servers have just started or hide their uptime.
   const young = random.chance(0.1);
   const mute = random.chance(0.15);
   const fast = random.chance(0.3);
@@ -69,7 +69,7 @@ function planOptions(random: Random, { stores, longest, trip, broken }: Setting)
   };
 }
 
-/** Each server's lines are either good or bad, so that now and then a minority alone is. */
+/** Each server's connections are either reliable or faulty, so that sometimes only a minority is affected. */
 function planMessages(random: Random, { clients, stores, longest }: Setting): MessageFault[] {
   const share = random.pick([0, 0.04, 0.12, 0.3]);
   const kinds = random.some(MESSAGE_FAULTS);
@@ -112,7 +112,7 @@ function planMishaps(
     const mishap: Mishap = { kind: kind as Mishap["kind"], at, whom, ms, by };
     mishaps.push(kind === "cut-line" ? { ...mishap, store: random.whole(0, stores - 1) } : mishap);
   };
-  /** Of one, or of several servers at about the same time. */
+  /** Schedules a fault for one client, or for one or more servers at about the same time. */
   const befall = (kind: string) => {
     const at = Math.round(random.between(0, span));
     if (!OF_SERVERS.includes(kind)) return add(kind, random.whole(0, clients.length - 1), at);

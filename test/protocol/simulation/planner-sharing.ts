@@ -1,10 +1,10 @@
 import type { ClientPlan, Plan, Task } from "./plan.ts";
 import { randomOf } from "./random.ts";
 
-/** What the callers of a name ask for: 1 is for one alone, `null` for any number. */
+/** The sets of limits that callers choose from. 1 is exclusive, and `null` is unlimited. */
 const LIMITS = [[2], [3, 3, 1], [null, null, 1], [null, 1], [2, 3, 4], [null, 2, 1]] as const;
 
-/** The same world, in which callers share names: readers beside writers, semaphores, and now and then one who steals. */
+/** Modifies a plan so that callers use read-write locks and semaphores, and occasionally `steal`. */
 export function planSharing(plan: Plan): Plan {
   const random = randomOf(plan.seed, "sharing");
   const limits = random.pick(LIMITS);

@@ -3,15 +3,15 @@ import { LINE_TROUBLES } from "./plan.ts";
 import type { Random } from "./random.ts";
 import { randomOf } from "./random.ts";
 
-/** How long a lock may last in these worlds, milliseconds: longer than anybody's place in line. */
+/** The longest TTL in these runs, in milliseconds. It is longer than that of a subscriber's queue entry. */
 const LONG = 10_000;
 
 const OF_SERVERS: readonly string[] = ["forget-line", "full", "slot-moves"];
 
-/** By how much a server's clock is set back at most, milliseconds. */
+/** The largest backward jump of a server's clock, in milliseconds. */
 const FAR = 15_000;
 
-/** The same world, in which subscriptions, lines and the processes of callers fail while callers wait. */
+/** Modifies a plan so that subscriptions, queues and processes fail while callers wait. */
 export function planTroubled(plan: Plan, longest: number): Plan {
   const random = randomOf(plan.seed, "troubled");
   const kinds = [random.pick(LINE_TROUBLES), ...random.some(LINE_TROUBLES).slice(0, 1)];
@@ -21,7 +21,7 @@ export function planTroubled(plan: Plan, longest: number): Plan {
   if (random.chance(0.4))
     mishaps.push({ ...planTrouble(random, plan, "pause", longest), ms: random.whole(1000, 6000) });
   const clients = plan.clients.map((client) => planPatient(client, plan.seed));
-  // A clock may be set back by more than anybody's place in line lasts.
+  // A clock may be set back by more than the TTL of any queue entry.
   const far = random.chance(0.5) ? FAR : 0;
   const jumps = plan.mishaps.map((each) => (each.kind === "server-jump" && far ? { ...each, by: -far } : each));
   return {
@@ -37,7 +37,7 @@ function planTrouble(random: Random, { clients }: Plan, kind: Mishap["kind"], lo
   return { kind, at, whom, ms: random.pick([500, 5000, 20_000]), by: random.pick([1, 1, -1]) };
 }
 
-/** Some take a lock for long, and some compute for nearly as long as soon as they have it. */
+/** Gives some callers a long TTL, and makes some block the event loop for much of their TTL right after acquiring. */
 function planPatient(client: ClientPlan, seed: number): ClientPlan {
   const random = randomOf(seed, "patient", client.id);
   const changed = (task: Task): Task => {

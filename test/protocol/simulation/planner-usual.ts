@@ -2,7 +2,7 @@ import type { ClientPlan, Plan, Take, Task } from "./plan.ts";
 import type { Random } from "./random.ts";
 import { randomOf } from "./random.ts";
 
-/** The same world, in which callers do as most do: they say nothing about `fair`, and hear messages. */
+/** Modifies a plan to resemble typical usage, where callers leave `fair` unset and use pub/sub. */
 export function planUsual(plan: Plan): Plan {
   const random = randomOf(plan.seed, "usual");
   const silent = random.pick([0, 0.5, 1, 1]);
@@ -19,7 +19,7 @@ export function planUsual(plan: Plan): Plan {
   return { ...plan, names: [...plan.names, ...own], clients: hoarding };
 }
 
-/** Each call says what `about` answers for it. */
+/** Sets or removes the `fair` option of each call, as `about` decides. */
 function spoken({ programs }: ClientPlan, about: (task: Take) => { fair?: boolean }): Task[][] {
   return programs.map((tasks) =>
     tasks.map((task) => {
@@ -31,7 +31,7 @@ function spoken({ programs }: ClientPlan, about: (task: Take) => { fair?: boolea
   );
 }
 
-/** It also holds more names at once than tokens are drawn, twice. */
+/** Makes the client hold more locks concurrently than one batch of tokens covers, twice in a row. */
 function planHoard(client: ClientPlan, names: readonly string[], random: Random): ClientPlan {
   const hold = random.pick([100, 3000]);
   const take = (name: string): Take => ({

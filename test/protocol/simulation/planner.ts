@@ -13,13 +13,13 @@ import { randomOf } from "./random.ts";
 export interface Wanted {
   regime?: Plan["regime"] | undefined;
   stores?: number | undefined;
-  /** Whether callers contend for longer than they happen to. By default in one of five pairs of seeds. */
+  /** Whether to add heavy contention. By default, one in five pairs of seeds has it. */
   contended?: boolean | undefined;
-  /** Whether several may hold a name at once. By default in one of five pairs of seeds, where nothing is said of contention. */
+  /** Whether to use shared locks. By default, one in five pairs of seeds does, unless `contended` is set. */
   sharing?: boolean | undefined;
 }
 
-/** The world of a seed. Even seeds keep the assumptions, odd ones break them, unless told otherwise. */
+/** Builds the plan for a seed. By default, even seeds keep the assumptions and odd seeds violate them. */
 export function planOf(seed: number, wanted: Wanted = {}): Plan {
   const regime = wanted.regime ?? (seed % 2 ? "broken" : "kept");
   const random = randomOf(seed, "world");
@@ -29,7 +29,7 @@ export function planOf(seed: number, wanted: Wanted = {}): Plan {
   const broken = regime === "broken" ? breaking(random) : [];
   const stores = wanted.stores ?? 1;
   const count = random.whole(2, 4);
-  // Who waits in the first world of a seed waits in all of them: parts are drawn from streams of their own.
+  // Each part has its own random stream, so a seed has the same clients in all its variants.
   const clients = Array.from({ length: count }, (_, id) => planClient({ seed, id, names, longest }));
   const drifting = random.whole(0, count - 1);
   if (broken.includes("drift")) {
@@ -60,7 +60,7 @@ export function planOf(seed: number, wanted: Wanted = {}): Plan {
   return randomOf(seed, "whether several").chance(0.2) ? planSeveral(usual) : usual;
 }
 
-/** Mostly one at a time, so that a report can say what made exclusion fail. */
+/** Usually violates only one assumption, so that the report can say why mutual exclusion failed. */
 function breaking(random: Random): string[] {
   const one = random.pick(BREAKING);
   return random.chance(0.7) ? [one] : [one, ...random.some(BREAKING)];

@@ -4,25 +4,25 @@ import type { Sum } from "./batch.ts";
 import { add } from "./batch.ts";
 
 export interface Range {
-  /** The first seed, and the one after the last. */
+  /** The range of seeds. `to` is exclusive. */
   from: number;
   to: number;
   regime: "kept" | "broken" | undefined;
-  /** How many servers, in turns. */
+  /** The server counts to cycle through. */
   stores: readonly number[];
-  /** Only worlds in which callers contend, or none. */
+  /** Forces heavy contention on or off. */
   contended?: boolean | undefined;
-  /** Only worlds in which several may hold a name, or none. */
+  /** Forces shared locks on or off. */
   sharing?: boolean | undefined;
 }
 
-/** What one of several processes does of a range. */
+/** One process's share of a range. */
 export interface Share extends Range {
   at: number;
   of: number;
 }
 
-/** Pairs of neighbours go to one process, so that each process gets as much of either regime. */
+/** Assigns seeds in adjacent pairs, so that each process gets the same number from both regimes. */
 export function* seedsOf({ from, to, at, of }: Share): Generator<number> {
   for (let pair = from + 2 * at; pair < to; pair += 2 * of) {
     yield pair;
@@ -30,7 +30,7 @@ export function* seedsOf({ from, to, at, of }: Share): Generator<number> {
   }
 }
 
-/** Runs a range of seeds in a process for each core, and tells of every piece that is done. */
+/** Runs a range of seeds with one process per core, and calls `told` with the total after each batch. */
 export async function runInPool(range: Range, told: (total: Sum) => void): Promise<Sum> {
   const total: Sum = { seeds: 0, failed: [], tally: {} };
   const of = Math.max(1, Math.min(availableParallelism(), Math.ceil((range.to - range.from) / 2)));

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
-/** Runs a script of the simulator; gives its exit code and what it printed. */
+/** Runs one of the simulator's scripts, and returns its exit code and output. */
 export function run(script: string, ...args: string[]): Promise<{ code: number; output: string }> {
   const file = fileURLToPath(new URL(script, import.meta.url));
   return new Promise((resolve) => {

@@ -1,6 +1,6 @@
 import type { Sum } from "./batch.ts";
 
-/** How far it is, how fast, how long it will take, and which seeds failed. */
+/** Formats the progress, the rate, the estimated time left and the first failed seeds. */
 function progressLine({ seeds, failed }: Sum, total: number, seconds: number): string {
   const width = 30;
   const done = seeds / total;
@@ -20,7 +20,7 @@ function duration(seconds: number): string {
   return `${Math.floor(whole / 3600)} h ${Math.floor((whole % 3600) / 60)} min`;
 }
 
-/** Keeps the line up to date on a terminal; elsewhere it says so now and then. */
+/** Updates the progress line in place on a terminal, and otherwise prints it periodically. */
 export function showProgress(total: number): { update(sum: Sum): void; end(): void } {
   const { stderr } = process;
   const began = performance.now();

@@ -1,16 +1,16 @@
 import { seededRandom } from "../../support/random.ts";
 
-/** Random choices that depend on nothing but their seed. */
+/** Random choices that depend only on the seed. */
 export interface Random {
-  /** From 0 up to, not including, 1. */
+  /** A number from 0 (inclusive) to 1 (exclusive). */
   next(): number;
   /** A number from `low` up to `high`. */
   between(low: number, high: number): number;
-  /** A whole number from `low` to `high`, both included. */
+  /** An integer from `low` to `high`, inclusive. */
   whole(low: number, high: number): number;
   chance(probability: number): boolean;
   pick<T>(from: readonly T[]): T;
-  /** Each one with even odds. */
+  /** A subset that includes each item with probability 0.5. */
   some<T>(from: readonly T[]): T[];
 }
 
@@ -22,8 +22,8 @@ function hash(text: string): number {
 }
 
 /**
- * A stream of its own for each use: what is taken out of a plan then changes nothing that another part of it draws,
- * and a plan can be shrunk.
+ * Creates an independent stream for each purpose. Removing one part of a plan then does not change the numbers that
+ * other parts draw, which makes shrinking possible.
  */
 export function randomOf(...use: readonly (number | string)[]): Random {
   const next = seededRandom(hash(use.join(" ")));

@@ -2,8 +2,8 @@ import type { Message } from "./network.ts";
 import type { Server } from "./server.ts";
 
 /**
- * Whether the first thing that this script writes may need memory: a full Redis refuses it then, and lets everything pass
- * that follows a write which needs none. A renewal, a release, and whatever begins with the waiting line need none.
+ * Whether the script's first write may need memory. A full Redis rejects such a script, but allows every write that
+ * follows one that needs none. Renewals, most releases and scripts that start with the wait queue need none.
  */
 function needsMemory({ kind, token, lock, more }: Message, server: Server): boolean {
   const held = server.peek(lock)?.value;
@@ -27,14 +27,14 @@ function needsMemory({ kind, token, lock, more }: Message, server: Server): bool
   }
 }
 
-/** What Redis answers instead of running this, if it refuses it for a reason of its own. */
+/** Returns the error that Redis would send instead of executing this command, if any. */
 export function refusalOf(message: Message, server: Server): Error | undefined {
   const { client, keys } = message;
   if (client.lacksRights && message.third?.startsWith("queue.")) {
     client.lacksRights = false;
     return new Error("NOPERM No permissions to access a key");
   }
-  // Some keys of the slot may be at the other node already.
+  // Some keys of the slot may already have migrated to the other node.
   if (server.moves && keys.length > 1 && keys.some((key) => server.peek(key) === undefined))
     return new Error("TRYAGAIN Multiple keys request during rehashing of slot");
   if (server.full && needsMemory(message, server))

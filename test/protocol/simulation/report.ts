@@ -3,7 +3,7 @@ import { expectedWith } from "./coverage.ts";
 import { INVARIANTS } from "./invariants.ts";
 import type { Plan } from "./plan.ts";
 
-/** One thing that the seeds together had to show. */
+/** One check on the combined results of all seeds. */
 export interface Check {
   text: string;
   ok: boolean;

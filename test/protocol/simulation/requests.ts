@@ -3,16 +3,16 @@ import { labelOf } from "./command.ts";
 import { nameOf } from "./scripts.ts";
 import type { Witness } from "./witness.ts";
 
-/** Counts the requests of each waiting caller, and judges the pauses between them. */
+/** Counts the requests of each waiter, and checks the delays between them. */
 export class Requests {
-  /** By label and server: the requests of a wait. */
+  /** The number of acquire requests, by label and server. */
   readonly asks: Map<string, number> = new Map();
-  /** By label: how often Redis refused a right that the line needs. */
+  /** How often Redis denied a permission that the wait queue needs, by label. */
   readonly rightsRefused: Map<string, number> = new Map();
-  /** Labels of calls with `steal`: between two attempts they query the holder, so their pauses are not judged. */
+  /** Labels of calls with `steal`. Their delays are not checked, because they query the holder between attempts. */
   readonly thieves: Set<string> = new Set();
   readonly #askedAt = new Map<string, number>();
-  /** By the id of a token: when the library sent its last request. */
+  /** When the library sent its last request, by token id. */
   readonly #sentAt = new Map<string, number>();
   readonly #witness: Witness;
 
@@ -35,7 +35,7 @@ export class Requests {
     if (!this.#witness.election) this.#witness.waits.asks(lock, args);
     this.asks.set(line, (this.asks.get(line) ?? 0) + 1);
     this.checkSleep(client, label);
-    // In line the first waiter of a process asks for the others.
+    // In a wait queue, the first waiter of a process sends requests on behalf of the others.
     if (name === "line-acquire" || name === "shared-acquire") this.#askedAt.delete(label);
     else if (!client.plan.shares && !this.thieves.has(label)) this.#askedAt.set(label, client.clock.running());
   }
@@ -44,12 +44,12 @@ export class Requests {
     return this.#sentAt.get(token.slice(0, 23));
   }
 
-  /** Invariant 8: between two requests a waiter sleeps no longer than one pause between attempts. */
+  /** Invariant 8: between two requests, a waiter sleeps for at most one retry delay. */
   checkSleep({ clock, plan }: Client, label: string): void {
     const last = this.#askedAt.get(label);
     if (last === undefined) return;
     const slept = clock.running() - last;
-    // SET and the script after it have a timeout each. Contenders that split a quorum's votes add a random delay.
+    // SET and the script after it each have a timeout. Contenders that split a quorum's votes add a random delay.
     const commands = this.#witness.election ? 3 : 2;
     const longest = commands * plan.commandTimeout + Math.max(plan.retry.min, plan.retry.max) + 3 * clock.lateness + 15;
     if (slept > longest * 1.001)

@@ -1,21 +1,21 @@
-/** What the lock protects: a number that holders read, and write one larger. */
+/** The resource that the lock protects: a counter that holders read and then write back incremented. */
 export class Resource {
   value = 0;
-  /** Writes that were accepted although another came between their read and them. */
+  /** Lost updates: writes that were accepted even though another write happened after their read. */
   lost = 0;
-  /** Writes accepted from one who held a smaller fence than another seen before. */
+  /** Writes that were accepted with a smaller fencing token than one seen before. */
   stale = 0;
   #fence = 0;
   readonly #guarded: boolean;
 
-  /** @param guarded Whether it refuses fences smaller than one it has seen. */
+  /** @param guarded Whether it rejects fencing tokens smaller than one that it has seen. */
   constructor(guarded: boolean) {
     this.#guarded = guarded;
   }
 
   /**
-   * Whether the fence passes. A read shows it too: otherwise a former holder could write after a later one has read,
-   * and the later one's write would undo that.
+   * Checks a fencing token. Reads present it too, because otherwise a stale holder could write after the next holder
+   * has read, and the next holder would overwrite that update.
    */
   #passes(fence: number): boolean {
     if (fence < this.#fence && this.#guarded) return false;

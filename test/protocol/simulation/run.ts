@@ -8,17 +8,17 @@ import { World } from "./world.ts";
 
 export interface Outcome {
   violations: Violation[];
-  /** How often each fault, branch and failure of exclusion occurred. */
+  /** How often each fault, branch and mutual exclusion failure occurred. */
   tally: Map<string, number>;
   lines: readonly string[];
-  /** Of the lines, if they were recorded. */
+  /** A hash of the lines, if they were recorded. */
   digest: string;
 }
 
-/** Nothing goes on for longer, in milliseconds of the world's time. */
+/** The maximum length of a run, in milliseconds of simulation time. */
 const HORIZON = 600_000;
 
-/** Runs a plan to its end. The same plan gives the same history. */
+/** Runs a plan to completion. The same plan always gives the same history. */
 export async function simulate(plan: Plan, recorded = false): Promise<Outcome> {
   await warmUp();
   const unhandled: unknown[] = [];

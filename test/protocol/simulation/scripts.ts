@@ -1,4 +1,4 @@
-// What the simulation and the small worlds know of the scripts: their names here, and the twins that run them in memory.
+// Gives the simulation and the model checker access to the names of the scripts and their JavaScript ports.
 import { createHash } from "node:crypto";
 import { MemoryData } from "../../../adapters/memory/data.ts";
 import { PORTS } from "../../../adapters/twins/all.ts";
@@ -16,5 +16,5 @@ for (const [name, script] of Object.entries(SCRIPTS) as [ScriptName, string][]) 
 
 export const TEXTS: readonly string[] = Object.values(SCRIPTS);
 export const twinOf = (name: ScriptName): Twin => PORTS[name];
-/** By its text, or by its hash. */
+/** Looks up a script by its source or its SHA-1 hash. */
 export const nameOf = (script: string): ScriptName | undefined => names.get(script);

@@ -2,7 +2,7 @@ import type { ServerPlan } from "./plan.ts";
 import { MemoryData, nameOf, type ScriptName, twinOf } from "./scripts.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** One key as it stands; `expires` by the server's clock. */
+/** A stored key. `expires` is on the server's clock. */
 export interface Entry {
   value: string;
   expires: number;
@@ -12,29 +12,29 @@ export interface Entry {
 const OLD = 15_000_000_000;
 const EPOCH = Date.UTC(2026, 10, 1);
 
-/** One Redis: the memory adapter's twins of the scripts, over a clock of its own, with restarts and failovers. */
+/** A simulated Redis that runs the JavaScript ports of the scripts, with its own clock, restarts and failovers. */
 export class Server {
   readonly #timeline: Timeline;
   readonly #plan: ServerPlan;
   readonly #known = new Set<ScriptName>();
   #jumped = 0;
   #data: MemoryData;
-  /** What was there after each write, for a replica that lags. */
+  /** A snapshot after each command, used to simulate a lagging replica. */
   readonly #past: { at: number; entries: Map<string, Entry> }[] = [];
   downUntil = 0;
   hungUntil = 0;
   refusesUntil = 0;
   fullUntil = 0;
   movesUntil = 0;
-  /** How often it was down: what was under way then is lost. */
+  /** The number of restarts and failovers. Each loses the replies in flight. */
   lives = 0;
   /** How often it lost data. */
   losses = 0;
   /** How often its clock jumped. */
   jumps = 0;
-  /** World time of the last of these. */
+  /** The simulation time of the last data loss. */
   lostAt: number = Number.NEGATIVE_INFINITY;
-  /** Delivers a message; says how many listen. */
+  /** Publishes a message and returns the number of subscribers. */
   publish: (channel: string, message: string) => number = () => 0;
   /** When it started, by its own clock. */
   #started: number;
@@ -59,7 +59,7 @@ export class Server {
     return EPOCH + this.#plan.offset + this.#jumped + this.#timeline.now * this.#plan.rate;
   }
 
-  /** How fast its clock goes. */
+  /** The speed of its clock relative to simulation time. */
   get rate(): number {
     return this.#plan.rate;
   }
@@ -77,7 +77,7 @@ export class Server {
     return this.#data.keys();
   }
 
-  /** Runs a command, and throws what Redis would answer as an error. */
+  /** Executes a command. Throws if Redis would reply with an error. */
   execute(command: readonly string[]): unknown {
     const reply = this.#run(command);
     if (this.#journals) this.#past.push({ at: this.#timeline.now, entries: this.#entries() });
@@ -105,13 +105,13 @@ export class Server {
     const keys = args.slice(2, 2 + Number(second));
     const rest = args.slice(2 + Number(second));
     const answer = twinOf(script)(data, keys as [string, string, string], rest);
-    // What the memory adapter's twin leaves out: it never restarts.
+    // Add the run id and the uptime, which the port omits because the memory adapter never restarts.
     if (script === "quorum-acquire" && rest[4] === "1" && Array.isArray(answer) && answer[0] === "granted")
       answer[3] = this.#plan.mute ? "= " : `=${this.#runId()} ${this.uptime()}`;
     return answer;
   }
 
-  /** As INFO tells it: whole seconds of the wall clock, less those at the start. */
+  /** The uptime as INFO reports it: the difference between two wall clock readings in whole seconds. */
   uptime(): number {
     return Math.floor(this.clock() / 1000) - Math.floor(this.#started / 1000);
   }
@@ -124,7 +124,7 @@ export class Server {
     return new Map(this.#data.keys().map((key) => [key, this.peek(key) as Entry]));
   }
 
-  /** Starts again with these keys; Redis keeps the moment at which each expires. */
+  /** Restarts with these keys. Like Redis, it preserves their absolute expiry times. */
   #begin(entries: Map<string, Entry>, down: number): void {
     const now = Math.floor(this.clock());
     this.#data = this.#open();
@@ -146,7 +146,7 @@ export class Server {
     this.lostAt = this.#timeline.now;
   }
 
-  /** A replica takes over that lacks the writes of the last `lag` milliseconds, and whose clock differs by `skew`. */
+  /** Fails over to a replica that lacks the last `lag` ms of writes and whose clock differs by `skew`. */
   failOver(lag: number, skew: number): void {
     const known = this.#past.filter(({ at }) => at <= this.#timeline.now - lag).at(-1);
     this.#jumped += skew;
@@ -155,12 +155,12 @@ export class Server {
     this.#begin(known?.entries ?? new Map(), Math.min(lag, 20));
   }
 
-  /** It is stopped for so long, and then does what it was sent meanwhile. */
+  /** Stalls for `ms`, and then executes the commands that arrived in the meantime. */
   hang(ms: number): void {
     this.hungUntil = Math.max(this.hungUntil, this.#timeline.now + ms);
   }
 
-  /** It accepts no connection, or is loading: nothing is executed, and it forgets nothing. */
+  /** Rejects all commands for `ms`, as if it were loading or refusing connections. No data is lost. */
   refuse(ms: number): void {
     this.refusesUntil = Math.max(this.refusesUntil, this.#timeline.now + ms);
   }
@@ -169,12 +169,12 @@ export class Server {
     return this.#timeline.now < this.hungUntil;
   }
 
-  /** Its memory is full, and it evicts nothing. */
+  /** Whether it is out of memory, with eviction disabled. */
   get full(): boolean {
     return this.#timeline.now < this.fullUntil;
   }
 
-  /** The slot of the names moves to another node. */
+  /** Whether the locks' slot is migrating to another node. */
   get moves(): boolean {
     return this.#timeline.now < this.movesUntil;
   }

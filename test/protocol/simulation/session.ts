@@ -7,7 +7,7 @@ import type { Resource } from "./resource.ts";
 import type { Witness } from "./witness.ts";
 import type { World } from "./world.ts";
 
-/** One program's dealings with one lease. */
+/** One simulated application's use of one lease. */
 export class Session {
   readonly world: World;
   readonly client: Client;
@@ -16,7 +16,7 @@ export class Session {
   readonly fenced: boolean;
   readonly maxHold: number;
   readonly began: number;
-  /** What goes on beside the program. */
+  /** Calls that were started without being awaited. */
   readonly aside: Promise<unknown>[] = [];
   writes = 0;
   #waiting = 0;
@@ -35,12 +35,12 @@ export class Session {
     return this.witness.look(this.holding);
   }
 
-  /** The limit on one command. */
+  /** The time limit for one command. */
   get limit(): number {
     return Math.min(this.client.plan.commandTimeout, this.world.longest);
   }
 
-  /** A request of a lease waits for those before it, a renewal among them. */
+  /** The time limit for a request that must wait for the lease's earlier requests, including a renewal. */
   queue(): number {
     return (this.#waiting + 1) * (this.limit + 3 + this.client.clock.lateness) + this.world.longest / 3;
   }
@@ -55,14 +55,14 @@ export class Session {
     }
   }
 
-  /** How long a release that is called now may take: it is tried until the deadline. */
+  /** The time limit for a release that starts now, which is retried until the lease's deadline. */
   releaseLimit(): number {
     const left = this.holding.lease.held ? this.holding.lease.remaining() : 0;
     const wall = this.world.longest;
     return (this.client.plan.wire === "deletes" ? 2 : 1) * (left + this.queue() + this.limit + wall);
   }
 
-  /** A reason needs its cause: a fault is no loss. */
+  /** Checks that the reported reason for a loss really occurred. A network fault alone must not be reported as one. */
   checkLoss(reason: LostReason): void {
     const { token, ended, client } = this.holding;
     const taken = isTaken(this.witness, this.holding);
@@ -75,14 +75,14 @@ export class Session {
       fail();
   }
 
-  /** Invariant 4. Two processes that share a lease look alike to the resource. */
+  /** Invariant 4. The resource cannot distinguish two processes that share a lease. */
   checkGuarded(resource: Resource, name: string): void {
     const { token, lease } = this.holding;
     const owners = this.world.fenceOwners;
     const key = `${name} ${lease.fence}`;
     const other = owners.get(key);
     owners.set(key, token.id);
-    // Where fences went back two tokens can be given the same one: the resource cannot tell them apart.
+    // If fencing tokens went backward, two holders can have the same one, and the resource cannot tell them apart.
     if (this.witness.givenTwice.has(`lock:${name}`)) return;
     if (other !== undefined && other !== token.id) this.witness.fail(4, `two tokens wrote with fence ${lease.fence}`);
     if (resource.lost && !this.world.shared)

@@ -1,4 +1,4 @@
-// The simulator over servers whose extend may shorten a life: a failure to look at.
+// Runs the simulator with a deliberate bug, an extend that can shorten a TTL, to test how failures are reported.
 import { MemoryData } from "../../../adapters/memory/data.ts";
 
 MemoryData.prototype.prolong = function (key, px) {

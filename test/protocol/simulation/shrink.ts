@@ -5,7 +5,7 @@ function put<T>(list: readonly T[], at: number, item: T): T[] {
   return list.map((old, place) => (place === at ? item : old));
 }
 
-/** Ways to make a plan smaller by one step: each yields a smaller copy. */
+/** Yields copies of the plan that are each simpler in one way. */
 function* smaller(plan: Plan): Generator<Plan> {
   yield* without(plan.clients, (clients) => ({ ...plan, clients }));
   for (const [at, client] of plan.clients.entries()) {
@@ -43,7 +43,7 @@ function* smaller(plan: Plan): Generator<Plan> {
   }
 }
 
-/** The list without a half, a quarter, … and at last without single items. */
+/** Yields the list with ever smaller chunks removed: everything, each half, each quarter, down to single items. */
 function* without<T>(list: readonly T[], make: (list: T[]) => Plan): Generator<Plan> {
   for (let size = list.length; size >= 1; size = Math.floor(size / 2)) {
     for (let from = 0; from < list.length; from += size) {
@@ -52,10 +52,10 @@ function* without<T>(list: readonly T[], make: (list: T[]) => Plan): Generator<P
   }
 }
 
-/** How many worlds may be run to make one smaller. */
+/** The maximum number of runs spent on shrinking one plan. */
 const RUNS = 3000;
 
-/** Takes parts out of a plan for as long as it still fails in the same way. Greedy: what was taken out stays out. */
+/** Greedily removes parts of a plan as long as it still violates the same invariant. */
 export async function shrink(plan: Plan, invariant: number): Promise<Plan> {
   let best = plan;
   let left = RUNS;
@@ -73,7 +73,7 @@ export async function shrink(plan: Plan, invariant: number): Promise<Plan> {
   return best;
 }
 
-/** How many parts a plan has, to say by how much it was shrunk. */
+/** Counts the parts of a plan, to report how much it shrank. */
 export function sizeOf({ clients, messages, mishaps }: Plan): number {
   const tasks = clients.flatMap(({ programs }) => programs.flat());
   const uses = tasks.flatMap((task) => ("uses" in task ? task.uses : []));

@@ -10,7 +10,7 @@ import { Session } from "./session.ts";
 import { useLease } from "./uses.ts";
 import type { World } from "./world.ts";
 
-/** Runs a row of tasks, as a program would. */
+/** Runs a sequence of tasks, as an application would. */
 export async function runProgram(world: World, client: Client, tasks: readonly Task[]): Promise<void> {
   for (const task of tasks) {
     await client.sleep(task.after);
@@ -28,11 +28,11 @@ function optionsOf(task: Take, owner: string, signal: AbortSignal | undefined) {
   return { ttl: `${ttl}ms`, wait, minHold, maxHold, fence, fair, renew, steal, maxAttempts, owner, signal, ...sharing };
 }
 
-/** How long a wait may take: `wait`, or one command. */
+/** The time limit for an acquisition: `wait`, or one command timeout. */
 function waitLimit(client: Client, { do: how, wait, ttl, minHold, and }: Take): number {
   const command = Math.min(client.plan.commandTimeout, Math.max(ttl, minHold));
   const single = how === "try" || how === "ifAvailable";
-  // Of several names each is asked for by itself; then they are joined, or those that it has are given back.
+  // A multi-key call requests each lock separately, and then joins them or releases those that it got.
   const others = (and?.length ?? 0) && (and?.length ?? 0) + 4;
   return (single ? command : wait === null ? Number.POSITIVE_INFINITY : wait || command) + others * command;
 }
@@ -57,7 +57,7 @@ async function take(world: World, client: Client, task: Take): Promise<void> {
     witness.waits.end(label);
     witness.election?.callEnds(label);
     const asks = Math.max(...world.servers.map((_, store) => witness.requests.asks.get(`${label} ${store}`) ?? 0));
-    // After Redis refused a right that the line needs, the caller polls once at the same attempt.
+    // After NOPERM on a queue command, the caller polls once within the same attempt.
     const budget = (task.maxAttempts ?? Number.POSITIVE_INFINITY) + (witness.requests.rightsRefused.get(label) ?? 0);
     if (asks > budget && !task.and) witness.fail(11, `${what} sent ${asks} requests, its budget is ${budget}`);
     if (abort && getEventListeners(abort.signal, "abort").length) witness.fail(9, `${what} left a listener`);
@@ -82,7 +82,7 @@ async function take(world: World, client: Client, task: Take): Promise<void> {
   }
 }
 
-/** A lease is a grant that Redis gave; `null` says that Redis named another holder. */
+/** Checks the result of an acquisition: a lease needs a grant from Redis, and `null` needs a busy reply. */
 function granted(world: World, client: Client, task: Take, label: string, lease: Lease | null): Session | undefined {
   const { witness } = world;
   if (!lease) {
@@ -176,9 +176,10 @@ async function request(world: World, client: Client, task: Take, asked: Asked): 
     witness.count("request: LOST with its result");
     if (thrown.result !== "done") witness.fail(10, `${what} loses what its callback returned`);
     const { token, lease } = session.holding;
-    // Found gone after the deadline: whether that was before the callback's end, no clock that may stand still tells.
+    // If the lock was found gone after the deadline, a clock that can stall cannot tell whether the callback ended in
+    // time.
     const late = lease.expiresAt <= client.clock.now();
-    // So does an earlier copy of the release, if nobody knows of that any more.
+    // An earlier duplicate of the release also looks like a deletion if the server has forgotten it.
     const forgotten = thrown.reason === "deleted" && witness.companies?.deleted.has(token.lock);
     if (heldInTheEnd && !isTaken(witness, session.holding) && !token.shared && !late && !forgotten && !world.forgets)
       witness.failIfKept(10, `${what} is lost as ${thrown.reason}, and it was held in the end`);
@@ -192,7 +193,7 @@ async function request(world: World, client: Client, task: Take, asked: Asked): 
 
 async function restore(world: World, client: Client, task: Restore): Promise<void> {
   const { witness } = world;
-  // Others may yet hand one over.
+  // Wait a while, because another client may still hand over a lease.
   for (let looks = 0; looks < 8 && !world.handedOver.length; looks++) await client.sleep(world.longest / 4);
   const given = world.handedOver.shift();
   if (!given) return;

@@ -1,20 +1,20 @@
-/** Something that will happen, unless it is cancelled. */
+/** A scheduled event. It is canceled if `run` is unset. */
 export interface Happening {
   at: number;
   order: number;
   run: (() => void) | undefined;
 }
 
-/** More than any world with one server needs; beyond it something spins. */
+/** More events than any single-server run needs. Exceeding it means that something is in a busy loop. */
 const MANY = 500_000;
 
-/** The world's own time, in milliseconds, and everything that is still to happen, in its order. */
+/** The simulation time in milliseconds, and the queue of scheduled events. */
 export class Timeline {
   now = 0;
   happened = 0;
   most: number = MANY;
   #order = 0;
-  /** A binary heap: no parent comes after its children. */
+  /** A binary min-heap, ordered by time and then by insertion. */
   readonly #heap: Happening[] = [];
 
   after(ms: number, run: () => void): Happening {
@@ -31,7 +31,7 @@ export class Timeline {
     return happening;
   }
 
-  /** Goes on until nothing is left to happen, or `until` is reached. What one happening starts settles before the next. */
+  /** Runs events until none is left or `until` is reached. Promises settle between one event and the next. */
   async run(until: number): Promise<void> {
     await settled();
     for (;;) {
@@ -67,12 +67,12 @@ function before(one: Happening, other: Happening): boolean {
   return one.at < other.at || (one.at === other.at && one.order < other.order);
 }
 
-/** Node empties its queue of microtasks before the next tick, which is cheaper than a macrotask. */
+/** Node.js drains the microtask queue before the next tick, which is cheaper than a macrotask. */
 function drained(): Promise<void> {
   return new Promise((resolve) => process.nextTick(resolve));
 }
 
-/** Only between macrotasks does Node tell of rejections that nobody handled. */
+/** Node.js reports unhandled rejections only between macrotasks. */
 function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

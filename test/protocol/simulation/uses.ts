@@ -4,7 +4,7 @@ import { namesOf } from "./holdings.ts";
 import type { Use } from "./plan.ts";
 import type { Session } from "./session.ts";
 
-/** What a program does with a lease, one thing after another; what is done aside may still go on when it is released. */
+/** Performs the actions on a lease in order. Those marked `aside` may still be running when it is released. */
 export async function useLease(session: Session, uses: readonly Use[]): Promise<void> {
   for (const use of uses) {
     session.look();
@@ -23,21 +23,21 @@ export async function useLease(session: Session, uses: readonly Use[]): Promise<
   session.look();
 }
 
-/** Nothing else runs meanwhile; a clock that stands still without I/O does not see the time pass. */
+/** Simulates synchronous work, during which a clock that advances only on I/O falls behind. */
 function work({ client, world }: Session, ms: number): Promise<void> {
   return new Promise((resolve) => {
     client.clock.look();
     client.clock.stale = true;
     client.clock.pause(ms, "both", () => {
       client.clock.stale = true;
-      // Before any timer that came due meanwhile, as the line after the work would see it.
+      // Check before any overdue timer fires, which is what the statement after the work would see.
       world.witness.beliefs();
       resolve();
     });
   });
 }
 
-/** The same where clocks go on: whoever has the lock computes, and nothing of its process runs. */
+/** Like `work`, but the clock keeps running while the holder blocks its event loop. */
 function block({ client, world }: Session, ms: number): Promise<void> {
   world.history.add(() => `c${client.id} computes for ${ms} ms`);
   world.witness.count("fault: block");
@@ -45,10 +45,10 @@ function block({ client, world }: Session, ms: number): Promise<void> {
   return new Promise((resolve) => client.clock.pause(ms, "both", resolve));
 }
 
-/** A read and a write of what the lock protects, with a trip before each, and some thinking in between. */
+/** Reads the protected resource, waits, and then writes it. Each access has network latency. */
 async function write(session: Session, ms: number): Promise<void> {
   const { world, client, holding, fenced } = session;
-  // Who shares the lock only reads.
+  // Shared holders only read.
   if (holding.token.limit > 1) return client.sleep(ms);
   if (client.clock.stale && !(await verify(session))) return;
   if (!session.look()) return;

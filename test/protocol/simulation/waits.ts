@@ -7,14 +7,14 @@ import type { Execution, Message } from "./network.ts";
 import type { Server } from "./server.ts";
 import type { Witness } from "./witness.ts";
 
-/** How often a process that hears messages sends a request, and each waiter, at least, in milliseconds. */
+/** The longest interval between requests of a subscribed process, and of any single waiter, in milliseconds. */
 const HEARTBEAT = 1000;
 const RAREST = 5000;
 
-/** After so many milliseconds a polling caller joins the line, if the lock passes from holder to holder. */
+/** How long a polling caller waits before it joins the queue, in ms, if the lock passes directly between holders. */
 const PATIENCE = 1000;
 
-/** A call that waits for a name. Times are the world's, and `Infinity` stands for "not at all". */
+/** A call that is waiting for a lock. Times are in simulation time, and `Infinity` means never. */
 interface Wait {
   label: string;
   client: Client;
@@ -23,25 +23,25 @@ interface Wait {
   ttl: number;
   /** When it began, on its client's monotonic clock. */
   began: number;
-  /** The token of its last request, and the longest pause after that until its process sends the next. */
+  /** The token of its last request, and the longest delay before its process sends the next one. */
   token: string;
   pause: number;
-  /** Whether Redis ever gave it a place, and whether a reply has surely told it so. */
+  /** Whether Redis has ever queued it, and whether it has definitely received a reply that says so. */
   hasQueued: boolean;
   knows: boolean;
-  /** When the first reply came that gave this token a place. */
+  /** When the first reply arrived that said this token is queued. */
   queuedAt: number;
-  /** Whether a reply has told this polling caller that it has to join the line. */
+  /** Whether a reply has told this polling caller to join the queue. */
   mustQueue: boolean;
-  /** When its place lapses. */
+  /** When its queue entry expires. */
   lapses: number;
-  /** Since when it has lost its place. */
+  /** When it lost its queue entry. */
   lostAt: number;
-  /** From when on the lock is free, has room for it, or is handed to it, unless another request comes first. */
+  /** When the lock is free for it, has a permit for it or is handed to it, unless another request comes first. */
   turnAt: number;
 }
 
-/** Judges the waiters: what they send, and that they send it in time. `check-line.ts` judges the server. */
+/** Checks that waiters send the right requests at the right times. `check-queue.ts` checks the server's side. */
 export class Waits {
   readonly #witness: Witness;
   readonly #all = new Map<string, Wait>();
@@ -88,12 +88,12 @@ export class Waits {
     if (wait && this.open.delete(wait)) this.#checkTimes(wait);
   }
 
-  /** Invariant 12: a request says truly for how long its call has waited. Invariant 15: a caller joins the line. */
+  /** Invariant 12: a request reports its call's true wait time. Invariant 15: a caller joins the queue. */
   asks(lock: string, [token = "", , , address, placeTtl, waited]: readonly string[]): void {
     let wait = this.get(labelOf(token));
     if (!wait || !this.open.has(wait)) return;
     const { label, client } = wait;
-    // A call for several names waits for one after another.
+    // A multi-key call waits for one lock after another.
     if (wait.lock !== lock) wait = this.begin(label, client, lock, wait);
     if (wait.token !== token) wait.queuedAt = Infinity;
     wait.token = token;
@@ -102,7 +102,7 @@ export class Waits {
         this.#witness.fail(15, `${label} polls beside the line`);
       return;
     }
-    // The place of a polling caller lasts longer by what its next pause may exceed a heartbeat.
+    // A polling caller's entry lasts longer, by the amount that its next delay may exceed the heartbeat interval.
     const longer = address === idOf(token) ? Number(placeTtl) - PLACE_TTL : 0;
     wait.pause = Math.min(HEARTBEAT + longer, RAREST);
     const truly = client.clock.face.monotonic() - wait.began;
@@ -128,12 +128,12 @@ export class Waits {
     for (const each of this.open) if (each.lock === message.lock) this.#look(each, server, companyAfter);
   }
 
-  /** A mishap may have changed keys of this server, or its clock. */
+  /** Called when a fault may have changed the server's keys or its clock. */
   changed(server: Server): void {
     for (const wait of this.open) this.#look(wait, server, companyOf(server, wait.lock));
   }
 
-  /** Judges the time since the last look, and notes what the keys promise this waiter from now on. */
+  /** Checks the time since the previous call, then updates the waiter's deadlines from the current keys. */
   #look(wait: Wait, server: Server, company: Company): void {
     if (!wait.hasQueued) return;
     this.#checkTimes(wait);
@@ -149,7 +149,7 @@ export class Waits {
     wait.turnAt = turnAt > now ? turnAt : Math.min(wait.turnAt, now);
   }
 
-  /** Whether it was let in beside other holders, while its process takes another waiter for its first. */
+  /** Whether it was admitted to a shared lock while its process considers another waiter to be first. */
   #isOverlooked({ client, lock, queuedAt }: Wait, { fence, places }: Company): boolean {
     if (!fence || !client.plan.shares || !client.plan.listens) return false;
     return [...this.open].some(
@@ -171,15 +171,15 @@ export class Waits {
     if (exceeds(lostAt, now, RAREST)) witness.fail(15, `${label} has had no place for ${(now - lostAt).toFixed(0)} ms`);
   }
 
-  /** Trips, timers, and what they are late. A script that the server has forgotten costs one more. */
+  /** An allowance for network latency and late timers, including an extra round trip after NOSCRIPT. */
   #slack({ clock }: Client): number {
     return 8 * this.#witness.world.plan.trip + 4 * clock.lateness + 25;
   }
 
-  /** From when on no fault has kept this waiter from sending its requests and getting the replies. */
+  /** The time since which no fault has delayed this waiter's requests or their replies. */
   #settled({ client, ttl }: Wait): number {
     const { clock, plan } = client;
-    // A timeout that is shorter than a request lets no reply through.
+    // If the timeout is shorter than a round trip, no reply gets through.
     const timeout = Math.min(plan.commandTimeout, ttl) / plan.clock.rate;
     const isHasty = timeout < 4 * this.#witness.world.plan.trip + clock.lateness + 2;
     if (client.dead || clock.paused || isHasty) return Infinity;
@@ -188,7 +188,7 @@ export class Waits {
   }
 }
 
-/** When the lock expires, or has room for this waiter while no other is before it, on the server's clock. */
+/** When the lock expires, or has a free permit with no earlier waiter left, on the server's clock. */
 function opensAt({ expires, fence, places, line }: Company, token: string): number {
   if (!fence || limitOf(token) === 1) return expires;
   const room = [...places.values()].sort((one, other) => other - one)[limitOf(token) - 1] ?? 0;

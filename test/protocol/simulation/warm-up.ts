@@ -3,7 +3,7 @@ import { TEXTS } from "./scripts.ts";
 
 let warm: Promise<unknown> | undefined;
 
-/** The digests of the scripts come from another thread, when it pleases: they are asked for before time begins. */
+/** Computes the script hashes before the run starts, because they come from another thread at unpredictable times. */
 export function warmUp(): Promise<unknown> {
   const wire = command(async () => null);
   warm ??= Promise.all(TEXTS.map((script) => wire.eval(script, [], [])));

@@ -14,32 +14,32 @@ import { Requests } from "./requests.ts";
 import { Waits } from "./waits.ts";
 import type { World } from "./world.ts";
 
-/** Sees every event of a world, hands it to the checks, and notes the invariants that they find broken. */
+/** Observes every event of a run, passes it to the checks and collects the invariant violations. */
 export class Witness {
   readonly world: World;
   readonly violations: Violation[] = [];
   readonly tally: Map<string, number> = new Map();
   readonly holdings: Set<Holding> = new Set();
   readonly tokens: Map<string, TokenFacts> = new Map();
-  /** The last fence of each name, and how many entries its record was given. */
+  /** The last fencing token of each lock, and the number of entries written to its record. */
   readonly fences: Map<string, number> = new Map();
   readonly entries: Map<string, number> = new Map();
-  /** The token of each fence of a name, and names of which two tokens got the same fence, after a loss of data. */
+  /** The holder of each fencing token, and the locks that issued the same one twice after data loss. */
   readonly minted: Map<string, string> = new Map();
   readonly givenTwice: Set<string> = new Set();
   /** Labels of calls to which Redis replied that another token holds the lock. */
   readonly busy: Set<string> = new Set();
-  /** Labels of calls that want no fence: a grant by a plain command is not recorded. */
+  /** Labels of calls with `fence: false`, whose grant by a plain SET is not recorded. */
   readonly unfenced: Set<string> = new Set();
   readonly requests: Requests = new Requests(this);
 
-  /** Judges what several servers do. */
+  /** Checks a quorum of servers. */
   readonly election: Election | undefined;
 
-  /** Judges the callers that wait. */
+  /** Checks the waiters. */
   readonly waits: Waits = new Waits(this);
 
-  /** Judges names that several may hold. */
+  /** Checks shared locks and semaphores. */
   readonly companies: Companies | undefined;
 
   constructor(world: World) {
@@ -58,7 +58,7 @@ export class Witness {
     this.world.history.add(() => `!!! invariant ${invariant}: ${text}`);
   }
 
-  /** For invariants that hold only in worlds that keep the assumptions of the guarantees. */
+  /** For invariants that hold only in runs that keep the assumptions of the guarantees. */
   failIfKept(invariant: number, text: string): void {
     if (this.world.plan.regime === "kept") this.fail(invariant, text);
   }
@@ -78,7 +78,7 @@ export class Witness {
     const facts = this.factsOf(message.token, message.client, message.lock);
     this.election?.crowd.sent(message, facts);
     if (message.kind === "quorum-release") this.election?.given(message, facts);
-    // The request to one of several servers may come late, after the others replied that the name is free.
+    // The request may reach one server late, after the others have replied that the lock is free.
     if (message.kind === "force" && this.election) facts.byForce = true;
     if (["release", "delete-if", "quorum-release", "line-release", "shared-release"].includes(message.kind))
       facts.releaseSent = true;
@@ -95,13 +95,13 @@ export class Witness {
     this.waits.executed(execution);
   }
 
-  /** A client that forced a lock and then found the name free has nothing to release. */
+  /** A client that forced a lock and then found it free has nothing to release. */
   foundFree(client: Client, lock: string): void {
     for (const facts of this.tokens.values())
       if (facts.byForce && facts.client === client && facts.lock === lock) facts.foundFree = true;
   }
 
-  /** Another client or an operator took the key from this value's token. Its holder learns of it later. */
+  /** Records that another client or an operator took the key from this token. Its holder finds out later. */
   evict(value: string, how: string): void {
     const facts = this.tokens.get(value.replace(/^[.?]/, "").slice(0, 23));
     if (facts) facts.evicted ??= how;
@@ -119,7 +119,7 @@ export class Witness {
     }
   }
 
-  /** Reads `held` as a program does. */
+  /** Reads `held` as an application would, and checks the result. */
   look(holding: Holding): boolean {
     const { lease, token } = holding;
     const { held } = lease;

@@ -1,10 +1,10 @@
-// A child process of `npm run simulate`: runs its share of the seeds and sends what they gave.
+// A child process of `npm run simulate` that runs its share of the seeds and sends back the results.
 import type { Sum } from "./batch.ts";
 import { runSeeds } from "./batch.ts";
 import type { Share } from "./pool.ts";
 import { seedsOf } from "./pool.ts";
 
-// Histories are full of errors, whose stacks nobody reads here.
+// Runs create many errors, and their stack traces are not needed here.
 Error.stackTraceLimit = 0;
 
 const orphaned = () => process.exit(1);

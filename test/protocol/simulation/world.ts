@@ -11,7 +11,7 @@ import { Server } from "./server.ts";
 import { Timeline } from "./timeline.ts";
 import { Witness } from "./witness.ts";
 
-/** Everything there is in one simulated history. */
+/** The complete state of one simulation run. */
 export class World {
   readonly plan: Plan;
   readonly timeline: Timeline = new Timeline();
@@ -23,15 +23,15 @@ export class World {
   readonly clients: Client[];
   readonly calls: Set<Call> = new Set();
   readonly handedOver: { serialized: SerializedLease; fenced: boolean }[] = [];
-  /** Which token wrote with which fence. */
+  /** Which token wrote with each fencing token. */
   readonly fenceOwners: Map<string, string> = new Map();
-  /** Which of the assumptions this plan breaks. */
+  /** The assumptions that this plan violates. */
   readonly broken: readonly string[];
-  /** The longest ttl of this world. */
+  /** The longest TTL in this run. */
   readonly longest: number;
-  /** Where there are several servers: how many have to agree. */
+  /** The number of servers that must agree in a quorum. */
   readonly majority: number;
-  /** Whether two processes went on with one lease. */
+  /** Whether two processes have restored the same lease. */
   shared = false;
   readonly #resources = new Map<string, { guarded: Resource; open: Resource }>();
   readonly #trips = new Map<number, () => number>();
@@ -51,12 +51,12 @@ export class World {
     this.clients = plan.clients.map((client) => new Client(this, client));
   }
 
-  /** Whether one of several servers lost data: a majority may have been lost with it. */
+  /** Whether a quorum server has lost data, which may have cost a lock its majority. */
   get forgets(): boolean {
     return this.servers.length > 1 && this.servers.some(({ losses }) => losses > 0);
   }
 
-  /** Whether fewer than a majority of several servers are up. */
+  /** Whether too few servers are up to form a quorum. */
   get away(): boolean {
     if (this.servers.length === 1) return false;
     return this.servers.filter(({ down, hangs, refuses }) => !down && !hangs && !refuses).length < this.majority;
@@ -71,7 +71,7 @@ export class World {
     return both;
   }
 
-  /** A request to the resource on its way; now and then it is held up for long. */
+  /** Waits for the latency of a request to the resource, which is occasionally very long. */
   trip(client: Client): Promise<void> {
     let next = this.#trips.get(client.id);
     if (!next) {
@@ -85,7 +85,7 @@ export class World {
 
 function brokenIn({ mishaps, clients, quorum }: Plan): string[] {
   const kinds = new Set<string>(mishaps.map(({ kind }) => kind));
-  // Servers that tell their uptime wait for maxTtl.
+  // An empty restart is tolerated, because a restarted server does not count until its uptime reaches `maxTtl`.
   if (quorum?.maxTtl) kinds.delete("restart-empty");
   if (clients.some(({ clock }) => Math.abs(clock.rate - 1) > 0.005)) kinds.add("drift");
   return ["unseen-pause", "restart-empty", "failover", "server-jump", "drift"].filter((kind) => kinds.has(kind));

@@ -1,5 +1,6 @@
-// node test/protocol/soak/main.ts SECONDS: a hundred callers over three clients, whose connections break now and then. Whatever this
-// process or Redis uses more and more of is a leak.
+// Usage: node test/protocol/soak/main.ts SECONDS
+// Runs a hundred callers over three clients whose connections drop at random. Any resource that keeps growing, in this
+// process or in Redis, is a leak.
 import { setTimeout as sleep } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -16,7 +17,7 @@ import { startTcpProxy } from "../../support/tcp-proxy.ts";
 const WAITERS = 100;
 const LOCKS = 12;
 
-/** What is allowed to grow by noise: a share of what it was, and a fixed part. */
+/** The growth that is tolerated as noise: a fraction of the earlier value plus a fixed amount. */
 const NOISE = {
   "heap after collection": { share: 0.05, fixed: 1e6 },
   "timers and sockets": { share: 0.1, fixed: WAITERS / 10 },
@@ -25,7 +26,7 @@ const NOISE = {
 
 const median = (values: number[]): number => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
 
-/** Every way in which a wait or a holding can end. */
+/** Makes one random call, so that waits and leases end in many different ways. */
 async function once(locks: Locks, random: () => number): Promise<void> {
   const name = `soak ${Math.floor(random() * LOCKS)}`;
   const dice = random();
@@ -44,7 +45,7 @@ async function once(locks: Locks, random: () => number): Promise<void> {
 }
 
 async function use(redis: RespClient, rest: RestServer): Promise<Record<keyof typeof NOISE, number>> {
-  // The server remembers its requests for other tests.
+  // The REST server logs requests for other tests, which would look like a leak here.
   rest.requests.length = 0;
   setFlagsFromString("--expose-gc");
   runInNewContext("gc")();
@@ -55,12 +56,12 @@ async function use(redis: RespClient, rest: RestServer): Promise<Record<keyof ty
   };
 }
 
-/** The keys of locks, which must not outlive their callers. */
+/** Lists the lock keys, which must not outlive their callers. */
 async function locksLeft(redis: RespClient): Promise<string[]> {
   return ((await redis.send("KEYS", "*")) as Buffer[]).map(String).filter((key) => key.startsWith("lock:"));
 }
 
-/** Returns whether nothing grew, and nothing else went wrong. */
+/** Returns true if nothing leaked and there were no unexpected errors. */
 async function soak(seconds: number): Promise<boolean> {
   const random = seededRandom(1);
   const server = await startRedis();
@@ -94,7 +95,7 @@ async function soak(seconds: number): Promise<boolean> {
   const waits = Array.from({ length: WAITERS }, (_, index) => wait(all[index % all.length] as Locks));
   const samples: Awaited<ReturnType<typeof use>>[] = [];
   while (now() < end) {
-    // Clean-ups, new connections and scripts that were forgotten are part of what goes on.
+    // Exercise cleanups, reconnects and script reloads too.
     if (random() < 0.3) await redis.send("SCRIPT", "FLUSH");
     else proxies[random() < 0.5 ? 0 : 1].cut();
     await sleep(Math.max(500, (seconds * 1000) / 120));
@@ -102,7 +103,7 @@ async function soak(seconds: number): Promise<boolean> {
   }
   await Promise.all(waits);
   for (const locks of all) await locks.close();
-  // What was given up while a connection was away is there until its ttl is over.
+  // A lock that was abandoned while its connection was down remains until its TTL expires.
   const clean = async () => (await locksLeft(redis)).length === 0;
   await until(clean, "keys were left", 20_000).catch((error) => faults.push(error.message));
   for (const { close } of clients) close();
@@ -111,7 +112,7 @@ async function soak(seconds: number): Promise<boolean> {
   await server.stop();
 
   for (const [what, { share, fixed }] of Object.entries(NOISE)) {
-    // After a warm-up medians of two halves are compared, so that no single peak decides.
+    // Skip the warm-up and compare the medians of the two halves, so that a single peak cannot fail the test.
     const values = samples.map((sample) => sample[what as keyof typeof NOISE]).slice(samples.length / 4);
     const [before, after] = [median(values.slice(0, values.length / 2)), median(values.slice(values.length / 2))];
     const grew = after > before * (1 + share) + fixed;

@@ -1,4 +1,4 @@
-// Records what today's version asks its objects, what those have stored, and what they reply:
+// Records the current version's requests to its Durable Objects, with the stored state and the responses:
 // node test/protocol/compat/objects/record.ts > test/protocol/compat/released/objects-VERSION.json
 import { startWorker, storageFolder } from "../../../backends/durable-object/support/site.ts";
 

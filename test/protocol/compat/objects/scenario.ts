@@ -1,7 +1,7 @@
 import { createLocks, type Transport } from "../../../../src/index.ts";
 import { singleFlight } from "../../../../src/single-flight.ts";
 
-/** Everything that an object can be asked for, in every state that it can be in. */
+/** Exercises every operation of a Durable Object, in each state that it can be in. */
 export async function scenario(transport: Transport): Promise<void> {
   const options = { ttl: "5m", wait: "1m" } as const;
   const locks = createLocks(transport, { ...options, prefix: "a:" });

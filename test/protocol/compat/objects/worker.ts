@@ -4,7 +4,7 @@ import { scenario } from "./scenario.ts";
 
 type Entries = [key: string, entry: unknown][];
 
-/** A request to an object, the object as it was stored before, and the reply. */
+/** A request to a Durable Object, with the state that was stored before it and the response. */
 export interface Recorded {
   /** The object's time, in milliseconds since 1970. */
   at: number;
@@ -19,10 +19,10 @@ interface State {
 }
 
 const recorded: Recorded[] = [];
-/** While requests are recorded each comes some milliseconds after the last. */
+/** The fake time while recording. Each request advances it by a few milliseconds. */
 let at = Date.UTC(2026, 11, 20);
 
-/** An object that records what it is asked, or that gets what was recorded. */
+/** A Durable Object that records its requests or replays recorded ones. */
 export class LocksObject extends NamedObject {
   readonly #state: State;
 

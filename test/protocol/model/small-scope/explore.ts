@@ -1,14 +1,13 @@
 import { type Step, stepsOf } from "./steps.ts";
 import { Broken, believes, type Rules, type Scope, start, type World } from "./world.ts";
 
-/** More states than this show that an exploration was not trivial. */
+/** An exploration that visits more states than this is not trivial. */
 export const ENOUGH = 1000;
 
-/** What an exploration found. */
 export interface Exploration {
-  /** Distinct states seen. Those after the last step are all checked, but counted only until there are more than `ENOUGH`. */
+  /** The number of distinct states. Those at the last depth are all checked, but only counted up to `ENOUGH`. */
   states: number;
-  /** The shortest way to a broken property, if there is one. */
+  /** The shortest path to a violated invariant, if there is one. */
   broken?: { property: string; history: string[] };
 }
 
@@ -16,7 +15,7 @@ type Path = { label: () => string; before: Path } | undefined;
 
 const history = (path: Path): string[] => (path ? [...history(path.before), path.label()] : []);
 
-/** Takes every step from every state, breadth first, so that a counterexample is a shortest one. */
+/** Explores every step from every state, breadth first, so that the first counterexample is a shortest one. */
 export function explore(scope: Scope, changes: Partial<Rules> = {}): Exploration {
   const kept: Rules = { deadlineFrom: "send", freshTokens: true, asksWhenWoken: true, scripts: {} };
   const rules = { ...kept, ...changes };
@@ -36,7 +35,7 @@ export function explore(scope: Scope, changes: Partial<Rules> = {}): Exploration
         const here = { label: step.label, before: path };
         const property = brokenBy(step, after);
         if (property) return { states: seen.size, broken: { property, history: history(here) } };
-        // No step follows the last one, so its states need no key, which is most of the cost.
+        // States at the last depth are not expanded, so skip serializing them, which is most of the cost.
         if (taken === scope.steps - 1 && seen.size > ENOUGH) continue;
         const id = keyOf(after);
         if (seen.has(id)) continue;
@@ -60,7 +59,7 @@ function brokenBy({ take }: Step, world: World): string | undefined {
   return holders.length > 1 ? "two believe that they hold" : undefined;
 }
 
-/** Steps replace items on the wire and stored keys, and never mutate them, so copies share them. */
+/** Steps replace in-flight items and stored keys instead of mutating them, so copies can share them. */
 const copy = (world: World): World => ({
   ...world,
   clients: world.clients.map((client) => ({ ...client })),
@@ -74,11 +73,11 @@ const copy = (world: World): World => ({
   lapses: { ...world.lapses },
 });
 
-/** Equal for states that differ only in the order of what is on the wire. */
+/** Returns the same key for states that differ only in the order of their in-flight items. */
 const keyOf = ({ requests, replies, messages, writes, released, ...rest }: World): string =>
   `${JSON.stringify(rest)}\n${[requests, replies, messages, writes].map(unordered).join("\n")}\n${[...released].sort()}`;
 
-/** A cache: many states share an item on the wire. */
+/** Caches the JSON of in-flight items, because many states share them. */
 const texts = new WeakMap<object, string>();
 
 function unordered(items: readonly object[]): string {

@@ -5,12 +5,12 @@ const LOCK = "lock:x";
 const RECORD = `fence.7t5:${LOCK}`;
 const QUEUE = `queue.b0v5:${LOCK}`;
 
-/** Numbers of places are smaller than times. */
+/** A realistic time, so that expiry times are larger than the scores of queue entries. */
 const EPOCH = Date.UTC(2026, 10, 1);
 
 /**
- * Executes a request on the world's server: the scripts of the memory adapter, which other tests hold equal to Redis.
- * Changes the world; throws what breaks a property of single steps.
+ * Executes a request with the JavaScript ports of the scripts, which other tests compare with Redis. Mutates `world`,
+ * and throws if the step violates an invariant.
  */
 export function execute(world: World, request: Request, { scripts }: Rules): Reply {
   const { kind, from, token, args, sentAt } = request;
@@ -36,10 +36,10 @@ export function execute(world: World, request: Request, { scripts }: Rules): Rep
   return reply;
 }
 
-/** Whose value it is, whether or not it knows already that the lock was handed to it. */
+/** The token in the lock key, whether or not it has confirmed the handover. */
 const holderOf = (stored: Stored | undefined): string => stored?.value.replace("?", "") ?? "";
 
-/** The properties that concern one step of the server. */
+/** Checks the invariants that apply to a single server step. */
 function judge(world: World, request: Request, before: Stored | undefined, { outcome, fence }: Reply): void {
   const { kind, token } = request;
   const after = world.stored[LOCK];
@@ -69,7 +69,7 @@ function grant(world: World, { kind, token, args }: Request, holder: string, fen
   if (released.includes(holder)) throw new Broken(`${kind} took the lock with a token that was given back`);
   if (grants.some((each) => each.token === holder)) throw new Broken(`${kind} brought a lease back`);
   if (grants.some((each) => each.fence >= fence)) throw new Broken("a later grant has no larger fence");
-  // Who asks for the first time may take a lock that is free, unless it is fair.
+  // A new caller may skip the queue when the lock is free, unless it is `fair`.
   const comes = kind === "line-acquire" && !args[5] && !args[6] && holder === token;
   const first = seats.find((seat) => seat.token === holder || !seat.lapsed);
   if (!comes && first && first.token !== holder) throw new Broken("one was granted before another who came first");

@@ -2,7 +2,7 @@ import { execute } from "./server.ts";
 import type { Client, Message, Reply, Request, Rules, Scope, World } from "./world.ts";
 import { ask, Broken, believes, extend, giveBack, TICK, takeOver, tokenOf, ttlOf } from "./world.ts";
 
-/** Something that can happen next, and what it does to the world. */
+/** A possible next event and its effect on the state. */
 export interface Step {
   label(): string;
   take(world: World): void;
@@ -10,7 +10,7 @@ export interface Step {
 
 const nameOf = (token: string) => token.slice(0, 3);
 
-/** Everything that can happen in this world. A pause is a reply, or a write, that arrives late. */
+/** Lists every possible next step. A process pause is modeled as a reply or a write that arrives late. */
 export function stepsOf(world: World, scope: Scope, rules: Rules): Step[] {
   return [
     { label: () => "time passes", take: pass },
@@ -34,7 +34,7 @@ function onRequest(request: Request, index: number, { calm, losses }: Scope, rul
     if (copy) world.requests[index] = { ...request, again: true };
     else world.requests.splice(index, 1);
     const reply = execute(world, request, rules);
-    // Nobody waits for the answer to a release, or to a copy that a proxy sent.
+    // No client waits for the reply to a release, or to a duplicate that a proxy sent.
     if (kind !== "release" && kind !== "line-release" && !again) world.replies.push(reply);
   };
   const found: Step[] = [{ label: () => `${label()} executed`, take: run(false) }];
@@ -89,7 +89,7 @@ function giveUp(world: World, index: number, scope: Scope, rules: Rules): void {
   goOn(world, index, scope, rules);
 }
 
-/** With a new token, if there is one. */
+/** Retries with a new token, if the client has attempts left. */
 function goOn(world: World, index: number, scope: Scope, { freshTokens }: Rules): void {
   const client = world.clients[index] as Client;
   client.phase = "idle";
@@ -133,7 +133,7 @@ function ofClient(world: World, client: Client, index: number, scope: Scope, rul
   return found;
 }
 
-/** The resource refuses a fence that is smaller than one it has seen. */
+/** A write reaches the resource, which rejects a fencing token smaller than one that it has seen. */
 function landing({ writes }: World, index: number): Step {
   const write = writes[index] as World["resource"];
   const take = (world: World) => {

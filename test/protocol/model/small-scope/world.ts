@@ -1,37 +1,37 @@
 import type { Twin } from "../../simulation/scripts.ts";
 
-/** The scripts that a polling caller sends, a caller in line, any holder, and an operator. */
+/** The scripts sent by polling callers, queued callers, holders and operators. */
 export type Kind = "acquire" | "release" | "line-acquire" | "line-release" | "extend" | "query" | "force";
 
-/** The rules of the protocol that an exploration can take out, each with its counterexample in the tests. */
+/** Protocol rules that an exploration can disable. The tests find a counterexample for each. */
 export interface Rules {
-  /** Deadlines are counted from before the request that granted was sent. */
+  /** Deadlines count from the time before the successful request was sent. */
   deadlineFrom: "send" | "reply";
-  /** A token serves one grant: what follows a clean-up asks with a new one. */
+  /** A token is granted only once, so a retry after a cleanup uses a new one. */
   freshTokens: boolean;
-  /** A message makes its waiter ask, and grants nothing. */
+  /** A notification only makes the waiter send a request, and never grants the lock. */
   asksWhenWoken: boolean;
   /** Scripts that replace the real ones. */
   scripts: Partial<Record<Kind, Twin>>;
 }
 
-/** One name on one server, its clients, and what is on its way between them. Plain data: a state is its own key. */
+/** One lock on one server, its clients and everything in flight. It is plain data, so its JSON identifies the state. */
 export interface World {
-  /** Milliseconds, for everybody: what clocks do is the simulation's subject. */
+  /** A single global clock, in milliseconds. Clock faults are covered by the simulation. */
   now: number;
-  /** What the server has, by key. */
+  /** The server's keys. */
   stored: Record<string, Stored>;
   clients: Client[];
   requests: Request[];
   replies: Reply[];
   messages: Message[];
-  /** Writes that a holder has begun and that have yet to reach the resource, and the last one that did. */
+  /** Writes on their way to the resource. `resource` is the last one that it accepted. */
   writes: Grant[];
   resource: Grant;
-  /** What the server granted so far, in order, and tokens whose release was executed. */
+  /** The server's grants so far, in order. `released` has the tokens whose release was executed. */
   grants: Grant[];
   released: string[];
-  /** Who stands in line as far as the server said, in that order, and by process when their places lapse. */
+  /** The expected queue order, based on the server's replies. `lapses` has the expiry of each process's entries. */
   seats: { token: string; who: string; lapsed: boolean }[];
   lapses: Record<string, number>;
 }
@@ -44,14 +44,14 @@ export interface Stored {
 export interface Client {
   phase: "asking" | "holding" | "idle" | "crashed";
   token: string;
-  /** Its process. */
+  /** The client's process. */
   who: string;
-  /** When it sent the request that took its place in line. */
+  /** When it sent the request that queued it. */
   joinedAt?: number | undefined;
-  /** Until when it believes that it holds. */
+  /** Until when it believes that it holds the lock. */
   deadline: number;
   fence: number;
-  /** Tokens it may still take, extends and writes it may still send. */
+  /** The remaining budgets for new tokens, extensions and writes. */
   tries: number;
   extends: number;
   writes: number;
@@ -63,7 +63,7 @@ export interface Request {
   token: string;
   args: string[];
   sentAt: number;
-  /** A copy of a request that was executed already. */
+  /** Whether this is a duplicate of a request that was already executed. */
   again: boolean;
 }
 
@@ -71,11 +71,11 @@ export interface Reply extends Omit<Request, "args" | "again"> {
   outcome: string;
   left: number;
   fence: number;
-  /** What is stored, to whoever looks. */
+  /** The value of the lock key, in the reply to a query. */
   value: string;
 }
 
-/** Wakes the waiter with this id. */
+/** A notification for the waiter with this id. */
 export interface Message {
   who: string;
   id: string;
@@ -86,41 +86,41 @@ export interface Grant {
   fence: number;
 }
 
-/** A broken property, with its name. */
+/** An invariant violation. The message names the invariant. */
 export class Broken extends Error {}
 
-/** What one exploration consists of: how many clients, and what they may do. */
+/** The bounds of one exploration: how many clients there are, and what they may do. */
 export interface Scope {
   clients: number;
   steps: number;
-  /** Tokens for each client. @default 1 */
+  /** Tokens per client. @default 1 */
   tries?: number;
-  /** Extends for each client, the second one for twice the time. @default 0 */
+  /** Extensions per client. With two, the first asks for twice the TTL. @default 0 */
   extends?: number;
-  /** Writes for each client to a resource that refuses smaller fences. @default 0 */
+  /** Writes per client to a resource that checks fencing tokens. @default 0 */
   writes?: number;
-  /** Milliseconds for which a released name is kept. @default 0 */
+  /** How long a released lock is kept, in milliseconds. @default 0 */
   minHold?: number;
-  /** Whether an operator forces the lock free, once. @default false */
+  /** Whether an operator force-releases the lock once. @default false */
   operator?: boolean;
   /**
-   * Whether to take the steps in which something is lost for good: a request, an answer, a client. Without them it is
-   * never delivered, or never acts, in some of the histories, which says the same with fewer steps.
+   * Whether to include explicit steps that lose a request, a reply or a client. Without them, some histories still
+   * never deliver a message or never run a client, which has the same effect in fewer steps.
    *
    * @default false
    */
   losses?: boolean;
-  /** The process of each: those of one are kept alive in line together. @default they stand in no line */
+  /** The process of each client. Clients of one process refresh each other's queue entries. @default no wait queue */
   line?: string[];
-  /** Whether all leave a free lock to those before them, on their first attempt too. @default false */
+  /** Whether callers leave a free lock to earlier waiters, even on their first attempt. @default false */
   fair?: boolean;
-  /** What has happened already. */
+  /** The labels of steps to take before the exploration starts. */
   after?: string[];
-  /** Whether nothing is sent twice, and nobody gives up. @default false */
+  /** Whether to leave out duplicated requests and callers that give up. @default false */
   calm?: boolean;
 }
 
-/** What is explored in full. */
+/** The scopes that are explored exhaustively. */
 export const SCOPES: Readonly<Record<string, Scope>> = {
   "two clients": { clients: 2, steps: 6 },
   "losses and crashes": { clients: 2, steps: 5, losses: true },
@@ -134,13 +134,15 @@ export const SCOPES: Readonly<Record<string, Scope>> = {
 
 export const TICK = 1000;
 
-/** One tick can be lost on the way and leaves a rest; two are beyond the ttl. In line it is one more, for a place too. */
+/**
+ * The TTL outlasts one tick but not two. With a wait queue it is one tick longer, and also applies to queue entries.
+ */
 export const ttlOf = ({ line }: Scope): number => (line ? 2500 : 1500);
 
-/** The record outlives everything here. */
+/** The TTL of the record, which outlives every exploration. */
 const LIFE = 3_600_000;
 
-/** The operator comes after the clients. */
+/** The operator's index follows those of the clients. */
 export const tokenOf = (client: number, nth: number): string => `t${client}${nth}${"-".repeat(20)}`;
 
 export function start(scope: Scope): World {

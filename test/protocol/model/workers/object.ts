@@ -7,7 +7,7 @@ interface State {
   storage: { kv: { list(): Iterable<[key: string, entry: [value: string, expires: number]]> } };
 }
 
-/** An object that runs all steps of a run at once, each as a request to itself. */
+/** A Durable Object that executes a whole run in one call, with each step as a request to itself. */
 export class LocksObject extends NamedObject {
   readonly #state: State;
 
@@ -47,7 +47,7 @@ export class LocksObject extends NamedObject {
 export default {
   async fetch(request: Request, env: { LOCKS: LocksNamespace }): Promise<unknown> {
     const body = await request.text();
-    // Each run has an object of its own.
+    // Each run gets its own object.
     return env.LOCKS.get(env.LOCKS.idFromName(request.url)).fetch("http://object/", { method: "POST", body });
   },
 };
