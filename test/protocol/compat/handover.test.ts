@@ -105,16 +105,16 @@ const WAYS: Record<string, (name: string) => Promise<() => Promise<unknown>>> = 
     const lease = await now.acquire(name);
     return () => lease.release();
   },
-  "the last release of those who share": async (name) => {
+  "the last release of a shared lock": async (name) => {
     const leases = [await now.acquire(name, { mode: "shared" }), await now.acquire(name, { limit: 2 })];
     return () => Promise.all(leases.map((lease) => lease.release()));
   },
-  "a flight that leaves its result": async (name) => {
+  "a single-flight call that stores its result": async (name) => {
     const { lease, finish } = working((work) => today.singleFlight(now, name, { keep: "1m" }, work));
     await lease;
     return finish;
   },
-  "an operator": async (name) => {
+  "a forced release": async (name) => {
     await now.acquire(name);
     return () => now.forceRelease(name);
   },

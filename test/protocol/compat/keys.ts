@@ -25,17 +25,17 @@ export const TAKEN: Record<string, State> = {
     keys: { "": "tai8HFgYH5y4F6_D_UIjj3U:", [RECORD]: `${FENCE}+tai8HFgYH5y4F6_D_UIjj3U` },
     lease: { token: "tai8HFgYH5y4F6_D_UIjj3U:", fence: FENCE },
   },
-  "held by somebody with a label": {
+  "held with an owner label": {
     keys: { "": "tXge9ygbIoUQOF7_AQFp-Mi: worker 7", [RECORD]: `${FENCE}+tXge9ygbIoUQOF7_AQFp-Mi` },
     lease: { token: "tXge9ygbIoUQOF7_AQFp-Mi: worker 7", fence: FENCE },
     owner: "worker 7",
   },
-  "held in a line, or over REST": {
+  "held after queuing, or over REST": {
     keys: { "": "ttiX7780v98jyyrWyla73Ja w1", [RECORD]: `${FENCE}+ttiX7780v98jyyrWyla73Ja.tYK0hXvHAFBUcxshNJOYcib` },
     lease: { token: "ttiX7780v98jyyrWyla73Ja w1", fence: FENCE },
     owner: "w1",
   },
-  "held without a fence": {
+  "held without a fencing token": {
     keys: { "": "tRVUpxN9-sqautSn89en1Kg:" },
     lease: { token: "tRVUpxN9-sqautSn89en1Kg:" },
   },
@@ -43,10 +43,10 @@ export const TAKEN: Record<string, State> = {
     keys: { "": "tDpG9DyzRawoXcxTzUuypZV:", [RECORD]: `${FENCE}+tDpG9DyzRawoXcxTzUuypZV`, [MARK]: "1" },
     lease: { token: "tDpG9DyzRawoXcxTzUuypZV:", fence: FENCE },
   },
-  "handed to the first in line, who has not confirmed": {
+  "handed to the first waiter, unconfirmed": {
     keys: { "": "?tbZB0HYcNBqaC-KPIop_6ur w", [RECORD]: `${FENCE}+tbZB0HYcNBqaC-KPIop_6ur.tnVFEHIRWKz5j0Ndwk8yM8A` },
   },
-  "handed by ab04b0e to a waiter that works already": {
+  "handed by ab04b0e to a waiter that has already started": {
     keys: {
       "": "?tdBx0cbujQn-fId7YPZunxS: next",
       [RECORD]: `${FENCE}+tdBx0cbujQn-fId7YPZunxS.tSZobLHO3TV60KTTDHao1yb`,
@@ -109,24 +109,24 @@ const LISTENING = "tsE0uyuqRbDeCPiOQoKSS3c: w1";
 const POLLING = "tSX32MyaxkXVWbGjphgrQ_c";
 
 export const PLACES: Record<string, Place> = {
-  "listens, and the message reaches nobody": {
+  "is next even if its notification reaches no subscriber": {
     who: CHANNEL,
     token: LISTENING,
     lapses: LONGEST_PLACE,
     isNext: true,
   },
-  "listens where nobody counts who hears a message": {
+  "is next if PUBLISH cannot count its subscription": {
     who: CHANNEL,
     token: LISTENING,
     lapses: LONGEST_PLACE + 0.25,
     isNext: true,
   },
-  "polls, and knows that it is next": {
+  "is next if it polls at the head of the queue": {
     who: POLLING,
     token: `${POLLING} p1`,
     lapses: LONGEST_PLACE + 0.25,
     isNext: true,
   },
-  "polls rarely": { who: POLLING, token: `${POLLING} p1`, lapses: LONGEST_PLACE + 0.5, isNext: true },
-  "has lapsed": { who: POLLING, token: `${POLLING} p1`, lapses: -99.75, isNext: false },
+  "is next if it polls rarely": { who: POLLING, token: `${POLLING} p1`, lapses: LONGEST_PLACE + 0.5, isNext: true },
+  "is skipped if its entry has expired": { who: POLLING, token: `${POLLING} p1`, lapses: -99.75, isNext: false },
 };

@@ -21,14 +21,17 @@ afterAll(async () => {
 const play = (object: string, recorded: Recorded) =>
   miniflare.dispatchFetch(`http://worker/play?object=${object}`, { method: "POST", body: JSON.stringify(recorded) });
 
-test.each(files)("a Durable Object reads the state of an earlier version and returns the same responses: %s", async (file) => {
-  const recorded = JSON.parse(readFileSync(new URL(file, folder), "utf8")) as Recorded[];
-  expect(recorded.length).toBeGreaterThan(100);
-  for (const [index, each] of recorded.entries()) {
-    const response = await play(`${file}-${index}`, each);
-    expect(await response.json(), `${index}: ${each.operation}`).toEqual(each.reply);
-  }
-});
+test.each(files)(
+  "a Durable Object reads the state of an earlier version and returns the same responses: %s",
+  async (file) => {
+    const recorded = JSON.parse(readFileSync(new URL(file, folder), "utf8")) as Recorded[];
+    expect(recorded.length).toBeGreaterThan(100);
+    for (const [index, each] of recorded.entries()) {
+      const response = await play(`${file}-${index}`, each);
+      expect(await response.json(), `${index}: ${each.operation}`).toEqual(each.reply);
+    }
+  },
+);
 
 test("a version 1 waiter is notified with its token id and fencing token", async () => {
   const object = "told";

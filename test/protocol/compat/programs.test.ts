@@ -366,7 +366,7 @@ test("holdfast/testing: the virtual clock advances on demand, and faults can be 
   expect(Math.abs(dateClock().now() - Date.now())).toBeLessThan(60_000);
 });
 
-test("ab04b0e, holdfast: `limit` and `mode: \"shared\"` allow concurrent holders", async () => {
+test('ab04b0e, holdfast: `limit` and `mode: "shared"` allow concurrent holders', async () => {
   const { clock, locks, others } = world();
   const one: SharedLease = await locks.acquire("api", { limit: 2, owner: "one", ttl: "1m" });
   const two = await others.acquire("api", { limit: 2, owner: "two" });

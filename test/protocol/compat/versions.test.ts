@@ -46,34 +46,31 @@ const PAIRS = released.flatMap(([commit, version]) => [
 ]);
 
 describe.each(Object.entries(OVER))("over %s", (over, locksOf) => {
-  test.concurrent.each(PAIRS)(
-    "a lock held by $holder excludes $other",
-    async ({ holder, other, ...versions }) => {
-      const [ours, theirs] = [locksOf(versions.ours), locksOf(versions.theirs)];
-      const name = `${over}, ${holder}, ${other}`;
-      const lease = await ours.acquire(name, { owner: "worker 7", ttl: "1m" });
-      expect(await theirs.tryAcquire(name)).toBeNull();
-      expect((await theirs.query(name)).holders).toMatchObject([{ owner: "worker 7", fence: lease.fence }]);
+  test.concurrent.each(PAIRS)("a lock held by $holder excludes $other", async ({ holder, other, ...versions }) => {
+    const [ours, theirs] = [locksOf(versions.ours), locksOf(versions.theirs)];
+    const name = `${over}, ${holder}, ${other}`;
+    const lease = await ours.acquire(name, { owner: "worker 7", ttl: "1m" });
+    expect(await theirs.tryAcquire(name)).toBeNull();
+    expect((await theirs.query(name)).holders).toMatchObject([{ owner: "worker 7", fence: lease.fence }]);
 
-      // Hand the lease over to the other version, which extends it and then releases it to the waiters.
-      const next = [ours, theirs].map((locks) => locks.request(name, ({ fence }) => fence));
-      const given = theirs.restore(JSON.parse(JSON.stringify(lease.handOver())));
-      expect(await given.verify()).toBe(true);
-      await given.extend("2m");
-      expect(Math.ceil((await ours.query(name)).remaining / 60_000)).toBe(2);
-      expect(await given.release()).toBe(true);
-      for (const fence of await Promise.all(next)) expect(fence).toBeGreaterThan(lease.fence);
+    // Hand the lease over to the other version, which extends it and then releases it to the waiters.
+    const next = [ours, theirs].map((locks) => locks.request(name, ({ fence }) => fence));
+    const given = theirs.restore(JSON.parse(JSON.stringify(lease.handOver())));
+    expect(await given.verify()).toBe(true);
+    await given.extend("2m");
+    expect(Math.ceil((await ours.query(name)).remaining / 60_000)).toBe(2);
+    expect(await given.release()).toBe(true);
+    for (const fence of await Promise.all(next)) expect(fence).toBeGreaterThan(lease.fence);
 
-      // A holder loses a lock that the other version force-releases, and cannot affect the next holder.
-      const stale = await ours.acquire(name);
-      expect(await theirs.forceRelease(name)).toBe(true);
-      const later = await theirs.acquire(name);
-      expect(later.fence).toBeGreaterThan(stale.fence);
-      const lost = await stale.extend().catch((error: unknown) => isLockError(error, "LOST") && error.reason);
-      expect([lost, await stale.release(), await later.verify()]).toEqual(["taken", false, true]);
-      expect(await later.release()).toBe(true);
-    },
-  );
+    // A holder loses a lock that the other version force-releases, and cannot affect the next holder.
+    const stale = await ours.acquire(name);
+    expect(await theirs.forceRelease(name)).toBe(true);
+    const later = await theirs.acquire(name);
+    expect(later.fence).toBeGreaterThan(stale.fence);
+    const lost = await stale.extend().catch((error: unknown) => isLockError(error, "LOST") && error.reason);
+    expect([lost, await stale.release(), await later.verify()]).toEqual(["taken", false, true]);
+    expect(await later.release()).toBe(true);
+  });
 });
 
 test.concurrent.each(released)(

@@ -44,7 +44,7 @@ describe.each(MIXES)(
     });
 
     test.concurrent.each<[string, Partial<Visit>]>([
-      ["a flight that fails", { fails: true }],
+      ["a single-flight call that fails", { fails: true }],
       ["a result that is too large", { length: 3_000_000 }],
       ["a plain lock", { call: "request" }],
     ])("after %s, one waiter computes the result for all", async (_, held) => {

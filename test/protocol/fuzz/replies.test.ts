@@ -121,7 +121,9 @@ function assertNoSecret(world: Watched, ...shown: unknown[]): void {
   for (const secret of [PASSWORD, ...tokens]) if (all.includes(secret)) throw new Error(`a secret in: ${all}`);
 }
 
-test("arbitrary responses never cause a crash, a hang, a leak or a false acquisition", { timeout: 300_000 }, async () => {
+test("arbitrary responses never cause a crash, a hang, a leak or a false acquisition", {
+  timeout: 300_000,
+}, async () => {
   const treatments = fc.array(treatment, { minLength: 1, maxLength: 4 });
   await fuzz(2_600, fc.tuple(fc.constantFrom(...Object.keys(CALLS)), treatments), async ([call, chosen]) => {
     let lying = false;

@@ -186,16 +186,16 @@ const ofAnObject = step.filter((each) => each.do !== "eval" || OPERATIONS.has(SC
 
 const short = { minLength: 5, maxLength: 25 };
 const meetings = fc.array(meeting, { minLength: 10, maxLength: 40 });
-const SHARING = "in which callers share a name, and wait for it,";
+const SHARING = "with shared locks and waiters";
 
 type Comparison = [title: string, twins: Twins, runs: fc.Arbitrary<Step[]>];
 
 export const OF_MEMORY: Comparison[] = [
-  ["end the same in memory and in Redis", inMemory, fc.array(step, short)],
-  [`${SHARING} end the same in memory and in Redis`, inMemory, meetings],
+  ["give the same results in memory and in Redis", inMemory, fc.array(step, short)],
+  [`${SHARING} give the same results in memory and in Redis`, inMemory, meetings],
 ];
 
 export const OF_AN_OBJECT: Comparison[] = [
-  ["end the same in a Durable Object and in Redis", inAnObject, fc.array(ofAnObject, short)],
-  [`${SHARING} end the same in a Durable Object and in Redis`, inAnObject, meetings],
+  ["give the same results in a Durable Object and in Redis", inAnObject, fc.array(ofAnObject, short)],
+  [`${SHARING} give the same results in a Durable Object and in Redis`, inAnObject, meetings],
 ];

@@ -180,9 +180,9 @@ test.each<[Wish, Wish, number]>([
 });
 
 test.each<[string, Wish, (after: string) => string]>([
-  ["the first request of a fresh caller takes no result", "fresh", (after) => after || "0"],
-  ["a result with the learned fence does not count", "fresh", (after) => after && `${Number(after) - 1}`],
-  ["a refused result does not count", "another", () => "0"],
+  ["the first request of a fresh caller accepts no result", "fresh", (after) => after || "0"],
+  ["a result with the last known fencing token does not count", "fresh", (after) => after && `${Number(after) - 1}`],
+  ["a rejected result does not count", "another", () => "0"],
 ])("the shortest counterexample is found without the rule that %s", (_, wish, changed) => {
   const script: ScriptPort = (data, keys, args) => ASK(data, keys, [...args.slice(0, 5), changed(args[5] as string)]);
   expect(explore(["any", wish], 12, script).broken).toMatch(/got what was there before$/);

@@ -34,11 +34,11 @@ const afterLate: Scope = { clients: 3, steps: 7, tries: 2, calm: true, line: tog
 
 describe("every interleaving preserves the invariants for callers", { timeout: 300_000 }, () => {
   test.each<[string, Scope]>([
-    ["in line", { ...two, steps: 5 }],
-    ["in line, after one was granted and another stands", { ...two, extends: 1, after: held }],
-    ["in line, who are fair", { clients: 3, steps: 5, fair: true, line: apart, after: held }],
-    ["in line, of one process", { clients: 3, steps: 5, line: together, after: held }],
-    ["in line, after a message that is late", { ...afterLate, steps: 6 }],
+    ["in a queue", { ...two, steps: 5 }],
+    ["in a queue, with one holder and one waiter", { ...two, extends: 1, after: held }],
+    ["in a fair queue", { clients: 3, steps: 5, fair: true, line: apart, after: held }],
+    ["in a queue, two of them in one process", { clients: 3, steps: 5, line: together, after: held }],
+    ["in a queue, after a late notification", { ...afterLate, steps: 6 }],
   ])("%s", (_, scope) => {
     const { broken, states } = explore(scope);
     expect(broken).toBeUndefined();
@@ -70,8 +70,8 @@ const withoutEndOfPlace: Twin = (data, keys, args) => {
 describe("the model checker finds a counterexample without", { timeout: 300_000 }, () => {
   const fair: Scope = { clients: 3, steps: 4, fair: true, line: apart, after: overdue };
   test.each<[string, Scope, Partial<Rules>, string]>([
-    ["the request that a message makes its waiter send", afterLate, { asksWhenWoken: false }, "two believe"],
-    ["the line, when the lock is free", fair, { scripts: { "line-acquire": withoutLine } }, "who came first"],
+    ["the request that a waiter sends when notified", afterLate, { asksWhenWoken: false }, "two believe"],
+    ["the queue check when the lock is free", fair, { scripts: { "line-acquire": withoutLine } }, "who came first"],
     ["the record of spent tokens", two, { scripts: { "line-acquire": withoutSpentTokens } }, "given back"],
     [
       "the comparison in a release",
@@ -79,7 +79,12 @@ describe("the model checker finds a counterexample without", { timeout: 300_000 
       { scripts: { "line-release": withoutComparison } },
       "changed the key of another",
     ],
-    ["the end of a place", two, { scripts: { "line-release": withoutEndOfPlace } }, "who left stands in line"],
+    [
+      "the removal of a queue entry on release",
+      two,
+      { scripts: { "line-release": withoutEndOfPlace } },
+      "who left stands in line",
+    ],
   ])("%s", (_, scope, rules, property) => {
     const { broken } = explore(scope, rules);
     expect(broken?.property).toMatch(property);

@@ -44,7 +44,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
     { extends: 1 },
   ],
   [
-    "the rule that renewal never re-creates",
+    "the rule that a renewal never recreates the key",
     "extend",
     (data, keys, args) => {
       if (data.get(keys[0]) === undefined) data.set(keys[0], args[0] as string, Number(args[1]));
@@ -54,7 +54,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
     { extends: 1 },
   ],
   ["the rule that an extend only lengthens", "extend", refreshing(extend), "shortened a life", { extends: 2 }],
-  ["the rule that a replay does not refresh the ttl", "acquire", refreshing(acquire), "prolonged a life"],
+  ["the rule that a replay does not refresh the TTL", "acquire", refreshing(acquire), "prolonged a life"],
   [
     "the record of spent tokens",
     "release",
@@ -79,7 +79,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
     "a replay changed the fence",
   ],
   [
-    "the previous fence",
+    "the previous fencing token",
     "acquire",
     (data, keys, args) => {
       data.delete(keys[1]);
@@ -98,7 +98,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
     { operator: true },
   ],
   [
-    "the rule that a repeated release does not prolong what is kept",
+    "the rule that a repeated release does not extend minHold",
     "release",
     (data, keys, args) => {
       if (data.get(keys[0]) === `.${args[0]}`) data.set(keys[0], `.${args[0]}`, Number(args[1]));
@@ -112,7 +112,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
 describe("the model checker finds a counterexample without", { timeout: 300_000 }, () => {
   test.each<[string, Partial<Rules>, string, Partial<Scope>?]>([
     ["deadlines that are counted from before the request", { deadlineFrom: "reply" }, "two believe that they hold"],
-    ["a new token after a clean-up", { freshTokens: false }, "two believe that they hold", { tries: 2 }],
+    ["a new token after a cleanup", { freshTokens: false }, "two believe that they hold", { tries: 2 }],
     ...WITHOUT.map(([rule, kind, script, property, scope]): [string, Partial<Rules>, string, Partial<Scope>?] => [
       rule,
       { scripts: { [kind]: script } },

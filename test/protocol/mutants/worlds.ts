@@ -1,6 +1,5 @@
 // Uses the simulation as a killer in the mutated copy, and prints the first seed that violates one of the invariants.
-// Usage: `node worlds.ts "5|7 --seed 33 --contended"`, with the options of `npm run simulate` and the first seed to
-// try.
+// Usage: `node worlds.ts "5|7 --seed 33 --contended"`, with the options of `npm run simulate` and the first seed.
 import { planOfOptions } from "../simulation/chosen.ts";
 import { simulate } from "../simulation/run.ts";
 

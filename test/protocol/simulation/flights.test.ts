@@ -34,9 +34,13 @@ const changed = (how: (after: string) => string) => (args: string[]) =>
   args.length === 6 ? [...args.slice(0, 5), how(args[5] as string)] : args;
 
 test.each<[string, Tamper, RegExp]>([
-  ["takes a kept result before it knows the last fence", changed((after) => after || "0"), /fresh: got version/],
   [
-    "takes the result of the run that was the last",
+    "accepts a stored result before it knows the last fencing token",
+    changed((after) => after || "0"),
+    /fresh: got version/,
+  ],
+  [
+    "accepts the result of a computation that started before its call",
     changed((after) => `${Number(after || 1) - 1}`),
     /fresh: got version/,
   ],

@@ -77,23 +77,16 @@ test.each([
   ["both", 300, 300, 300],
   ["wall", 400, 300, 400],
   ["none", 400, 300, 300],
-] as const)(
-  "timers follow the monotonic clock during a pause that is seen by %s",
-  async (seenBy, at, mono, wall) => {
-    const timeline = new Timeline();
-    const clock = new ClientClock(
-      timeline,
-      { start: 100, offset: 0, rate: 1, late: 0, frozen: false },
-      randomOf("test"),
-    );
-    const { face } = clock;
-    const began = [0, face.monotonic(), face.now()];
-    let fired: number[] = [];
-    face.timer(300, () => {
-      fired = [timeline.now, face.monotonic(), face.now()];
-    });
-    timeline.after(200, () => clock.pause(100, seenBy, () => {}));
-    await timeline.run(1000);
-    expect(fired.map((time, index) => time - (began[index] as number))).toEqual([at, mono, wall]);
-  },
-);
+] as const)("timers follow the monotonic clock during a pause that is seen by %s", async (seenBy, at, mono, wall) => {
+  const timeline = new Timeline();
+  const clock = new ClientClock(timeline, { start: 100, offset: 0, rate: 1, late: 0, frozen: false }, randomOf("test"));
+  const { face } = clock;
+  const began = [0, face.monotonic(), face.now()];
+  let fired: number[] = [];
+  face.timer(300, () => {
+    fired = [timeline.now, face.monotonic(), face.now()];
+  });
+  timeline.after(200, () => clock.pause(100, seenBy, () => {}));
+  await timeline.run(1000);
+  expect(fired.map((time, index) => time - (began[index] as number))).toEqual([at, mono, wall]);
+});

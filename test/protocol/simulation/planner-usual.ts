@@ -31,7 +31,7 @@ function spoken({ programs }: ClientPlan, about: (task: Take) => { fair?: boolea
   );
 }
 
-/** Makes the client hold more locks concurrently than one batch of tokens covers, twice in a row. */
+/** Makes the client also hold more than 64 locks concurrently, twice in a row. */
 function planHoard(client: ClientPlan, names: readonly string[], random: Random): ClientPlan {
   const hold = random.pick([100, 3000]);
   const take = (name: string): Take => ({

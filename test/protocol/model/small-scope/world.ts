@@ -124,11 +124,11 @@ export interface Scope {
 export const SCOPES: Readonly<Record<string, Scope>> = {
   "two clients": { clients: 2, steps: 6 },
   "losses and crashes": { clients: 2, steps: 5, losses: true },
-  "waits that go on with a new token": { clients: 2, steps: 5, tries: 2 },
-  "extends, also for longer": { clients: 2, steps: 6, extends: 2 },
+  "retries with a new token": { clients: 2, steps: 5, tries: 2 },
+  "extensions of different lengths": { clients: 2, steps: 6, extends: 2 },
   "writes to a fenced resource": { clients: 2, steps: 6, writes: 1 },
-  "names that are kept after their release": { clients: 2, steps: 6, minHold: 2500 },
-  "an operator who forces it free": { clients: 2, steps: 6, operator: true },
+  "locks that minHold keeps after release": { clients: 2, steps: 6, minHold: 2500 },
+  "a forced release": { clients: 2, steps: 6, operator: true },
   "three clients": { clients: 3, steps: 5 },
 };
 
