@@ -5,20 +5,20 @@ import { expect, test } from "vitest";
 
 const src = fileURLToPath(new URL("../../src", import.meta.url));
 
-/** The layers of src. Each may import from those before it, and the root from all of them. */
+/** The layers of src. Each may import from the earlier ones, and the root may import from all of them. */
 const LAYERS = ["api", "protocol", "redis", "core", "queue", "multi-key", "quorum", "single-flight"];
 
-/** The folders that a file of this folder may import from. */
+/** The folders that a file in `folder` may import from. */
 function allowedFor(folder: string): readonly string[] {
   if (folder === ".") return [".", ...LAYERS, "otel", "testing"];
   // The conformance suite uses the library as an application does.
   if (folder === "conformance") return ["."];
-  // The testing kit knows the texts of the scripts besides; spans are made from what the library gives.
+  // The testing kit also needs the script sources. The OpenTelemetry integration needs only the public API.
   if (folder === "testing") return ["api", "protocol"];
   return folder === "otel" ? ["api"] : LAYERS.slice(0, LAYERS.indexOf(folder));
 }
 
-test("imports point one way, and leave src for the one optional peer alone", () => {
+test("src imports only from lower layers, and its only external import is the optional peer", () => {
   const files = readdirSync(src, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
   const wrong = files.flatMap((file) => {
     const folder = dirname(file);

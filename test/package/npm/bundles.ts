@@ -17,7 +17,7 @@ const ADAPTERS = [
   "upstash-subscribe",
 ];
 
-/** Nobody gets what was not asked for. */
+/** All subpaths. A bundle must contain only those that it imports. */
 const SUBPATHS = specifiers(project).flatMap((specifier) => specifier.split("/")[1] ?? []);
 
 const NODE_ONLY = {
@@ -28,19 +28,19 @@ const NODE_ONLY = {
   "a global of Node": /\b(__dirname|__filename|setImmediate|global\.)/,
 };
 
-/** What of Node a subpath looks for when it runs, and does without. */
+/** The Node.js features that a subpath detects at run time but does not require. */
 const ASKS: Record<string, (keyof typeof NODE_ONLY)[]> = {
-  // `process.getBuiltinModule`, by name.
+  // It calls `process.getBuiltinModule` with a module name.
   diagnostics: ["process", "a module of Node"],
   testing: ["a global of Node"],
 };
 
-/** Which subpaths use another one. */
+/** Subpaths that depend on other subpaths. */
 const USES: Record<string, string[]> = { conformance: ["single-flight"] };
 
 const LOCKS = 'import { createLocks } from "holdfast";\nimport { memory } from "holdfast/memory";';
 
-/** What each bundle is made of: every subpath alone, and what programs make of them. A `main()` has to say `true`. */
+/** The bundle entry points: each subpath alone, and typical combinations. Any `main()` must resolve to `true`. */
 const PROGRAMS: Record<string, string> = {
   ...Object.fromEntries(
     specifiers(project).map((specifier) => [`${specifier} alone`, `export * from "${specifier}";`]),
@@ -55,20 +55,20 @@ export const main = () => createLocks(memory()).request("x", ({ fence, held }) =
 import { quorum } from "holdfast/quorum";
 const three = () => quorum([memory(), memory(), memory()]);
 export const main = () => createLocks(three()).request("x", ({ fence, held }) => held && fence > 0);`,
-  "a single flight": `${LOCKS}
+  singleFlight: `${LOCKS}
 import { quorum } from "holdfast/quorum";
 import { singleFlight } from "holdfast/single-flight";
 const fly = (store) => singleFlight(createLocks(store), "x", { keep: "1m" }, () => ({ made: true }));
 const many = () => quorum([memory(), memory(), memory()]);
 export const main = async () => (await fly(memory())).made && (await fly(many())).made;`,
-  "the platform's interface": `${LOCKS}
+  "the Web Locks API": `${LOCKS}
 import { lockManager } from "holdfast/web-locks";
 export const main = () => lockManager(createLocks(memory())).request("x", ({ name }) => name === "x");`,
   "a decorator": `${LOCKS}
 import { locked } from "holdfast/decorators";
 const decorate = () => locked({ name: "x", locks: createLocks(memory()) });
 export const main = () => decorate()(async () => true, { kind: "method" })();`,
-  "locks that are watched and tested": `${LOCKS}
+  "the observability and testing helpers": `${LOCKS}
 import { diagnostics } from "holdfast/diagnostics";
 import { instrument } from "holdfast/otel";
 import { faulty, virtualClock } from "holdfast/testing";
@@ -84,7 +84,7 @@ export const main = () => {
 };`,
 };
 
-/** For each module of the package the longer texts in it that no other module has. */
+/** For each module of the package, the long string literals that occur in no other module. */
 const marks = new Map<string, string[]>();
 const dist = join(project.installed, "dist");
 const texts = new Map<string, string>();
@@ -100,23 +100,23 @@ for (const [file, text] of texts) {
   );
 }
 
-/** The module with the code of a subpath: a chunk, where another subpath uses it. */
+/** The module that contains a subpath's code, which is a chunk if another subpath shares it. */
 function homeOf(subpath: string): string {
   const [, chunk] = /^export .* from '\.\/(chunk-\w+\.js)'/.exec(texts.get(`${subpath}.js`) ?? "") ?? [];
   return `dist/${chunk ?? `${subpath}.js`}`;
 }
 
-/** Whether anything that only this module has is in the code. */
+/** Whether the code contains any string that is unique to this module. */
 function shows(code: string, module: string): boolean {
   const own = marks.get(module) ?? [];
   expect(own.length, `texts that only ${module} has`).toBeGreaterThan(0);
   return own.some((mark) => code.includes(mark));
 }
 
-/** webpack takes ten times as long as the others, which see each subpath alone. */
-const BY_WEBPACK = ["createLocks and upstash", "a quorum", "a single flight", "locks that are watched and tested"];
+/** webpack is ten times slower than the other bundlers, which already cover each subpath, so it only builds these. */
+const BY_WEBPACK = ["createLocks and upstash", "a quorum", "singleFlight", "the observability and testing helpers"];
 
-/** What these bundlers make of the package. */
+/** Registers the tests that bundle the package with these bundlers. */
 export function bundledBy(names: (keyof typeof bundlers)[]): void {
   const cases = names.flatMap((bundler) =>
     Object.entries(PROGRAMS)
@@ -125,13 +125,13 @@ export function bundledBy(names: (keyof typeof bundlers)[]): void {
   );
 
   test.for(cases)(
-    "$name by $bundler: nothing of Node, no other adapter, nothing happens at import",
+    "$name bundled by $bundler has no Node.js code, no unused adapter and no side effects on import",
     async ({ bundler, bundle, name, program }) => {
       const { code, modules }: Bundle = await bundle(project, `${bundler}-${name.replace(/\W/g, "-")}`, program);
       const subpaths = [...program.matchAll(/"holdfast\/([\w-]+)"/g)].map(([, subpath = ""]) => subpath);
       const chosen = (among: string[]) => among.filter((subpath) => subpaths.includes(subpath));
 
-      // Comments are no code, and rollup keeps them.
+      // rollup keeps comments, which could match the patterns.
       const plain = bundler === "rollup" ? code.replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, "") : code;
       const asks: string[] = subpaths.flatMap((subpath) => ASKS[subpath] ?? []);
       const found = Object.entries(NODE_ONLY).filter(([what, pattern]) => pattern.test(plain) && !asks.includes(what));
@@ -141,16 +141,16 @@ export function bundledBy(names: (keyof typeof bundlers)[]): void {
       );
       expect(ADAPTERS.filter((adapter) => shows(code, `${adapter}.js`))).toEqual(chosen(ADAPTERS));
       expect(/pg_notify|julianday/.test(code), "SQL").toBe(subpaths.includes("database"));
-      // An adapter takes nothing from the core but the scripts, and so does what helps to watch or to test; a decorator
-      // takes what refuses.
+      // These subpaths must not pull in the core. Adapters and the observability and testing helpers import only the
+      // scripts, and the decorator imports only the validation.
       const light = chosen([...ADAPTERS, "decorators", "diagnostics", "otel", "testing", "web-locks"]).length > 0;
-      // The guard of holdfast/database reads leases, which are of the core.
+      // The guard in holdfast/database reads leases, which are part of the core.
       if (!subpaths.includes("database"))
         expect(code.includes("LockBackendError")).toBe(program.includes("createLocks") || !light);
 
       const { exports, touched, left } = evaluate(code);
       expect(Object.keys(exports).length).toBeGreaterThan(0);
-      // OpenTelemetry's own package looks for it.
+      // OpenTelemetry's own package accesses `console`.
       expect(touched).toEqual(subpaths.includes("otel") ? ["console"] : []);
       expect(left).toEqual(["bundle"]);
       if ("main" in exports) expect(await perform(code)).toBe(true);
@@ -158,9 +158,9 @@ export function bundledBy(names: (keyof typeof bundlers)[]): void {
   );
 }
 
-/** What a program must not do would be seen. */
+/** Registers a test that the sandbox really detects what a bundle must not do. */
 export function importsAreLookedAt(): void {
-  test("what happens at import is found out", () => {
+  test("the sandbox detects side effects on import", () => {
     expect(evaluate("var bundle = { late: () => setTimeout(() => {}) }").touched).toEqual([]);
     expect(evaluate("var bundle = { known: typeof fetch }").touched).toEqual(["fetch"]);
     expect(evaluate("var bundle = {}; globalThis.registry = 1").left).toEqual(["bundle", "registry"]);

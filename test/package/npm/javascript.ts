@@ -5,7 +5,7 @@ import type { nodes } from "./support/nodes.ts";
 import { specifiers } from "./support/project.ts";
 import { run } from "./support/run.ts";
 
-/** More waits under one signal than a runtime takes for usual. */
+/** Shares one signal among enough waiters to trigger the runtime's listener leak warning. */
 const SIGNAL = `
 process.on("warning", ({ message }) => console.log(message));
 const { createLocks } = require("holdfast");
@@ -15,20 +15,23 @@ const locks = createLocks(memory(), { signal });
 const jobs = Array.from({ length: 30 }, () => locks.request("x", { retry: () => 5 }, () => 1));
 Promise.all(jobs).then(({ length }) => setImmediate(() => console.log(length)));`;
 
-/** What JavaScript does with the package in these versions of Node. */
+/** Registers the tests that use the package from JavaScript in these versions of Node.js. */
 export function inNode(versions: typeof nodes): void {
-  test.for(versions)("Node $version: import, require and the command", async ({ file, major, version }) => {
-    expect(await run(project.folder, file, ["--version"])).toBe(`v${version}\n`);
-    for (const program of ["program.mjs", "program.cjs"]) {
-      const exported = JSON.parse(await run(project.folder, file, [program, ...specifiers(project)]));
-      expect(Object.keys(exported)).toEqual(specifiers(project));
-    }
-    expect(await run(project.folder, file, ["--input-type=commonjs", "-e", SIGNAL])).toBe("30\n");
+  test.for(versions)(
+    "Node $version can import the package, require it and run the CLI",
+    async ({ file, major, version }) => {
+      expect(await run(project.folder, file, ["--version"])).toBe(`v${version}\n`);
+      for (const program of ["program.mjs", "program.cjs"]) {
+        const exported = JSON.parse(await run(project.folder, file, [program, ...specifiers(project)]));
+        expect(Object.keys(exported)).toEqual(specifiers(project));
+      }
+      expect(await run(project.folder, file, ["--input-type=commonjs", "-e", SIGNAL])).toBe("30\n");
 
-    const bin = join(project.folder, "node_modules/.bin/holdfast");
-    const here = ["--redis", inject("redisUrl"), "--prefix", `${inject("redisPrefix")}packed:`];
-    const words = ["run", `deploy-${major}`, ...here, "--", "sh", "-c", 'echo "$HOLDFAST_FENCE"; sleep 0.1'];
-    expect(await run(project.folder, file, [bin, ...words])).toMatch(/^\d{16}\n$/);
-    expect(await run(project.folder, file, [bin, "--version"])).toBe(`${project.manifest.version}\n`);
-  });
+      const bin = join(project.folder, "node_modules/.bin/holdfast");
+      const here = ["--redis", inject("redisUrl"), "--prefix", `${inject("redisPrefix")}packed:`];
+      const words = ["run", `deploy-${major}`, ...here, "--", "sh", "-c", 'echo "$HOLDFAST_FENCE"; sleep 0.1'];
+      expect(await run(project.folder, file, [bin, ...words])).toMatch(/^\d{16}\n$/);
+      expect(await run(project.folder, file, [bin, "--version"])).toBe(`${project.manifest.version}\n`);
+    },
+  );
 }

@@ -35,7 +35,7 @@ test("an automatic mock", () => {
   expect(createLocks()).toBe("mine");
 });`;
 
-test("a project of Jest as it comes: locks over each client, in line or not, and a mock of them", {
+test("a default Jest project can use each client, with and without fair, and can automock the package", {
   timeout: 600_000,
 }, async () => {
   const { folder } = await installedPackage();

@@ -9,13 +9,13 @@ const read = async (file: string) => JSON.parse(await readFile(join(root, file),
 const jsr = await read("jsr.json");
 const npm = await read("package.json");
 
-/** The sources as JSR would get them, with nothing else of the repository beside them. */
+/** Copies only the files that JSR would receive into an empty folder. */
 async function checkout(): Promise<string> {
   const folder = await emptyFolder();
   for (const path of ["jsr.json", ...jsr.publish.include]) {
     await cp(join(root, path), join(folder, path), { recursive: true });
   }
-  // Where there is no network Deno finds npm's packages as Node does.
+  // Offline, Deno resolves npm packages from node_modules as Node.js does.
   const { peerDependencies: dependencies = {} } = npm;
   await writeFile(join(folder, "package.json"), JSON.stringify({ dependencies }));
   for (const name of Object.keys(dependencies))
@@ -23,7 +23,7 @@ async function checkout(): Promise<string> {
   return folder;
 }
 
-/** What `deno publish` says of them, without a network. */
+/** Returns the output of `deno publish --dry-run`, with network access disabled. */
 async function dryRun(folder: string, ...flags: string[]): Promise<string> {
   const deno = join(root, "test/package/runtimes/node_modules/.bin/deno");
   const nowhere = "http://127.0.0.1:9";
@@ -34,7 +34,7 @@ async function dryRun(folder: string, ...flags: string[]): Promise<string> {
   return stripVTControlCharacters(printed);
 }
 
-test("deno publish finds no slow type and nothing else to object to, and takes no test along", async () => {
+test("deno publish reports no slow types or warnings, and includes no tests", async () => {
   const folder = await checkout();
   const printed = await dryRun(folder);
   expect(printed).toContain("Checking for slow types");

@@ -15,7 +15,7 @@ byTypeScript(compilers);
 byOlderResolution(compilers.filter(({ claimed }) => claimed.startsWith("5.")));
 bundledBy(["esbuild", "rollup", "webpack"]);
 
-test.for(["24", "26"])("the program runs as it is in Node %s, which erases types", async (major) => {
+test.for(["24", "26"])("the TypeScript consumer runs with type stripping in Node %s", async (major) => {
   const code = `import(${JSON.stringify(join(project.folder, "program.mts"))}).then(({ main }) => main()).then(console.log)`;
   expect(await run(project.folder, node(major), ["-e", code])).toBe("done\n");
 });
@@ -24,7 +24,7 @@ test.each([
   ["pnpm", ["npx", "--yes", "pnpm@10"]],
   ["yarn", ["npx", "--yes", "yarn@1"]],
   ["bun", [join(root, "node_modules/.bin/bun")]],
-])("%s adds the file that npm pack makes", async (_, [file = "", ...words]) => {
+])("%s can install the tarball from npm pack", async (_, [file = "", ...words]) => {
   const folder = await emptyFolder();
   await writeFile(join(folder, "package.json"), '{ "private": true }');
   await run(folder, file, [...words, "add", project.tarball]);
@@ -32,7 +32,7 @@ test.each([
   expect(await run(folder, node("24"), ["-e", code])).toBe("function\n");
 });
 
-test("npx runs the command, without asking a registry", async () => {
+test("npx runs the CLI offline", async () => {
   const here = ["--redis", inject("redisUrl"), "--prefix", `${inject("redisPrefix")}npx:`];
   const words = ["--offline", "holdfast", "run", "deploy", ...here, "--", "sh", "-c", "echo done"];
   expect(await run(project.folder, "npx", words)).toBe("done\n");

@@ -12,7 +12,7 @@ import { nodes } from "./support/nodes.ts";
 import { root, specifiers } from "./support/project.ts";
 import { byOlderResolution, byTypeScript } from "./typescript.ts";
 
-// What npm would publish: each file of it by its path, with its text.
+// The contents of each file that npm would publish, by path.
 const files = new Map<string, string>();
 for (const entry of await readdir(project.installed, { recursive: true, withFileTypes: true })) {
   const path = join(entry.parentPath, entry.name);
@@ -24,14 +24,14 @@ for (const entry of await readdir(project.installed, { recursive: true, withFile
 }
 const declarations = [...files].filter(([file]) => /\.d\.c?ts$/.test(file));
 
-// One of each kind: the oldest Node, the quickest compiler and bundler. All of them: package.long.test.ts.
+// Only the oldest Node.js and the fastest compiler and bundler. package.long.test.ts covers all of them.
 inNode(nodes.filter(({ major }) => major === "20"));
 byTypeScript(compilers.filter(({ claimed }) => claimed === "7"));
 byOlderResolution(compilers.filter(({ claimed }) => claimed === "5.9"));
 bundledBy(["esbuild"]);
 importsAreLookedAt();
 
-test("nothing comes along, no client has to, and of OpenTelemetry only holdfast/otel knows", () => {
+test("the package has no dependencies, and only holdfast/otel needs the optional peer", () => {
   const { dependencies, peerDependencies, peerDependenciesMeta } = project.manifest;
   expect(dependencies).toBeUndefined();
   expect(Object.keys(peerDependencies ?? {})).toEqual(["@opentelemetry/api"]);
@@ -39,7 +39,7 @@ test("nothing comes along, no client has to, and of OpenTelemetry only holdfast/
   expect(alone).toEqual({ installed: ["holdfast"], missing: { "holdfast/otel": "@opentelemetry/api" } });
 });
 
-test("a test can mock what it requires: no export is a getter", () => {
+test("CommonJS exports are writable, so that tests can mock them", () => {
   const require = createRequire(join(project.folder, "test.js"));
   for (const specifier of specifiers(project)) {
     const exported = Object.entries(Object.getOwnPropertyDescriptors(require(specifier)));
@@ -47,13 +47,13 @@ test("a test can mock what it requires: no export is a getter", () => {
   }
 });
 
-test("esbuild, and so wrangler, warns of nothing, also where the package is a link to its folder", async () => {
+test("esbuild, which wrangler uses, gives no warnings even when the package is linked", async () => {
   const entryPoints = specifiers(project).map((each) => join(root, "dist", `${each.split("/")[1] ?? "index"}.js`));
   const options = { bundle: true, write: false, outdir: "none", platform: "neutral", packages: "external" } as const;
   expect((await build({ entryPoints, ...options, logLevel: "silent" })).warnings).toEqual([]);
 });
 
-test("the command is a program, and what is inside of it comes with its licence", async () => {
+test("the CLI is executable and includes the licenses of its bundled dependencies", async () => {
   expect((await stat(join(project.folder, "node_modules/.bin/holdfast"))).mode & 0o111).toBe(0o111);
   const notice = await readFile(join(project.installed, "dist/cli/THIRD-PARTY.txt"), "utf8");
   const names = [...notice.matchAll(/^={80}\n(\S+) \S+ \((\S+)\)$/gm)].map(([, name, licence]) => `${name} ${licence}`);
@@ -69,13 +69,13 @@ test("the command is a program, and what is inside of it comes with its licence"
   expect(notice.match(/Apache License/g)?.length).toBeGreaterThanOrEqual(2);
 });
 
-/** What entries share, which is named by its content: modules, and declarations. */
+/** Modules and declarations that entry points share. Their names contain a content hash. */
 const SHARED = /^dist\/(chunk-[A-Z0-9]{8}\.c?js|[\w-]+-[\w-]{8}\.d\.c?ts)$/;
 
-/** The command, in pieces that are loaded when they are needed, and the licences of what is in them. */
+/** The CLI, its lazily loaded chunks and the licenses of its bundled dependencies. */
 const COMMAND = /^dist\/cli\/((main|guardian|chunk-[A-Z0-9]{8}|[a-z]+-[A-Z0-9]{8})\.js|THIRD-PARTY\.txt)$/;
 
-test("the package is what its exports name, what those share, a command, and the pages that the README links to", () => {
+test("the package contains only its exports, shared chunks, the CLI and the pages that the README links to", () => {
   const named = specifiers(project).flatMap((specifier) =>
     ["js", "cjs", "d.ts", "d.cts"].map((extension) => `dist/${specifier.split("/")[1] ?? "index"}.${extension}`),
   );
@@ -89,7 +89,7 @@ test("the package is what its exports name, what those share, a command, and the
     [...new Set([...linked.filter((page) => !page.includes("images/")), "README.md", "package.json"])].sort(),
   );
   for (const file of others.filter((name) => SHARED.test(name))) {
-    // A declaration is imported under the name of its module.
+    // A declaration file is imported with the extension of its module.
     const imported = new RegExp(`["']${file.replace("dist/", "./").replace(/\.d\.(c?)ts$/, ".$1js")}["']`);
     expect(
       [...files.values()].some((text) => imported.test(text)),
@@ -98,35 +98,35 @@ test("the package is what its exports name, what those share, a command, and the
   }
 });
 
-test("nothing tells of the machine that built it, or points at what is not there", () => {
+test("no file contains a path from the build machine or refers to a missing file", () => {
   const places = [root, root.replace(/\/$/, ""), homedir(), tmpdir()].filter((place) => place.length > 1);
   for (const [file, text] of files) {
     for (const place of places) expect(text.includes(`${place}/`), `${file} contains ${place}`).toBe(false);
     expect(text, file).not.toMatch(/sourceMappingURL|sourcesContent|file:\/\/\/|_authToken/);
-    // The samples of a page may import one another.
+    // The examples on a page may import one another.
     if (!file.endsWith(".md")) expect(text, file).not.toMatch(/from ['"]\.\.\//);
   }
 });
 
-// Nearly half of it is the library in its two formats, a sixth the command's client of Redis, a sixth the pages. What a
-// function bundles of it is measured by scripts/size.mjs.
+// Nearly half is the library in its two formats, a sixth is the CLI's Redis client, and a sixth is the docs.
+// scripts/size.mjs measures how much of it ends up in an edge function's bundle.
 test("the package is no larger than 550 kB", async () => {
   expect((await stat(project.tarball)).size).toBeLessThan(550_000);
 });
 
-test("nothing is loaded by import(), which Jest and others who run CommonJS in a context of their own refuse", () => {
+test("the library avoids dynamic import(), which Jest and other CommonJS sandboxes reject", () => {
   const library = [...files].filter(([file]) => /^dist\/[^/]+\.c?js$/.test(file));
   expect(library.length).toBeGreaterThan(20);
   expect(library.filter(([, text]) => /\bimport\s*\(/.test(text)).map(([file]) => file)).toEqual([]);
 });
 
-test("where `exports` is not read, every subpath has its types", () => {
+test("typesVersions lists every subpath, for compilers that ignore `exports`", () => {
   const subpaths = specifiers(project).flatMap((specifier) => specifier.split("/")[1] ?? []);
   const types = Object.fromEntries(subpaths.map((subpath) => [subpath, [`./dist/${subpath}.d.ts`]]));
   expect(project.manifest.typesVersions).toEqual({ "*": types });
 });
 
-test("declarations ask for no platform's types", () => {
+test("the declarations do not reference any platform's types", () => {
   for (const [file, text] of declarations) {
     for (const reference of text.match(/^\/\/\/ <reference .*$/gm) ?? []) {
       expect(reference, file).toBe('/// <reference lib="esnext.disposable" />');
@@ -141,7 +141,7 @@ function exportedBy(file: string): string[] {
   return names.map((name) => name.trim().replace(/^type |^\w+ as /, "")).sort();
 }
 
-test("the declarations of ESM and CJS have the same", () => {
+test("the ESM and CJS declarations export the same names", () => {
   for (const specifier of specifiers(project)) {
     const entry = `dist/${specifier.split("/")[1] ?? "index"}`;
     expect(exportedBy(`${entry}.d.ts`).length, specifier).toBeGreaterThan(0);

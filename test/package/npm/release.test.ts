@@ -6,7 +6,7 @@ import { node } from "./support/nodes.ts";
 import { type Manifest, root } from "./support/project.ts";
 import { emptyFolder, run } from "./support/run.ts";
 
-test("JSR's manifest says what npm's says, and exports the sources that npm's are built from", async () => {
+test("jsr.json matches package.json and exports the sources of the npm build", async () => {
   const read = async (file: string) => JSON.parse(await readFile(join(root, file), "utf8"));
   const [jsr, npm]: [Manifest & { imports: object }, Manifest] = [await read("jsr.json"), await read("package.json")];
   expect(jsr).toMatchObject({ version: npm.version, license: npm.license, name: `@holdfast/${npm.name}` });
@@ -18,10 +18,10 @@ test("JSR's manifest says what npm's says, and exports the sources that npm's ar
   expect(jsr.exports).toEqual(Object.fromEntries(sources));
 });
 
-test("the check of a release passes a tag that is the version everywhere, and says what is wrong with others", async () => {
+test("the release check accepts a tag that matches every version, and explains each mismatch", async () => {
   const folder = await emptyFolder();
   const check = (tag: string) => run(root, node("20"), ["scripts/release-check.mjs", tag, folder]);
-  /** Puts our own files there, changed. */
+  /** Copies the repository's manifests and changelog into the folder, with changes. */
   async function prepare(npm: object, jsr: object, section: string): Promise<void> {
     const edit = async (file: string, change: (text: string) => string) =>
       writeFile(join(folder, file), change(await readFile(join(root, file), "utf8")));

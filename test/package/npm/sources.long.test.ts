@@ -9,12 +9,12 @@ import { emptyFolder, run } from "./support/run.ts";
 
 const MINUTES = 60_000;
 
-/** The sources as they are here, in a repository of its own, without anything installed or built. */
+/** Copies the working tree into a new git repository, without dependencies or build output. */
 async function repository(folder: string): Promise<string> {
   const listed = await run(root, "git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"]);
   for (const file of listed.split("\0").filter(Boolean)) {
     await mkdir(dirname(join(folder, file)), { recursive: true });
-    await cp(join(root, file), join(folder, file)).catch(() => {}); // deleted, and not committed yet
+    await cp(join(root, file), join(folder, file)).catch(() => {}); // The file may be deleted but not yet committed.
   }
   const git = (...words: string[]) =>
     run(folder, "git", ["-c", "user.name=test", "-c", "user.email=test@test", ...words]);
@@ -24,10 +24,10 @@ async function repository(folder: string): Promise<string> {
   return folder;
 }
 
-/** The oldest Node that the package supports comes first on PATH. */
+/** Puts the oldest supported Node.js first on PATH. */
 const env = { PATH: dirname(node("20")) + delimiter + process.env.PATH };
 
-test("installed from a git address it can be imported, and the command is there", {
+test("an install from a git URL provides the library and the CLI", {
   timeout: 30 * MINUTES,
 }, async () => {
   const [sources, folder] = await Promise.all([repository(await emptyFolder()), emptyFolder()]);
@@ -38,14 +38,14 @@ test("installed from a git address it can be imported, and the command is there"
   expect(await run(folder, "node_modules/.bin/holdfast", ["--version"], env)).toMatch(/^\d+\.\d+\.\d+\n$/);
 });
 
-test("the README's first commands and its first sample work in a fresh clone", { timeout: 60 * MINUTES }, async () => {
+test("the README's first commands and first example work in a fresh clone", { timeout: 60 * MINUTES }, async () => {
   const folder = await emptyFolder();
   const clone = await repository(join(folder, "holdfast"));
   const [, see, install, sample, twice] = blocksOf({ path: "README.md", text: read("README.md") }).map(
     ({ code }) => code,
   );
   const [demo = "", all] = see?.split("\n") ?? [];
-  // The other one runs this test.
+  // Do not run the second command, because it would run the test suite again.
   expect(all).toMatch(/^npm test /);
   await run(clone, "/bin/sh", ["-ec", `${demo}\n${install}`], env, 50 * MINUTES);
   await writeFile(join(folder, "shop/charge.mjs"), sample ?? "");

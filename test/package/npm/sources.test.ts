@@ -5,7 +5,7 @@ import { node } from "./support/nodes.ts";
 import { root } from "./support/project.ts";
 import { emptyFolder, run } from "./support/run.ts";
 
-test("a package that cannot be built where it is installed from fails, and says what to do", async () => {
+test("an install from source fails with instructions if the build fails", async () => {
   const folder = await emptyFolder();
   await cp(join(root, "scripts"), join(folder, "scripts"), { recursive: true });
   await cp(join(root, "package.json"), join(folder, "package.json"));

@@ -8,14 +8,14 @@ import { run } from "./support/run.ts";
 await provideTypes(project, "@types/node", "node_modules");
 await provideTypes(project, "@cloudflare/workers-types", "test/package/npm/node_modules");
 
-/** Each way to resolve modules, with what a module there is; that decides which declarations are read. */
+/** Each module resolution mode with its module format. Together they decide which declarations are read. */
 const RESOLUTIONS = [
   { moduleResolution: "node16", module: "node16", files: ["program.mts", "program.cts"] },
   { moduleResolution: "nodenext", module: "nodenext", files: ["program.mts", "program.cts"], exact: false },
   { moduleResolution: "bundler", module: "esnext", files: ["program.mts"] },
 ];
 
-/** Where the types of a platform come from, and what is compiled with them. */
+/** Each platform's types, and the files that are compiled with them. */
 const PLATFORMS = [
   { name: "dom", with: { lib: ["es2022", "dom"] }, files: ["real-signal.ts", "web-locks.ts"] },
   { name: "node", with: { types: ["node"] }, files: ["real-signal.ts"] },
@@ -36,15 +36,15 @@ const UNITS: Unit[] = [
   ...PLATFORMS.map(({ name, files, with: types }) => ({
     name,
     files,
-    // A platform's own library takes seconds to check.
+    // Skip the platform's own declarations, which take seconds to check.
     options: { module: "esnext", moduleResolution: "bundler", skipLibCheck: true, ...types },
   })),
 ];
 
-/** What these compilers say of programs that use the package, and what becomes of those. */
+/** Registers the tests that compile consumers of the package with these compilers, and run the output. */
 export function byTypeScript(versions: typeof compilers): void {
   test.for(versions)(
-    "TypeScript $version: every subpath, without a platform's types and with each platform's",
+    "TypeScript $version compiles every subpath, with and without each platform's types",
     async ({ claimed, version, tsc }) => {
       expect(version.startsWith(`${claimed}.`)).toBe(true);
       const [out = ""] = await compile(project, tsc, `typescript-${claimed}`, UNITS);
@@ -58,13 +58,13 @@ export function byTypeScript(versions: typeof compilers): void {
 }
 
 /**
- * TypeScript 5 with `module: "commonjs"` and nothing said of resolution, as many programs of that time have it: it does not
- * read `exports`, and finds a subpath's types by `typesVersions` alone.
+ * Tests TypeScript 5 with `module: "commonjs"` and its default resolution, which many older projects use. It ignores
+ * `exports`, so it finds the types of a subpath only through `typesVersions`.
  */
 export function byOlderResolution(versions: typeof compilers): void {
   const options = { module: "commonjs", moduleResolution: "node10" };
   const units = [{ name: "node10", files: ["program.ts"], options }];
-  test.for(versions)("TypeScript $version without `exports`: every subpath", async ({ claimed, tsc }) => {
+  test.for(versions)("TypeScript $version resolves every subpath without `exports`", async ({ claimed, tsc }) => {
     const [out = ""] = await compile(project, tsc, `older-${claimed}`, units);
     const code = `require(${JSON.stringify(join(out, "program.js"))}).main().then(console.log)`;
     expect(await run(project.folder, node("20"), ["-e", code])).toBe("done\n");

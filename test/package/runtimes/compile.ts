@@ -7,7 +7,9 @@ import { type BuildOptions, build, type Plugin } from "esbuild";
 const here = dirname(fileURLToPath(import.meta.url));
 const root = join(here, "../../..");
 
-/** A project in which the built package is installed, with the files for runtimes that import from folders. */
+/**
+ * Creates a project with the built package installed, and compiles the suite for runtimes that load files from disk.
+ */
 export async function compileProject(folder: string): Promise<void> {
   const modules = join(folder, "node_modules");
   mkdirSync(join(modules, "holdfast"), { recursive: true });
@@ -25,7 +27,7 @@ export async function compileProject(folder: string): Promise<void> {
   await compile({ ...options, entryPoints: ["in/process.ts"], format: "cjs", outExtension: { ".js": ".cjs" } });
 }
 
-/** A program and the built package as one text, for runtimes that take code. */
+/** Bundles an entry point and the built package into one string, for runtimes that take source code. */
 export async function bundle(options: BuildOptions): Promise<string> {
   const conditions = ["workerd", "worker", "browser", "import"];
   const { outputFiles } = await compile({ write: false, conditions, ...options });
@@ -38,13 +40,15 @@ function compile(options: BuildOptions) {
     bundle: true,
     target: "esnext",
     logLevel: "silent",
-    // Without the paths of the repository's own, which lead from the package's name to its sources.
+    // Ignore the repository's tsconfig, whose `paths` map the package name to its sources.
     tsconfigRaw: {},
     ...options,
   });
 }
 
-/** For workerd: modules of Node are had by their full names, and by import, while clients say require("net"). */
+/**
+ * workerd only provides Node.js built-ins through `import` with the `node:` prefix, but clients use `require("net")`.
+ */
 export const nodeModules: Plugin = {
   name: "node-modules",
   setup({ onResolve, onLoad }) {

@@ -9,10 +9,10 @@ import { groupsOf, type Runtime, shortOf } from "./list.ts";
 import type { Place, Report } from "./suite/place.ts";
 
 const here = dirname(fileURLToPath(import.meta.url));
-/** Milliseconds until a runtime is stopped, also if only a forgotten timer or socket keeps it alive. */
+/** How long a runtime may run before it is killed, in ms, even if only a leaked timer or socket keeps it alive. */
 const LIMIT = 600_000;
 
-/** Runs the suite in one runtime: in a process of its own, on a Redis and REST servers of its own. */
+/** Runs the suite in one runtime, in a separate process with its own Redis and REST servers. */
 export async function launch(runtime: Runtime, project: string): Promise<Report> {
   const redis = await shareRedis();
   const prefix = `holdfast-matrix-${process.pid}-${Math.random().toString(36).slice(2)}:`;
@@ -44,7 +44,7 @@ async function runProcess(runtime: Runtime, project: string, place: Place): Prom
     cwd: project,
     env: { ...process.env, HOLDFAST_PLACE: JSON.stringify(place), HOLDFAST_PROJECT: project },
     stdio: ["ignore", "pipe", "pipe"],
-    // So that what it has started can be ended with it.
+    // Use a separate process group, so that its children can be killed with it.
     detached: true,
   });
   let [output, errors] = ["", ""];

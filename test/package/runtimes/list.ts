@@ -9,26 +9,26 @@ export interface Runtime {
   with?: string;
   /** The format in which the runtime loads the package. */
   package: string;
-  /** The program, and the file that it runs: one of ours, or one of those that are compiled for this run. */
+  /** The executable and the file that it runs, either from this folder or compiled for this run. */
   program: string;
   file: { own: string } | { compiled: string };
   arguments?: string[];
-  /** REST servers, and tests side by side in front of each. @default 4 and 6 */
+  /** The number of REST servers, and of concurrent tests on each. @default 4 and 6 */
   lanes?: number;
   width?: number;
-  /** The transports over which `npm test` runs the conformance suite, in its short form but for `whole`. */
+  /** The adapters for which `npm test` runs the conformance suite, in its short form except for `whole`. */
   over: Wire[];
-  /** The transport over which `npm test` runs the whole suite. */
+  /** The adapter for which `npm test` runs the full suite. */
   whole?: Wire;
-  /** Whether the long run has the suite a second time, with `fair: true`. */
+  /** Whether the long run repeats the suite with `fair: true`. */
   line?: boolean;
   lacks: Feature[];
 }
 
-/** Whether this is the long run, which leaves nothing out. */
+/** Whether this is the long run, which skips nothing. */
 const LONG = process.env.HOLDFAST_LONG === "1";
 
-/** The transports that work in the runtime. */
+/** The adapters that work in the runtime. */
 export function wiresOf({ lacks }: Runtime): Wire[] {
   return ["memory", "REST", ...(lacks.includes("TCP") ? [] : (["ioredis", "node-redis"] as const))];
 }
@@ -40,7 +40,7 @@ export function groupsOf(runtime: Runtime): Group[] {
   return [...wires, ...line, "REST faults", "single flight", "features"];
 }
 
-/** The transports over which this run has only the short form of the suite. */
+/** The adapters for which this run uses only the short form of the suite. */
 export function shortOf({ over, whole }: Runtime): Group[] {
   return LONG ? [] : over.filter((wire) => wire !== whole);
 }
@@ -48,7 +48,7 @@ export function shortOf({ over, whole }: Runtime): Group[] {
 const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const BUN = at("../../../node_modules/bun/bin/bun.exe");
 const OLDEST: Feature[] = ["await using", "Promise.withResolvers"];
-// Chromium opens six connections to a server, and a stalled request occupies one.
+// Chromium opens at most six connections per server, and a stalled request occupies one.
 const NARROW = { lanes: 8, width: 3 };
 
 /** A runtime that a script in on/ starts. */
@@ -129,7 +129,7 @@ export const RUNTIMES: Runtime[] = [
     line: true,
     lacks: [],
   },
-  // The oldest and the newest Node test both formats, the clients and `fetch`. The versions between run over memory.
+  // The oldest and newest Node.js test both formats, the clients and `fetch`. The others use only the memory adapter.
   node("20", "ESM", at("node_modules/node20/bin/node"), { over: ["REST", "ioredis"], whole: "ioredis", lacks: OLDEST }),
   node("20", "CJS", at("node_modules/node20/bin/node"), { over: ["memory"], lacks: OLDEST }),
   node("22", "ESM", at("node_modules/node22/bin/node"), { over: ["memory"], lacks: ["await using"] }),

@@ -1,6 +1,6 @@
-// The matrix: one suite over the built package in every runtime of list.ts, two at a time, a line for each.
-// `--write` writes the table of docs/internals/runtimes.md instead; other arguments name the runtimes to run. With HOLDFAST_LONG=1
-// each of them runs all that it can.
+// Runs the same suite against the built package in every runtime of list.ts, two at a time, and prints a line for each.
+// Positional arguments select runtimes, and `--write` updates the table in docs/internals/runtimes.md instead. With
+// HOLDFAST_LONG=1, each runtime runs every test that it supports.
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 
-// A signal does not reach the runtimes' process groups: the exit handlers of launch.ts end them.
+// Signals do not reach the runtimes' process groups, so exit and let the handlers in launch.ts kill them.
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
 
 const total = { passed: 0, failed: 0 };
@@ -31,7 +31,7 @@ interface Verdict {
   failures: string[];
 }
 
-/** Judges a report: each group must have run, with the same tests as in the other runtimes. */
+/** Checks a report: each group must have run, with the same tests as in the other runtimes. */
 function judge(runtime: Runtime, { version, results }: Report): Verdict {
   const failures = results.flatMap(({ group, name, error }) => (error ? [`${group} > ${name}\n${error}`] : []));
   const groups = new Map<Group, number>();
@@ -80,7 +80,7 @@ async function runOne(runtime: Runtime, project: string): Promise<void> {
 }
 
 async function runAll(runtimes: Runtime[]): Promise<void> {
-  // Deno looks up what it may read by real paths.
+  // Deno checks read permissions against real paths.
   const project = realpathSync(mkdtempSync(join(tmpdir(), "holdfast-matrix-")));
   try {
     await compileProject(project);
@@ -88,7 +88,7 @@ async function runAll(runtimes: Runtime[]): Promise<void> {
     const worker = async () => {
       for (let next = queue.shift(); next; next = queue.shift()) await runOne(next, project);
     };
-    // Most of their tests wait.
+    // Two at a time, because their tests spend most of their time waiting.
     await Promise.all([worker(), worker()]);
   } finally {
     rmSync(project, { recursive: true, force: true });

@@ -1,4 +1,4 @@
-/** Checked by tsc and never run: vendors' clients fit the adapters' structural types without a cast. */
+/** Type-checked but never run: each vendor's client must fit its adapter's structural type without a cast. */
 import type { Redis as Upstash } from "@upstash/redis";
 import type { Cluster, Redis } from "ioredis";
 import type { Cluster as Cluster5, Redis as Redis5 } from "ioredis5";
@@ -48,7 +48,7 @@ export const transports: Transport[] = [
   clients.upstash,
 ];
 
-/** A client whose type the user has narrowed or stored is still one. */
+/** The narrowed type of a connected client is accepted too. */
 export function afterConnecting(client: Awaited<ReturnType<ReturnType<typeof createClient>["connect"]>>): Transport {
   return nodeRedis(client);
 }
@@ -62,9 +62,9 @@ createLocks(createClient());
 ioredis(clients.redis, { wakeup: false });
 // @ts-expect-error: no such option
 nodeRedis(createClient(), { wakeup: false });
-// @ts-expect-error: another vendor's
+// @ts-expect-error: a different vendor's client
 ioredis(createClient());
-// @ts-expect-error: another vendor's
+// @ts-expect-error: a different vendor's client
 nodeRedis(clients.redis);
 
 expectTypeOf(memory().entries()).toEqualTypeOf<{ key: string; value: string; pttl: number }[]>();

@@ -6,7 +6,7 @@ const HEAD = `import type { Locks } from "../../../src/index.ts";
 declare const locks: Locks;
 `;
 
-/** What an editor shows of the last word of each piece of code, while it is being typed. */
+/** Returns the hover documentation that an editor shows for the last word of each incomplete snippet. */
 function shownOf(pieces: string[]): string[] {
   const file = fileURLToPath(new URL("typed.ts", import.meta.url));
   let text = HEAD;
@@ -27,7 +27,7 @@ function shownOf(pieces: string[]): string[] {
   return ends.map((end) => ts.displayPartsToString(service.getQuickInfoAtPosition(file, end)?.documentation));
 }
 
-test("an editor describes the usual use first, also where several may hold a lock", () => {
+test("hover documentation describes the common case first, despite the overloads for shared locks", () => {
   const [acquire, tryAcquire, ifAvailable] = shownOf([
     "locks.acquire",
     "locks.tryAcquire",

@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
-// What else is checked by tsc and never run is checked with the sources.
-test("options may be undefined under exactOptionalPropertyTypes, and older decorators are typed", async () => {
+// The other type-only tests are checked together with the sources.
+test("options accept undefined under exactOptionalPropertyTypes, and legacy decorators type-check", async () => {
   const words = [
     "node_modules/typescript7/bin/tsc",
     "--singleThreaded",
@@ -15,6 +15,6 @@ test("options may be undefined under exactOptionalPropertyTypes, and older decor
   ];
   const run = promisify(execFile)(process.execPath, words, { cwd: root });
   const { stdout } = await run.catch((error: { stdout: string }) => error);
-  // What users see are declarations; how the sources themselves fare under the flag is our own business.
+  // Ignore errors in the sources, because users see only the declarations.
   expect(stdout.split("\n").filter((line) => !/^(src|adapters)\/|^ |^$/.test(line))).toEqual([]);
 });

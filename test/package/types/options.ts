@@ -1,6 +1,6 @@
 /**
- * Checked by tsc and never run, by exact.test.ts under `exactOptionalPropertyTypes` too: there an option
- * that does not allow `undefined` cannot be passed through from a variable that may be.
+ * Type-checked but never run. exact.test.ts also checks it under `exactOptionalPropertyTypes`, where an option must
+ * allow `undefined` explicitly before it can be set from a variable that may be undefined.
  */
 import { memory } from "../../../adapters/memory.ts";
 import { upstash } from "../../../adapters/upstash.ts";
@@ -15,7 +15,7 @@ import {
   type SerializedLease,
 } from "../../../src/index.ts";
 
-/** All of T's properties, each of which may be `undefined`. */
+/** Sets every property of T to `undefined`. */
 type Undefined<T> = { [K in keyof T]-?: undefined };
 
 declare const unset: Undefined<AcquireOptions>;
@@ -49,7 +49,7 @@ export const hook: AcquireOptions = { waitUntil: (promise) => void promise.then(
 export const quiet: LocksOptions = { onEvent: () => {} };
 export const telling: LocksOptions = { onEvent: async ({ type }) => console.log(type) };
 
-// @ts-expect-error: a duration is a number or a text
+// @ts-expect-error: a duration is a number or a string
 export const wrongTtl: AcquireOptions = { ttl: new Date() };
-// @ts-expect-error: "sharded" is no mode
+// @ts-expect-error: "sharded" is not a mode
 export const wrongMode: AcquireOptions = { mode: "sharded" };

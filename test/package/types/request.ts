@@ -1,4 +1,4 @@
-/** Checked by tsc and never run: what a user's editor says of `request`, `wrap` and the leases. */
+/** Type-checked but never run: the types that users see for `request`, `wrap` and leases. */
 import { expectTypeOf } from "vitest";
 import {
   isLockError,
@@ -37,11 +37,11 @@ locks.request("x");
 locks.request("x", { ifAvailable: true }, (lease: Lease) => lease.fence);
 // @ts-expect-error: no such option
 locks.request("x", { timeout: 5 }, () => {});
-// @ts-expect-error: belongs to request alone
+// @ts-expect-error: only valid for request
 locks.acquire("x", { ifAvailable: true });
-// @ts-expect-error: belongs to createLocks alone
+// @ts-expect-error: only valid for createLocks
 locks.acquire("x", { prefix: "app:" });
-// @ts-expect-error: names are texts
+// @ts-expect-error: names are strings
 locks.acquire(5);
 
 expectTypeOf(locks.acquire("x")).toEqualTypeOf<Promise<Lease>>();
@@ -56,7 +56,7 @@ declare const lease: Lease;
 expectTypeOf(lease.fence).toEqualTypeOf<number>();
 expectTypeOf(lease.signal).toEqualTypeOf<AbortSignal>();
 expectTypeOf(lease.handOver()).toEqualTypeOf<SerializedLease>();
-// @ts-expect-error: what is held is not the caller's to set
+// @ts-expect-error: the token is read-only
 lease.token = "mine";
 
 const add = async (left: number, right: number): Promise<number> => left + right;

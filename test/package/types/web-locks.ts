@@ -1,4 +1,4 @@
-/** Checked by tsc and never run: where the platform's types ask for `navigator.locks`, ours will do. */
+/** Type-checked but never run: our lock manager is assignable to the type of `navigator.locks`. */
 import { expectTypeOf } from "vitest";
 import type { Locks } from "../../../src/index.ts";
 import { lockManager } from "../../../src/web-locks.ts";
@@ -10,7 +10,7 @@ manager satisfies LockManager;
 expectTypeOf(manager.request("x", (lock) => lock?.name)).toEqualTypeOf<Promise<string | undefined>>();
 expectTypeOf(manager.request("x", { mode: "shared" }, async () => 1)).toEqualTypeOf<Promise<number>>();
 manager.request("x", (lock) => expectTypeOf(lock).toExtend<Lock | null>());
-// What a program has declared by the platform's types is taken.
+// Values that are declared with the platform's types are accepted.
 declare const callback: LockGrantedCallback<Promise<number>>;
 declare const options: LockOptions;
 expectTypeOf(manager.request("x", options, callback)).toEqualTypeOf<Promise<number>>();

@@ -1,11 +1,11 @@
-// Compiled with Cloudflare's types, and nothing is left unchecked.
+// Compiled with Cloudflare's types and without `skipLibCheck`.
 import { createLocks, type Locks } from "holdfast";
 import { durableObject, type LocksObject } from "holdfast/durable-object";
 import { singleFlight } from "holdfast/single-flight";
 
 export { LocksObject } from "holdfast/durable-object";
 
-// As `wrangler types` writes it, and by hand.
+// The bindings, both as `wrangler types` generates them and as a user would write them.
 declare global {
   namespace Cloudflare {
     interface GlobalProps {

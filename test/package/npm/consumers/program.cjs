@@ -1,4 +1,4 @@
-// Requires what is named in the arguments. What locks do there is shown by test/package/runtimes.
+// Requires the specifiers in its arguments. Lock behavior in each runtime is tested in test/package/runtimes.
 const assert = require("node:assert/strict");
 
 const exported = {};

@@ -1,5 +1,5 @@
-// Imports what is named in the arguments, and uses it beside the copy that `require` gives. What locks do there is shown by
-// test/package/runtimes.
+// Imports the specifiers in its arguments, and uses them alongside the CommonJS copy of the package. Lock behavior in
+// each runtime is tested in test/package/runtimes.
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { createLocks, isLockError, LockOptionsError } from "holdfast";
@@ -12,13 +12,13 @@ for (const specifier of process.argv.slice(2)) exported[specifier] = Object.keys
 const store = memory();
 const ours = createLocks(store);
 await assert.rejects(ours.acquire(""), (error) => error instanceof LockOptionsError && isLockError(error, "OPTIONS"));
-// The other copy in the same process, which a program gets when one of its dependencies uses require.
+// An application gets a second copy of the package when one of its dependencies uses `require`.
 const copy = createRequire(import.meta.url)("holdfast");
 assert.notEqual(copy.createLocks, createLocks);
 await assert.rejects(copy.createLocks(store).acquire(""), (error) => isLockError(error, "OPTIONS"));
 await assert.rejects(import("holdfast/dist/index.js"), { code: "ERR_PACKAGE_PATH_NOT_EXPORTED" });
 
-// A quorum that comes from the other copy.
+// A quorum from the other copy works with this one.
 const { quorum } = createRequire(import.meta.url)("holdfast/quorum");
 function down() {
   const network = faulty(memory());
@@ -32,7 +32,7 @@ await assert.rejects(many(memory(), down(), down()).acquire("invoice:42"), ({ co
   return true;
 });
 
-// A single flight, of this copy and by one that is not.
+// `singleFlight` works only with locks from the same copy.
 const { singleFlight } = await import("holdfast/single-flight");
 const flight = () => singleFlight(ours, "flight", { keep: "1m" }, () => "made");
 assert.deepEqual(await Promise.all([flight(), flight()]), ["made", "made"]);

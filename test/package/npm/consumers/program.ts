@@ -1,4 +1,4 @@
-// Compiled with lib es2022 alone: no DOM, no @types/node. Uses every subpath, and runs.
+// Uses every subpath. It is compiled with only the es2022 lib, without DOM or @types/node, and then run.
 import {
   type AbortSignalLike,
   type AcquireOptions,
@@ -29,7 +29,7 @@ import { type Fetch, upstash } from "holdfast/upstash";
 import { subscribe } from "holdfast/upstash-subscribe";
 import { type LockManager, lockManager } from "holdfast/web-locks";
 
-// The declarations of @opentelemetry/api ask for it, which es2022 does not have.
+// The declarations of @opentelemetry/api need `console`, which es2022 lacks.
 declare global {
   var console: Record<"debug" | "error" | "info" | "log" | "trace" | "warn", (...args: unknown[]) => void>;
 }
@@ -38,7 +38,7 @@ function check(truth: boolean, what: string): void {
   if (!truth) throw new Error(what);
 }
 
-// Each adapter takes something of the shape of its client.
+// Each adapter accepts any object with the shape of its client.
 const ioredisClient: IoredisClient = { call: async (command, ...args) => [command, ...args] };
 const nodeRedisClient: NodeRedisClient = { sendCommand: async (args: string[]) => args };
 const fetch: Fetch = async (_url, { body }) => ({ status: body.length, text: async () => "{}" });
@@ -63,7 +63,7 @@ type Builder = { transaction<T>(work: (tx: { count(): number }) => Promise<T>): 
 export const guarded = (store: DatabaseTransport, db: Builder, lease: Lease): Promise<number> =>
   store.transaction(db, lease, (tx) => tx.count());
 
-// Without any platform's types a signal has what is needed to react to it.
+// Even without platform types, the signal's type has the members needed to react to an abort.
 export function listen(lease: Lease, stop: () => void): () => void {
   lease.signal.throwIfAborted();
   lease.signal.addEventListener("abort", stop);

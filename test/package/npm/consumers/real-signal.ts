@@ -1,4 +1,4 @@
-// Compiled with the types of a platform: its own AbortSignal goes in and comes out, and its own fetch fits.
+// Compiled with each platform's types, to check that its own AbortSignal and fetch are compatible.
 import type { AcquireOptions, Lease, Locks, Transport } from "holdfast";
 import { upstash } from "holdfast/upstash";
 

@@ -1,4 +1,4 @@
-// Compiled with the DOM's types: who knows navigator.locks can pass ours where it is asked for.
+// Compiled with the DOM types, to check that our locks can be passed where `navigator.locks` is expected.
 import { createLocks, type Locks } from "holdfast";
 import { memory } from "holdfast/memory";
 import { lockManager } from "holdfast/web-locks";

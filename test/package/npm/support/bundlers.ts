@@ -7,7 +7,7 @@ import { type OutputChunk, rollup } from "rollup";
 import { type StatsModule, webpack } from "webpack";
 import type { Project } from "./project.ts";
 
-/** A script that makes a global `bundle`, and which files of the package have a part in it. */
+/** A script that defines a global `bundle`, and the files of the package that contributed to it. */
 export interface Bundle {
   code: string;
   modules: string[];
@@ -15,7 +15,7 @@ export interface Bundle {
 
 export type Bundler = (project: Project, name: string, program: string) => Promise<Bundle>;
 
-/** What a Worker's bundler picks from `exports`. */
+/** The `exports` conditions that a bundler for Workers uses. */
 const CONDITIONS = ["workerd", "worker", "browser", "import"];
 
 async function put({ folder }: Project, name: string, program: string): Promise<string> {
@@ -24,7 +24,7 @@ async function put({ folder }: Project, name: string, program: string): Promise<
   return file;
 }
 
-/** The paths inside of the package; the program itself is not among them. */
+/** Keeps only the paths inside the package, relative to its root. */
 function within({ manifest }: Project, paths: Iterable<string>): string[] {
   const start = `node_modules/${manifest.name}/`;
   const parts = [...paths].map((path) => path.split(sep).join("/").split(start));
@@ -54,7 +54,7 @@ const esbuild: Bundler = async (project, name, program) => {
 const byRollup: Bundler = async (project, name, program) => {
   const { exports } = project.manifest;
   const api = join(project.folder, "node_modules/@opentelemetry/api/build/esm");
-  /** Within the optional peer modules are imported without an extension, as other bundlers allow. */
+  /** Resolves the optional peer, whose imports omit the file extension as other bundlers allow. */
   function peer(source: string, importer = ""): string | null {
     if (source === "@opentelemetry/api") return join(api, "index.js");
     if (!importer.startsWith(api)) return null;
@@ -72,7 +72,7 @@ const byRollup: Bundler = async (project, name, program) => {
         },
       },
     ],
-    // What cannot be resolved would be left to the runtime, which has nothing of the kind.
+    // Fail on warnings, because an unresolved import would be left to a runtime that cannot load it.
     onLog(_level, log) {
       throw new Error(log.message);
     },
@@ -103,11 +103,11 @@ const byWebpack: Bundler = async (project, name, program) => {
     context: project.folder,
     entry: await put(project, name, program),
     output: { path, filename: "bundle.js", library: { name: "bundle", type: "var" } },
-    // One file: what is loaded later would be another.
+    // Inline dynamic imports, so that the output is a single file.
     module: { parser: { javascript: { dynamicImportMode: "eager" } } },
     resolve: { conditionNames: CONDITIONS },
     performance: false,
-    // As by default, but for its thread, which would load the minimizer again for each bundle.
+    // The default minimizer, but without its worker thread, which would reload it for each bundle.
     optimization: { minimizer: [new Minimizer({ parallel: false, minimizerOptions: { compress: { passes: 2 } } })] },
   });
   if (!compiler) throw new Error("webpack made no compiler");
@@ -123,5 +123,5 @@ const byWebpack: Bundler = async (project, name, program) => {
   return { code, modules: within(project, modulesOf(stats.modules as StatsModule[])) };
 };
 
-/** The bundlers of which Workers are made. */
+/** The bundlers that are used to build Workers. */
 export const bundlers: Readonly<Record<string, Bundler>> = { esbuild, rollup: byRollup, webpack: byWebpack };

@@ -12,7 +12,7 @@ const packages: Record<string, string> = {
   "7": "node_modules/typescript7",
 };
 
-/** Every TypeScript that is claimed, with the version that is installed. */
+/** Each supported TypeScript release, with its installed version. */
 export const compilers: readonly { claimed: string; version: string; tsc: string }[] = Object.entries(packages).map(
   ([claimed, path]) => ({
     claimed,
@@ -21,10 +21,10 @@ export const compilers: readonly { claimed: string; version: string; tsc: string
   }),
 );
 
-/** The least that a consumer may have: no DOM, no types of any runtime. And nothing is left unchecked. */
+/** The most minimal consumer setup: no DOM or runtime types, and no `skipLibCheck`. */
 const LEAST: object = { strict: true, skipLibCheck: false, target: "es2022", lib: ["es2022"], types: [] };
 
-/** What is compiled as one program, with a configuration and an output of its own. */
+/** A TypeScript project with its own configuration and output folder. */
 export interface Unit {
   name: string;
   files: string[];
@@ -32,8 +32,8 @@ export interface Unit {
 }
 
 /**
- * Compiles each unit; resolves to where their outputs are. One build of several projects reads a library once, and so
- * takes a third of the time that a compiler for each would.
+ * Compiles the units and resolves to their output folders. A single `--build` reads each library only once, so it takes
+ * a third of the time of separate compiler runs.
  */
 export async function compile({ folder }: Project, tsc: string, name: string, units: Unit[]): Promise<string[]> {
   const projects = units.map((unit) => join(folder, name, unit.name));
@@ -44,13 +44,13 @@ export async function compile({ folder }: Project, tsc: string, name: string, un
     const config = { compilerOptions, files: files.map((file) => `../../${file}`) };
     await writeFile(join(own, "tsconfig.json"), JSON.stringify(config));
   }
-  // On two cores TypeScript 7 checks by itself what it would check several times over for its threads.
+  // On two cores one thread is faster, because TypeScript 7 repeats some checks in each thread.
   const alone = tsc.includes("typescript7") ? ["--singleThreaded"] : [];
   await run(folder, node("24"), [tsc, "--build", "--verbose", ...alone, ...projects]);
   return projects.map((own) => join(own, "out"));
 }
 
-/** Makes a package of types that is installed here the project's too. */
+/** Links one of the repository's type packages into the project. */
 export async function provideTypes({ folder }: Project, name: string, from: string): Promise<void> {
   const target = join(folder, "node_modules", name);
   await mkdir(dirname(target), { recursive: true });

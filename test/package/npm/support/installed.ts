@@ -4,7 +4,7 @@ import { node } from "./nodes.ts";
 import { installedPackage, type Project, root, specifiers } from "./project.ts";
 import { run } from "./run.ts";
 
-/** Imports what the arguments name, and prints what is missing for those that cannot be imported. */
+/** Imports the specifiers in its arguments, and prints the missing package for each one that fails. */
 const IMPORTS = `
 const failed = {};
 for (const specifier of process.argv.slice(1)) {
@@ -12,10 +12,10 @@ for (const specifier of process.argv.slice(1)) {
 }
 console.log(JSON.stringify(failed));`;
 
-/** The package in an empty project: installed once for all tests of a file, which takes longer than most of them. */
+/** An empty project with the package installed. It is shared, because installing takes longer than most tests. */
 export const project: Project = await installedPackage();
 
-/** What npm left in `node_modules`, and what could not be imported, before the optional peer was there. */
+/** The contents of `node_modules` and the imports that failed, before the optional peer was added. */
 export const alone: { installed: string[]; missing: object } = {
   installed: (await readdir(join(project.folder, "node_modules"))).filter((name) => !name.startsWith(".")),
   missing: JSON.parse(
@@ -23,7 +23,7 @@ export const alone: { installed: string[]; missing: object } = {
   ),
 };
 
-// The optional peer: a copy, so that it is found from where the project is.
+// Copy the optional peer, so that it resolves from the project's location.
 const peer = "node_modules/@opentelemetry/api";
 await cp(join(root, peer), join(project.folder, peer), { recursive: true });
 const consumers = join(root, "test/package/npm/consumers");

@@ -12,7 +12,7 @@ function at(path: string): URL {
   return new URL(`../../../../${path}`, import.meta.url);
 }
 
-/** Every Node that is claimed, by its major version, with the version that is installed. */
+/** Each supported major version of Node.js, with its installed version. */
 export const nodes: readonly { major: string; version: string; file: string }[] = Object.entries(packages).map(
   ([major, path]) => ({
     major,
@@ -21,7 +21,7 @@ export const nodes: readonly { major: string; version: string; file: string }[] 
   }),
 );
 
-/** The Node of one major version. */
+/** Returns the path of the Node.js binary for a major version. */
 export function node(major: string): string {
   const found = nodes.find((each) => each.major === major);
   if (!found) throw new Error(`there is no Node ${major} here`);

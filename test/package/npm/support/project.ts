@@ -5,10 +5,10 @@ import { emptyFolder, run } from "./run.ts";
 
 export const root: string = fileURLToPath(new URL("../../../..", import.meta.url));
 
-/** What `npm pack` gives, installed into an empty project. */
+/** An empty project with the tarball from `npm pack` installed. */
 export interface Project {
   folder: string;
-  /** Where the package is: `node_modules/holdfast`. */
+  /** The path of `node_modules/holdfast`. */
   installed: string;
   tarball: string;
   manifest: Manifest;
@@ -26,7 +26,7 @@ export interface Manifest {
   repository?: { url: string };
 }
 
-/** What runs here is the very thing that would be published, so `dist` has to be there: `npm test` builds it first. */
+/** Packs and installs exactly what would be published. It needs `dist`, which `npm test` builds first. */
 export async function installedPackage(): Promise<Project> {
   const folder = await emptyFolder();
   await run(root, "npm", ["pack", "--ignore-scripts", "--silent", "--pack-destination", folder]);
@@ -38,7 +38,7 @@ export async function installedPackage(): Promise<Project> {
   return { folder, installed, tarball: join(folder, tarball), manifest };
 }
 
-/** What can be imported: `holdfast`, `holdfast/memory`, ... */
+/** The package's import specifiers: `holdfast`, `holdfast/memory` and so on. */
 export function specifiers({ manifest }: Project): string[] {
   return Object.entries(manifest.exports)
     .filter(([, target]) => typeof target === "object")

@@ -5,24 +5,24 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, vi } from "vitest";
 
-// Compilers, bundlers and npm take seconds, and on a busy machine many.
+// Compilers, bundlers and npm take seconds, and much longer on a busy machine.
 vi.setConfig({ hookTimeout: 240_000, testTimeout: 240_000 });
 
 const folders: string[] = [];
-// Here and not where a folder is made: a hook that is registered while one runs is never called.
+// Registered here instead of in `emptyFolder`, because a hook that is registered inside another hook never runs.
 afterAll(() => Promise.all(folders.map((folder) => rm(folder, { recursive: true, force: true }))));
 
 const execute = promisify(execFile);
 
-/** What npm and vitest set for their own children would decide how a consumer's program behaves. */
+/** Omits the variables that npm and vitest set for their children, which would affect the consumer's behavior. */
 const environment: NodeJS.ProcessEnv = Object.fromEntries(
   Object.entries(process.env).filter(
-    // Behind a proxy with a certificate of its own npm reaches nothing without that variable.
+    // npm needs NODE_EXTRA_CA_CERTS behind a proxy that has its own certificate.
     ([name]) => name === "NODE_EXTRA_CA_CERTS" || !/^(npm_|node_|vitest|vite_|test$|dev$|prod$)/i.test(name),
   ),
 );
 
-/** Runs a program in a folder, and resolves to what it printed. A failure's message has all of its output. */
+/** Runs a command in a folder and resolves to its stdout. On failure, the error message includes all its output. */
 export async function run(
   folder: string,
   file: string,
@@ -39,7 +39,7 @@ export async function run(
   }
 }
 
-/** A folder outside of the repository, so that nothing of the repository is found from it. */
+/** Creates a temporary folder outside the repository, so that nothing resolves to the repository's files. */
 export async function emptyFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "holdfast-consumer-"));
   folders.push(folder);

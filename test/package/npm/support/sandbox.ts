@@ -1,24 +1,24 @@
 import { createContext, runInContext } from "node:vm";
 
-/** What platforms add to the language. */
+/** Globals that platforms add to the language. */
 const PLATFORM =
   "AbortController AbortSignal Blob Buffer Bun Deno Event EventTarget Headers MessageChannel Request Response " +
   "TextDecoder TextEncoder URL WebSocket addEventListener atob btoa caches clearInterval clearTimeout console crypto document " +
   "exports fetch global importScripts location module navigator performance postMessage process queueMicrotask require " +
   "scheduler self setImmediate setInterval setTimeout structuredClone window";
 
-/** What Workers refuse at import though the language has it. */
+/** Built-ins that Workers do not allow at import time. */
 const REFUSED = "Date.now = Math.random = () => { throw new Error('time or randomness was touched at import'); };";
 
 interface Evaluated {
   exports: Record<string, unknown>;
-  /** What it looked for of what the language does not have. */
+  /** The platform globals that the script accessed. */
   touched: string[];
-  /** The globals that it left behind. */
+  /** The globals that the script created. */
   left: string[];
 }
 
-/** Evaluates a script where there is the language and nothing else. */
+/** Evaluates a script in a context that has only the language's built-ins. */
 export function evaluate(code: string): Evaluated {
   const context = createContext({});
   runInContext(`delete globalThis.console; ${REFUSED}`, context);
@@ -33,10 +33,10 @@ export function evaluate(code: string): Evaluated {
   return { exports: runInContext("bundle", context), touched, left };
 }
 
-/** Evaluates a script where there is what every platform of ours has, nothing of Node, and resolves to its `main()`. */
+/** Runs a script's `main()` in a context that has only the globals common to all supported platforms. */
 export async function perform(code: string): Promise<unknown> {
   const { AbortController, TextEncoder, btoa, clearTimeout, crypto, performance, setTimeout } = globalThis;
-  // A number, as browsers and Workers have it: nothing to call unref on.
+  // Return a number, as browsers and Workers do, so that there is no `unref` method.
   const timer = (callback: () => void, ms: number): number => setTimeout(callback, ms)[Symbol.toPrimitive]();
   const platform = { AbortController, TextEncoder, btoa, clearTimeout, crypto, performance, setTimeout: timer };
   return runInContext(`${code}; bundle.main()`, createContext(platform));

@@ -15,8 +15,8 @@ declare const Deno: {
 };
 
 /**
- * One lane, a test after the other: while one runs alone, what it leaves behind is its own. The second half of the lanes
- * has the tests over TCP, because loading the clients costs more than most tests.
+ * Registers one lane's tests. They run sequentially, so that a leak can be attributed to its test. Only the second half
+ * of the lanes runs the TCP tests, because loading the clients takes longer than most tests.
  */
 export async function runLane(lane: number): Promise<void> {
   const place: Place = JSON.parse(Deno.env.get("HOLDFAST_PLACE"));

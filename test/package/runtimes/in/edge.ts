@@ -1,6 +1,6 @@
 import { runAll } from "../suite/runner.ts";
 
-/** The whole suite in one request of an Edge function. */
+/** Runs the whole suite in one request to an edge function. */
 addEventListener("fetch", (event) => {
   const { request, respondWith } = event as unknown as { request: Request; respondWith(response: unknown): void };
   const run = async () => {

@@ -3,6 +3,6 @@ import { runAll } from "../suite/runner.ts";
 
 declare const place: Place;
 
-/** The whole suite in a page, which sends what became of it to where it came from. */
+/** Runs the whole suite in a browser page, and posts the results to the server that served it. */
 const results = await runAll(place, { using: () => import("../suite/using.ts") });
 await fetch("/", { method: "POST", body: JSON.stringify(results) });

@@ -3,8 +3,8 @@ import { runAll } from "../suite/runner.ts";
 import { connectTcp } from "../suite/tcp.ts";
 
 /**
- * In a process of Node or Bun, over every transport. The process ends when nothing is left to do: a timer or a socket that
- * the tests forgot keeps it, until whoever started it gives up.
+ * Runs the suite in Node.js or Bun, with every adapter. The process must exit by itself, so a leaked timer or socket
+ * keeps it alive until the launcher times out.
  */
 async function inProcess(): Promise<void> {
   const place: Place = JSON.parse(process.env.HOLDFAST_PLACE ?? "");

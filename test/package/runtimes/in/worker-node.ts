@@ -2,7 +2,9 @@ import type { Place } from "../suite/place.ts";
 import { runAll } from "../suite/runner.ts";
 import { connectTcp } from "../suite/tcp.ts";
 
-/** The same with `nodejs_compat`: there are sockets, which belong to the request that opened them. */
+/**
+ * Like worker.ts, but with `nodejs_compat`. It connects inside the request, because a socket belongs to its request.
+ */
 export default {
   async fetch(request: Request): Promise<Response> {
     const place = (await request.json()) as Place;

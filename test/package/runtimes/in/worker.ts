@@ -1,6 +1,6 @@
 import { runAll } from "../suite/runner.ts";
 
-/** The whole suite in one request, of a Worker without Node's modules. */
+/** Runs the whole suite in one request to a Worker without Node.js modules. */
 export default {
   async fetch(request: Request): Promise<Response> {
     const place = await request.json();

@@ -7,7 +7,7 @@ import { chromiumArguments, findChromium } from "../../../support/chromium.ts";
 import { bundle } from "../compile.ts";
 import { nodePaths, place, print, project } from "./main.ts";
 
-// Without a driver: the page needs nothing that only a driver can do.
+// The page runs by itself, so no browser driver is needed.
 const code = await bundle({ entryPoints: ["in/page.ts"], nodePaths, format: "esm" });
 const page = `<!doctype html><meta charset="utf-8"><title>holdfast</title>
 <script>place = ${JSON.stringify(place)}</script>

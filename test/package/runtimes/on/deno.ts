@@ -8,7 +8,7 @@ import { place, print, project } from "./main.ts";
 
 const ENTITIES: Record<string, string> = { quot: '"', apos: "'", lt: "<", gt: ">", amp: "&" };
 
-/** Deno decides what has failed, because it looks for leaks after a test is over; read from its JUnit report. */
+/** Reads the results from Deno's JUnit report, because Deno checks for leaks after each test has finished. */
 function denoResults(deno: string, file: string, exitCode: number): [version: string, results: Result[]] {
   const version = execFileSync(deno, ["--version"], { encoding: "utf8" }).split(" ")[1] ?? "";
   const results = [...readFileSync(file, "utf8").matchAll(/<testcase ([^>]*?)(?:\/>|>([\s\S]*?)<\/testcase>)/g)].map(

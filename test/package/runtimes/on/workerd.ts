@@ -3,7 +3,7 @@ import { bundle, nodeModules } from "../compile.ts";
 import type { Result } from "../suite/place.ts";
 import { nodePaths, place, print, versionOf } from "./main.ts";
 
-/** The whole suite is one request, of a Worker with Node's modules or without. */
+/** Runs the whole suite in one request to a Worker, with or without Node.js modules. */
 const [, , compatibilityDate = "2026-07-30", ...compatibilityFlags] = process.argv;
 const entry = compatibilityFlags.length > 0 ? "in/worker-node.ts" : "in/worker.ts";
 const contents = await bundle({

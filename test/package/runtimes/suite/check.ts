@@ -1,4 +1,4 @@
-/** Assertions that need nothing of any runtime, nor a second copy of the library. */
+/** Assertions that depend neither on a runtime nor on a second copy of the library. */
 export function ok(condition: unknown, message: string): asserts condition {
   if (!condition) throw new Error(message);
 }
@@ -7,7 +7,7 @@ export function equal(actual: unknown, expected: unknown, what: string): void {
   ok(Object.is(actual, expected), `${what}: expected ${String(expected)}, got ${String(actual)}`);
 }
 
-/** What a call rejects with, or throws. */
+/** Returns the error that a call throws or rejects with, and fails if there is none. */
 export async function refusal(call: () => unknown, what: string): Promise<Error & { code?: string }> {
   let value: unknown;
   try {
@@ -18,7 +18,7 @@ export async function refusal(call: () => unknown, what: string): Promise<Error 
   throw new Error(`${what}: expected an error, got ${String(value)}`);
 }
 
-/** Asks again until the answer is empty; then, or after `ms`, says what it was. */
+/** Polls until `ask` returns an empty string or `ms` have passed, and returns the last result. */
 export async function settled(ask: () => Promise<string>, ms: number): Promise<string> {
   const deadline = Date.now() + ms;
   for (;;) {

@@ -2,7 +2,7 @@ import type { FaultKind } from "../../../support/rest-faults.ts";
 import { equal, ok, refusal } from "./check.ts";
 import { type AddScenario, SLACK } from "./lab.ts";
 
-/** What each runtime's `fetch` tells in its own way, and whether only a time limit ends it. */
+/** Faults that each runtime's `fetch` reports differently. A silent one is only detected by a timeout. */
 const MISHAPS: [kind: FaultKind, silent: boolean][] = [
   ["dropRequest", false],
   ["dropReply", false],
@@ -12,11 +12,11 @@ const MISHAPS: [kind: FaultKind, silent: boolean][] = [
   ["stallBody", true],
 ];
 
-/** What a network does to requests, done by a real server to the runtime's own `fetch`. */
+/** Network faults that a real server injects into the runtime's own `fetch`. */
 export function faults(scenario: AddScenario): void {
   for (const [kind, silent] of MISHAPS) {
-    scenario(`${kind}: granted, extended and released all the same`, async (lab) => {
-      // Short where it is all that ends a request, generous where a busy machine must not.
+    scenario(`${kind}: acquire, extend and release handle the fault`, async (lab) => {
+      // Short if only the timeout can end the request, and otherwise long enough for a busy machine.
       const commandTimeout = silent ? 1500 : 10_000;
       const locks = lab.locks({ ttl: "20s", wait: "20s", retry: { min: 10, max: 40 }, commandTimeout });
       await lab.fault(lab.key, kind);
@@ -39,7 +39,7 @@ export function faults(scenario: AddScenario): void {
     });
   }
 
-  scenario("unauthorized: refused at once, in words that help, without the token", async (lab) => {
+  scenario("unauthorized: fails immediately with a helpful message that omits the token", async (lab) => {
     await lab.fault(lab.key, "unauthorized");
     const error = await refusal(() => lab.locks().acquire(lab.name), "acquire()");
     equal(error.code, "BACKEND", "the code");

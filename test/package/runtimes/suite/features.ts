@@ -8,7 +8,7 @@ import type { Feature, Place } from "./place.ts";
 export type Using = typeof import("./using.ts");
 type Add = (name: string, fn: () => Promise<void>) => void;
 
-/** What this runtime has is used, and what it lacks is seen to be missing, and not to be missed. */
+/** Checks that the library uses the features that a runtime has, and works without those that it is known to lack. */
 export function features(add: Add, place: Place, using: () => Promise<Using>): void {
   const has = (feature: Feature) => !place.lacks.includes(feature);
 
@@ -20,13 +20,13 @@ export function features(add: Add, place: Place, using: () => Promise<Using>): v
   }
 
   if (has("await using")) {
-    test("await using releases", async (locks) => {
+    test("await using releases the lock", async (locks) => {
       const lease = await (await using()).hold(locks.acquire("a"));
       equal(lease.held, false, "held at the end of the block");
       equal((await locks.query("a")).held, false, "held in the store");
     });
   } else {
-    test("await using is a syntax error, and Symbol.asyncDispose releases", async (locks) => {
+    test("await using is a syntax error, but Symbol.asyncDispose releases the lock", async (locks) => {
       const error = await refusal(using, "importing the syntax");
       ok(error instanceof SyntaxError, `it is a ${error.name}`);
       const lease = await locks.acquire("a");
@@ -35,7 +35,7 @@ export function features(add: Add, place: Place, using: () => Promise<Using>): v
     });
   }
 
-  test(`a signal abandons a wait, ${has("AbortSignal.any") ? "with" : "without"} AbortSignal.any`, async (locks) => {
+  test(`a signal aborts a wait ${has("AbortSignal.any") ? "with" : "without"} AbortSignal.any`, async (locks) => {
     equal("any" in AbortSignal, has("AbortSignal.any"), "whether AbortSignal.any is there");
     const holder = await locks.acquire("a");
     const controller = new AbortController();
@@ -45,12 +45,12 @@ export function features(add: Add, place: Place, using: () => Promise<Using>): v
     equal(await holder.release(), true, "release()");
   });
 
-  test(`leases are had ${has("Promise.withResolvers") ? "with" : "without"} Promise.withResolvers`, async (locks) => {
+  test(`locks work ${has("Promise.withResolvers") ? "with" : "without"} Promise.withResolvers`, async (locks) => {
     equal("withResolvers" in Promise, has("Promise.withResolvers"), "whether Promise.withResolvers is there");
     equal(await locks.request("a", async (lease) => lease.verify()), true, "verify()");
   });
 
-  test("web locks are the platform's: its exceptions, too", async (locks) => {
+  test("the Web Locks API throws the platform's own exceptions", async (locks) => {
     const manager = lockManager(locks);
     equal(await manager.request("a", (lock) => lock?.name), "a", "the name of the lock");
     const error = await refusal(() => manager.request("-a", () => {}), "a reserved name");
@@ -59,14 +59,14 @@ export function features(add: Add, place: Place, using: () => Promise<Using>): v
     ok(lost.name === "AbortError" && lost.cause instanceof Error, `it is ${lost}`);
   });
 
-  test(has("TCP") ? "there is TCP" : "there is no TCP, and importing it is refused", async () => {
-    // Named by a variable, so that no bundler looks for it.
+  test(has("TCP") ? "node:net is available" : "importing node:net fails", async () => {
+    // Use a variable, so that bundlers do not try to resolve it.
     const net = "node:net";
     if (has("TCP")) equal(typeof (await import(net)).connect, "function", "connect of node:net");
     else ok((await refusal(() => import(net), "import of node:net")) instanceof Error, "it is no error");
   });
 
-  test(`REST asks for no cache ${has("fetch's cache option") ? "by" : "without"} fetch's option`, async () => {
+  test(`REST requests ${has("fetch's cache option") ? "set" : "omit"} fetch's cache option`, async () => {
     equal("cache" in Request.prototype, has("fetch's cache option"), "whether requests have the option");
     const seen: (string | undefined)[] = [];
     const spy: typeof fetch = async (url, init) => {
@@ -78,14 +78,14 @@ export function features(add: Add, place: Place, using: () => Promise<Using>): v
   });
 
   if (!has("Node's globals")) {
-    test("Node's globals are missing, and not missed", async () => {
+    test("the library works without the Node.js globals", async () => {
       const there = ["process", "Buffer", "require", "setImmediate", "global"].filter((name) => name in globalThis);
       equal(there.join(), "", "which are there");
     });
   }
 
   if (!has("eval")) {
-    test("code from text is refused, and not needed", async () => {
+    test("the library works where eval is forbidden", async () => {
       const error = await refusal(() => new Function("return 1"), "new Function");
       ok(error instanceof Error, `it is ${error}`);
     });

@@ -7,10 +7,10 @@ import type { Test } from "./place.ts";
 
 const OPTIONS = { keep: "60s", wait: "60s", retry: { min: 10, max: 40 } } as const;
 
-/** `singleFlight` over transports that do not share a process by themselves, and by callers who say that they do. */
+/** Tests `singleFlight` with and without `share`, on adapters that do not set `sharesProcess`. */
 export function flights(tests: Test[], overRest: AddScenario): void {
   for (const share of [undefined, true]) {
-    const title = `${share ? "callers of one process" : "callers who have nothing in common"}: one computes for all`;
+    const title = `${share ? "callers of one process" : "independent callers"}: one computes for all`;
 
     async function run(open: () => Locks, name: string): Promise<void> {
       let computed = 0;

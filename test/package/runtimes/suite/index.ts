@@ -15,11 +15,11 @@ import { type Tracked, tracked } from "./tracked.ts";
 export interface Given {
   /** Imports suite/using.ts. */
   using: () => Promise<Using>;
-  /** Where there is TCP. */
+  /** The TCP adapters, if the runtime supports TCP. */
   tcp?: Pick<Tcp, "ioredis" | "node-redis"> | undefined;
 }
 
-/** Every test of one lane. */
+/** Builds the full list of tests for one lane. */
 export function suite(place: Place, { using, tcp }: Given, lane = 0): Test[] {
   const tests: Test[] = [];
   const station = place.stations[lane];

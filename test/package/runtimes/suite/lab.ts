@@ -6,19 +6,19 @@ import { equal, settled } from "./check.ts";
 import type { Group, Place, Test } from "./place.ts";
 import { type Tracked, tracked } from "./tracked.ts";
 
-/** The station as a test sees it that has only `fetch`. */
+/** Controls the test server from a runtime that has only `fetch`. */
 interface Remote {
   redis(args: string[]): Promise<unknown>;
-  /** Plans a fault for the next request about the key. */
+  /** Injects a fault into the next request for the key. */
   fault(key: string, kind: FaultKind): Promise<unknown>;
   requests(key: string): Promise<number>;
-  /** Asserts that within `ms` nothing of the lock is in Redis but a record that expires. */
+  /** Asserts that within `ms`, all that remains of the lock in Redis is a record with a TTL. */
   nothingLeft(key: string, ms?: number): Promise<void>;
 }
 
 export function remote({ control }: StationAddress): Remote {
   async function call<T>(what: StationCall): Promise<T> {
-    // As text, which a browser sends without asking first.
+    // Send plain text, so that a browser skips the CORS preflight.
     const response = await fetch(control, { method: "POST", body: JSON.stringify(what) });
     const { value, error } = (await response.json()) as { value: T; error?: string };
     if (error !== undefined) throw new Error(error);
@@ -42,21 +42,21 @@ export function remote({ control }: StationAddress): Remote {
   };
 }
 
-/** What a test over REST gets: a name of its own, and everything that is known about its key. */
+/** The fixture for a test over REST: a unique lock name and helpers to inspect its key. */
 export interface Lab extends Remote {
   name: string;
   key: string;
   token: string;
-  /** Locks that are closed when the test is over. */
+  /** Creates locks that are closed when the test ends. */
   locks(options?: LocksOptions): Locks;
 }
 
-/** For timers that run late and processes that wait for a core. */
+/** An allowance for late timers and CPU contention. */
 export const SLACK = 30_000;
 
 export type AddScenario = (name: string, run: (lab: Lab) => Promise<void>) => void;
 
-/** How scenarios over REST become tests of a lane. */
+/** Returns a function that adds a REST scenario to a lane's tests. */
 export function scenarios(tests: Test[], group: Group, place: Place, lane: number): AddScenario {
   const station = place.stations[lane];
   if (!station) throw new Error(`lane ${lane} has no station`);

@@ -3,23 +3,23 @@ import type { StationAddress } from "../../../support/rest-station.ts";
 /** The settings that the launcher passes to the tests in a runtime. */
 export interface Place {
   redisUrl: string;
-  /** Begins the names of all keys of this run. */
+  /** The prefix of all keys in this run. */
   prefix: string;
-  /** One REST server for each lane: browsers open six connections to a server at most. */
+  /** One REST server per lane, because browsers open at most six connections per server. */
   stations: StationAddress[];
-  /** How many tests run side by side in one lane. */
+  /** How many tests run concurrently in one lane. */
   width: number;
   /** The groups of tests to run. */
   groups: readonly Group[];
   /** The groups that run only the short form of the conformance suite. */
   short: readonly Group[];
-  /** What this runtime is known not to have. */
+  /** The features that this runtime is known to lack. */
   lacks: Feature[];
-  /** A module with the syntax `await using`, for runtimes that import files. */
+  /** The URL of a module that uses `await using`, for runtimes that import files. */
   using?: string;
 }
 
-/** What some runtimes lack, and the library does without. */
+/** Features that some runtimes lack and the library does not require. */
 export type Feature =
   | "await using"
   | "AbortSignal.any"
@@ -29,7 +29,7 @@ export type Feature =
   | "Node's globals"
   | "eval";
 
-/** What the conformance suite is run over; in line, with `fair: true`. */
+/** The adapters that the conformance suite runs on. "in line" means `fair: true`. */
 export type Wire = "memory" | "REST" | "ioredis" | "node-redis" | "memory, in line" | "REST, in line";
 
 export type Group = Wire | "REST faults" | "single flight" | "features";

@@ -1,21 +1,21 @@
 import { type Given, suite } from "./index.ts";
 import type { Place, Result, Test } from "./place.ts";
 
-/** The longest that a test may take on a slow machine. */
+/** The timeout for one test, long enough for a slow machine. */
 const LIMIT = 120_000;
 
-/** Whatever has failed so often fails for one reason, and slowly. */
+/** Stop after this many failures, because they probably share one cause and each is slow. */
 const ENOUGH = 25;
 
 /**
- * Runs all tests, some of them side by side, and says what became of each. On a busy machine one may come late: whatever
- * failed is run once more in the end, alone, where what is wrong fails again.
+ * Runs all tests with limited concurrency and returns their results. A busy machine can make a test miss a deadline, so
+ * each failed test is retried alone at the end, where a real bug fails again.
  */
 export async function runAll(place: Place, given: Given): Promise<Result[]> {
   const results: Result[] = [];
   const failed: [Test, Result][] = [];
   const strays = new Map<Promise<unknown>, unknown>();
-  // Node, Bun and Deno end with an error by themselves. workerd tells of those too that are handled a moment later.
+  // Node.js, Bun and Deno exit on an unhandled rejection. workerd also reports those that are handled a moment later.
   globalThis.addEventListener?.("unhandledrejection", ({ promise, reason }) => void strays.set(promise, reason));
   globalThis.addEventListener?.("rejectionhandled", ({ promise }) => void strays.delete(promise));
 
@@ -29,7 +29,7 @@ export async function runAll(place: Place, given: Given): Promise<Result[]> {
   }
   await Promise.all(
     place.stations.map((_, lane) => {
-      // Every lane has all tests, and runs its share.
+      // Each lane builds the full list and runs its share.
       const queue = interleaved(suite(place, given, lane)).filter((_, index) => index % place.stations.length === lane);
       return Promise.all(Array.from({ length: place.width }, () => worker(queue)));
     }),
@@ -40,7 +40,7 @@ export async function runAll(place: Place, given: Given): Promise<Result[]> {
   return results;
 }
 
-/** Every group from the start to the end, so that the tests that wait run beside those that work. */
+/** Spreads each group over the whole run, so that tests that wait overlap with tests that use the CPU. */
 function interleaved(tests: Test[]): Test[] {
   const groups = [...new Set(tests.map(({ group }) => group))].map((one) => tests.filter(({ group }) => group === one));
   const placed = groups.flatMap((group) => group.map((test, index) => ({ test, at: index / group.length })));

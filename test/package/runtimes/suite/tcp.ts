@@ -4,18 +4,18 @@ import { nodeRedis } from "holdfast/node-redis";
 import { Redis } from "ioredis";
 import { createClient } from "redis";
 
-/** Transports over TCP, two of each as two processes have, and the end of their clients. */
+/** Two adapters per TCP client library, to simulate two processes, and a function that closes the clients. */
 export interface Tcp {
   ioredis: Transport[];
   "node-redis": Transport[];
   close(): Promise<void>;
 }
 
-/** Before any test, so that none of them is blamed for the connections. */
+/** Call this before any test, so that the connections are not reported as a test's leak. */
 export async function connectTcp(url: string): Promise<Tcp> {
   const first = [0, 1].map(() => new Redis(url));
   const second = [0, 1].map(() => createClient({ url }));
-  // Every failure of theirs is a failure of a test.
+  // Ignore error events, because any client failure also fails a test.
   for (const client of [...first, ...second]) client.on("error", () => {});
   await Promise.all([...first.map((client) => client.ping()), ...second.map((client) => client.connect())]);
   return {

@@ -1,15 +1,15 @@
 import type { Transport } from "holdfast";
 
-/** A transport that knows which of its requests are under way. */
+/** A transport that tracks its requests in flight. */
 export interface Tracked {
   transport: Transport;
-  /** Resolves when those are over that are under way now. */
+  /** Resolves when all requests that are currently in flight have settled. */
   settled(): Promise<void>;
 }
 
 /**
- * A call whose time is up waits no longer for its request, which goes on until the adapter's own limit. A test that looks
- * for leaks has to be there when it ends.
+ * A call that times out stops waiting for its request, which continues until the adapter's own timeout. A test that
+ * checks for leaks must wait for that request to end.
  */
 export function tracked({ set, eval: run, deleteIf, nodes }: Transport): Tracked {
   const sent = new Set<Promise<unknown>>();

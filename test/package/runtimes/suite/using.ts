@@ -1,6 +1,6 @@
 import type { Lease } from "holdfast";
 
-/** In a module of its own: where the syntax is unknown, this file and nothing else is refused. */
+/** This is a separate module, so that only this file fails to load in a runtime that lacks the syntax. */
 export async function hold(acquiring: Promise<Lease>): Promise<Lease> {
   await using lease = await acquiring;
   return lease;
