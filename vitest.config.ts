@@ -61,7 +61,7 @@ const config: ViteUserConfig = defineConfig({
     exclude: long ? ["**/node_modules/**"] : ["**/node_modules/**", LONG],
     globalSetup: "test/support/global-setup.ts",
     pool: "forks",
-    // A process for each file would cost more than most files do. No file may leave anything behind.
+    // A process per file would take longer than most files do, so each file must clean up after itself.
     isolate: false,
     // More workers than cores, because most slow files wait.
     maxWorkers: 5,

@@ -1,11 +1,11 @@
-// Changes what Rollup writes where that troubles the package's users.
+// Rewrites the parts of Rollup's output that cause problems for users of the package.
 import { readFileSync, writeFileSync } from "node:fs";
 
-/** Exports what other files have. Jest leaves getters out of an automatic mock, and no spy can replace them. */
+/** A re-export through a getter. Jest omits getters from automatic mocks, and spies cannot replace them. */
 const GETTER =
   /Object\.defineProperty\(exports, "(\w+)", \{\s*enumerable: true,\s*get: function \(\) \{ return ([\w.]+); \}\s*\}\);/g;
 
-/** Imports nothing from a file that another one imports. esbuild warns of each, as no file has side effects. */
+/** A bare import of a chunk that another file imports. esbuild warns about each, because no file has side effects. */
 const BARE = /^import '\.\/[\w-]+\.js';\n/gm;
 
 export const entriesPlugin: { name: string; buildEnd(built: { writtenFiles: { name: string }[] }): void } = {

@@ -1,4 +1,4 @@
-// Lua goes over the wire, and into every bundle, without its comments and indentation.
+// Strips comments and indentation from the Lua scripts, because they are sent to Redis and included in every bundle.
 import { readFile } from "node:fs/promises";
 
 interface Build {
@@ -8,7 +8,7 @@ interface Build {
   ): void;
 }
 
-/** The text of a module, whose template literals are Lua. */
+/** Minifies the template literals of a module, all of which must be Lua. */
 export function dense(module: string): string {
   return module.replace(/`[^`]*`/g, (lua) => lua.replace(/^\s*--.*\n/gm, "").replace(/^[ ]+|\n(?=\n)/gm, ""));
 }

@@ -1,6 +1,6 @@
-// npm runs this where it is about to hand out the package: `npm install` from a git address or from a folder, `npm pack`,
-// `npm publish`. The repository has no `dist`, and a package without it would install without a word. Runs on whatever
-// Node runs npm, hence plain JavaScript without dependencies.
+// npm runs this before it packs the package: on `npm install` from a git URL or a folder, `npm pack` and `npm publish`.
+// It builds `dist`, which is not in the repository, because otherwise a broken package would install silently. It is
+// plain JavaScript without dependencies, because it runs on whichever Node.js runs npm.
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
@@ -9,16 +9,16 @@ import { fileURLToPath } from "node:url";
 const root = realpathSync(join(dirname(fileURLToPath(import.meta.url)), ".."));
 const windows = process.platform === "win32";
 const SOURCES = ["src", "adapters", "cli", "scripts", "tsup.config.ts", "tsconfig.json"];
-/** What the build writes last, of the library and of the command. */
+/** The last files that the builds of the library and the CLI write. */
 const BUILT = ["dist/index.d.ts", "dist/index.d.cts", "dist/cli/main.js", "dist/cli/THIRD-PARTY.txt"];
 
-/** `npm ci` in the repository itself, and scripts/setup.mjs: who works on the sources builds when he wants to. */
+/** Whether this is `npm ci` in the repository itself or scripts/setup.mjs. Contributors build when they need to. */
 function isOwnInstallation() {
   const { npm_command: command, npm_config_local_prefix: project = "", HOLDFAST_SETUP: setup } = process.env;
   return !!setup || (command === "ci" && existsSync(project) && realpathSync(project) === root);
 }
 
-/** The time of the last change. A folder's own tells of files that were added and taken away. */
+/** The latest modification time under `path`. A folder's own time reflects added and removed files. */
 function changed(path) {
   const found = statSync(path);
   if (!found.isDirectory()) return found.mtimeMs;
@@ -33,7 +33,7 @@ function isBuilt() {
 }
 
 function run(file, ...words) {
-  // What npm prints may be read by a program: `npm pack --json`.
+  // Send the output to stderr, because a program may parse npm's stdout, as with `npm pack --json`.
   const { status, error } = spawnSync("node", [file, ...words], { cwd: root, stdio: ["ignore", 2, 2], shell: windows });
   if (status === 0) return;
   console.error(`
@@ -45,12 +45,12 @@ Or install a release, or the file that \`npm pack\` makes there.`);
 }
 
 if (!isOwnInstallation() && !isBuilt()) {
-  // What the outer command was told about its own project is not meant for this one.
+  // The outer npm command's options apply to its own project, not to this one.
   for (const name of ["global", "location", "dry_run", "package_lock_only", "omit", "workspace", "workspaces"])
     delete process.env[`npm_config_${name}`];
-  // A link to a folder installs nothing there.
+  // Installing from a folder only creates a link, so the dependencies may be missing.
   if (!existsSync(join(root, "node_modules/tsup"))) run("scripts/setup.mjs");
-  // The dev dependency `node` comes first: tsup needs a later Node than npm may run on.
+  // Prefer the `node` dev dependency, because tsup may need a newer Node.js than the one that runs npm.
   process.env.PATH = join(root, "node_modules/.bin") + delimiter + process.env.PATH;
   run("node_modules/tsup/dist/cli-default.js", "--silent");
 }

@@ -1,9 +1,9 @@
-// Whether what is checked out may be released under a tag: `node scripts/release-check.mjs v1.2.3`. Runs before anything
-// is installed.
+// Checks that the working tree can be released under a tag: `node scripts/release-check.mjs v1.2.3`. It runs before any
+// dependencies are installed.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** A folder other than the current one may be given after the tag. */
+/** The optional second argument is the folder to check. */
 const [tag = "", folder = "."] = process.argv.slice(2);
 const read = (file) => readFileSync(join(folder, file), "utf8");
 const { version, repository } = JSON.parse(read("package.json"));

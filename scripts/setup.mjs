@@ -1,7 +1,7 @@
-// Installs what package-lock.json says, when node_modules is missing or no longer matches it: in the repository's root,
-// and in the folders given as arguments. Runs before `npm test` and `npm run demo` on whatever Node is there, hence plain
-// JavaScript without dependencies. The dev dependency `node` then comes first on PATH in every npm script, so that all
-// else runs on one version.
+// Installs from package-lock.json if node_modules is missing or out of date, in the repository root and in the folders
+// given as arguments. It is plain JavaScript without dependencies, because it runs before `npm test` and `npm run demo`
+// on whichever Node.js is available. After that, the `node` dev dependency is first on PATH in every npm script, so
+// everything else runs on the same version.
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -16,7 +16,7 @@ function read(folder, file) {
   return JSON.parse(readFileSync(join(folder, file), "utf8"));
 }
 
-// Only what decides the contents of node_modules: an edited script must not cost an installation.
+// Hashes only what affects node_modules, so that editing an npm script does not trigger a reinstall.
 function fingerprint(folder) {
   const { dependencies, devDependencies, optionalDependencies, peerDependencies, overrides, allowScripts } = read(
     folder,
@@ -48,10 +48,10 @@ function reasonToInstall(folder) {
 }
 
 async function npm(folder, ...args) {
-  // Who asked for this builds later, if at all: scripts/prepare.mjs.
+  // Tells scripts/prepare.mjs not to build. The caller builds later if it needs to.
   const env = { ...process.env, HOLDFAST_SETUP: "1" };
   const options = { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"] };
-  // The Node that runs npm, not this one, which may be in the node_modules that npm is about to delete.
+  // Use the Node.js that runs npm, because this one may be in the node_modules that npm is about to delete.
   const { npm_execpath: cli, npm_node_execpath: node } = process.env;
   const child =
     cli?.endsWith("npm-cli.js") && node && existsSync(node)
@@ -68,8 +68,8 @@ async function npm(folder, ...args) {
   return { ok: status === 0, output };
 }
 
-// `npm ci` refuses a lock file that lacks binaries for other platforms, as one does that was written where the registry
-// did not offer them. Then `npm install --no-save` installs the same versions without that check.
+// `npm ci` rejects a lockfile that lacks the binaries for other platforms, which happens if the registry did not offer
+// them when it was written. In that case, `npm install --no-save` installs the same versions without the check.
 function lacksOnlyOptionalPackages(folder, output) {
   const optional = new Set();
   for (const entry of Object.values(read(folder, "package-lock.json").packages)) {
@@ -88,7 +88,7 @@ async function install(folder, reason) {
   const started = Date.now();
   const what = relative(root, folder).replaceAll("\\", "/") || "dependencies";
   console.log(`setup: installing ${what} (${reason})`);
-  // Dev dependencies are left out when NODE_ENV is production, unless asked for.
+  // npm omits dev dependencies when NODE_ENV is production, unless they are requested.
   let result = await npm(folder, "ci", "--include=dev");
   if (!result.ok && lacksOnlyOptionalPackages(folder, result.output)) {
     rmSync(join(folder, "node_modules"), { recursive: true, force: true });

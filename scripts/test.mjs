@@ -1,5 +1,6 @@
-// `npm test`: every check and every suite, all of them even when one fails. The last line is the count. Arguments are
-// passed to vitest: `npm test -- -t "name of a test"`. `--long` is `npm run test:long`, and `--check` is `npm run check`.
+// `npm test` runs every check and suite, even after one fails, and prints the totals on the last line. Arguments are
+// passed to vitest: `npm test -- -t "name of a test"`. `npm run test:long` adds `--long`, and `npm run check` adds
+// `--check`.
 import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { setPriority, tmpdir } from "node:os";
@@ -11,11 +12,11 @@ const long = process.argv.includes("--long");
 const check = process.argv.includes("--check");
 const vitestArgs = process.argv.slice(2).filter((arg) => arg !== "--long" && arg !== "--check");
 const scratch = mkdtempSync(join(tmpdir(), "holdfast-test-"));
-// Hundreds of processes run the same sources: the first one compiles them.
+// Hundreds of processes run the same sources, so they share a compile cache.
 const env = { ...process.env, NODE_COMPILE_CACHE: join(scratch, "compiled"), HOLDFAST_LONG: long ? "1" : "" };
 
-// A step runs a file with Node, and counts as one. `needs` names the step whose result it works on; `shown`: it prints
-// as it goes; `report`: the option by which it writes { passed, failed, notes } to a file.
+// A step runs one file with Node.js. `needs` names a step that must succeed first, and `shown` streams the output.
+// `report` is the option that makes it write { passed, failed, notes } to a file. Without one, it counts as one test.
 const build = { name: "build", run: ["tsup/dist/cli-default.js", "--silent"] };
 const vitest = {
   name: "vitest",
@@ -41,7 +42,7 @@ const CHECK = [
   { name: "types", run: ["typescript7/bin/tsc", "--noEmit", "--project", "tsconfig.check.json"] },
   lint,
 ];
-// The steps that only compute run beside the first files of vitest, which mostly wait.
+// The CPU-bound steps run alongside vitest's first files, which mostly wait.
 const SHORT = [
   build,
   lint,
@@ -68,7 +69,7 @@ const LONG = [
   { name: "mutants", run: ["./test/protocol/mutants/main.ts"], report: "--report" },
 ].map((step) => ({ ...step, shown: true }));
 
-/** The seconds that each step and each file of vitest took, by name. */
+/** The duration in seconds of each step and each vitest file, by name. */
 const times = { parts: new Map(), files: new Map() };
 
 function printSlowest(kind, count) {
@@ -87,7 +88,7 @@ function readVitest(report) {
       .map((test) => `${test.fullName} (${file.name}): ${test.failureMessages[0]?.split("\n")[0]}`),
   );
   let failed = report.numFailedTests;
-  // A file that fails without a failing test could not be collected, or a hook of it threw.
+  // If a file fails without a failing test, it could not be collected or one of its hooks threw.
   for (const file of report.testResults) {
     if (file.status === "failed" && !file.assertionResults.some((test) => test.status === "failed")) {
       failed += 1;
@@ -99,7 +100,7 @@ function readVitest(report) {
       .filter((test) => test.status !== "passed" && test.status !== "failed")
       .map((test) => `${test.status}, which counts as failed: ${test.fullName} (${file.name})`),
   );
-  // The arguments may leave tests out of a file that is run; vitest reports those as skipped.
+  // vitest reports tests that the arguments filter out as skipped, which is not a failure here.
   if (vitestArgs.some((arg) => /^(-t|--testNamePattern|--test-name-pattern|--tags)|:\d+$/.test(arg))) {
     if (unfinished.length > 0) notes.push(`tests left out by the arguments: ${unfinished.length}`);
   } else {

@@ -1,5 +1,5 @@
-// The command has commander and ioredis inside, so that the package depends on nothing. Their licences ask to be shipped
-// with them: what was bundled decides whose.
+// The CLI bundles commander and ioredis, so that the package has no dependencies. Their licenses must be shipped with
+// them, and the list is derived from what was actually bundled.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -15,7 +15,7 @@ interface Plugin {
   setup(build: Build): void;
 }
 
-/** `DEBUG=ioredis:*` would print whole commands, passwords and keys of locks among them. */
+/** Stubs out `debug`, because `DEBUG=ioredis:*` would print whole commands, including passwords and lock tokens. */
 export const silentPlugin: Plugin = {
   name: "silent",
   setup(build) {
@@ -27,7 +27,7 @@ export const silentPlugin: Plugin = {
   },
 };
 
-/** Writes THIRD-PARTY.txt beside what was built. */
+/** Writes THIRD-PARTY.txt to the output folder. */
 export const noticePlugin: Plugin = {
   name: "third-party-notice",
   setup(build) {

@@ -1,4 +1,4 @@
-// npm run pictures: draws the pictures of the README and of docs/bench.md anew.
+// `npm run pictures` regenerates the images in the README and docs/bench.md.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { oneLock } from "./one-lock.ts";
 import { waits } from "./waits.ts";

@@ -6,14 +6,14 @@ import { BLUE, GREY } from "./colours.ts";
 const REQUESTS = 9;
 const [LEFT, TOP, ROW, WIDTH] = [84, 38, 20, 360];
 
-/** One request, in milliseconds of the run. */
+/** The times of one request, in milliseconds since the start of the run. */
 interface Bar {
   came: number;
   began: number;
   ended: number;
 }
 
-/** Requests come at random, in four processes. Each works for a while under the lock. */
+/** Simulates requests that arrive at random in four processes and each hold the lock for a while. */
 async function run(): Promise<Bar[]> {
   const clock = virtualClock(7);
   const store = memory({ clock });
@@ -67,7 +67,7 @@ ${rows.join("\n")}
 `;
 }
 
-/** Many requests that want one lock, from a run over `memory()`. */
+/** Draws a timeline of requests that contend for one lock, based on a run with `memory()`. */
 export async function oneLock(): Promise<string> {
   return draw(await run());
 }
