@@ -1,4 +1,4 @@
-// `npm run bench`: builds what is missing, measures, and prints tables and goals.
+// `npm run bench` builds the package if needed, runs the benchmarks, and prints the results and targets.
 import { SUITES, WORKS } from "./suites.ts";
 import { type Choice, readArguments, usage } from "./support/arguments.ts";
 import { build } from "./support/built.ts";
@@ -12,7 +12,7 @@ const NAMES = SUITES.map(({ name }) => name);
 
 function suitesOf({ suites, quick }: Choice): readonly Suite[] {
   if (suites.length) return SUITES.filter(({ name }) => suites.includes(name));
-  // The servers of a quorum have to be older than a ttl before they grant.
+  // A quick run skips the quorum and database suites. Quorum servers must be up for one TTL before their grants count.
   return quick ? WORKS : SUITES;
 }
 
@@ -30,7 +30,7 @@ async function measure(choice: Choice): Promise<Report> {
   return report;
 }
 
-/** A suite that fails takes nothing from the others. */
+/** Runs a suite and prints its results. A failure does not stop the other suites. */
 async function show(suite: Suite, { scale, only, quick }: Choice, report: Report): Promise<void> {
   const line = showProgress(process.stderr);
   const shown = { suite: suite.name, sections: [] as Report["suites"][number]["sections"] };
@@ -51,7 +51,7 @@ async function show(suite: Suite, { scale, only, quick }: Choice, report: Report
   }
 }
 
-// So that `exit` handlers run, which end the processes.
+// Exit explicitly, so that the `exit` handlers run and stop the child processes.
 for (const [signal, code] of [
   ["SIGINT", 130],
   ["SIGTERM", 143],

@@ -11,7 +11,7 @@ import { eventsSuite, restSuite } from "./works/rest.ts";
 import { uncontendedSuite } from "./works/uncontended.ts";
 import { waitersSuite } from "./works/waiters.ts";
 
-/** One lock over one Redis. */
+/** The suites that use a single backend. */
 export const WORKS: readonly Suite[] = [
   uncontendedSuite,
   namesSuite,

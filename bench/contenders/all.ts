@@ -5,7 +5,7 @@ import { RAWS } from "./raw.ts";
 
 const ALL = [...RAWS, ...OURS, ...PEERS];
 
-/** In the order of the list, whatever the order of the names. */
+/** Returns the contenders in the order of `ALL`, regardless of the order of `names`. */
 export function contenders(over: Contender["over"], names?: readonly string[]): Contender[] {
   const found = ALL.filter((one) => one.over === over && (!names || names.includes(one.name)));
   if (names && found.length < names.length) throw new Error(`not all of ${names.join("; ")} go over ${over}`);

@@ -12,7 +12,7 @@ export async function openNodeRedis({ port }: Place): Promise<{ client: unknown;
   const client = createClient({ socket: { host: "127.0.0.1", port } });
   client.on("error", () => {});
   await client.connect();
-  // simple-redis-mutex leaves its second connection to us, and rejects unhandled if that breaks first.
+  // simple-redis-mutex never closes its second connection, and causes an unhandled rejection if that one drops first.
   const all: { destroy(): void }[] = [client];
   const duplicate = client.duplicate.bind(client);
   client.duplicate = (options) => {

@@ -1,40 +1,40 @@
-/** Where the servers of a work are. */
+/** The addresses of a benchmark's servers. */
 export interface Place {
-  /** Of Redis, on this machine. */
+  /** The local port of Redis. */
   port: number;
-  /** Of the REST server in front of it. */
+  /** The URL of the REST server in front of it. */
   url?: string;
   token?: string;
 }
 
 export type Release = () => Promise<unknown>;
 
-/** A library with a connection of its own. */
+/** A library instance with its own connection. */
 export interface Opened {
-  /** Waits for the lock as long as that takes. */
+  /** Acquires the lock, with no timeout. */
   take(name: string): Promise<Release>;
-  /** Takes it and gives it back in one call, where the library has one. */
+  /** Acquires and releases the lock in one call, if the library supports that. */
   cycle?(name: string): Promise<unknown>;
   close(): Promise<unknown>;
 }
 
-/** A library that locks, in one of its ways. */
+/** A lock library in one configuration. */
 export interface Contender {
   name: string;
   over: "TCP" | "REST";
-  /** @throws {Unsupported} if this build, or this installation, does not have it. */
+  /** @throws {Unsupported} if it is not available in this build or installation. */
   open(place: Place): Promise<Opened>;
 }
 
-/** Longer than anything here takes. */
+/** Longer than any operation in the benchmarks. */
 export const TTL = 10_000;
 
-/** What takes no part, and why: a row of the table says so. */
+/** Explains why a contender cannot run. The table shows the reason. */
 export class Unsupported extends Error {
   override name = "Unsupported";
 }
 
-/** A peer, which is there only where the benchmarks' own packages are installed. */
+/** Loads a competing library, which is available only if the benchmarks' own packages are installed. */
 export async function peer<Module>(name: string, load: () => Promise<Module>): Promise<Module> {
   try {
     return await load();

@@ -9,15 +9,15 @@ import { type Contender, type Opened, type Place, TTL } from "./contender.ts";
 interface Way {
   name: string;
   options?: holdfast.LocksOptions;
-  /** Whether who waits over REST is told by server-sent events. */
+  /** Whether waiters over REST are notified by server-sent events. */
   events?: boolean;
-  /** Whether a cycle is one `request`. */
+  /** Whether a cycle uses `request`. */
   requests?: boolean;
 }
 
 async function open(transport: holdfast.Transport, { options, requests }: Way, done: () => unknown): Promise<Opened> {
   const { createLocks } = await built<typeof holdfast>("index");
-  // What a `request` is given is renewed.
+  // `request` renews its lease by default, so `take` does the same for these contenders.
   const locks = createLocks(transport, { ttl: TTL, wait: Number.POSITIVE_INFINITY, renew: requests, ...options });
   return {
     async take(name) {

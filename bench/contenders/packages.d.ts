@@ -1,5 +1,5 @@
-// What is used of two peers: theirs are in bench/node_modules, which is there only where the benchmarks were run, and
-// redlock 5 has types that its exports do not lead to. The types of the others come from test/docs/migrating, by tsconfig.json.
+// Minimal types for two competing libraries. Their own are in bench/node_modules, which exists only after a benchmark
+// run, and redlock 5 does not export its types. tsconfig.json maps the other libraries to test/docs/migrating.
 declare module "redlock" {
   export default class Redlock {
     constructor(clients: Iterable<unknown>, settings?: { retryCount?: number });

@@ -1,7 +1,7 @@
 import { openIoredis, openNodeRedis } from "./clients.ts";
 import { type Contender, type Opened, type Place, peer, TTL } from "./contender.ts";
 
-/** Everything is the default of each library, but for this: nobody gives up. */
+/** Each library uses its defaults, except that it never gives up waiting. */
 const FOR_EVER = 1_000_000_000;
 
 function contender(name: string, over: Contender["over"], open: (place: Place) => Promise<Opened>): Contender {

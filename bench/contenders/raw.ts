@@ -8,7 +8,7 @@ export const RAW_AGAIN = "raw SET NX PX, EVALSHA, again";
 const COMPARE_AND_DELETE =
   'if redis.call("GET", KEYS[1]) == ARGV[1] then return redis.call("DEL", KEYS[1]) else return 0 end';
 
-/** What no library can beat: the two commands, by the same client. It does not wait for anybody. */
+/** The baseline: the two bare commands, sent by the same client. It never waits for a lock. */
 function raw(name: string): Contender {
   return {
     name,

@@ -7,23 +7,23 @@ import { type Crowd, startCrowd } from "./crowd.ts";
 import { absences, fieldOf } from "./field.ts";
 import { type Passage, passageOf } from "./takes.ts";
 
-/** Waiters that want one lock, each a number of times. */
+/** A benchmark in which waiters contend for one lock, each a fixed number of times. */
 export interface Contest {
   title: string;
   notes: string[];
   contenders: Contender[];
   processes: number;
-  /** In all processes together. */
+  /** The total across all processes. */
   waiters: number;
-  /** Whether each waiter has a connection, and locks, of its own. */
+  /** Whether each waiter has its own connection and library instance. */
   each: boolean;
-  /** How often each waiter takes the lock. */
+  /** How many times each waiter acquires the lock. */
   times: number;
-  /** Milliseconds that each keeps it. */
+  /** How long each holds it, in milliseconds. */
   hold: number;
   rounds: number;
   place: Place;
-  /** How many requests the servers get meanwhile. */
+  /** Counts the requests that the servers receive during `work`. */
   count(work: () => Promise<void>): Promise<number>;
   judge(figures: (name: string, measure: Measure) => number): Target[];
 }
@@ -48,7 +48,7 @@ async function pass(crowd: Crowd, contender: Contender, { waiters, times, hold }
   return passageOf(takes);
 }
 
-/** Counted in turns of their own, because counting takes time. */
+/** Counts requests in separate turns, because counting would affect the timings. */
 async function countAll(
   stage: Stage,
   crowd: Crowd,

@@ -5,25 +5,25 @@ import { type Contender, type Place, Unsupported } from "../contenders/contender
 import type { Answer, Order, Reply, Run } from "./orders.ts";
 import { machineTime, type Take } from "./takes.ts";
 
-/** Processes whose waiters want one lock. */
+/** A group of processes whose waiters contend for one lock. */
 export interface Crowd {
   processes: number;
   /** @throws {Unsupported} */
   open(contender: Contender, place: Place, each?: number): Promise<void>;
-  /** All of them begin at the same moment; settles when the last is done. */
+  /** Starts all processes at the same time, and settles when the last one finishes. */
   run(contender: Contender, run: CrowdRun): Promise<Take[]>;
-  /** What was taken so far. */
+  /** The acquisitions so far. */
   report(): Promise<Take[]>;
-  /** Ends the processes as they are, whatever they wait for. */
+  /** Ends the processes, even if they are still waiting. */
   close(): Promise<void>;
 }
 
 export interface CrowdRun extends Omit<Run, "at" | "waiters"> {
-  /** In all processes together. */
+  /** The total across all processes. */
   waiters: number;
 }
 
-/** They end with this process, however that ends. */
+/** Starts the child processes. They exit when this process does, even if it crashes. */
 export async function startCrowd(processes: number): Promise<Crowd> {
   const members = Array.from({ length: processes }, member);
   const all = (order: Order) => Promise.all(members.map(({ tell }) => tell(order)));

@@ -3,14 +3,14 @@ import { OURS } from "../contenders/holdfast.ts";
 import { RAWS } from "../contenders/raw.ts";
 import type { Stage } from "../support/suite.ts";
 
-/** Who takes part, and who cannot. */
+/** The contenders that can run, and those that cannot. */
 export interface Field<Ready = Contender> {
   ready: Ready[];
-  /** By name, why not. */
+  /** The reason for each one that cannot, by name. */
   absent: Map<string, string>;
 }
 
-/** Makes all of them ready; who is not supported is left out with the reason. */
+/** Prepares every contender, and records the reason for any that is unsupported. */
 export async function fieldOf<Ready>(
   { peers }: Pick<Stage, "peers">,
   contenders: readonly Contender[],
@@ -29,7 +29,7 @@ export async function fieldOf<Ready>(
   return field;
 }
 
-/** One that is used in this process. */
+/** A contender that is open in this process. */
 export interface Present {
   contender: Contender;
   opened: Opened;
@@ -47,7 +47,7 @@ export async function closeField({ ready }: Field<Present>): Promise<void> {
   await Promise.all(ready.map(({ opened }) => opened.close()));
 }
 
-/** What the table says of who takes no part, in its order. */
+/** The table's notes about unsupported contenders, in order. */
 export function absences(absent: ReadonlyMap<string, string>): string[] {
   return [...absent].map(([name, why]) => `${name}: not supported: ${why}`);
 }

@@ -1,36 +1,36 @@
 import type { Contender, Place } from "../contenders/contender.ts";
 import type { Take } from "./takes.ts";
 
-/** What a process of a crowd is told. */
+/** A command for a child process. */
 export type Order =
-  /** `each`: every waiter has a connection of its own. Otherwise all of the process share one. */
+  /** `each` is the number of connections to open: one per waiter, or one for the whole process. */
   | { do: "open"; over: Contender["over"]; name: string; place: Place; each: number }
   | { do: "run"; over: Contender["over"]; name: string; run: Run }
-  /** What was taken so far. */
+  /** Requests the acquisitions so far. */
   | { do: "report" };
 
-/** Callers who come at random: each takes the lock once. */
+/** Callers that arrive at random and each acquire the lock once. */
 export interface Arrivals {
-  /** Milliseconds from one to the next, on average, in this process. */
+  /** The mean interval between arrivals in this process, in milliseconds. */
   every: number;
-  /** For so many milliseconds. */
+  /** How long callers keep arriving, in milliseconds. */
   lasts: number;
-  /** The same callers come at the same times, whoever they are: another seed for each process. */
+  /** Gives every contender the same arrival times. Each process has a different seed. */
   seed: number;
 }
 
-/** What each waiter of a process does, again and again. */
+/** The workload that each waiter in a process repeats. */
 export interface Run {
   lock: string;
-  /** Waiters in this process. */
+  /** The number of waiters in this process. */
   waiters: number;
-  /** Instead of waiters. */
+  /** Random arrivals, used instead of a fixed set of waiters. */
   arrivals?: Arrivals;
-  /** How often each takes the lock; without end if there is none. */
+  /** How many times each acquires the lock. The default is forever. */
   times?: number;
-  /** Milliseconds that each keeps it. */
+  /** How long each holds it, in milliseconds. */
   hold: number;
-  /** When to begin, in the machine's time. */
+  /** When to start, in `machineTime()`. */
   at: number;
 }
 

@@ -1,4 +1,4 @@
-// One process of a crowd, started by crowd.ts: takes and gives back locks as it is told, and says when it did.
+// A child process started by crowd.ts. It acquires and releases locks on command, and reports the timestamps.
 import { contenders } from "../contenders/all.ts";
 import { type Opened, Unsupported } from "../contenders/contender.ts";
 import { randomOf } from "../support/interleave.ts";
@@ -23,7 +23,7 @@ async function waiter(own: Opened, run: Run, taken: Take[]): Promise<void> {
   for (let turn = 0; turn < (run.times ?? Number.POSITIVE_INFINITY); turn++) await take(own, run, taken);
 }
 
-/** Nobody waits for those before: they come whether or not the lock is free. */
+/** Open-loop load: callers arrive on schedule, whether or not earlier ones have finished. */
 async function arrive(own: Opened, { every, lasts, seed }: Arrivals, run: Run, taken: Take[]): Promise<void> {
   const callers: Promise<void>[] = [];
   const began = machineTime();
@@ -38,7 +38,7 @@ async function arrive(own: Opened, { every, lasts, seed }: Arrivals, run: Run, t
 }
 
 async function run(all: readonly Opened[], order: Run): Promise<Answer> {
-  // Several may be under way at once.
+  // Each run has its own list, because several may be in progress.
   const taken: Take[] = [];
   takes = taken;
   await sleep(Math.max(0, order.at - machineTime()));

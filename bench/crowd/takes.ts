@@ -1,25 +1,25 @@
 import { median, quantile } from "../support/statistics.ts";
 
-/** One acquisition: when it was asked for, granted, and over, before the release. Milliseconds of the machine's clock. */
+/** When one acquisition was requested, granted and finished (before the release), in ms of `machineTime()`. */
 export type Take = readonly [asked: number, granted: number, over: number];
 
-/** How a crowd got through. */
+/** The statistics of one contended run. */
 export interface Passage {
   acquisitions: number;
-  /** From the first who asked to the last who was done, over the sum of the holds. */
+  /** The time from the first request to the end of the last hold, divided by the total hold time. */
   stretch: number;
   hold: number;
-  /** Between a release and the next grant, on average: what the lock stood idle although somebody wanted it. */
+  /** The mean time between a release and the next grant, during which the lock was idle despite waiters. */
   gap: number;
   median: number;
   longest: number;
-  /** The most who had the lock during one wait: fewer than there are waiters where nobody is overtaken. */
+  /** The most grants during a single wait. It is below the number of waiters if none is overtaken. */
   passed: number;
-  /** How often two held at once. Anything but 0 is no lock. */
+  /** How often two callers held the lock together. Anything but 0 means that the lock is broken. */
   overlaps: number;
 }
 
-/** Milliseconds that mean the same in every process of this machine. */
+/** A time in milliseconds that is comparable across all processes on this machine. */
 export function machineTime(): number {
   return Number(process.hrtime.bigint()) / 1e6;
 }
@@ -44,7 +44,7 @@ export function passageOf(takes: readonly Take[]): Passage {
   };
 }
 
-/** Between the end of all holds so far and each next grant; below 0 where two held at once. */
+/** The time between the end of all earlier holds and each grant. It is negative if two holds overlapped. */
 function gapsOf(inOrder: readonly Take[]): number[] {
   let free = inOrder[0]?.[2] ?? Number.NaN;
   return inOrder.slice(1).map(([, granted, over]) => {
@@ -54,7 +54,7 @@ function gapsOf(inOrder: readonly Take[]): number[] {
   });
 }
 
-/** How many were granted in a span of time. */
+/** Counts the grants in a time range. */
 export function grantsWithin(takes: readonly Take[], from: number, to: number): number {
   return takes.filter(([, granted]) => granted >= from && granted < to).length;
 }

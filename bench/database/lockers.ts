@@ -11,14 +11,14 @@ import type { Defer, Site } from "./site.ts";
 
 export type Take = Opened["take"];
 
-/** Opens one way to lock, with connections of its own. */
+/** Opens one lock implementation with its own connections. */
 type Locker = (site: Site, defer: Defer) => Promise<Take>;
 
 export const OVER_PG = "holdfast, pg";
 export const VERROU = "verrou, knex";
 
 export function openPool({ postgresUrl }: Site, defer: Defer): Pool {
-  // `end` resolves before the connections have closed, so the server's stop may still cut them.
+  // `end` resolves before the connections have closed, so stopping the server may still drop them.
   const pool = new Pool({ connectionString: postgresUrl, max: 2, idleTimeoutMillis: 0 }).on("error", () => {});
   defer(() => pool.end());
   return pool;
@@ -80,7 +80,7 @@ const advisory: Locker = async ({ postgresUrl }, defer) => {
 };
 
 const verrou: Locker = async ({ postgresUrl }, defer) => {
-  // By variables, so that the type check does not need bench/node_modules.
+  // Import through variables, so that type checking does not need bench/node_modules.
   const [{ LockFactory }, { knexStore }, { default: knex }] = await Promise.all(
     ["@verrou/core", "@verrou/core/drivers/knex", "knex"].map((name) => import(name)),
   );
@@ -94,7 +94,7 @@ const verrou: Locker = async ({ postgresUrl }, defer) => {
   };
 };
 
-/** By name, in the order of the tables. */
+/** The lock implementations by name, in table order. */
 export function lockersAt({ sqliteFile }: Site, { peers }: Stage): [string, Locker][] {
   return Object.entries({
     [OVER_PG]: overPg,

@@ -8,19 +8,19 @@ import { startLinks } from "../support/links.ts";
 import { median } from "../support/statistics.ts";
 import { number } from "../support/table.ts";
 
-/** The servers, at one distance from their callers. */
+/** The servers, at a given network latency from their callers. */
 export interface Site {
   distance: string;
   postgresUrl: string;
   redisPort: number;
-  /** Only on the same machine. */
+  /** Only set when the servers are local. */
   sqliteFile?: string;
 }
 
-/** Takes a function to call at the end. */
+/** Registers a cleanup function. */
 export type Defer = (close: () => unknown) => void;
 
-/** `close` calls the deferred functions, the last one first. */
+/** `close` calls the deferred functions in reverse order. */
 export function cleanup(): { defer: Defer; close(): Promise<void> } {
   const deferred: (() => unknown)[] = [];
   async function close(): Promise<void> {
@@ -58,7 +58,7 @@ export async function startSites(defer: Defer): Promise<Site[]> {
   ];
 }
 
-/** Measures the network and the disk, on which all figures depend. */
+/** Measures network and disk latency, which all the results depend on. */
 export async function describeSite({ postgresUrl }: Site): Promise<string> {
   const client = new Client(postgresUrl);
   await client.connect();

@@ -7,7 +7,7 @@ export interface Open extends Contestant {
   close(): Promise<void>;
 }
 
-/** A turn is one lock, taken and given back; what is measured is the taking. */
+/** Each turn acquires and releases one lock. The acquisition time is the main measurement. */
 export async function contestant(locker: Locker, stores: Stores, hanging: boolean): Promise<Open> {
   const { take, settle, replies, close } = await locker.open(stores, hanging);
   const turns = hanging ? locker.turnsWhenHanging : undefined;
@@ -18,7 +18,7 @@ export async function contestant(locker: Locker, stores: Stores, hanging: boolea
     const taken = performance.now();
     const slowest = replies?.();
     const over = release();
-    // Where that takes seconds too, they are not waited for.
+    // Do not await the release if it would also take seconds.
     if (turns) over.catch(() => {});
     else await over;
     const released = performance.now();

@@ -6,25 +6,25 @@ import { FENCED, UNFENCED } from "./names.ts";
 import { observeReplies } from "./replies.ts";
 import type { Stores } from "./stores.ts";
 
-/** Longer than anything here takes, the time limit of redlock-universal (5 s a request) included. */
+/** Longer than any operation here, including redlock-universal's timeout of 5 s per request. */
 export const TTL = 10_000;
 
-/** Takes a lock, and gives back how to release it. */
+/** Acquires a lock and returns a function that releases it. */
 export type Take = () => Promise<() => Promise<unknown>>;
 
 export interface Opened {
   take: Take;
   settle(): Promise<void>;
-  /** What the majority's slowest replies to the last acquisition took, milliseconds. */
+  /** How long the last acquisition waited for a majority of replies, in milliseconds. */
   replies?(): number;
   close?(): Promise<void>;
 }
 
-/** A library that locks, over the servers of a scenario. */
+/** A lock library that runs on the servers of a scenario. */
 export interface Locker {
   name: string;
   open(stores: Stores, hanging: boolean): Promise<Opened>;
-  /** How many acquisitions to wait for with a server that hangs, if that takes long. */
+  /** Limits the number of turns with a hanging server, for libraries that are slow in that case. */
   turnsWhenHanging?: number;
 }
 

@@ -1,11 +1,11 @@
 import type { Transport } from "../../src/index.ts";
 
-/** What an acquisition waits for, as its transports see it. */
+/** Measures how long an acquisition waits for its servers. */
 export interface Replies {
   transports: Transport[];
-  /** Forgets what was asked. */
+  /** Resets the measurements. */
   begin(): void;
-  /** From asking until so many had replied, milliseconds: of each script that was sent, all together. */
+  /** The milliseconds until `count` servers had replied, summed over all scripts that were sent. */
   until(count: number): number;
 }
 

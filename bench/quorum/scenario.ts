@@ -1,13 +1,13 @@
-/** Where the servers are. */
+/** The number of servers and their latencies. */
 export interface Scenario {
   title: string;
   servers: number;
   /**
-   * Milliseconds for the way to each server and back, or nothing at all: straight to the server. Timers make it longer,
-   * by 1 or 2, so titles say what was measured. The last of the servers, the furthest, is the one that hangs.
+   * The added round-trip time to each server in ms, or `undefined` to connect directly. Timers add another 1 or 2 ms,
+   * so the titles give the measured values. The last server, which is the farthest, is the one that hangs.
    */
   roundTrips: number[] | undefined;
-  /** Of a full run. */
+  /** The number of rounds in a full run. */
   rounds: number;
 }
 

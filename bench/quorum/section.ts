@@ -6,7 +6,7 @@ import { number } from "../support/table.ts";
 import { FENCED, nameOf, ONE_ROUND, REFERENCE, REFERENCE_AGAIN, TWO_ROUNDS, UNFENCED } from "./names.ts";
 import type { Scenario } from "./scenario.ts";
 
-/** What of the same wire ours are compared with, beside the reference. */
+/** For each holdfast contestant, the raw baseline that sends the same requests. */
 const SAME_REQUESTS: Record<string, string> = { [UNFENCED]: ONE_ROUND, [FENCED]: TWO_ROUNDS };
 
 const HEAD = [
@@ -24,7 +24,7 @@ const HEAD = [
 
 const count = (value?: number) => (value === undefined ? "-" : `${Number(value.toFixed(1))}`);
 
-/** What was measured, as a table. */
+/** Formats the measurements as a table. */
 export function sectionOf(
   scenario: Scenario,
   names: readonly string[],

@@ -4,37 +4,37 @@ import { startLinks } from "../support/links.ts";
 import { median } from "../support/statistics.ts";
 import type { Scenario } from "./scenario.ts";
 
-/** What is used of a node-redis client here; its own type depends on the options it was made with. */
+/** The part of a node-redis client that is used here. Its real type depends on its options. */
 export interface NodeRedis {
   ping(): Promise<unknown>;
 }
 
-/** Connections of one contestant, to every server of a scenario. */
+/** One contestant's connections to all servers of a scenario. */
 export interface Connections<Client> {
   clients: Client[];
-  /** Waits until the servers that answer have answered everything that was sent here. */
+  /** Waits until the healthy servers have replied to everything sent on these connections. */
   settle(): Promise<void>;
 }
 
-/** The servers of a scenario, as one contestant after another connects to them. */
+/** The servers of a scenario, which each contestant connects to. */
 export interface Stores {
   ports: number[];
-  /** The median time of a PING to each, milliseconds. */
+  /** The median PING time to each server, in milliseconds. */
   measure(): Promise<number[]>;
   ioredis(hanging: boolean): Promise<Connections<Redis>>;
   nodeRedis(hanging: boolean): Promise<Connections<NodeRedis>>;
-  /** From now on the last server of those who asked for it hangs: it takes what is sent, and says nothing. */
+  /** Pauses the last server of the `hanging` connections, so that it accepts requests but never replies. */
   hang(): Promise<void>;
   wake(): Promise<void>;
   close(): Promise<void>;
 }
 
-/** As many as any scenario needs, and the one that hangs. */
+/** Starts `count` servers, plus one more that will hang. */
 export async function startServers(count: number): Promise<RedisServer[]> {
   return Promise.all(Array.from({ length: count + 1 }, () => startRedis()));
 }
 
-/** `servers`: the last one is the one that hangs. */
+/** The last of `servers` is the one that hangs. */
 export async function connectTo(servers: readonly RedisServer[], scenario: Scenario): Promise<Stores> {
   const stopped = servers.at(-1) as RedisServer;
   const used = [...servers.slice(0, scenario.servers), stopped].map(({ port }) => port);

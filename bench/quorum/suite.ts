@@ -10,13 +10,13 @@ import { sectionOf } from "./section.ts";
 import { connectTo, type Stores, startServers } from "./stores.ts";
 
 const ALL = [...RAW, ...LOCKERS];
-/** Enough to tell what is sent once from what is sent each time. */
+/** Enough turns to tell one-time requests from those that are sent in every turn. */
 const COUNTED = 20;
 
 async function count(contestants: readonly Open[], { ports }: Stores): Promise<Map<string, Requests>> {
   const counts = new Map<string, Requests>();
   for (const { name, turn } of contestants) {
-    // What is sent once, the first time, is not counted.
+    // Warm up first, so that one-time requests are not counted.
     await turn();
     const { sent, executed } = await countRequests(ports, async () => {
       for (let turns = 0; turns < COUNTED; turns++) await turn();
@@ -62,9 +62,9 @@ async function measure(stage: Stage, servers: readonly RedisServer[], scenario: 
   }
 }
 
-/** Our grants do not count at a server that has not been running for as long as a lock may last. */
+/** Waits for the servers' uptime to reach the TTL, because holdfast does not count their grants before that. */
 async function age(stage: Stage, began: number): Promise<void> {
-  // A server's own uptime is in whole seconds, and counts one less.
+  // Add a margin, because uptime is reported in whole seconds and one second is subtracted.
   const wanted = TTL + 3000;
   for (let now = performance.now(); now < began + wanted; now = performance.now()) {
     stage.progress("waiting until the servers have been running for one ttl", (now - began) / wanted);

@@ -3,7 +3,7 @@ import type { Suite } from "./suite.ts";
 
 export interface Choice {
   suites: string[];
-  /** A share of the turns of a full run. */
+  /** The fraction of a full run's turns. */
   scale: number;
   only: string;
   quick: boolean;
@@ -24,7 +24,7 @@ ${list}
   --help          this text`;
 }
 
-/** @throws if the command line cannot be meant. */
+/** @throws if the arguments are invalid. */
 export function readArguments(args: string[], suites: readonly string[]): Choice {
   const flag = { type: "boolean", default: false } as const;
   const { values, positionals } = parseArgs({

@@ -22,7 +22,7 @@ function isStale(): boolean {
   }
 }
 
-/** What is measured is what is published: the build, made anew when it is older than the sources. */
+/** Rebuilds dist if it is older than the sources, because the benchmarks measure the published build. */
 export function build(): void {
   if (!isStale()) return;
   console.log("building dist, which is missing or older than the sources ...");
@@ -31,7 +31,7 @@ export function build(): void {
   if (status !== 0) throw new Error(`the build failed\n${stdout}${stderr}`);
 }
 
-/** An entry of the build, with the types of its source. */
+/** Imports an entry point from dist, typed as its source. */
 export async function built<Module>(entry: string): Promise<Module> {
   return import(pathToFileURL(join(ROOT, "dist", `${entry}.js`)).href) as Promise<Module>;
 }

@@ -1,35 +1,35 @@
-/** What one turn measured, by name: milliseconds, requests, whatever the suite compares. */
+/** The measurements of one turn by name, such as milliseconds or requests. */
 export type Measures = Record<string, number>;
 
 export interface Contestant {
-  /** Unique among those it is compared with. */
+  /** Must be unique within a comparison. */
   name: string;
-  /** One turn of the workload. What it throws is counted as a failure, and the run goes on. */
+  /** Runs one turn of the workload. An error is counted as a failure, and the run continues. */
   turn(): Promise<Measures>;
-  /** For one whose turn takes seconds: it takes part in this many rounds only, and is not warmed up. */
+  /** Limits a slow contestant to this many rounds, and skips its warm-up. */
   turns?: number;
 }
 
 export interface Played {
-  /** By round, `undefined` where the contestant failed or did not take part. */
+  /** The measurements by round, or `undefined` if the contestant failed or skipped that round. */
   rounds: (Measures | undefined)[];
   failures: number;
-  /** What the first failure said. */
+  /** The error message of the first failure. */
   firstFailure?: string;
 }
 
 export interface Pace {
-  /** Rounds that count. */
+  /** The number of measured rounds. */
   rounds: number;
-  /** Rounds before, for compilers and caches. */
+  /** The number of rounds that warm up the JIT compiler and the caches. */
   warmUp: number;
-  /** Called before each round with how many are done of all, the warm-up included. */
+  /** Called before each round with the completed and total rounds, including the warm-up. */
   progress?: (done: number, of: number) => void;
 }
 
 /**
- * All in every round, so that what slows the machine down for a while slows all of them down; each round in another
- * order, because whoever follows a certain one is faster or slower for it.
+ * Runs every contestant in every round, so that a temporary slowdown of the machine affects them all. The order is
+ * shuffled each round, because a contestant's speed depends on which one ran before it.
  */
 export async function interleave(
   contestants: readonly Contestant[],
@@ -55,7 +55,7 @@ export async function interleave(
   return played;
 }
 
-/** Numbers from 0 up to 1, the same for the same seed. */
+/** A seeded generator of numbers from 0 (inclusive) to 1 (exclusive). */
 export function randomOf(seed: number): () => number {
   let state = seed;
   return () => {
@@ -64,7 +64,7 @@ export function randomOf(seed: number): () => number {
   };
 }
 
-/** The same orders in every run. */
+/** A seeded shuffle, so that every run uses the same orders. */
 export function shuffler(seed: number): <Item>(items: readonly Item[]) => Item[] {
   const random = randomOf(seed);
   return (items) => {
@@ -73,7 +73,7 @@ export function shuffler(seed: number): <Item>(items: readonly Item[]) => Item[]
   };
 }
 
-/** One of the measures, round by round. */
+/** The values of one measurement, by round. */
 export function series(played: Played | undefined, measure: string): (number | undefined)[] {
   return Array.from(played?.rounds ?? [], (measures) => measures?.[measure]);
 }

@@ -1,5 +1,5 @@
-// The network, in a process of its own: what delays one client's bytes must not take the time of the one who measures.
-// Started by links.ts with the links as JSON; says on which ports it listens, and ends with its standard input.
+// Simulates network latency in a separate process, so that it does not take time from the process that measures.
+// links.ts starts it with the links as JSON. It prints its ports, and exits when its stdin closes.
 import { startTcpProxy } from "../../test/support/tcp-proxy.ts";
 import type { Link } from "./links.ts";
 

@@ -4,19 +4,19 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 
 export interface Link {
-  /** The server. */
+  /** The server's port. */
   port: number;
-  /** Milliseconds, added to what the machine takes. Timers are late, so it is more in fact: measure it. */
+  /** The added latency in milliseconds. Timers fire late, so measure the actual value. */
   roundTrip: number;
 }
 
 export interface Links {
-  /** Where to connect instead, one for each link. */
+  /** The proxy port for each link. */
   ports: number[];
   close(): Promise<void>;
 }
 
-/** Ports behind which servers are further away. They end with this process, however that ends. */
+/** Starts proxies that add latency. They exit when this process does, even if it crashes. */
 export async function startLinks(links: readonly Link[]): Promise<Links> {
   const child = spawn(process.execPath, [join(import.meta.dirname, "link-process.ts"), JSON.stringify(links)], {
     stdio: ["pipe", "pipe", "inherit"],

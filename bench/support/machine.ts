@@ -26,7 +26,7 @@ function redisVersion(): string {
   }
 }
 
-/** What a figure depends on. */
+/** The hardware and versions that the results depend on. */
 export function describeMachine(packages: readonly string[]): Record<string, string> {
   return {
     cores: `${availableParallelism()}`,

@@ -1,14 +1,14 @@
 import { loadavg } from "node:os";
 import { median, medianDeviation } from "./statistics.ts";
 
-/** How steady the machine was: the same computation again and again. */
+/** How steady the machine was, measured by repeating the same computation. */
 export interface Noise {
-  /** Milliseconds. */
+  /** In milliseconds. */
   median: number;
-  /** Median deviation, and the slowest, as shares of the median. */
+  /** The median absolute deviation and the slowest time, relative to the median. */
   deviation: number;
   slowest: number;
-  /** Processes that were running or wanted to, over the last minute. */
+  /** The one-minute load average. */
   load: number;
 }
 

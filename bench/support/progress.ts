@@ -1,4 +1,4 @@
-/** Keeps one line of a terminal up to date; elsewhere it says now and then how far it is. */
+/** Updates a progress line in place on a terminal, and otherwise prints it periodically. */
 export function showProgress(screen: NodeJS.WriteStream): {
   update(doing: string, share?: number): void;
   end(): void;
@@ -24,7 +24,7 @@ export function showProgress(screen: NodeJS.WriteStream): {
   };
 }
 
-/** `seconds` since the start, `spent` of them on this. */
+/** `seconds` is the total elapsed time, and `spent` is the time on the current task. */
 export function progressLine(doing: string, share: number | undefined, seconds: number, spent: number): string {
   const time = `${Math.round(seconds)} s`;
   if (share === undefined) return `${time}  ${doing}`;

@@ -31,7 +31,7 @@ export function drawNoise(noise: readonly Noise[]): string {
   return noise.map((each, index) => `noise ${index ? "after" : "before"}: ${describeNoise(each)}`).join("\n");
 }
 
-/** Each target beside what was measured. */
+/** Lists each target with its measured value. */
 export function drawTargets(suites: readonly Shown[]): string {
   const rows = suites.flatMap(({ suite, sections }) =>
     sections.flatMap(({ title, targets }) =>

@@ -3,18 +3,18 @@ import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 
 export interface Requests {
-  /** What clients sent. */
+  /** The commands that clients sent. */
   sent: number;
-  /** What servers executed: these, and what scripts called. */
+  /** The commands that servers executed, including those called by scripts. */
   executed: number;
 }
 
-/** What is not part of a workload. */
+/** Commands that are not part of a workload. */
 const OTHER = /^(ping|info|monitor|select|client|hello)$/i;
 
 /**
- * Counts at the servers what a workload makes them do, by `MONITOR`. Nothing else may use them meanwhile. Not by a
- * client's own monitor: that of ioredis 6 fails when a server is busy at the moment at which it begins.
+ * Counts a workload's commands on the servers with `MONITOR`, so nothing else may use them in the meantime. It uses raw
+ * sockets, because the monitor of ioredis 6 fails if the server is busy when it starts.
  */
 export async function countRequests(ports: readonly number[], work: () => Promise<void>): Promise<Requests> {
   const monitors = await Promise.all(ports.map(monitor));
@@ -51,7 +51,7 @@ async function monitor(port: number): Promise<{ count: Requests; settle(): Promi
   });
   return {
     count,
-    // What a monitor saw before this is what was executed before this.
+    // Once the monitor sees this marker, it has seen every earlier command.
     settle: () =>
       new Promise((resolve) => {
         settled = resolve;

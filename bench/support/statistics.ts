@@ -1,4 +1,4 @@
-/** The value below which a share of the values lies, between neighbours in proportion. `NaN` of no values. */
+/** The quantile at `share`, with linear interpolation. Returns `NaN` for an empty list. */
 export function quantile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   const at = (sorted.length - 1) * share;
@@ -9,7 +9,7 @@ export function quantile(values: readonly number[], share: number): number {
 
 export const median = (values: readonly number[]): number => quantile(values, 0.5);
 
-/** Median of the distances from the median: spread that a few late timers do not move. */
+/** The median absolute deviation, a measure of spread that a few late timers do not affect. */
 export function medianDeviation(values: readonly number[]): number {
   const middle = median(values);
   return median(values.map((value) => Math.abs(value - middle)));
@@ -18,7 +18,7 @@ export function medianDeviation(values: readonly number[]): number {
 export interface Summary {
   count: number;
   median: number;
-  /** A quarter of the values is below the first of these, a quarter above the second. */
+  /** The 25th and 75th percentiles. */
   quartiles: [low: number, high: number];
   deviation: number;
 }
@@ -32,7 +32,7 @@ export function summarize(values: readonly number[]): Summary {
   };
 }
 
-/** By round; `undefined` where there is no figure. */
+/** Values by round, with `undefined` for a missing round. */
 export type Series = readonly (number | undefined)[];
 
 function pairs<Result>(values: Series, against: Series, join: (value: number, other: number) => Result): Result[] {
@@ -42,19 +42,17 @@ function pairs<Result>(values: Series, against: Series, join: (value: number, ot
   });
 }
 
-/** What each turn took against the other's turn in the same round; a round that one of them lacks does not count. */
+/** The ratio of the two series in each round, skipping rounds that either one lacks. */
 export function ratios(values: Series, against: Series): number[] {
   return pairs(values, against, (value, other) => value / other);
 }
 
-/** By how much each turn took longer than the other's turn in the same round. */
+/** The difference between the two series in each round. */
 export function differences(values: Series, against: Series): number[] {
   return pairs(values, against, (value, other) => value - other);
 }
 
-/**
- * When the `count`-th of these was fulfilled, on the clock that is given. Rejects when so many cannot be any more.
- */
+/** Resolves to the time at which `count` of the promises have fulfilled. Rejects once that is no longer possible. */
 export function whenFulfilled(
   promises: readonly Promise<unknown>[],
   count: number,

@@ -2,16 +2,16 @@ import type { Noise } from "./noise.ts";
 
 export interface Target {
   what: string;
-  /** At most this. */
+  /** The maximum value that meets the target. */
   limit: number;
-  /** `NaN` where this build cannot do it. */
+  /** `NaN` if this build does not support the measurement. */
   measured: number;
 }
 
-/** A table, and what it has to show. */
+/** A table of results and its targets. */
 export interface Section {
   title: string;
-  /** What one has to know to read the table, a line each. */
+  /** Lines that explain the table. */
   notes: string[];
   head: string[];
   rows: string[][];
@@ -19,29 +19,29 @@ export interface Section {
 }
 
 export interface Stage {
-  /** Says what is being done, and how much of it is done, 0 to 1. */
+  /** Reports the current task and its progress, from 0 to 1. */
   progress(doing: string, share?: number): void;
-  /** 1 for the full run; fewer turns below that. */
+  /** The fraction of turns to run, where 1 is a full run. */
   scale: number;
-  /** Only sections whose title has this in it. */
+  /** Run only the sections whose title contains this string. */
   only: string;
-  /** As little of everything as shows that it works; the figures mean nothing. */
+  /** Run just enough to check that the benchmark works. The results are meaningless. */
   quick: boolean;
-  /** Whether the peers take part. */
+  /** Whether to include the competing libraries. */
   peers: boolean;
 }
 
 export interface Suite {
   name: string;
-  /** One sentence. */
+  /** A one-line description. */
   summary: string;
-  /** Sections as they are done. What it started has ended when it returns, also when it is broken off. */
+  /** Yields each section as it finishes. It stops everything that it started, even if it is interrupted. */
   run(stage: Stage): AsyncGenerator<Section, void>;
-  /** Packages whose versions a run names. */
+  /** The packages whose versions are printed with the results. */
   packages: string[];
 }
 
-/** What one suite has shown. */
+/** The results of one suite. */
 export interface Shown {
   suite: string;
   sections: Section[];
@@ -52,7 +52,7 @@ export interface Report {
   suites: Shown[];
 }
 
-/** How many turns of a full run's, at least one. */
+/** Scales a full run's number of turns, to a minimum of one. */
 export function turnsOf({ scale, quick }: Pick<Stage, "scale" | "quick">, full: number): number {
   return quick ? 1 : Math.max(1, Math.ceil(full * scale));
 }

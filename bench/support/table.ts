@@ -1,4 +1,4 @@
-/** A Markdown table that is also readable as it is: the first column to the left, the others to the right. */
+/** Draws a padded Markdown table, with the first column aligned left and the others right. */
 export function drawTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = head.map((title, column) =>
     Math.max(3, ...[title, ...rows.map((row) => row[column] ?? "")].map((cell) => cell.length)),
@@ -13,7 +13,7 @@ function pad(cell: string, width: number, column: number): string {
   return column ? cell.padStart(width) : cell.padEnd(width);
 }
 
-/** Three significant digits, and no more than the clock is worth. */
+/** Formats about three significant digits, with at most three decimals because the clock is no more precise. */
 export function number(value: number): string {
   if (!Number.isFinite(value)) return "-";
   const digits = value >= 100 ? 0 : value >= 10 ? 1 : value >= 1 ? 2 : 3;

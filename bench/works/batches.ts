@@ -5,28 +5,28 @@ import { ratios, type Summary, summarize } from "../support/statistics.ts";
 import { type Section, type Stage, type Target, turnsOf } from "../support/suite.ts";
 import { number } from "../support/table.ts";
 
-/** Contenders that are compared by the time of a batch of cycles, each a lock taken and given back. */
+/** A benchmark that compares contenders by timing batches of acquire and release cycles. */
 export interface Batches {
   title: string;
   notes: string[];
   contenders: Contender[];
-  /** Whom the others are compared with: what the column says, and the name. */
+  /** The name of the baseline contender, which also appears in the column heading. */
   reference: string;
   rounds: number;
-  /** Cycles of a batch. */
+  /** The number of cycles per batch. */
   cycles: number;
   place: Place;
-  /** One batch; the milliseconds of a cycle. */
+  /** Runs one batch and returns the milliseconds per cycle. */
   batch(present: Present, cycles: number): Promise<number>;
   count(work: () => Promise<void>): Promise<number>;
   judge(figures: Figures): Target[];
 }
 
 export interface Figures {
-  /** In the order of the table. */
+  /** The contenders, in table order. */
   names: string[];
   time(name: string): Summary;
-  /** By round. */
+  /** Summarizes the per-round ratios of two contenders. */
   against(name: string, other: string): Summary;
   requests(name: string): number;
 }
@@ -39,7 +39,7 @@ export async function compare(stage: Stage, work: Batches): Promise<Section> {
     const counts = new Map<string, number>();
     for (const present of field.ready) {
       stage.progress(`${title}: counting requests`);
-      // What is sent once, the first time, is not counted.
+      // Warm up first, so that one-time requests are not counted.
       await work.batch(present, 1);
       counts.set(present.contender.name, await work.count(async () => void (await work.batch(present, 1))));
     }

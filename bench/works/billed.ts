@@ -9,12 +9,12 @@ import type { Section, Stage, Suite } from "../support/suite.ts";
 import { number } from "../support/table.ts";
 import { withRedis } from "./redis.ts";
 
-/** What is asked of a library here; it is billed by the command, however long it takes. */
+/** The operations whose billed commands are counted. Their duration does not matter. */
 interface Client {
   cycle(name: string): Promise<unknown>;
-  /** Holds the lock for the rest of the work. */
+  /** Holds the lock for the rest of the benchmark. */
   keep(name: string): Promise<unknown>;
-  /** Asks that often for a lock that another has, and gives up; everything that was sent for it is answered then. */
+  /** Tries `attempts` times to acquire a held lock and gives up. Resolves once all its requests have completed. */
   poll(name: string, attempts: number): Promise<unknown>;
 }
 
@@ -76,7 +76,7 @@ async function costsOf(client: Client, server: RestServer, name: string): Promis
   await client.cycle(name);
   const cycle = await billed(() => client.cycle(name));
   await client.keep(name);
-  // The first failure of a wait asks for more, and what comes after the last is the same for both.
+  // Subtract two runs, which cancels the extra cost of the first failed attempt and of the cleanup.
   const few = await billed(() => client.poll(name, 3));
   const more = await billed(() => client.poll(name, 7));
   return { cycle, poll: (more - few) / 4 };

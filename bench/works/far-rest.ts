@@ -3,17 +3,17 @@ import { startLinks } from "../support/links.ts";
 import { median } from "../support/statistics.ts";
 import { withRedis } from "./redis.ts";
 
-/** A REST server that is some way off. */
+/** A REST server with added latency. */
 export interface FarRest {
   place: { port: number; url: string; token: string };
-  /** The median time of a request, measured, milliseconds. */
+  /** The measured median time of a request, in milliseconds. */
   roundTrip: number;
-  /** The HTTP requests that arrived while the work was done. */
+  /** Counts the HTTP requests that arrive during `work`. */
   count(work: () => Promise<void>): Promise<number>;
   server: RestServer;
 }
 
-/** The way there and back, milliseconds; timers and the servers make it about 20. */
+/** The added round-trip time in milliseconds. Timers and the servers bring it to about 20. */
 const TRIP = 18;
 
 export function withFarRest<Result>(

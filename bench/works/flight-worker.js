@@ -1,4 +1,4 @@
-// One caller of flight.ts in a Worker, whose objects are `roundTrip` milliseconds away.
+// One caller of flight.ts in a Worker, with `roundTrip` ms of added latency to its Durable Objects.
 import { createLocks } from "holdfast";
 import { durableObject } from "holdfast/durable-object";
 import { singleFlight } from "holdfast/single-flight";

@@ -23,9 +23,11 @@ const TITLE = "Many callers of one flight";
 const ROUND_TRIPS = [20, 50];
 const OPTIONS = { keep: "1m", wait: "1m" } as const;
 
-/** A server that is some way off. */
+/** A backend with added latency. */
 interface Far {
-  /** One caller with a client of its own. Resolves to the milliseconds from the end of the computation to its result. */
+  /**
+   * Calls with a new client, and resolves to the ms from the end of the computation until this caller has the result.
+   */
   call(name: string, takes: number): Promise<number>;
   close(): Promise<void>;
 }
@@ -38,7 +40,7 @@ async function callOver(transport: holdfast.Transport, name: string, takes: numb
     const computed = await singleFlight(locks, name, OPTIONS, () => sleep(takes).then(() => performance.now()));
     return performance.now() - computed;
   } finally {
-    // Closing connections at once would take time from the callers that still wait.
+    // Closing the connection immediately would slow down the callers that are still waiting.
     await sleep(takes / 4);
     await locks.close();
   }

@@ -1,4 +1,4 @@
-// A Worker that starts others: each request loads the program that it names into an isolate that has run nothing yet.
+// A Worker that starts other Workers. Each request loads the named program into a fresh isolate.
 let count = 0;
 
 export default {

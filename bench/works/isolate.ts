@@ -50,7 +50,7 @@ const PROGRAMS: Record<string, (rest: Rest) => string> = {
   [UPSTASH_LOCK]: theirs,
 };
 
-/** As it would be deployed. */
+/** Bundles a Worker as it would be deployed. */
 async function bundle(contents: string): Promise<string> {
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: import.meta.dirname },
@@ -108,7 +108,7 @@ async function measure(stage: Stage, rest: Rest): Promise<Section> {
   }
 }
 
-/** Milliseconds from the request to the answer of a Worker that is started for it, and takes a lock. */
+/** Times one request to a cold Worker that acquires a lock, in milliseconds. */
 async function isolate(miniflare: Miniflare, program: string): Promise<number> {
   const began = performance.now();
   const response = await miniflare.dispatchFetch("http://host/", { method: "POST", body: program });

@@ -9,7 +9,7 @@ import { requestsTo, withRedis } from "./redis.ts";
 
 const NAMES = Array.from({ length: 64 }, (_, index) => `name-${index}`);
 
-/** `cycles` on each name; all names at once over one connection. */
+/** Runs `cycles` cycles on each name, with all names in parallel over one connection. */
 async function batch({ contender, opened }: Present, cycles: number): Promise<number> {
   const began = performance.now();
   await Promise.all(

@@ -12,7 +12,7 @@ import { withRedis } from "./redis.ts";
 
 const HOLD = 20;
 
-/** How many processes, and the share of the time for which the lock is held. */
+/** The number of processes, and the fraction of time for which the lock is held. */
 const SHAPES = [
   { processes: 2, busy: 0.1 },
   { processes: 2, busy: 0.3 },
@@ -21,7 +21,7 @@ const SHAPES = [
 
 const titleOf = ({ processes, busy }: (typeof SHAPES)[number]) => `${processes} processes, ${busy * 100} % busy`;
 
-/** The mean wait of each library. They have a lock of their own each, and callers at the same time. */
+/** The mean wait time for each library. They run concurrently on separate locks, with the same arrival times. */
 async function waits(crowd: Crowd, names: readonly string[], arrivals: Arrivals): Promise<Map<string, number>> {
   const all = contenders("TCP", names).map(async (contender) => {
     const run = { lock: `at random, ${contender.name}`, waiters: 0, hold: HOLD, arrivals };

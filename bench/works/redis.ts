@@ -1,7 +1,7 @@
 import { type RedisServer, startRedis } from "../../test/support/redis-server.ts";
 import { countRequests } from "../support/requests.ts";
 
-/** Runs the work with a Redis of its own. */
+/** Runs `work` with a dedicated Redis. */
 export async function* withRedis<Result>(
   work: (server: RedisServer) => AsyncGenerator<Result, void>,
 ): AsyncGenerator<Result, void> {
@@ -13,7 +13,7 @@ export async function* withRedis<Result>(
   }
 }
 
-/** What clients send to a server while the work is done. */
+/** Counts the commands that clients send to the server during `work`. */
 export async function requestsTo({ port }: RedisServer, work: () => Promise<void>): Promise<number> {
   return (await countRequests([port], work)).sent;
 }

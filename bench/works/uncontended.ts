@@ -43,7 +43,7 @@ export const uncontendedSuite: Suite = {
           { what: `${REQUEST}: time, × ${RAW}`, limit: 1.3, measured: against(REQUEST, RAW).median },
           ...["redlock", "redlock-universal"].map((name) => ({
             what: `${UNFENCED}: time, × ${name}`,
-            // By so much the same commands differ in this run.
+            // Allow for noise: the difference between two identical baselines in this run.
             limit: 1 + Math.abs(against(RAW_AGAIN, RAW).median - 1),
             measured: against(UNFENCED, name).median,
           })),

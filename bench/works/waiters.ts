@@ -14,16 +14,16 @@ import { number } from "../support/table.ts";
 import { requestsTo, withRedis } from "./redis.ts";
 
 const HOLD = 5;
-/** After this a window ends, however few hand-overs are in it. */
+/** The maximum length of a measurement window in ms, even if it has too few handovers. */
 const PATIENCE = 15_000;
 
 interface Extent {
   sizes: number[];
   processes: number;
-  /** How long is waited before, and how long each of two windows is, milliseconds. */
+  /** The warm-up time, and the length of each of the two measurement windows, in milliseconds. */
   before: number;
   window: number;
-  /** Hand-overs in a window. */
+  /** The minimum number of handovers per window. */
   least: number;
 }
 
@@ -40,7 +40,7 @@ async function cpuOf(client: Redis): Promise<number> {
 
 const TITLE = "10, 100 and 1,000 waiters in four processes";
 
-/** A window, or longer where so few hand-overs are in it. */
+/** Counts the grants in one window, and extends the window if there are too few. */
 async function span(crowd: Crowd, { window, least }: Extent): Promise<{ grants: number; ms: number }> {
   const from = machineTime();
   for (;;) {
@@ -52,9 +52,9 @@ async function span(crowd: Crowd, { window, least }: Extent): Promise<{ grants: 
 }
 
 /**
- * Everybody wants the lock again and again, so that as many wait all the time; what that costs is measured in the
- * middle of it. First the server's work, then the requests, because counting them is work for the server. The processes
- * are ended as they stand: nobody waits for a thousand waiters to leave.
+ * Measures the steady-state cost while every waiter acquires the lock in a loop, which keeps the number of waiters
+ * constant. Server CPU is measured before requests are counted, because counting adds load to the server. The processes
+ * are then ended without waiting for up to a thousand waiters to finish.
  */
 async function turn(server: RedisServer, contender: Contender, waiters: number, extent: Extent): Promise<Measures> {
   const client = new Redis(server.port, "127.0.0.1");
