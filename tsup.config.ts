@@ -45,7 +45,7 @@ const library: Options = {
 
 /** The command: a program over the package's public API, with what it needs of others inside. */
 const cli: Options = {
-  entry: { main: "cli/main.ts", guardian: "cli/run/guardian.ts" },
+  entry: { main: "cli/main.ts", watchdog: "cli/run/watchdog.ts" },
   outDir: "dist/cli",
   format: "esm",
   // What a subcommand does not need is not loaded.

@@ -22,10 +22,10 @@ export const EXIT = {
 } as const;
 
 /** By how much `--distinct-codes` moves 1, 2 and 3. */
-export const DISTINCT = 110;
+export const DISTINCT_OFFSET = 110;
 
 /** What each code means, for the help and the documentation. */
-export const MEANINGS: readonly (readonly [code: string, meaning: string])[] = [
+export const EXIT_DESCRIPTIONS: readonly (readonly [code: string, meaning: string])[] = [
   ["0", "done"],
   ["1", "not acquired, not held, or not yours; doctor: a check failed"],
   ["2", "the command line is wrong; nothing was sent to the server"],
@@ -38,7 +38,7 @@ export const MEANINGS: readonly (readonly [code: string, meaning: string])[] = [
 ];
 
 /** An expected failure: the exit code, and the message for the user. */
-export class Stop extends Error {
+export class CliError extends Error {
   readonly code: number;
 
   constructor(code: number, message: string) {
@@ -47,15 +47,17 @@ export class Stop extends Error {
   }
 }
 
-export function usage(message: string): Stop {
-  return new Stop(EXIT.usage, message);
+export function usage(message: string): CliError {
+  return new CliError(EXIT.usage, message);
 }
 
 /** Signals that dump core. Only the core of COMMAND is of use, so this process does not raise them on itself. */
-const DUMPS = new Set("SIGQUIT SIGILL SIGTRAP SIGABRT SIGBUS SIGFPE SIGSEGV SIGXCPU SIGXFSZ SIGSYS".split(" "));
+const CORE_DUMP_SIGNALS = new Set(
+  "SIGQUIT SIGILL SIGTRAP SIGABRT SIGBUS SIGFPE SIGSEGV SIGXCPU SIGXFSZ SIGSYS".split(" "),
+);
 
 /** COMMAND ended by a signal: the exit code that shells give for it, and the signal itself unless it dumps core. */
 export function bySignal(signal: NodeJS.Signals): Exit {
   const code = 128 + constants.signals[signal];
-  return DUMPS.has(signal) ? { code, passed: true } : { code, signal, passed: true };
+  return CORE_DUMP_SIGNALS.has(signal) ? { code, passed: true } : { code, signal, passed: true };
 }

@@ -1,9 +1,9 @@
 import type { Lease } from "holdfast";
-import { bySignal, EXIT, type Exit, Stop } from "./exits.ts";
-import { giveBack } from "./give-back.ts";
-import { jsonOf, shown } from "./say.ts";
-import type { Common, SharingFlags } from "./session.ts";
-import { durationOption, inSession, noteShort, sharing } from "./session.ts";
+import { bySignal, CliError, EXIT, type Exit } from "./exits.ts";
+import { escapeControls, jsonOf } from "./output.ts";
+import { tryRelease } from "./release.ts";
+import type { GlobalOptions, SharingFlags } from "./session.ts";
+import { durationOption, inSession, sharing, warnIfShort } from "./session.ts";
 import { Interrupted, interruption } from "./signals.ts";
 
 /** The options of `lock`, as the user typed them. */
@@ -18,8 +18,8 @@ export function ttlOf(text: string): string {
   return /^\d+$/.test(text) ? `${text}ms` : text;
 }
 
-export async function lock(common: Common, name: string, ms: string, options: LockOptions): Promise<Exit> {
-  return inSession(common, async ({ say, open, timeout, reportUnreleased }) => {
+export async function lock(common: GlobalOptions, name: string, ms: string, options: LockOptions): Promise<Exit> {
+  return inSession(common, async ({ output, open, timeout, reportUnreleased }) => {
     const { owner, fence } = options;
     const waiting = { ttl: ttlOf(ms), wait: durationOption(options.wait), ...sharing(options) };
     const locks = await open({ ...waiting, owner, fence }, [name]);
@@ -28,17 +28,17 @@ export async function lock(common: Common, name: string, ms: string, options: Lo
     try {
       lease = await locks.acquire(name, { signal: interrupted.signal });
       interrupted.signal.throwIfAborted();
-      await handOut(lease, say.json, fence);
-      say.note(`${shown(name)} is locked until ${new Date(lease.expiresAt).toISOString()}`);
-      noteShort(say, ms);
+      await printToken(lease, output.json, fence);
+      output.note(`${escapeControls(name)} is locked until ${new Date(lease.expiresAt).toISOString()}`);
+      warnIfShort(output, ms);
       lease.handOver();
       return { code: EXIT.done };
     } catch (error) {
       // The user did not get the key, and so cannot release the lock.
-      const given = !lease || (await giveBack(lease, timeout)) !== undefined;
-      if (!given) reportUnreleased(name);
+      const released = !lease || (await tryRelease(lease, timeout)) !== undefined;
+      if (!released) reportUnreleased(name);
       if (error instanceof Interrupted) return bySignal(error.signal);
-      if (error instanceof Unread) throw new Stop(given ? EXIT.refused : EXIT.unreachable, error.message);
+      if (error instanceof StdoutError) throw new CliError(released ? EXIT.refused : EXIT.unreachable, error.message);
       throw error;
     } finally {
       interrupted.ignore();
@@ -46,15 +46,15 @@ export async function lock(common: Common, name: string, ms: string, options: Lo
   });
 }
 
-class Unread extends Error {}
+class StdoutError extends Error {}
 
 /** Prints the key. Rejects when nobody reads it. */
-function handOut(lease: Lease, json: boolean, fence: boolean): Promise<void> {
+function printToken(lease: Lease, json: boolean, fence: boolean): Promise<void> {
   const { name, token, expiresAt } = lease;
   const text = json ? jsonOf({ name, key: token, fence: fence ? lease.fence : undefined, expiresAt }) : token;
   return new Promise((resolve, reject) => {
-    const unread = (error: Error) => reject(new Unread(`nobody reads the key (${error.message})`));
-    process.stdout.once("error", unread);
-    process.stdout.write(`${text}\n`, (error) => (error ? unread(error) : resolve()));
+    const fail = (error: Error) => reject(new StdoutError(`nobody reads the key (${error.message})`));
+    process.stdout.once("error", fail);
+    process.stdout.write(`${text}\n`, (error) => (error ? fail(error) : resolve()));
   });
 }

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { Command, CommanderError, Option } from "commander";
-import { DISTINCT, EXIT, type Exit, MEANINGS, usage } from "./exits.ts";
-import { speaker, withoutLogins } from "./say.ts";
-import type { Common } from "./session.ts";
+import { DISTINCT_OFFSET, EXIT, EXIT_DESCRIPTIONS, type Exit, usage } from "./exits.ts";
+import { createOutput, redactUrls } from "./output.ts";
+import type { GlobalOptions } from "./session.ts";
 
 const EXAMPLES = `
 Examples:
@@ -28,7 +28,7 @@ const CODES = `
 Durations: 250ms, 30s, 5m, 1h, forever; digits alone are milliseconds.
 
 Exit codes:
-${MEANINGS.map(([code, meaning]) => `  ${code.padEnd(13)}  ${meaning}`).join("\n")}
+${EXIT_DESCRIPTIONS.map(([code, meaning]) => `  ${code.padEnd(13)}  ${meaning}`).join("\n")}
 Otherwise run ends as COMMAND did: with its exit code, or by its signal.`;
 
 /** The width of all help. A terminal of 80 columns would break longer lines within words. */
@@ -42,7 +42,7 @@ const NO_FENCE = "create no fencing token";
 const KEY = "the key that lock printed (default: HOLDFAST_TOKEN)";
 
 /** The command line. Each subcommand calls `end` with how the process has to end. */
-export function programOf(args: readonly string[], end: (exit: Exit) => void): Command {
+export function createProgram(args: readonly string[], end: (exit: Exit) => void): Command {
   const program = new Command("holdfast")
     .description("Distributed locks over Redis or PostgreSQL, from the command line.")
     .version(versionOf(), "-V, --version", "print the version")
@@ -60,13 +60,13 @@ export function programOf(args: readonly string[], end: (exit: Exit) => void): C
       helpWidth: WIDTH,
       subcommandTerm: (command) => command.name(),
     })
-    .configureOutput({ outputError: (text, write) => write(withoutLogins(text.replace(/^error: /, "holdfast: "))) })
+    .configureOutput({ outputError: (text, write) => write(redactUrls(text.replace(/^error: /, "holdfast: "))) })
     .showHelpAfterError("(see holdfast --help)")
     .helpCommand("help [command]", "print the help of a command")
     .helpOption("-h, --help", "print this help")
     .addHelpText("after", `${EXAMPLES}\n${SERVERS}\n${CODES}`)
     .exitOverride();
-  const common = () => program.opts<Common>();
+  const common = () => program.opts<GlobalOptions>();
 
   program
     .command("run")
@@ -89,7 +89,7 @@ export function programOf(args: readonly string[], end: (exit: Exit) => void): C
     .option("--foreground", "leave COMMAND in this process group, as on a terminal")
     .option(
       "--distinct-codes",
-      `exit with ${1 + DISTINCT}, ${2 + DISTINCT}, ${3 + DISTINCT} instead of 1, 2, 3, which COMMAND may use itself`,
+      `exit with ${1 + DISTINCT_OFFSET}, ${2 + DISTINCT_OFFSET}, ${3 + DISTINCT_OFFSET} instead of 1, 2, 3, which COMMAND may use itself`,
     )
     .action(async (name, command, options) => {
       const { run } = await import("./run/run.ts");
@@ -180,7 +180,7 @@ export function programOf(args: readonly string[], end: (exit: Exit) => void): C
 export async function main(args: string[]): Promise<Exit> {
   let exit: Exit = { code: EXIT.usage };
   try {
-    const program = programOf(args, (how) => {
+    const program = createProgram(args, (how) => {
       exit = how;
     });
     await program.parseAsync(args, { from: "user" });
@@ -188,12 +188,12 @@ export async function main(args: string[]): Promise<Exit> {
     if (error instanceof CommanderError) exit = { code: error.exitCode === 0 ? EXIT.done : EXIT.usage };
     else {
       const { code = EXIT.bug, message } = error as Error & { code?: number };
-      speaker({ json: args.includes("--json") }).error(message, code);
+      createOutput({ json: args.includes("--json") }).error(message, code);
       exit = { code };
     }
   }
   return distinct(args) && exit.code >= EXIT.refused && exit.code <= EXIT.unreachable && !exit.passed
-    ? { code: exit.code + DISTINCT }
+    ? { code: exit.code + DISTINCT_OFFSET }
     : exit;
 }
 

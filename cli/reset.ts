@@ -1,14 +1,14 @@
 import { createInterface } from "node:readline";
 import type { LockSnapshot } from "holdfast";
-import { EXIT, type Exit, Stop, usage } from "./exits.ts";
-import { shown } from "./say.ts";
-import type { Common } from "./session.ts";
+import { CliError, EXIT, type Exit, usage } from "./exits.ts";
+import { escapeControls } from "./output.ts";
+import type { GlobalOptions } from "./session.ts";
 import { inSession } from "./session.ts";
 import { shardsWarning } from "./shards.ts";
 import { snapshots, tableOf } from "./status.ts";
 
 /** The first line that is typed or piped in; nothing when there is none. */
-async function answerTo(question: string): Promise<string | undefined> {
+async function prompt(question: string): Promise<string | undefined> {
   process.stderr.write(question);
   const lines = createInterface({ input: process.stdin });
   try {
@@ -24,7 +24,7 @@ async function answerTo(question: string): Promise<string | undefined> {
 /** Warns of a key that may be a record of the application. Every lock expires, and only a lock has a fence. */
 function dataWarning({ name, remaining, holders }: LockSnapshot, prefix: string): string | undefined {
   const warning = (lacks: string) =>
-    `${shown(name)} has ${lacks}: perhaps data of your application, which reset deletes.`;
+    `${escapeControls(name)} has ${lacks}: perhaps data of your application, which reset deletes.`;
   if (remaining === Infinity) return warning("no expiry");
   return prefix === "" && !holders.some(({ fence }) => fence) ? warning("no prefix and no fence") : undefined;
 }
@@ -39,12 +39,16 @@ async function confirm(found: readonly LockSnapshot[], warnings: readonly string
     ...(process.stdin.isTTY ? [] : ["The input is not a terminal: --yes skips the question."]),
     `Free ${found.length === 1 ? "this lock" : `these ${found.length} locks`}? [y/N] `,
   ];
-  const answer = await answerTo(lines.join("\n"));
-  if (answer === undefined) throw new Stop(EXIT.refused, "nothing was freed, as no answer came: add --yes");
-  if (!/^\s*y(es)?\s*$/i.test(answer)) throw new Stop(EXIT.refused, "nothing was freed");
+  const answer = await prompt(lines.join("\n"));
+  if (answer === undefined) throw new CliError(EXIT.refused, "nothing was freed, as no answer came: add --yes");
+  if (!/^\s*y(es)?\s*$/i.test(answer)) throw new CliError(EXIT.refused, "nothing was freed");
 }
 
-export async function reset(common: Common, names: string[], options: { all?: boolean; yes?: boolean }): Promise<Exit> {
+export async function reset(
+  common: GlobalOptions,
+  names: string[],
+  options: { all?: boolean; yes?: boolean },
+): Promise<Exit> {
   const { all = false, yes = false } = options;
   if (all === names.length > 0) throw usage("name the locks that are to be freed, or all of them by --all; not both.");
   // A table of locks has no data of the application.
@@ -53,7 +57,7 @@ export async function reset(common: Common, names: string[], options: { all?: bo
     throw usage(`--all without a prefix would free whatever is in ${mayBeData ? "Redis" : "the table"}.`);
   if (!yes && (common.json || common.quiet)) throw usage("--json and --quiet leave no room for a question: add --yes.");
   return inSession(common, async (session) => {
-    const { say, open } = session;
+    const { output, open } = session;
     const locks = await open({}, names);
     const warning = all ? shardsWarning(session, common.prefix) : undefined;
     const found = (await snapshots(locks, names)).filter(({ held, kept }) => held || kept);
@@ -64,10 +68,10 @@ export async function reset(common: Common, names: string[], options: { all?: bo
     for (const { name } of found) {
       if (!(await locks.forceRelease(name))) continue;
       freed.push(name);
-      say.note(`${shown(name)} is freed`);
+      output.note(`${escapeControls(name)} is freed`);
     }
-    if (freed.length === 0) say.note("there was nothing to free");
-    say.result("", { prefix: common.prefix, freed });
+    if (freed.length === 0) output.note("there was nothing to free");
+    output.result("", { prefix: common.prefix, freed });
     return { code: EXIT.done };
   });
 }

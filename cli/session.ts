@@ -2,17 +2,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LockEvent, Locks, LocksOptions, Transport } from "holdfast";
 import { createLocks, isLockError } from "holdfast";
 import { quorum } from "holdfast/quorum";
-import { adviceOn, failureOf } from "./connect/advice.ts";
+import { adviceFor, failureOf } from "./connect/advice.ts";
 import { connect } from "./connect/connect.ts";
 import type { Connection } from "./connect/connection.ts";
 import { databaseOf, type ServerFlags } from "./connect/database-address.ts";
 import { type Server, scrub, serversOf } from "./connect/servers.ts";
-import { EXIT, type Exit, Stop } from "./exits.ts";
-import type { Say } from "./say.ts";
-import { shown, speaker } from "./say.ts";
+import { CliError, EXIT, type Exit } from "./exits.ts";
+import type { Output } from "./output.ts";
+import { createOutput, escapeControls } from "./output.ts";
 
 /** The options that every subcommand takes. */
-export interface Common extends ServerFlags {
+export interface GlobalOptions extends ServerFlags {
   prefix: string;
   timeout: string;
   json?: boolean;
@@ -27,7 +27,7 @@ export interface SharingFlags {
 
 /** Everything that a subcommand needs. */
 export interface Session {
-  say: Say;
+  output: Output;
   servers: Server[];
   /** What messages call the servers. */
   backend: "Redis" | "the database";
@@ -45,10 +45,10 @@ export interface Session {
 }
 
 /** How long to wait for the other servers of a quorum once a majority has connected, in milliseconds. */
-const STRAGGLERS = 200;
+const STRAGGLER_TIMEOUT = 200;
 
 /** A transport that sends nothing: `createLocks` checks options over it before the command connects. */
-export const NOWHERE: Transport = { set: async () => null, eval: async () => null };
+export const NOOP_TRANSPORT: Transport = { set: async () => null, eval: async () => null };
 
 const UNITS: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
@@ -59,8 +59,8 @@ export function durationOption(text: string): number | string {
 }
 
 /** Digits alone are milliseconds: tells a user who may have meant seconds. */
-export function noteShort(say: Say, text: string): void {
-  if (/^[1-9]\d{0,2}$/.test(text)) say.note(`${text} is ${text} ms: for seconds write ${text}s`);
+export function warnIfShort(output: Output, text: string): void {
+  if (/^[1-9]\d{0,2}$/.test(text)) output.note(`${text} is ${text} ms: for seconds write ${text}s`);
 }
 
 /** Converts a duration that the library does not check to milliseconds. */
@@ -68,7 +68,7 @@ export function parseMilliseconds(what: string, text: string, min: number, max: 
   const [, digits = "", unit = "ms"] = /^(\d+(?:\.\d+)?) ?(ms|s|m|h)?$/.exec(text) ?? [];
   const ms = digits ? Math.round(Number(digits) * (UNITS[unit] as number)) : Number.NaN;
   if (ms >= min && ms <= max) return ms;
-  throw new Stop(
+  throw new CliError(
     EXIT.usage,
     `${what} is ${JSON.stringify(text)}: expected "250ms", "30s", "5m", "1h", from ${min} to ${max} ms.`,
   );
@@ -76,9 +76,9 @@ export function parseMilliseconds(what: string, text: string, min: number, max: 
 
 /** Converts `--limit` and `--shared` for the library. */
 export function sharing({ limit, shared }: SharingFlags): Pick<LocksOptions, "limit" | "mode"> {
-  if (limit !== undefined && shared) throw new Stop(EXIT.usage, "--shared has no limit: leave out one of the two.");
+  if (limit !== undefined && shared) throw new CliError(EXIT.usage, "--shared has no limit: leave out one of the two.");
   if (limit !== undefined && !/^[1-9]\d*$/.test(limit)) {
-    throw new Stop(EXIT.usage, `--limit is ${JSON.stringify(limit)}: expected a whole number from 1 up.`);
+    throw new CliError(EXIT.usage, `--limit is ${JSON.stringify(limit)}: expected a whole number from 1 up.`);
   }
   return { limit: limit === undefined ? undefined : Number(limit), mode: shared ? "shared" : undefined };
 }
@@ -87,24 +87,24 @@ async function ready(connections: readonly Connection[], clean: (text: string) =
   const majority = Math.floor(connections.length / 2) + 1;
   const reasons: string[] = [];
   await new Promise<void>((resolve, reject) => {
-    let there = 0;
+    let connected = 0;
     let open = connections.length;
     const settled = () => {
       open--;
-      if (there + open < majority) reject(new Stop(EXIT.unreachable, reasons.join("\n")));
+      if (connected + open < majority) reject(new CliError(EXIT.unreachable, reasons.join("\n")));
       else if (open === 0) resolve();
-      else if (there >= majority) void sleep(STRAGGLERS, undefined, { ref: true }).then(resolve);
+      else if (connected >= majority) void sleep(STRAGGLER_TIMEOUT, undefined, { ref: true }).then(resolve);
     };
     for (const { server, ready } of connections) {
       ready().then(
         () => {
-          there++;
+          connected++;
           settled();
         },
         (error: Error) => {
-          const failure = failureOf(said(error), server);
+          const failure = failureOf(errorText(error), server);
           reasons.push(
-            `${server.label} (from ${server.from}) ${failure}: ${clean(said(error))}. ${adviceOn(said(error), server)}.`,
+            `${server.label} (from ${server.from}) ${failure}: ${clean(errorText(error))}. ${adviceFor(errorText(error), server)}.`,
           );
           settled();
         },
@@ -114,14 +114,14 @@ async function ready(connections: readonly Connection[], clean: (text: string) =
 }
 
 /** The text of an error. Node's error for several addresses has no message of its own, but one for each address. */
-export function said(error: Error & { errors?: Error[] }): string {
+export function errorText(error: Error & { errors?: Error[] }): string {
   const { message, errors, cause, name } = error;
   const text = message || errors?.map((each) => each.message).join(", ") || name;
   return (cause instanceof Error && cause.message ? `${text}: ${cause.message}` : text).trim().replace(/\.$/, "");
 }
 
-export function openSession(common: Common, env: NodeJS.ProcessEnv = process.env): Session {
-  const say = speaker(common);
+export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = process.env): Session {
+  const output = createOutput(common);
   const database = databaseOf(common, env);
   const servers = database ? [database] : serversOf(common.redis, env);
   const backend = database ? "the database" : "Redis";
@@ -134,7 +134,7 @@ export function openSession(common: Common, env: NodeJS.ProcessEnv = process.env
   /** Names that the server may have locked for this command, and that could not be released. */
   const uncertain = new Set<string>();
 
-  const free = `could not be given back (${backend} did not answer, or refused): it is free when its ttl is over`;
+  const notReleased = `could not be given back (${backend} did not answer, or refused): it is free when its ttl is over`;
   function note({ type, during, name }: LockEvent): void {
     granted ||= type === "acquired";
     // A quorum does without one of its servers.
@@ -142,14 +142,14 @@ export function openSession(common: Common, env: NodeJS.ProcessEnv = process.env
   }
 
   const session: Session = {
-    say,
+    output,
     servers,
     backend,
     timeout,
     clean,
     reportUnreleased(name) {
       abandoned = true;
-      say.note(`${shown(name)} ${free}`);
+      output.note(`${escapeControls(name)} ${notReleased}`);
     },
     async connections() {
       if (opened.length === 0) opened = await Promise.all(servers.map((server) => connect(server, timeout)));
@@ -157,13 +157,13 @@ export function openSession(common: Common, env: NodeJS.ProcessEnv = process.env
     },
     async open(given, names = []) {
       const options = { prefix: common.prefix, commandTimeout: timeout, ...given };
-      const checked = createLocks(NOWHERE, options);
+      const checked = createLocks(NOOP_TRANSPORT, options);
       for (const name of names) checked.wrap(() => {}, { name });
       await ready(await session.connections(), clean);
       const transports = opened.map(({ transport }) => transport);
       const [first] = transports;
-      const over = first && transports.length === 1 ? first : quorum(transports);
-      locks = createLocks(over, {
+      const transport = first && transports.length === 1 ? first : quorum(transports);
+      locks = createLocks(transport, {
         ...options,
         onEvent(event) {
           note(event);
@@ -177,7 +177,8 @@ export function openSession(common: Common, env: NodeJS.ProcessEnv = process.env
       if (!abandoned) await closed;
       // The events of releases that `close` ended come in the next turn of the event loop.
       await sleep(0);
-      for (const name of granted ? [] : uncertain) say.note(`what may have been granted of ${shown(name)} ${free}`);
+      for (const name of granted ? [] : uncertain)
+        output.note(`what may have been granted of ${escapeControls(name)} ${notReleased}`);
       for (const connection of opened) connection.close();
     },
   };
@@ -185,25 +186,25 @@ export function openSession(common: Common, env: NodeJS.ProcessEnv = process.env
 }
 
 /** Runs a subcommand. Turns an error into a message and an exit code. */
-export async function inSession(common: Common, use: (session: Session) => Promise<Exit>): Promise<Exit> {
+export async function inSession(common: GlobalOptions, use: (session: Session) => Promise<Exit>): Promise<Exit> {
   let session: Session | undefined;
   try {
     session = openSession(common);
     return await use(session);
   } catch (error) {
-    const { code, message } = explained(error);
-    const say = speaker(common);
+    const { code, message } = describeError(error);
+    const output = createOutput(common);
     // `--quiet` hides that a lock was taken or not held: the exit code says so.
-    if (code !== EXIT.refused || !say.quiet)
-      say.error(shown(session ? session.clean(message) : message).replaceAll("\\u000a", "\n"), code);
+    if (code !== EXIT.refused || !output.quiet)
+      output.error(escapeControls(session ? session.clean(message) : message).replaceAll("\\u000a", "\n"), code);
     return { code };
   } finally {
     await session?.close().catch(() => {});
   }
 }
 
-function explained(error: unknown): { code: number; message: string } {
-  if (error instanceof Stop) return error;
+function describeError(error: unknown): { code: number; message: string } {
+  if (error instanceof CliError) return error;
   if (isLockError(error)) {
     const { code, message } = error;
     if (code === "TIMEOUT" || code === "LOST") return { code: EXIT.refused, message };

@@ -7,13 +7,13 @@ export const BY_NAME = "Give status and reset the names of the locks";
 
 /** Runs a script without keys, and if the server refuses that, one with `key`. Rejects with the first refusal. */
 export async function tryScript(
-  { command, answered }: Pick<RedisConnection, "command" | "answered">,
+  { command, isServerError }: Pick<RedisConnection, "command" | "isServerError">,
   key: string,
 ): Promise<{ reply: unknown; needsKeys: boolean }> {
   try {
     return { reply: await command("EVAL", "return 1", "0"), needsKeys: false };
   } catch (error) {
-    if (!answered(error)) throw error;
+    if (!isServerError(error)) throw error;
     // A node of a Cluster may refuse this key.
     const reply = await command("EVAL", "return 1", "1", key).catch(() => Promise.reject(error));
     // Not after a passing failure, such as LOADING or HTTP 502.
@@ -22,7 +22,7 @@ export async function tryScript(
 }
 
 /** Why this server seems to have shards. A service may also have them and show no sign. */
-async function signOfShards(connection: RedisConnection, key: string): Promise<string | undefined> {
+async function detectSharding(connection: RedisConnection, key: string): Promise<string | undefined> {
   const [script, info] = await Promise.all([
     tryScript(connection, key).catch(() => undefined),
     connection.server.kind === "tcp" ? connection.command("INFO", "cluster").catch(() => "") : "",
@@ -32,11 +32,11 @@ async function signOfShards(connection: RedisConnection, key: string): Promise<s
 }
 
 /** Resolves to a function that warns if a list may lack locks: the script that lists them sees only the shard it runs on. */
-export async function shardsWarning({ connections, say }: Session, prefix: string): Promise<() => void> {
+export async function shardsWarning({ connections, output }: Session, prefix: string): Promise<() => void> {
   const [connection, ...others] = (await connections()).filter(isRedis);
   // In a quorum one silent server would delay the list; doctor checks each of them.
-  const sign = connection && others.length === 0 && (await signOfShards(connection, prefix));
+  const sign = connection && others.length === 0 && (await detectSharding(connection, prefix));
   if (!sign) return () => {};
   const message = `${connection.server.label} ${sign}: ${PARTIAL}. ${BY_NAME}.`;
-  return () => say.event(message, { event: "partial", message });
+  return () => output.event(message, { event: "partial", message });
 }

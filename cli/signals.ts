@@ -1,5 +1,5 @@
 /** Signals that end a process unless it listens to them. While holdfast waits for a lock, they end the wait. */
-export const ENDING: readonly NodeJS.Signals[] = [
+export const TERMINATING: readonly NodeJS.Signals[] = [
   "SIGHUP",
   "SIGINT",
   "SIGQUIT",
@@ -14,13 +14,15 @@ export const ENDING: readonly NodeJS.Signals[] = [
  * profiler (PROF).
  */
 export const ALL: readonly NodeJS.Signals[] = [
-  ...ENDING,
+  ...TERMINATING,
   ..."SIGCONT SIGTSTP SIGTTIN SIGTTOU SIGURG SIGXCPU SIGXFSZ SIGVTALRM SIGWINCH SIGIO SIGPWR SIGSYS".split(" "),
   ..."SIGABRT SIGTRAP SIGSTKFLT".split(" "),
 ] as NodeJS.Signals[];
 
 /** A terminal sends these to each process in its foreground: to COMMAND and to holdfast. */
-export const OF_TERMINAL: ReadonlySet<string> = new Set("SIGINT SIGQUIT SIGTSTP SIGTTIN SIGTTOU SIGWINCH".split(" "));
+export const TERMINAL_SIGNALS: ReadonlySet<string> = new Set(
+  "SIGINT SIGQUIT SIGTSTP SIGTTIN SIGTTOU SIGWINCH".split(" "),
+);
 /** Those that stop a process. holdfast does not listen to them if COMMAND is in its group, and stops with COMMAND. */
 const STOPPING: ReadonlySet<string> = new Set(["SIGTSTP", "SIGTTIN", "SIGTTOU"]);
 
@@ -34,10 +36,10 @@ export class Interrupted extends Error {
   }
 }
 
-function listen(signals: readonly NodeJS.Signals[], heard: (signal: NodeJS.Signals) => void): () => void {
+function listen(signals: readonly NodeJS.Signals[], listener: (signal: NodeJS.Signals) => void): () => void {
   const listening = signals.filter((signal) => {
     try {
-      process.on(signal, heard);
+      process.on(signal, listener);
       return true;
     } catch {
       // The platform lacks this signal.
@@ -45,18 +47,18 @@ function listen(signals: readonly NodeJS.Signals[], heard: (signal: NodeJS.Signa
     }
   });
   return () => {
-    for (const signal of listening) process.off(signal, heard);
+    for (const signal of listening) process.off(signal, listener);
   };
 }
 
 /** An abort signal that fires with an `Interrupted` when a signal would end this process. */
 export function interruption(): { signal: AbortSignal; ignore(): void } {
   const controller = new AbortController();
-  const ignore = listen(ENDING, (signal) => controller.abort(new Interrupted(signal)));
+  const ignore = listen(TERMINATING, (signal) => controller.abort(new Interrupted(signal)));
   return { signal: controller.signal, ignore };
 }
 
 /** Listens to every signal, until the returned function is called. `leads`: whether COMMAND has a group of its own. */
-export function everySignal(leads: boolean, heard: (signal: NodeJS.Signals) => void): () => void {
-  return listen(leads ? ALL : ALL.filter((signal) => !STOPPING.has(signal)), heard);
+export function onEverySignal(leads: boolean, listener: (signal: NodeJS.Signals) => void): () => void {
+  return listen(leads ? ALL : ALL.filter((signal) => !STOPPING.has(signal)), listener);
 }

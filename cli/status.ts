@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LockHolder, LockSnapshot, Locks } from "holdfast";
 import { EXIT, type Exit } from "./exits.ts";
-import { formatDuration, type Say, shown, table } from "./say.ts";
-import type { Common } from "./session.ts";
+import { escapeControls, formatDuration, type Output, table } from "./output.ts";
+import type { GlobalOptions } from "./session.ts";
 import { inSession, parseMilliseconds } from "./session.ts";
 import { shardsWarning } from "./shards.ts";
 import { interruption } from "./signals.ts";
@@ -26,11 +26,11 @@ function since(fence: number | undefined): string {
 export function tableOf(found: readonly LockSnapshot[], columns?: number): string {
   const rows = found.flatMap(({ name, held, kept, holders, remaining }) => {
     const row = (left: number, holder?: LockHolder) => [
-      shown(name),
+      escapeControls(name),
       held ? (holder?.mode ?? "held") : kept ? "kept" : "free",
       held || kept ? formatDuration(left) : "-",
       since(holder?.fence),
-      shown(holder?.owner ?? "-"),
+      escapeControls(holder?.owner ?? "-"),
     ];
     return holders.length > 0 ? holders.map((holder) => row(holder.remaining, holder)) : [row(remaining)];
   });
@@ -40,50 +40,54 @@ export function tableOf(found: readonly LockSnapshot[], columns?: number): strin
 const NO_OWNER = `To see an OWNER, set one in the program: createLocks(…, { owner: "web-1" }),
 or pass --owner to holdfast lock.`;
 
-function print(say: Say, prefix: string, found: LockSnapshot[], names: readonly string[]): void {
+function print(output: Output, prefix: string, found: LockSnapshot[], names: readonly string[]): void {
   const none = `No lock is held under the prefix ${JSON.stringify(prefix)}.`;
   const text = found.length > 0 || names.length > 0 ? tableOf(found, process.stdout.columns) : none;
   // A key without an expiry is not a lock of holdfast, so no option gives it an owner.
   const unowned = found.some(({ holders }) => holders.some(({ owner, remaining }) => !owner && remaining < Infinity));
   // Only on a terminal: programs read each line of a pipe as a row.
-  say.result(unowned && process.stdout.isTTY ? `${text}\n\n${NO_OWNER}` : text, {
+  output.result(unowned && process.stdout.isTTY ? `${text}\n\n${NO_OWNER}` : text, {
     prefix,
     at: Date.now(),
     locks: found,
   });
 }
 
-export async function status(common: Common, given: string[], options: { watch?: string | true }): Promise<Exit> {
+export async function status(
+  common: GlobalOptions,
+  given: string[],
+  options: { watch?: string | true },
+): Promise<Exit> {
   // `--watch NAME`: an interval begins with a digit, so this is a name.
   const named = typeof options.watch === "string" && !/^\d/.test(options.watch) ? [options.watch] : [];
   const names = [...named, ...given];
   const watch = named.length > 0 ? true : options.watch;
   return inSession(common, async (session) => {
-    const { say, open } = session;
+    const { output, open } = session;
     const pause = watch ? parseMilliseconds("--watch", watch === true ? "1s" : watch, 100, 86_400_000) : 0;
     const locks = await open({}, names);
     const warning = names.length === 0 ? shardsWarning(session, common.prefix) : undefined;
-    const look = () => Promise.all([snapshots(locks, names), warning]);
+    const load = () => Promise.all([snapshots(locks, names), warning]);
     if (!watch) {
-      const [found, warn] = await look();
-      print(say, common.prefix, found, names);
+      const [found, warn] = await load();
+      print(output, common.prefix, found, names);
       warn?.();
       return { code: names.length === 0 || found.every(({ held }) => held) ? EXIT.done : EXIT.refused };
     }
     // A watch ends when a signal interrupts it, or when the reader closes the pipe.
-    const { signal: told, ignore } = interruption();
-    const over = new AbortController();
-    const { signal } = over;
-    told.addEventListener("abort", () => over.abort());
+    const { signal: interrupted, ignore } = interruption();
+    const controller = new AbortController();
+    const { signal } = controller;
+    interrupted.addEventListener("abort", () => controller.abort());
     // After such an error Node still reports stdout as writable.
-    process.stdout.once("error", () => over.abort());
+    process.stdout.once("error", () => controller.abort());
     try {
-      const clears = process.stdout.isTTY && !say.json;
+      const clears = process.stdout.isTTY && !output.json;
       for (let first = true; !signal.aborted; first = false) {
-        const [found, warn] = (await unlessAborted(look(), signal)) ?? [];
+        const [found, warn] = (await unlessAborted(load(), signal)) ?? [];
         if (!found) break;
         if (clears) process.stdout.write(CLEAR);
-        print(say, common.prefix, found, names);
+        print(output, common.prefix, found, names);
         if (first || clears) warn?.();
         await sleep(pause, undefined, { signal }).catch(() => {});
       }
@@ -97,8 +101,8 @@ export async function status(common: Common, given: string[], options: { watch?:
 /** Resolves to the result of the work, or to nothing as soon as the signal fires, even if Redis does not reply. */
 function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
-    const told = () => resolve(undefined);
-    signal.addEventListener("abort", told);
-    void work.then(resolve, reject).finally(() => signal.removeEventListener("abort", told));
+    const interrupted = () => resolve(undefined);
+    signal.addEventListener("abort", interrupted);
+    void work.then(resolve, reject).finally(() => signal.removeEventListener("abort", interrupted));
   });
 }

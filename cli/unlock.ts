@@ -1,52 +1,54 @@
 import { createLocks, isLockError, type Lease } from "holdfast";
 import { EXIT, type Exit, usage } from "./exits.ts";
 import { ttlOf } from "./lock.ts";
-import { shown } from "./say.ts";
-import type { Common, Session } from "./session.ts";
-import { inSession, NOWHERE, noteShort } from "./session.ts";
+import { escapeControls } from "./output.ts";
+import type { GlobalOptions, Session } from "./session.ts";
+import { inSession, NOOP_TRANSPORT, warnIfShort } from "./session.ts";
 
 /** Restores the lease that belongs to a key. `ttl`: for `extend`. */
 async function leaseOf({ open }: Session, name: string, key: string | undefined, ttl?: string): Promise<Lease> {
   const token = key ?? process.env.HOLDFAST_TOKEN;
   if (!token) {
     throw usage(
-      `the key is missing: give what lock printed, or set HOLDFAST_TOKEN. Without it, free the lock with: holdfast reset ${shown(name)}`,
+      `the key is missing: give what lock printed, or set HOLDFAST_TOKEN. Without it, free the lock with: holdfast reset ${escapeControls(name)}`,
     );
   }
   try {
     // The library judges the key before the command connects. `open` checks the name.
-    createLocks(NOWHERE).restore({ name: "any", token });
+    createLocks(NOOP_TRANSPORT).restore({ name: "any", token });
   } catch {
     throw usage("this is not the key of a lock: a key begins with t and 22 more characters.");
   }
   return (await open({ ttl }, [name])).restore({ name, token });
 }
 
-export async function unlock(common: Common, name: string, key: string | undefined): Promise<Exit> {
+export async function unlock(common: GlobalOptions, name: string, key: string | undefined): Promise<Exit> {
   return inSession(common, async (session) => {
     const lease = await leaseOf(session, name, key);
     const unlocked = await lease.release();
-    session.say.result("", { name, unlocked });
-    session.say.note(unlocked ? `${shown(name)} is unlocked` : `${shown(name)} was not held by this key`);
+    session.output.result("", { name, unlocked });
+    session.output.note(
+      unlocked ? `${escapeControls(name)} is unlocked` : `${escapeControls(name)} was not held by this key`,
+    );
     return { code: unlocked ? EXIT.done : EXIT.refused };
   });
 }
 
-export async function extend(common: Common, name: string, key: string | undefined, ms: string): Promise<Exit> {
+export async function extend(common: GlobalOptions, name: string, key: string | undefined, ms: string): Promise<Exit> {
   return inSession(common, async (session) => {
-    const { say } = session;
+    const { output } = session;
     const lease = await leaseOf(session, name, key, ttlOf(ms));
     try {
       const expiresAt = await lease.extend();
       lease.handOver();
-      say.result("", { name, extended: true, expiresAt });
-      say.note(`${shown(name)} is locked until ${new Date(expiresAt).toISOString()}, or longer if it was`);
-      noteShort(say, ms);
+      output.result("", { name, extended: true, expiresAt });
+      output.note(`${escapeControls(name)} is locked until ${new Date(expiresAt).toISOString()}, or longer if it was`);
+      warnIfShort(output, ms);
       return { code: EXIT.done };
     } catch (error) {
       if (!isLockError(error, "LOST")) throw error;
-      say.result("", { name, extended: false, expiresAt: null });
-      say.note(`${shown(name)} is not held by this key`);
+      output.result("", { name, extended: false, expiresAt: null });
+      output.note(`${escapeControls(name)} is not held by this key`);
       return { code: EXIT.refused };
     }
   });

@@ -52,7 +52,7 @@ const NO_HANDSHAKE =
   /ECONNRESET|EPIPE|ETIMEDOUT|Connection is closed|no answer within|timed out|Protocol error|wrong version number|packet length too long|before secure TLS/;
 
 /** Advice about a server that the command could not connect to. `reason`: the text of the error. */
-export function adviceOn(reason: string, { kind, label, from }: Server): string {
+export function adviceFor(reason: string, { kind, label, from }: Server): string {
   const known = (kind === "postgres" ? POSTGRES_CAUSES : CAUSES).find(([pattern]) => pattern.test(reason));
   if (known) return known[1];
   if (!NO_HANDSHAKE.test(reason)) {

@@ -3,8 +3,8 @@ import type { Server } from "./servers.ts";
 
 /** Loads only the client that this server needs. */
 export async function connect(server: Server, timeout: number): Promise<Connection> {
-  if (server.kind === "postgres") return (await import("./postgres.ts")).overPostgres(server, timeout);
+  if (server.kind === "postgres") return (await import("./postgres.ts")).connectPostgres(server, timeout);
   return server.kind === "tcp"
-    ? (await import("./tcp.ts")).overTcp(server, timeout)
-    : (await import("./rest.ts")).overRest(server, timeout);
+    ? (await import("./tcp.ts")).connectTcp(server, timeout)
+    : (await import("./rest.ts")).connectRest(server, timeout);
 }

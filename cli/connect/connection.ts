@@ -17,7 +17,7 @@ export interface RedisConnection extends Connection {
   /** Subscribes in the same way as a waiting caller. */
   wakeups: Wakeups;
   /** Whether this error is a refusal that the server sent. Otherwise there was no reply. */
-  answered(error: unknown): boolean;
+  isServerError(error: unknown): boolean;
 }
 
 export function isRedis(connection: Connection): connection is RedisConnection {

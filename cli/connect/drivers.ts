@@ -15,7 +15,7 @@ export interface Pool {
 /** A renewal need not wait behind a statement that hangs. */
 const CONNECTIONS = 2;
 
-function ofPg(driver: typeof pg, url: string, timeout: number): Pool {
+function pgPool(driver: typeof pg, url: string, timeout: number): Pool {
   const client = new driver.Pool({
     connectionString: url,
     max: CONNECTIONS,
@@ -29,7 +29,7 @@ function ofPg(driver: typeof pg, url: string, timeout: number): Pool {
   return { client, query: (text) => client.query(text), end: () => client.end() };
 }
 
-function ofPostgresJs(driver: typeof postgres, url: string, timeout: number): Pool {
+function postgresJsPool(driver: typeof postgres, url: string, timeout: number): Pool {
   const client = driver(url, {
     max: CONNECTIONS,
     connect_timeout: timeout / 1000,
@@ -45,7 +45,7 @@ function ofPostgresJs(driver: typeof postgres, url: string, timeout: number): Po
   return { client, query: async (text) => client.unsafe(text), end: () => client.end({ timeout: 0 }) };
 }
 
-const DRIVERS = { pg: ofPg, postgres: ofPostgresJs };
+const DRIVERS = { pg: pgPool, postgres: postgresJsPool };
 
 function resolve(name: string, from: string): string | undefined {
   try {

@@ -3,10 +3,10 @@ import { usage } from "../exits.ts";
 import type { Connection } from "./connection.ts";
 import { loadDriver } from "./drivers.ts";
 import type { Server } from "./servers.ts";
-import { within } from "./within.ts";
+import { withTimeout } from "./timeout.ts";
 
 /** Connects by the project's own pg or postgres.js. */
-export async function overPostgres(server: Server, timeout: number): Promise<Connection> {
+export async function connectPostgres(server: Server, timeout: number): Promise<Connection> {
   const { url, from, table } = server;
   const poolOf = await loadDriver();
   const pool = orUsage(
@@ -21,7 +21,7 @@ export async function overPostgres(server: Server, timeout: number): Promise<Con
     server,
     // This process wants one lock, so it has no other caller to hand the lock to.
     transport: { ...transport, sharesProcess: false, advice: "Check that the database is up, and its address" },
-    ready: async () => within(timeout, pool.query("SELECT 1")),
+    ready: async () => withTimeout(timeout, pool.query("SELECT 1")),
     close: () => void pool.end().catch(() => {}),
   };
 }

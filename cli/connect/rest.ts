@@ -4,7 +4,7 @@ import type { RedisConnection } from "./connection.ts";
 import type { Server } from "./servers.ts";
 
 /** By the Upstash REST API. */
-export function overRest(server: Server, timeout: number): RedisConnection {
+export function connectRest(server: Server, timeout: number): RedisConnection {
   const { url, token = "" } = server;
 
   async function command(...args: string[]): Promise<unknown> {
@@ -32,7 +32,7 @@ export function overRest(server: Server, timeout: number): RedisConnection {
     wakeups: subscribe({ url, token, timeout }),
     command,
     // `command` and the adapter mark the errors that they read from a reply. An error of `fetch` has no mark.
-    answered: (error) => "definitive" in (error as object),
+    isServerError: (error) => "definitive" in (error as object),
     close: () => {},
   };
 }

@@ -17,23 +17,23 @@ export interface Server {
   secrets: string[];
 }
 
-const NEAREST = "redis://127.0.0.1:6379";
+const DEFAULT_URL = "redis://127.0.0.1:6379";
 
 /** The servers from the command line, or else from the environment, or else the one on this machine. */
 export function serversOf(given: readonly string[], env: NodeJS.ProcessEnv): Server[] {
   const servers = chosen(given, env);
-  const twice = servers.find(({ label }, index) => servers.findIndex((other) => other.label === label) !== index);
-  if (twice) throw usage(`${twice.label} is there twice: in a quorum it would have two votes.`);
+  const duplicate = servers.find(({ label }, index) => servers.findIndex((other) => other.label === label) !== index);
+  if (duplicate) throw usage(`${duplicate.label} is there twice: in a quorum it would have two votes.`);
   return servers;
 }
 
 function chosen(given: readonly string[], env: NodeJS.ProcessEnv): Server[] {
   if (given.length > 0) return given.map((url) => read(url, "--redis", env));
-  const several = env.REDIS_URL?.split(/\s+/).filter(Boolean) ?? [];
-  if (several.length > 0) return several.map((url) => read(url, "REDIS_URL", env));
+  const urls = env.REDIS_URL?.split(/\s+/).filter(Boolean) ?? [];
+  if (urls.length > 0) return urls.map((url) => read(url, "REDIS_URL", env));
   const rest = ["UPSTASH_REDIS_REST_URL", "KV_REST_API_URL"].find((name) => env[name]);
   if (rest) return [read(env[rest] as string, rest, env)];
-  return [read(NEAREST, "the default", env)];
+  return [read(DEFAULT_URL, "the default", env)];
 }
 
 export const ENCODED = "In a password write %40 for @, %2F for /, %23 for #, %3F for ?";
@@ -73,7 +73,7 @@ function read(address: string, from: string, env: NodeJS.ProcessEnv): Server {
   // A password was cut at its / # or ?, and what follows would be shown as the host. A query may have an @ in its values.
   if (/@/.test(pathname + hash + search.replace(/=.*/, ""))) throw usage(`${from} cannot be read. ${ENCODED}.`);
   const given = url.password;
-  takeAsItIs(url);
+  escapeBarePercent(url);
   const secrets = [given, url.password, decode(url.password), url.username && !url.password ? url.username : ""];
   secrets.push(...url.searchParams.getAll("password"));
   if (socket) {
@@ -115,7 +115,7 @@ function read(address: string, from: string, env: NodeJS.ProcessEnv): Server {
 }
 
 /** Clients decode user and password. Encodes the `%` of one that cannot be decoded, and so was not encoded. */
-function takeAsItIs(url: URL): void {
+function escapeBarePercent(url: URL): void {
   for (const part of ["username", "password"] as const) {
     try {
       decodeURIComponent(url[part]);

@@ -3,10 +3,10 @@ import { ioredis } from "holdfast/ioredis";
 import { Redis } from "ioredis";
 import type { RedisConnection } from "./connection.ts";
 import type { Server } from "./servers.ts";
-import { within } from "./within.ts";
+import { withTimeout } from "./timeout.ts";
 
 /** Connects by ioredis, which reconnects while COMMAND runs. It queues nothing, as a late renewal is of no use. */
-export function overTcp(server: Server, timeout: number): RedisConnection {
+export function connectTcp(server: Server, timeout: number): RedisConnection {
   const client = new Redis(server.url, {
     lazyConnect: true,
     connectTimeout: timeout,
@@ -25,7 +25,7 @@ export function overTcp(server: Server, timeout: number): RedisConnection {
     reason = error;
   });
   // Connect now, so that several servers connect at the same time. `ready` reports the result.
-  const connected = within(timeout, client.connect());
+  const connected = withTimeout(timeout, client.connect());
   connected.catch(() => {});
   return {
     server,
@@ -40,7 +40,7 @@ export function overTcp(server: Server, timeout: number): RedisConnection {
     },
     wakeups: ioredis(client).wakeups as Wakeups,
     command: (name, ...args) => client.call(name, ...args),
-    answered: (error) => (error as Error).name === "ReplyError",
+    isServerError: (error) => (error as Error).name === "ReplyError",
     close: () => client.disconnect(),
   };
 }

@@ -1,12 +1,12 @@
 import { isRedis } from "../connect/connection.ts";
 import { EXIT, type Exit, usage } from "../exits.ts";
-import { folded, shown } from "../say.ts";
-import type { Common, Session } from "../session.ts";
+import { escapeControls, wrapText } from "../output.ts";
+import type { GlobalOptions, Session } from "../session.ts";
 import { inSession, parseMilliseconds } from "../session.ts";
 import { type Examination, examine } from "./examine.ts";
 import type { Finding } from "./findings.ts";
 
-const COLOUR: Readonly<Record<Finding["status"], number>> = { ok: 32, note: 36, warn: 33, fail: 31 };
+const COLOR: Readonly<Record<Finding["status"], number>> = { ok: 32, note: 36, warn: 33, fail: 31 };
 const WIDTH = 12;
 /** The column in which each finding begins. */
 const INDENT = WIDTH + 10;
@@ -39,17 +39,21 @@ function together(examined: readonly Examination[]): Finding[] {
 
 function section(title: string, findings: readonly Finding[]): string {
   const { columns, isTTY } = process.stdout;
-  const paint = isTTY === true && !process.env.NO_COLOR;
+  const useColor = isTTY === true && !process.env.NO_COLOR;
   const lines = findings.flatMap(({ check, status, found, advice }) => {
     const padded = (status === "fail" ? "FAIL" : status).padEnd(4);
-    const mark = paint ? `\u001b[${COLOUR[status]}m${padded}\u001b[0m` : padded;
-    const line = `  ${mark}  ${check.padEnd(WIDTH)}  ${folded(shown(found), INDENT, columns)}`;
-    return advice ? [line, `${" ".repeat(INDENT)}-> ${folded(shown(advice), INDENT + 3, columns)}`] : [line];
+    const mark = useColor ? `\u001b[${COLOR[status]}m${padded}\u001b[0m` : padded;
+    const line = `  ${mark}  ${check.padEnd(WIDTH)}  ${wrapText(escapeControls(found), INDENT, columns)}`;
+    return advice ? [line, `${" ".repeat(INDENT)}-> ${wrapText(escapeControls(advice), INDENT + 3, columns)}`] : [line];
   });
   return [title, ...lines].join("\n");
 }
 
-async function all({ connections, clean, timeout }: Session, prefix: string, ttl: number): Promise<Examination[]> {
+async function examineAll(
+  { connections, clean, timeout }: Session,
+  prefix: string,
+  ttl: number,
+): Promise<Examination[]> {
   const examined = await Promise.all(
     (await connections()).filter(isRedis).map((one) => examine(one, { prefix, ttl, timeout })),
   );
@@ -59,16 +63,16 @@ async function all({ connections, clean, timeout }: Session, prefix: string, ttl
   }));
 }
 
-export async function doctor(common: Common, options: { ttl: string }): Promise<Exit> {
+export async function doctor(common: GlobalOptions, options: { ttl: string }): Promise<Exit> {
   if (common.database) {
     throw usage("doctor checks no database. To try a lock there, give the same options to: holdfast lock trial 1s");
   }
   return inSession(common, async (session) => {
-    const { say, servers } = session;
+    const { output, servers } = session;
     const ttl = parseMilliseconds("--ttl", options.ttl, 20, 86_400_000);
-    const examined = await all(session, common.prefix, ttl);
-    const joint = together(examined);
-    const failed = [...joint, ...examined.flatMap(({ findings }) => findings)].filter(
+    const examined = await examineAll(session, common.prefix, ttl);
+    const quorum = together(examined);
+    const failed = [...quorum, ...examined.flatMap(({ findings }) => findings)].filter(
       ({ status }) => status === "fail",
     );
     const reached = examined.filter(({ reachable }) => reachable).length;
@@ -76,19 +80,19 @@ export async function doctor(common: Common, options: { ttl: string }): Promise<
     // A quorum works on while a minority of its servers is away, which is a warning and no failure.
     const fit = enough && failed.every(({ check }) => check === "reachable");
 
-    const weighed = (finding: Finding): Finding =>
+    const downgrade = (finding: Finding): Finding =>
       enough && finding.check === "reachable" ? { ...finding, status: "warn" } : finding;
     const parts = servers.map(({ label, from }, index) =>
-      section(`${label} (from ${from})`, (examined[index]?.findings ?? []).map(weighed)),
+      section(`${label} (from ${from})`, (examined[index]?.findings ?? []).map(downgrade)),
     );
-    if (joint.length > 0) parts.push(section("all of them", joint));
+    if (quorum.length > 0) parts.push(section("all of them", quorum));
     const data = servers.map(({ label, from }, index) => ({
       redis: label,
       from,
       reachable: examined[index]?.reachable ?? false,
       findings: examined[index]?.findings ?? [],
     }));
-    say.result(parts.join("\n\n"), { fit, servers: data, together: joint });
+    output.result(parts.join("\n\n"), { fit, servers: data, together: quorum });
     return { code: fit ? EXIT.done : enough ? EXIT.refused : EXIT.unreachable };
   });
 }

@@ -1,13 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks, isLockError } from "holdfast";
-import { adviceOn, RUNNING } from "../connect/advice.ts";
+import { adviceFor, RUNNING } from "../connect/advice.ts";
 import type { RedisConnection } from "../connect/connection.ts";
-import { said } from "../session.ts";
+import { errorText } from "../session.ts";
 import { BY_NAME, NEEDS_KEYS, PARTIAL, tryScript } from "../shards.ts";
+import { type FailFast, failFast } from "./fail-fast.ts";
 import type { Finding, Info } from "./findings.ts";
 import * as judge from "./findings.ts";
-import { type Attentive, attentive } from "./silence.ts";
 
 /** The findings about one server. */
 export interface Examination {
@@ -22,10 +22,10 @@ const DAY = 86_400_000;
 /** The consequence of missing messages, in the words of the adapters. */
 const POLLING = "no messages come, so waiting callers poll";
 /** The least ttl of the locks that doctor takes, in milliseconds. */
-const TRIAL = 10_000;
+const TRIAL_TTL = 10_000;
 
 /** The connection and the options of all checks. */
-interface Work extends Attentive {
+interface Work extends FailFast {
   prefix: string;
   /** The ttl to judge by, in milliseconds. */
   ttl: number;
@@ -44,21 +44,21 @@ export async function examine(
   given: Pick<Work, "prefix" | "ttl" | "timeout">,
 ): Promise<Examination> {
   const findings: Finding[] = [];
-  const away = (found: string, advice: string): Examination => {
+  const unreachable = (found: string, advice: string): Examination => {
     const finding = { check: "reachable", status: "fail", found, advice } as const;
     return { reachable: false, findings: [...findings, finding] };
   };
   try {
     await connection.ready();
   } catch (error) {
-    const found = said(error as Error);
-    return away(found, adviceOn(found, connection.server));
+    const found = errorText(error as Error);
+    return unreachable(found, adviceFor(found, connection.server));
   }
-  const work: Work = { ...attentive(connection), ...given, wakeups: connection.wakeups, info: new Map() };
+  const work: Work = { ...failFast(connection), ...given, wakeups: connection.wakeups, info: new Map() };
   for (const check of [time, scripts, trial, settings]) {
     const found = await check(work);
-    const silence = work.silence();
-    if (silence) return away(`it stopped answering in the middle: ${silence}`, RUNNING);
+    const outage = work.outage();
+    if (outage) return unreachable(`it stopped answering in the middle: ${outage}`, RUNNING);
     findings.push(...found);
   }
   return { reachable: true, runId: work.info.get("run_id"), findings };
@@ -84,9 +84,9 @@ async function time({ command, ttl }: Work): Promise<Finding[]> {
   }
 }
 
-async function scripts({ command, prefix, silence }: Work): Promise<Finding[]> {
+async function scripts({ command, prefix, outage }: Work): Promise<Finding[]> {
   try {
-    const { reply, needsKeys } = await tryScript({ command, answered: () => !silence() }, prefix);
+    const { reply, needsKeys } = await tryScript({ command, isServerError: () => !outage() }, prefix);
     if (Number(reply) !== 1) throw new Error(`the answer was ${reply}`);
     const runs: Finding = { check: "EVAL", status: "ok", found: "Redis runs scripts" };
     if (!needsKeys) return [runs];
@@ -99,7 +99,7 @@ async function scripts({ command, prefix, silence }: Work): Promise<Finding[]> {
 /** The options of the locks that doctor takes. They expire soon, and tell a refusal from a missing reply. */
 function trialOptions({ prefix, timeout }: Work) {
   // The ttl has room for three commands, which is the most between two extensions.
-  const ttl = `${Math.min(Math.max(TRIAL, 3 * timeout), DAY)}ms`;
+  const ttl = `${Math.min(Math.max(TRIAL_TTL, 3 * timeout), DAY)}ms`;
   // The connection's own limit ends first, and tells a missing reply from a refusal.
   const commandTimeout = `${Math.min(timeout + 1000, DAY)}ms`;
   return { prefix, ttl, maxHold: ttl, wait: 0, commandTimeout };
@@ -107,16 +107,16 @@ function trialOptions({ prefix, timeout }: Work) {
 
 /** Calls `use` with a name that no other program has, and deletes its keys afterwards. */
 async function withName<T>(
-  { prefix, command, silence, sendAnyway }: Work,
+  { prefix, command, outage, sendAnyway }: Work,
   use: (name: string) => Promise<T>,
 ): Promise<T> {
   const name = `holdfast-doctor-${randomBytes(8).toString("hex")}`;
   try {
     return await use(name);
   } finally {
-    const sweep = ["DEL", prefix + name, `fence.7t5:${prefix}${name}`] as const;
-    if (silence()) sendAnyway(...sweep);
-    else await command(...sweep).catch(() => {});
+    const cleanup = ["DEL", prefix + name, `fence.7t5:${prefix}${name}`] as const;
+    if (outage()) sendAnyway(...cleanup);
+    else await command(...cleanup).catch(() => {});
   }
 }
 
@@ -133,10 +133,10 @@ async function trial(work: Work): Promise<Finding[]> {
       if (!held || !freed)
         throw new Error("a lock that was just taken was not there; does another program delete keys?");
       const found = "a lock was taken, seen, extended and released";
-      return [{ check: "locks", status: "ok", found }, ...(await line(work))];
+      return [{ check: "locks", status: "ok", found }, ...(await waitQueue(work))];
     } catch (error) {
       if (!isLockError(error, "BACKEND")) return [refused("locks", error)];
-      const [found, advice] = parts(error);
+      const [found, advice] = causeAndAdvice(error);
       return [{ check: "locks", status: "fail", found, advice }];
     } finally {
       await locks.close();
@@ -145,7 +145,7 @@ async function trial(work: Work): Promise<Finding[]> {
 }
 
 /** Joins the line for a lock that doctor holds. Locks work without the rights for that, too. */
-async function line(work: Work): Promise<Finding[]> {
+async function waitQueue(work: Work): Promise<Finding[]> {
   const locks = createLocks(work.transport, { ...trialOptions(work), fair: true, maxAttempts: 1 });
   return withName(work, async (name) => {
     try {
@@ -153,9 +153,9 @@ async function line(work: Work): Promise<Finding[]> {
       const second = await locks.acquire(name, { wait: "1m" }).catch((error) => error);
       await lease.release();
       if (isLockError(second, "BACKEND")) throw second;
-      return [{ check: "line", status: "ok", found: "a waiting caller joins the line" }, ...(await messages(work))];
+      return [{ check: "line", status: "ok", found: "a waiting caller joins the line" }, ...(await pubSub(work))];
     } catch (error) {
-      const [found, advice] = parts(error as Error);
+      const [found, advice] = causeAndAdvice(error as Error);
       return [
         { check: "line", status: "note", found: `a waiting caller polls, and fair: true is refused: ${found}`, advice },
       ];
@@ -166,7 +166,7 @@ async function line(work: Work): Promise<Finding[]> {
 }
 
 /** Subscribes as a waiting caller does, and publishes as a release does. */
-async function messages({ command, wakeups, timeout }: Work): Promise<Finding[]> {
+async function pubSub({ command, wakeups, timeout }: Work): Promise<Finding[]> {
   const check = "messages";
   const channel = `holdfast:doctor:${randomBytes(8).toString("hex")}`;
   const arrival = new AbortController();
@@ -180,10 +180,10 @@ async function messages({ command, wakeups, timeout }: Work): Promise<Finding[]>
     const advice = "Look for a proxy that passes on no messages, or an address that leads to several servers";
     return [{ check, status: "note", found, advice }];
   } catch (error) {
-    const why = said(error as Error);
+    const why = errorText(error as Error);
     const found = why.endsWith(POLLING) ? why : `${why}: ${POLLING}`;
-    const rights = "Allow this user +publish +subscribe +unsubscribe &holdfast:*";
-    const { hint = /NOPERM/.test(why) ? rights : "Look at what Redis says here" } = error as { hint?: string };
+    const permissions = "Allow this user +publish +subscribe +unsubscribe &holdfast:*";
+    const { hint = /NOPERM/.test(why) ? permissions : "Look at what Redis says here" } = error as { hint?: string };
     return [{ check, status: "note", found, advice: hint }];
   } finally {
     stop();
@@ -191,7 +191,7 @@ async function messages({ command, wakeups, timeout }: Work): Promise<Finding[]>
 }
 
 /** Splits an error of the library into its cause and its advice. */
-function parts({ message, cause }: Error): [found: string, advice: string] {
+function causeAndAdvice({ message, cause }: Error): [found: string, advice: string] {
   const reason = cause instanceof Error ? message.indexOf(cause.message) : 0;
   const [found = "", advice = ""] = message.slice(Math.max(reason, 0)).split(/\. (?=[A-Z])/);
   return [found, advice.replace(/\.$/, "")];
@@ -203,11 +203,11 @@ async function settings(work: Work): Promise<Finding[]> {
     const info = judge.parseInfo(await command("INFO"));
     work.info = info;
     const config = await configuration(work);
-    const told = [judge.version(info), judge.eviction(info), judge.memory(info), judge.persistence(info, config)];
+    const basics = [judge.version(info), judge.eviction(info), judge.memory(info), judge.persistence(info, config)];
     const rest = [judge.replication(info), judge.cluster(info), judge.age(info, ttl)];
-    return [...told, ...rest].filter((finding) => finding !== undefined);
+    return [...basics, ...rest].filter((finding) => finding !== undefined);
   } catch (error) {
-    const found = `INFO is refused: ${said(error as Error)}`;
+    const found = `INFO is refused: ${errorText(error as Error)}`;
     const advice = "Allow this user INFO, or check version, eviction, persistence and replicas yourself";
     return [{ check: "settings", status: "note", found, advice }];
   }
@@ -223,7 +223,7 @@ async function configuration({ command }: Work): Promise<Info> {
 }
 
 function refused(check: string, error: unknown): Finding {
-  const found = said(error as Error);
+  const found = errorText(error as Error);
   const advice = /NOPERM/.test(found)
     ? "Allow this user the commands eval evalsha set get del pttl pexpire time scan @sortedset, on the keys of the prefix, fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*"
     : "Look at what Redis says here";

@@ -1,4 +1,4 @@
-import { formatDuration } from "../say.ts";
+import { formatDuration } from "../output.ts";
 
 /** The result of one check. */
 export interface Finding {
@@ -17,22 +17,22 @@ export function parseInfo(text: unknown): Info {
   return new Map([...String(text).matchAll(/^(\w+):(.*?)\r?$/gm)].map(([, name = "", value = ""]) => [name, value]));
 }
 
-const LEAST = [6, 2] as const;
+const MIN_VERSION = [6, 2] as const;
 const FENCE = "Check fences at the resource, or use a quorum of independent servers";
 
 export function version(info: Info): Finding {
   const check = "version";
   const name = info.has("valkey_version") ? "Valkey" : "Redis";
-  const said = info.get("valkey_version") ?? info.get("redis_version");
-  if (!said) return { check, status: "note", found: "the server does not tell its version" };
-  const [major = 0, minor = 0] = said.split(".").map(Number);
-  const enough = name === "Valkey" || major > LEAST[0] || (major === LEAST[0] && minor >= LEAST[1]);
-  if (enough) return { check, status: "ok", found: `${name} ${said}` };
+  const reported = info.get("valkey_version") ?? info.get("redis_version");
+  if (!reported) return { check, status: "note", found: "the server does not tell its version" };
+  const [major = 0, minor = 0] = reported.split(".").map(Number);
+  const enough = name === "Valkey" || major > MIN_VERSION[0] || (major === MIN_VERSION[0] && minor >= MIN_VERSION[1]);
+  if (enough) return { check, status: "ok", found: `${name} ${reported}` };
   return {
     check,
     status: "fail",
-    found: `${name} ${said} is too old`,
-    advice: `Upgrade to ${LEAST.join(".")} or later`,
+    found: `${name} ${reported} is too old`,
+    advice: `Upgrade to ${MIN_VERSION.join(".")} or later`,
   };
 }
 
@@ -94,8 +94,8 @@ export function persistence(info: Info, settings: Info): Finding {
 export function replication(info: Info): Finding {
   const check = "replicas";
   if (info.get("role") === "slave") {
-    const master = `${info.get("master_host")}:${info.get("master_port")}`;
-    return { check, status: "fail", found: `this is a replica of ${master}`, advice: "Connect to the master" };
+    const primary = `${info.get("master_host")}:${info.get("master_port")}`;
+    return { check, status: "fail", found: `this is a replica of ${primary}`, advice: "Connect to the master" };
   }
   const count = Number(info.get("connected_slaves") ?? Number.NaN);
   if (Number.isNaN(count)) return { check, status: "note", found: "the server does not tell of replicas" };

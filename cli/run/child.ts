@@ -1,15 +1,15 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Lease } from "holdfast";
-import { giveBack } from "../give-back.ts";
-import { everySignal, OF_TERMINAL } from "../signals.ts";
-import { endGroup, inMilliseconds, margin, until } from "./ending.ts";
+import { tryRelease } from "../release.ts";
+import { onEverySignal, TERMINAL_SIGNALS } from "../signals.ts";
 import { groupOf } from "./group.ts";
-import { startGuardian } from "./guard.ts";
 import { inForeground, ownSession } from "./processes.ts";
+import { deadlineIn, endGroup, margin, until } from "./terminate.ts";
+import { startWatchdog } from "./watchdog-client.ts";
 
 /** How often to compare the clocks with the deadline, in milliseconds: timers do not run while the machine sleeps. */
-const LOOK = 500;
+const POLL_INTERVAL = 500;
 
 /** How a command ended. */
 export interface Ended {
@@ -41,34 +41,34 @@ export interface Work {
   onLeftBehind(): void;
   /** The lock could not be released. */
   onUnreleased(): void;
-  onGuardianLost(): void;
+  onWatchdogLost(): void;
 }
 
 /** Runs a command while the lease is held. Resolves once none of its processes is left. */
 export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
   const { command, grace, ttl, leads, env } = work;
   const reserve = margin(ttl);
-  let deadline = inMilliseconds(lease.remaining());
+  let deadline = deadlineIn(lease.remaining());
   let lost: string | undefined;
   let ending: Promise<boolean> | undefined;
   let timer: NodeJS.Timeout | undefined;
   let exited = false;
   /** Whether `onLost` was called. */
-  let told = false;
+  let reported = false;
 
   // Steps that can fail come before the start: after a failure the command would run on without the lock.
   const session = leads ? 0 : ownSession();
-  const guard = startGuardian(() => work.onGuardianLost());
+  const watchdog = startWatchdog(() => work.onWatchdogLost());
   const mark = `HOLDFAST_TOKEN=${lease.token}`;
-  const guarded = { leads, mark, session, grace, margin: reserve };
+  const watched = { leads, mark, session, grace, margin: reserve };
   // Before the start, as this process may be stopped or killed right after it.
-  guard.tell({ command: guarded, deadline });
+  watchdog.send({ command: watched, deadline });
   const [program = "", ...args] = command;
   const child = spawn(program, args, { stdio: "inherit", detached: leads, env });
   const { pid } = child;
   if (pid === undefined) {
     const [error] = await once(child, "error");
-    guard.tell({ over: true });
+    watchdog.send({ over: true });
     work.interrupted.ignore();
     throw error;
   }
@@ -76,11 +76,11 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
     child.once("exit", (code, by) => resolve([code, by]));
   });
   const group = groupOf({ pid, leads, mark, session });
-  guard.tell({ command: { ...guarded, pid } });
+  watchdog.send({ command: { ...watched, pid } });
 
   const left = () => until(deadline) - reserve;
   function end(): Promise<boolean> {
-    guard.tell({ ending: true });
+    watchdog.send({ ending: true });
     ending ??= endGroup(group, grace, left);
     return ending;
   }
@@ -88,7 +88,7 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
     if (lost !== undefined) return;
     lost = reason;
     if (exited) return;
-    told = true;
+    reported = true;
     work.onLost(reason);
     void end();
   }
@@ -98,13 +98,13 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
     if (lost !== undefined || exited) return;
     const rest = left() - grace;
     if (rest <= 0) lose("expired");
-    else timer = setTimeout(watch, Math.min(rest, LOOK));
+    else timer = setTimeout(watch, Math.min(rest, POLL_INTERVAL));
   }
   work.onRenewed(() => {
     watch();
     if (lost !== undefined || !lease.held) return;
-    deadline = inMilliseconds(lease.remaining());
-    guard.tell({ deadline });
+    deadline = deadlineIn(lease.remaining());
+    watchdog.send({ deadline });
     watch();
   });
   const { signal } = lease;
@@ -113,8 +113,8 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
   if (signal.aborted) onAbort();
   watch();
 
-  const deafen = everySignal(leads, (heard) => {
-    if (leads || !OF_TERMINAL.has(heard) || !inForeground()) group.pass(heard);
+  const stopListening = onEverySignal(leads, (received) => {
+    if (leads || !TERMINAL_SIGNALS.has(received) || !inForeground()) group.pass(received);
     // This process may have been stopped for a long time.
     watch();
   });
@@ -131,17 +131,18 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
     if (!inTime) {
       // The lock no longer protects anything, so release it. After the deadline it has expired.
       const rest = until(deadline);
-      if (gone && rest > 0 && (await giveBack(lease, Math.min(work.timeout, rest))) === undefined) work.onUnreleased();
-      return { code, signal: by, lost: lost ?? "expired", late: !told };
+      if (gone && rest > 0 && (await tryRelease(lease, Math.min(work.timeout, rest))) === undefined)
+        work.onUnreleased();
+      return { code, signal: by, lost: lost ?? "expired", late: !reported };
     }
     // The lease was held by this process' clock. Redis may know better.
-    const held = await giveBack(lease, work.timeout);
+    const held = await tryRelease(lease, work.timeout);
     if (held === undefined) work.onUnreleased();
     return held === false ? { code, signal: by, lost: lost ?? "deleted", late: true } : { code, signal: by };
   } finally {
     clearTimeout(timer);
-    deafen();
+    stopListening();
     signal.removeEventListener("abort", onAbort);
-    guard.tell({ over: true });
+    watchdog.send({ over: true });
   }
 }

@@ -1,10 +1,10 @@
 import { hostname } from "node:os";
 import type { Lease, LockEvent } from "holdfast";
-import { bySignal, EXIT, type Exit, Stop, usage } from "../exits.ts";
-import { giveBack } from "../give-back.ts";
-import { formatDuration, shown } from "../say.ts";
-import type { Common, Session, SharingFlags } from "../session.ts";
-import { durationOption, inSession, noteShort, parseMilliseconds, sharing } from "../session.ts";
+import { bySignal, CliError, EXIT, type Exit, usage } from "../exits.ts";
+import { escapeControls, formatDuration } from "../output.ts";
+import { tryRelease } from "../release.ts";
+import type { GlobalOptions, Session, SharingFlags } from "../session.ts";
+import { durationOption, inSession, parseMilliseconds, sharing, warnIfShort } from "../session.ts";
 import { Interrupted, interruption } from "../signals.ts";
 import { runUnder } from "./child.ts";
 import { hasTerminal } from "./processes.ts";
@@ -23,7 +23,7 @@ export interface RunOptions extends SharingFlags {
 
 const DAY = 86_400_000;
 
-export async function run(common: Common, name: string, command: string[], options: RunOptions): Promise<Exit> {
+export async function run(common: GlobalOptions, name: string, command: string[], options: RunOptions): Promise<Exit> {
   if (process.platform === "win32") throw usage("run needs process groups and signals, which Windows does not have.");
   return inSession(common, (session) => runIn(session, name, command, options));
 }
@@ -37,19 +37,19 @@ function graceOf({ grace }: RunOptions, ttl: number): number {
 }
 
 async function runIn(session: Session, name: string, command: string[], options: RunOptions): Promise<Exit> {
-  const { say } = session;
+  const { output } = session;
   const minHold = parseMilliseconds("--min-hold", options.minHold, 0, DAY);
   const ttl = Math.max(parseMilliseconds("--ttl", options.ttl, 20, DAY), minHold);
   const grace = graceOf(options, ttl);
-  const title = shown(name);
-  for (const text of [options.minHold, options.grace ?? ""]) noteShort(say, text);
+  const title = escapeControls(name);
+  for (const text of [options.minHold, options.grace ?? ""]) warnIfShort(output, text);
   let renewed = () => {};
 
   function onEvent({ type }: LockEvent): void {
     if (type === "renewed") renewed();
     if (type !== "waiting") return;
-    if (Number.parseFloat(options.wait) === 0) say.event(`${title} is held by another`, { event: "held", name });
-    else say.event(`${title} is held by another; waiting (--wait ${options.wait})`, { event: "waiting", name });
+    if (Number.parseFloat(options.wait) === 0) output.event(`${title} is held by another`, { event: "held", name });
+    else output.event(`${title} is held by another; waiting (--wait ${options.wait})`, { event: "waiting", name });
   }
   const locks = await session.open(
     {
@@ -71,19 +71,23 @@ async function runIn(session: Session, name: string, command: string[], options:
   try {
     lease = await locks.acquire(name, { signal: interrupted.signal });
     if (interrupted.signal.aborted) {
-      if ((await giveBack(lease, session.timeout)) === undefined) session.reportUnreleased(name);
+      if ((await tryRelease(lease, session.timeout)) === undefined) session.reportUnreleased(name);
       throw interrupted.signal.reason;
     }
   } catch (error) {
     interrupted.ignore();
     if (!(error instanceof Interrupted)) throw error;
-    say.event(`no longer waiting for ${title}: ${error.message}`, { event: "interrupted", name, signal: error.signal });
+    output.event(`no longer waiting for ${title}: ${error.message}`, {
+      event: "interrupted",
+      name,
+      signal: error.signal,
+    });
     return bySignal(error.signal);
   }
 
   const { token, expiresAt } = lease;
   const fence = options.fence ? lease.fence : undefined;
-  if (say.json) say.event("", { event: "acquired", name, fence, expiresAt });
+  if (output.json) output.event("", { event: "acquired", name, fence, expiresAt });
   const env: NodeJS.ProcessEnv = {
     ...process.env,
     HOLDFAST_NAME: name,
@@ -103,29 +107,29 @@ async function runIn(session: Session, name: string, command: string[], options:
       renewed = listener;
     },
     onLost: (reason) => {
-      const within = `${formatDuration(grace)}, and before the ttl is over`;
-      say.error(
-        `the lock ${title} is lost: ${whyLost(reason, session)}; ending the command within ${within}`,
+      const limit = `${formatDuration(grace)}, and before the ttl is over`;
+      output.error(
+        `the lock ${title} is lost: ${whyLost(reason, session)}; ending the command within ${limit}`,
         EXIT.lost,
       );
     },
-    onLeftBehind: () => say.note(`ending what the command has left behind, within ${formatDuration(grace)}`),
+    onLeftBehind: () => output.note(`ending what the command has left behind, within ${formatDuration(grace)}`),
     onUnreleased: () => session.reportUnreleased(name),
-    onGuardianLost: () => say.note("the guardian has ended: if this process is killed, the command will go on"),
+    onWatchdogLost: () => output.note("the guardian has ended: if this process is killed, the command will go on"),
   }).catch(async (error: NodeJS.ErrnoException) => {
-    if ((await giveBack(lease, session.timeout)) === undefined) session.reportUnreleased(name);
+    if ((await tryRelease(lease, session.timeout)) === undefined) session.reportUnreleased(name);
     if (error.syscall?.startsWith("spawn") !== true) throw error;
     const missing = error.code === "ENOENT";
     const text = missing ? "there is no such command" : `cannot be executed (${error.code})`;
-    throw new Stop(missing ? EXIT.notFound : EXIT.notExecutable, `${shown(command[0] ?? "")}: ${text}`);
+    throw new CliError(missing ? EXIT.notFound : EXIT.notExecutable, `${escapeControls(command[0] ?? "")}: ${text}`);
   });
 
   const { code, signal, lost, late } = ended;
-  if (say.json) say.event("", { event: "ended", name, code, signal, lost });
+  if (output.json) output.event("", { event: "ended", name, code, signal, lost });
   if (lost !== undefined) {
     const how = signal ?? `code ${code}`;
     if (late) {
-      say.error(
+      output.error(
         `the command ended (${how}), but the lock ${title} was lost before: its work was unprotected`,
         EXIT.lost,
       );

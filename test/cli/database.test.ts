@@ -4,7 +4,7 @@ import { createLocks } from "holdfast";
 import { database } from "holdfast/database";
 import { Pool } from "pg";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { adviceOn } from "../../cli/connect/advice.ts";
+import { adviceFor } from "../../cli/connect/advice.ts";
 import { databaseOf } from "../../cli/connect/database-address.ts";
 import { type Server, serversOf } from "../../cli/connect/servers.ts";
 import { type PostgresServer, startPostgres } from "../support/postgres.ts";
@@ -164,5 +164,5 @@ test("no part of a password gets into the label of an address", () => {
 test("DATABASE_URL alone chooses no database, and the default's advice names the option", () => {
   const env = { DATABASE_URL: address() };
   expect(databaseOf({ redis: [] }, env)).toBeUndefined();
-  expect(adviceOn("ECONNREFUSED", serversOf([], env)[0] as Server)).toContain("--database DATABASE_URL");
+  expect(adviceFor("ECONNREFUSED", serversOf([], env)[0] as Server)).toContain("--database DATABASE_URL");
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { MEANINGS } from "../../cli/exits.ts";
-import { folded, table } from "../../cli/say.ts";
+import { EXIT_DESCRIPTIONS } from "../../cli/exits.ts";
+import { table, wrapText } from "../../cli/output.ts";
 import { ask, startsProcesses } from "./support.ts";
 
 startsProcesses();
@@ -26,7 +26,7 @@ test("the page has the help of run and of what all commands take word for word, 
   const stdout = await help();
   expect(page).toContain(/^Options:\n[\s\S]*?\n(?=\n)/m.exec(stdout)?.[0]);
   for (const command of COMMANDS) expect(stdout).toMatch(new RegExp(`^ {2}${command} `, "m"));
-  for (const [exit, meaning] of MEANINGS) {
+  for (const [exit, meaning] of EXIT_DESCRIPTIONS) {
     expect(stdout).toContain(`${exit.padEnd(13)}  ${meaning}`);
     expect(page).toContain(`| ${exit} | ${meaning} |`);
   }
@@ -51,8 +51,8 @@ test("a table stays one on a narrow terminal: a long name has a line of its own,
   ];
   expect(table(rows, 40)).toBe(`NAME  STATE  OWNER\nit    held   a\n${long}\n      free   b`);
   expect(table(rows).split("\n").at(-1)).toBe(`${long}  free   b`);
-  expect(folded("a text of some words", 4, 14)).toBe("a text of\n    some words");
+  expect(wrapText("a text of some words", 4, 14)).toBe("a text of\n    some words");
   // As in some containers, whose terminals have no width.
-  expect(folded("a text of some words", 4, 0)).toBe("a text of some words");
+  expect(wrapText("a text of some words", 4, 0)).toBe("a text of some words");
   expect(table(rows, 0)).toBe(table(rows));
 });

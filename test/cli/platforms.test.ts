@@ -47,8 +47,8 @@ test.concurrent.for([
   const { finished, pid: run } = startOn("freebsd", words, { PATH });
   const pids = await pidsIn(`${file}.pid`, 1);
   // The guardian sees Linux, and would end the command by /proc.
-  const guardian = processes().find(({ pid, parent }) => parent === run && !startedWith(pid, `PATH=${PATH}`));
-  process.kill(guardian?.pid as number, "SIGKILL");
+  const watchdog = processes().find(({ pid, parent }) => parent === run && !startedWith(pid, `PATH=${PATH}`));
+  process.kill(watchdog?.pid as number, "SIGKILL");
   await shared().send("DEL", PREFIX + name);
   await untilGone(pids);
   expect((await finished).code).toBe(114);

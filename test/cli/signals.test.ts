@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { processes } from "../../cli/run/processes.ts";
-import { ENDING } from "../../cli/signals.ts";
+import { TERMINATING } from "../../cli/signals.ts";
 import { BUN } from "../support/bun.ts";
 import { until } from "../support/redis-process.ts";
 import {
@@ -86,7 +86,7 @@ test.concurrent("whatever would end a process ends a wait, says so, and leaves n
   await shared().send("SET", PREFIX + name, "somebody else's", "PX", "600000");
   const words = ["run", name, ...HERE, "--json", "--wait", "forever", "--", "touch", file];
   await Promise.all(
-    ENDING.map(async (signal) => {
+    TERMINATING.map(async (signal) => {
       const running = start(words);
       await running.says("waiting");
       process.kill(running.pid, signal);

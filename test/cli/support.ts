@@ -21,7 +21,7 @@ const OURS = /^(redis_url|upstash_|holdfast_|node_|npm_|vitest|no_color|force_co
 const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !OURS.test(name)));
 
 /** For a busy machine to start a few processes, or to end them. */
-const PATIENCE = 45_000;
+const PROCESS_TIMEOUT = 45_000;
 
 const children = new Set<ChildProcess>();
 const opened: { close(): unknown }[] = [];
@@ -159,7 +159,7 @@ export function launch(
       const said = until(
         async () => (stdout + stderr).includes(text),
         `${words.slice(2).join(" ")}: no ${text}`,
-        PATIENCE,
+        PROCESS_TIMEOUT,
       );
       await said.catch(({ message }) => Promise.reject(new Error(`${message}, but: ${stdout}${stderr}`)));
     },
@@ -207,7 +207,7 @@ export function runs(pid: number): boolean {
 }
 
 export async function untilGone(pids: readonly number[]): Promise<void> {
-  await until(async () => !pids.some(runs), `of ${pids} some were still running`, PATIENCE);
+  await until(async () => !pids.some(runs), `of ${pids} some were still running`, PROCESS_TIMEOUT);
 }
 
 export function linesOf(file: string): string[] {
@@ -216,7 +216,7 @@ export function linesOf(file: string): string[] {
 
 /** The process ids that are in a file, once there are so many. */
 export async function pidsIn(file: string, count: number): Promise<number[]> {
-  await until(async () => linesOf(file).length >= count, `${file} did not get ${count} lines`, PATIENCE);
+  await until(async () => linesOf(file).length >= count, `${file} did not get ${count} lines`, PROCESS_TIMEOUT);
   return linesOf(file).map(Number);
 }
 

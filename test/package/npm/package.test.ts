@@ -73,7 +73,7 @@ test("the CLI is executable and includes the licenses of its bundled dependencie
 const SHARED = /^dist\/(chunk-[A-Z0-9]{8}\.c?js|[\w-]+-[\w-]{8}\.d\.c?ts)$/;
 
 /** The CLI, its lazily loaded chunks and the licenses of its bundled dependencies. */
-const COMMAND = /^dist\/cli\/((main|guardian|chunk-[A-Z0-9]{8}|[a-z]+-[A-Z0-9]{8})\.js|THIRD-PARTY\.txt)$/;
+const COMMAND = /^dist\/cli\/((main|watchdog|chunk-[A-Z0-9]{8}|[a-z]+-[A-Z0-9]{8})\.js|THIRD-PARTY\.txt)$/;
 
 test("the package contains only its exports, shared chunks, the CLI and the pages that the README links to", () => {
   const named = specifiers(project).flatMap((specifier) =>

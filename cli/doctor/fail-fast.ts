@@ -1,27 +1,27 @@
 import type { RedisConnection } from "../connect/connection.ts";
-import { said } from "../session.ts";
+import { errorText } from "../session.ts";
 
 /** A connection that sends nothing more after the first command without a reply. */
-export interface Attentive extends Pick<RedisConnection, "transport" | "command"> {
+export interface FailFast extends Pick<RedisConnection, "transport" | "command"> {
   /** Why that command had no reply, or undefined if all had one. */
-  silence(): string | undefined;
+  outage(): string | undefined;
   /** Sends a command even then, and does not wait. A server that goes on later executes it after the earlier ones. */
   sendAnyway(name: string, ...args: string[]): void;
 }
 
-export function attentive({ transport, command, answered }: RedisConnection): Attentive {
-  let silence: Error | undefined;
+export function failFast({ transport, command, isServerError }: RedisConnection): FailFast {
+  let outage: Error | undefined;
 
-  function unlessSilent<Args extends unknown[]>(ask: (...args: Args) => Promise<unknown>) {
+  function unlessDown<Args extends unknown[]>(ask: (...args: Args) => Promise<unknown>) {
     return async (...args: Args): Promise<unknown> => {
-      if (silence) throw silence;
+      if (outage) throw outage;
       try {
         return await ask(...args);
       } catch (error) {
-        if (answered(error)) throw error;
+        if (isServerError(error)) throw error;
         // `definitive` tells the library not to retry.
-        silence ??= Object.assign(new Error(said(error as Error)), { definitive: true });
-        throw silence;
+        outage ??= Object.assign(new Error(errorText(error as Error)), { definitive: true });
+        throw outage;
       }
     };
   }
@@ -30,12 +30,12 @@ export function attentive({ transport, command, answered }: RedisConnection): At
   return {
     transport: {
       ...transport,
-      set: unlessSilent(set),
-      eval: unlessSilent(run),
-      ...(deleteIf && { deleteIf: unlessSilent(deleteIf) }),
+      set: unlessDown(set),
+      eval: unlessDown(run),
+      ...(deleteIf && { deleteIf: unlessDown(deleteIf) }),
     },
-    command: unlessSilent(command),
-    silence: () => silence?.message,
+    command: unlessDown(command),
+    outage: () => outage?.message,
     sendAnyway: (...words) => void command(...words).catch(() => {}),
   };
 }

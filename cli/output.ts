@@ -1,5 +1,5 @@
 /** Prints for people, or JSON for programs: results to stdout, everything else to stderr. */
-export interface Say {
+export interface Output {
   readonly json: boolean;
   readonly quiet: boolean;
   /** A remark for people. */
@@ -21,7 +21,7 @@ export function jsonOf(data: object): string {
 const UNSAFE = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/g;
 
 /** A name or label, safe to print: characters that would control the terminal are escaped. */
-export function shown(text: string): string {
+export function escapeControls(text: string): string {
   return text.replace(UNSAFE, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
@@ -50,7 +50,7 @@ export function table(rows: readonly (readonly string[])[], columns: number = 0)
  * A text that begins in column `indent`, broken between words where the terminal ends. Left whole where the width is
  * unknown, or has no room for a few words.
  */
-export function folded(text: string, indent: number, columns: number = 0): string {
+export function wrapText(text: string, indent: number, columns: number = 0): string {
   if (columns < indent + 10) return text;
   const lines: string[] = [];
   let line = "";
@@ -65,7 +65,7 @@ export function folded(text: string, indent: number, columns: number = 0): strin
 }
 
 /** Hides user and password of each address: behind a mistyped option it is a word like any other, and is repeated. */
-export function withoutLogins(text: string): string {
+export function redactUrls(text: string): string {
   return text.replace(/:\/\/\S*@/g, "://<secret>@").replace(/([?&]\w*password=)[^&\s]+/g, "$1<secret>");
 }
 
@@ -77,24 +77,24 @@ export function formatDuration(ms: number): string {
   return ms < 7_200_000 ? `${Math.round(ms / 60_000)} min` : `${(ms / 3_600_000).toFixed(1)} h`;
 }
 
-export function speaker({ json = false, quiet = false }: { json?: boolean; quiet?: boolean }): Say {
-  const aside = (text: string) => void process.stderr.write(`${text}\n`);
+export function createOutput({ json = false, quiet = false }: { json?: boolean; quiet?: boolean }): Output {
+  const toStderr = (text: string) => void process.stderr.write(`${text}\n`);
   return {
     json,
     quiet,
     note: (text) => {
-      if (!json && !quiet) aside(`holdfast: ${text}`);
+      if (!json && !quiet) toStderr(`holdfast: ${text}`);
     },
     event: (text, data) => {
-      if (!quiet) aside(json ? jsonOf(data) : `holdfast: ${text}`);
+      if (!quiet) toStderr(json ? jsonOf(data) : `holdfast: ${text}`);
     },
     result: (text, data) => {
       if (json) process.stdout.write(`${jsonOf(data)}\n`);
       else if (!quiet && text) process.stdout.write(`${text}\n`);
     },
     error: (text, code) => {
-      const message = withoutLogins(text);
-      aside(json ? jsonOf({ event: "error", code, message }) : `holdfast: ${message}`);
+      const message = redactUrls(text);
+      toStderr(json ? jsonOf({ event: "error", code, message }) : `holdfast: ${message}`);
     },
   };
 }

@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { inMilliseconds } from "../../cli/run/ending.ts";
 import { processes } from "../../cli/run/processes.ts";
+import { deadlineIn } from "../../cli/run/terminate.ts";
 import { until } from "../support/redis-process.ts";
 import {
   fresh,
@@ -25,7 +25,7 @@ import {
 
 startsProcesses();
 
-const GUARDIAN = fileURLToPath(new URL("../../dist/cli/guardian.js", import.meta.url));
+const WATCHDOG = fileURLToPath(new URL("../../dist/cli/watchdog.js", import.meta.url));
 const of = (pid: number) => processes().find((one) => one.pid === pid);
 
 test.concurrent.for([[], ["--foreground"]])(
@@ -41,10 +41,10 @@ test.concurrent.for([[], ["--foreground"]])(
       ...(mode[0] ? { group, session } : { group: pid, session: pid }),
     });
     const others = processes().filter((one) => one.parent === running.pid && one.pid !== pid);
-    expect(others.map((guardian) => guardian.session === guardian.pid)).toEqual([true]);
+    expect(others.map((watchdog) => watchdog.session === watchdog.pid)).toEqual([true]);
     running.child.stdin?.end("go on\n");
     expect((await running.finished).code).toBe(0);
-    await untilGone(others.map((guardian) => guardian.pid));
+    await untilGone(others.map((watchdog) => watchdog.pid));
   },
 );
 
@@ -66,8 +66,8 @@ async function held() {
   const file = freshFile();
   const running = start(["run", name, ...HERE, "--ttl", "10m", "--grace", "300ms", "--", ...stubborn(file)]);
   const [command] = (await pidsIn(`${file}.pid`, 1)) as [number];
-  const guardian = processes().find(({ pid, parent }) => parent === running.pid && pid !== command)?.pid as number;
-  return { running, name, file, command, guardian };
+  const watchdog = processes().find(({ pid, parent }) => parent === running.pid && pid !== command)?.pid as number;
+  return { running, name, file, command, watchdog };
 }
 
 test.concurrent.for(["SIGPROF", "SIGKILL"] as const)(
@@ -84,8 +84,8 @@ test.concurrent.for(["SIGPROF", "SIGKILL"] as const)(
 );
 
 test.concurrent("when the guardian is killed the user is told, and the command goes on, whoever is killed next", async () => {
-  const { running, name, file, command, guardian } = await held();
-  process.kill(guardian, "SIGKILL");
+  const { running, name, file, command, watchdog } = await held();
+  process.kill(watchdog, "SIGKILL");
   await running.says("holdfast: the guardian has ended: if this process is killed, the command will go on\n");
   process.kill(running.pid, "SIGKILL");
   const before = linesOf(file).length;
@@ -97,13 +97,13 @@ test.concurrent("when the guardian is killed the user is told, and the command g
 });
 
 /** A guardian that was told of a command, and not of its process id. */
-function told(ms: number) {
+function watchdogWithoutPid(ms: number) {
   const token = randomBytes(16).toString("hex");
-  const guardian = spawn(process.execPath, [GUARDIAN], { stdio: ["pipe", "ignore", "ignore"] });
-  const gone = new Promise((resolve) => guardian.once("exit", resolve));
+  const watchdog = spawn(process.execPath, [WATCHDOG], { stdio: ["pipe", "ignore", "ignore"] });
+  const gone = new Promise((resolve) => watchdog.once("exit", resolve));
   const command = { leads: true, mark: `HOLDFAST_TOKEN=${token}`, session: 0, grace: 100, margin: 100 };
-  guardian.stdin.write(`${JSON.stringify({ command, deadline: inMilliseconds(ms) })}\n`);
-  return { guardian, gone, token };
+  watchdog.stdin.write(`${JSON.stringify({ command, deadline: deadlineIn(ms) })}\n`);
+  return { watchdog, gone, token };
 }
 
 test.concurrent.for([
@@ -112,19 +112,19 @@ test.concurrent.for([
 ] as const)(
   "a run that is %s before it could tell whom it has started: that is ended all the same",
   async ([how, ms]) => {
-    const { guardian, gone, token } = told(ms);
+    const { watchdog, gone, token } = watchdogWithoutPid(ms);
     const file = freshFile();
     const { finished } = launch(stubborn(file), { HOLDFAST_TOKEN: token });
     await pidsIn(`${file}.pid`, 1);
-    if (how === "killed") guardian.stdin.end();
+    if (how === "killed") watchdog.stdin.end();
     expect((await finished).signal).toBe("SIGKILL");
     await gone;
-    guardian.stdin.destroy();
+    watchdog.stdin.destroy();
   },
 );
 
 test.concurrent("where nothing was started there is nothing to end, and the guardian goes", async () => {
-  const { guardian, gone } = told(600_000);
-  guardian.stdin.end();
+  const { watchdog, gone } = watchdogWithoutPid(600_000);
+  watchdog.stdin.end();
   expect(await gone).toBe(0);
 });

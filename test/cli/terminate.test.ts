@@ -3,13 +3,13 @@ import { createLocks } from "holdfast";
 import { memory } from "holdfast/memory";
 import { afterAll, expect, test, vi } from "vitest";
 import { runUnder, type Work } from "../../cli/run/child.ts";
-import { endGroup, inMilliseconds, margin, patience, until } from "../../cli/run/ending.ts";
 import type { Group } from "../../cli/run/group.ts";
-import type { Guard } from "../../cli/run/guard.ts";
 import { fromPs, processes } from "../../cli/run/processes.ts";
+import { deadlineIn, endGroup, margin, until, watchdogDelay } from "../../cli/run/terminate.ts";
+import type { WatchdogClient } from "../../cli/run/watchdog-client.ts";
 
-const guardian = vi.hoisted(() => ({ start: (): Guard => ({ tell() {} }) }));
-vi.mock("../../cli/run/guard.ts", () => ({ startGuardian: () => guardian.start() }));
+const watchdog = vi.hoisted(() => ({ start: (): WatchdogClient => ({ send() {} }) }));
+vi.mock("../../cli/run/watchdog-client.ts", () => ({ startWatchdog: () => watchdog.start() }));
 
 const sleeper = spawn("sleep", ["60"], { detached: true, stdio: "ignore" });
 const locks = createLocks(memory());
@@ -33,12 +33,12 @@ const work: Work = {
   onLost() {},
   onLeftBehind() {},
   onUnreleased() {},
-  onGuardianLost() {},
+  onWatchdogLost() {},
 };
 
 test("what fails while a command is being started leaves none running without the lock", async () => {
   const before = children();
-  guardian.start = () => {
+  watchdog.start = () => {
     throw new Error("EMFILE");
   };
   await expect(runUnder(await locks.acquire("fails"), work)).rejects.toThrow("EMFILE");
@@ -47,17 +47,17 @@ test("what fails while a command is being started leaves none running without th
 
 test("the guardian is told what is its own before that is started, and whom when it was", async () => {
   const before = children();
-  const told: [pid: number | undefined, started: number[]][] = [];
-  guardian.start = () => ({
-    tell({ command }) {
+  const sent: [pid: number | undefined, started: number[]][] = [];
+  watchdog.start = () => ({
+    send({ command }) {
       if (!command) return;
-      told.push([command.pid, children().filter((pid) => !before.includes(pid))]);
+      sent.push([command.pid, children().filter((pid) => !before.includes(pid))]);
       if (command.pid) process.kill(command.pid, "SIGKILL");
     },
   });
   expect(await runUnder(await locks.acquire("told"), work)).toMatchObject({ signal: "SIGKILL" });
-  const pid = told[1]?.[0] as number;
-  expect(told).toEqual([
+  const pid = sent[1]?.[0] as number;
+  expect(sent).toEqual([
     [undefined, []],
     [pid, [pid]],
   ]);
@@ -71,10 +71,10 @@ test("ps says of a process what /proc says, but for its session", () => {
 });
 
 /** A group that ends at a signal, or does not, and notes what it hears. */
-function pretended(endsAt: NodeJS.Signals, strays = false): { group: Group; heard: string[] } {
-  const heard: string[] = [];
-  const send = (signal: NodeJS.Signals) => void heard.push(signal);
-  return { heard, group: { pass: send, send, left: () => !heard.includes(endsAt), hasStrays: () => strays } };
+function fakeGroup(endsAt: NodeJS.Signals, strays = false): { group: Group; received: string[] } {
+  const received: string[] = [];
+  const send = (signal: NodeJS.Signals) => void received.push(signal);
+  return { received, group: { pass: send, send, left: () => !received.includes(endsAt), hasStrays: () => strays } };
 }
 
 test("KILL for who does not end by TERM when the grace is over, or the time is, and at once when there is neither", async () => {
@@ -84,23 +84,23 @@ test("KILL for who does not end by TERM when the grace is over, or the time is, 
     ["SIGKILL", 60_000, 500, ["SIGTERM", "SIGCONT", "SIGKILL"]],
     ["SIGKILL", 60_000, -5, ["SIGKILL"]],
   ] as const) {
-    const { group, heard } = pretended(endsAt);
-    const deadline = inMilliseconds(time);
+    const { group, received } = fakeGroup(endsAt);
+    const deadline = deadlineIn(time);
     expect(await endGroup(group, grace, () => until(deadline))).toBe(true);
-    expect(heard).toEqual(expected);
+    expect(received).toEqual(expected);
   }
   // Who was killed with something of its own outside of the group has ended nothing there; who ended at TERM has.
-  expect(await endGroup(pretended("SIGKILL", true).group, 0, () => 60_000)).toBe(false);
-  expect(await endGroup(pretended("SIGTERM", true).group, 60_000, () => 60_000)).toBe(true);
+  expect(await endGroup(fakeGroup("SIGKILL", true).group, 0, () => 60_000)).toBe(false);
+  expect(await endGroup(fakeGroup("SIGTERM", true).group, 60_000, () => 60_000)).toBe(true);
 });
 
 test("a deadline passes when either clock says so, and the guardian gives precedence out of the grace alone", () => {
-  const deadline = inMilliseconds(60_000);
+  const deadline = deadlineIn(60_000);
   expect(until(deadline)).toBeGreaterThan(0);
   expect(until({ ...deadline, wall: Date.now() - 1 })).toBeLessThan(0);
   expect(until({ ...deadline, mono: 0 })).toBeLessThan(0);
   expect([margin(200), margin(30_000)]).toEqual([20, 100]);
-  expect([patience(1000, 300, false), patience(1000, 300, true)]).toEqual([800, 1000]);
+  expect([watchdogDelay(1000, 300, false), watchdogDelay(1000, 300, true)]).toEqual([800, 1000]);
   // --ttl 400ms --grace 0: the KILL is due with the reserve still left.
-  expect([patience(0, 0, false), patience(0, 99, false)]).toEqual([0, 0]);
+  expect([watchdogDelay(0, 0, false), watchdogDelay(0, 99, false)]).toEqual([0, 0]);
 });

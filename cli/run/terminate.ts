@@ -2,9 +2,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Group } from "./group.ts";
 
 /** How often is looked for what is left of a group, in milliseconds. */
-const LOOK = 25;
+const POLL_INTERVAL = 25;
 /** What was killed is gone within this; what is not is out of reach. */
-const AFTER_KILL = 2000;
+const KILL_TIMEOUT = 2000;
 
 /** A moment on both clocks, of which the monotonic one is the same for all processes of a machine. */
 export interface Deadline {
@@ -16,7 +16,7 @@ function monotonic(): number {
   return Number(process.hrtime.bigint() / 1000n) / 1000;
 }
 
-export function inMilliseconds(ms: number): Deadline {
+export function deadlineIn(ms: number): Deadline {
   return { mono: monotonic() + ms, wall: Date.now() + ms };
 }
 
@@ -31,14 +31,14 @@ export function margin(ttl: number): number {
 }
 
 /** What `run` is given before the guardian does its work, in milliseconds. */
-const PRECEDENCE = 100;
+const HEAD_START = 100;
 
 /**
  * How long the guardian still waits with `left` milliseconds left. Between TERM and KILL is what `run` left of the time; if
  * it has begun, all that is left is the KILL, which a short grace does not put off.
  */
-export function patience(left: number, grace: number, begun: boolean): number {
-  return left - (begun ? 0 : Math.max(0, grace - PRECEDENCE));
+export function watchdogDelay(left: number, grace: number, begun: boolean): number {
+  return left - (begun ? 0 : Math.max(0, grace - HEAD_START));
 }
 
 /**
@@ -46,21 +46,21 @@ export function patience(left: number, grace: number, begun: boolean): number {
  * Resolves when nothing of it is left, or what is left is out of reach, to whether nothing that it has started works on.
  */
 export async function endGroup(group: Group, grace: number, left: () => number): Promise<boolean> {
-  const patience = inMilliseconds(grace);
+  const graceEnd = deadlineIn(grace);
   if (Math.min(grace, left()) > 0) {
     group.send("SIGTERM");
     // Who is stopped cannot obey.
     group.send("SIGCONT");
   }
   for (;;) {
-    const rest = Math.min(until(patience), left());
+    const rest = Math.min(until(graceEnd), left());
     if (rest <= 0) break;
     if (!group.left()) return true;
-    await sleep(Math.min(rest, LOOK));
+    await sleep(Math.min(rest, POLL_INTERVAL));
   }
   // Look for strays before KILL: a killed `run` cannot end its own command.
   const strays = group.hasStrays();
-  const end = inMilliseconds(AFTER_KILL);
+  const end = deadlineIn(KILL_TIMEOUT);
   do {
     group.send("SIGKILL");
     await sleep(5);

@@ -1,0 +1,14 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
+/** Rejects if the work takes longer than `ms`. */
+export async function withTimeout(ms: number, work: Promise<unknown>): Promise<void> {
+  const controller = new AbortController();
+  const timeout = sleep(ms, undefined, { signal: controller.signal }).then(() => {
+    throw new Error(`no answer within ${ms} ms`);
+  });
+  try {
+    await Promise.race([work, timeout]);
+  } finally {
+    controller.abort();
+  }
+}
