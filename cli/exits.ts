@@ -1,15 +1,15 @@
 import { constants } from "node:os";
 
-/** How the process is to end. */
+/** How the process should exit. */
 export interface Exit {
   code: number;
-  /** COMMAND ended by this signal, so this process ends by it, too. */
+  /** The signal that terminated COMMAND, which this process then raises on itself. */
   signal?: NodeJS.Signals;
-  /** Whether the code is COMMAND's own. */
+  /** Whether the code is passed through from COMMAND. */
   passed?: boolean;
 }
 
-/** The exit codes; 1, 2 and 3 are those of redlock-py's command. */
+/** Exit codes. 1, 2 and 3 match the redlock-py CLI. */
 export const EXIT = {
   done: 0,
   refused: 1,
@@ -21,10 +21,10 @@ export const EXIT = {
   notFound: 127,
 } as const;
 
-/** By how much `--distinct-codes` moves 1, 2 and 3. */
+/** What `--distinct-codes` adds to exit codes 1, 2 and 3. */
 export const DISTINCT_OFFSET = 110;
 
-/** What each code means, for the help and the documentation. */
+/** Exit code descriptions for the help and the docs. */
 export const EXIT_DESCRIPTIONS: readonly (readonly [code: string, meaning: string])[] = [
   ["0", "done"],
   ["1", "not acquired, not held, or not yours; doctor: a check failed"],
@@ -37,7 +37,7 @@ export const EXIT_DESCRIPTIONS: readonly (readonly [code: string, meaning: strin
   ["127", "run: COMMAND was not found"],
 ];
 
-/** An expected failure: the exit code, and the message for the user. */
+/** An expected failure, with an exit code and a message for the user. */
 export class CliError extends Error {
   readonly code: number;
 
@@ -51,12 +51,12 @@ export function usage(message: string): CliError {
   return new CliError(EXIT.usage, message);
 }
 
-/** Signals that dump core. Only the core of COMMAND is of use, so this process does not raise them on itself. */
+/** Signals that dump core. Only COMMAND's core dump is useful, so this process does not raise them on itself. */
 const CORE_DUMP_SIGNALS = new Set(
   "SIGQUIT SIGILL SIGTRAP SIGABRT SIGBUS SIGFPE SIGSEGV SIGXCPU SIGXFSZ SIGSYS".split(" "),
 );
 
-/** COMMAND ended by a signal: the exit code that shells give for it, and the signal itself unless it dumps core. */
+/** The exit for a signal: the code that shells report for it, plus the signal itself unless it dumps core. */
 export function bySignal(signal: NodeJS.Signals): Exit {
   const code = 128 + constants.signals[signal];
   return CORE_DUMP_SIGNALS.has(signal) ? { code, passed: true } : { code, signal, passed: true };

@@ -6,14 +6,14 @@ import type { GlobalOptions, SharingFlags } from "./session.ts";
 import { durationOption, inSession, sharing, warnIfShort } from "./session.ts";
 import { Interrupted, interruption } from "./signals.ts";
 
-/** The options of `lock`, as the user typed them. */
+/** The unparsed options of `lock`. */
 export interface LockOptions extends SharingFlags {
   wait: string;
   owner?: string;
   fence: boolean;
 }
 
-/** Reads a ttl as redlock-py does: digits alone are milliseconds, even below a second. */
+/** Parses a TTL the way redlock-py does: a bare number is milliseconds, even below one second. */
 export function ttlOf(text: string): string {
   return /^\d+$/.test(text) ? `${text}ms` : text;
 }
@@ -34,7 +34,7 @@ export async function lock(common: GlobalOptions, name: string, ms: string, opti
       lease.handOver();
       return { code: EXIT.done };
     } catch (error) {
-      // The user did not get the key, and so cannot release the lock.
+      // The user never received the token, so they cannot release the lock themselves.
       const released = !lease || (await tryRelease(lease, timeout)) !== undefined;
       if (!released) reportUnreleased(name);
       if (error instanceof Interrupted) return bySignal(error.signal);
@@ -48,7 +48,7 @@ export async function lock(common: GlobalOptions, name: string, ms: string, opti
 
 class StdoutError extends Error {}
 
-/** Prints the key. Rejects when nobody reads it. */
+/** Prints the token. Rejects if the write fails, for example because the pipe is closed. */
 function printToken(lease: Lease, json: boolean, fence: boolean): Promise<void> {
   const { name, token, expiresAt } = lease;
   const text = json ? jsonOf({ name, key: token, fence: fence ? lease.fence : undefined, expiresAt }) : token;

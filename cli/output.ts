@@ -1,18 +1,20 @@
-/** Prints for people, or JSON for programs: results to stdout, everything else to stderr. */
+/** Prints human-readable text or JSON. Results go to stdout and everything else to stderr. */
 export interface Output {
   readonly json: boolean;
   readonly quiet: boolean;
-  /** A remark for people. */
+  /** Prints a human-readable notice. Suppressed by `--json` and `--quiet`. */
   note(text: string): void;
-  /** An event: a line for people, an object for programs. On stderr. */
+  /** Prints an event to stderr: `text`, or `data` with `--json`. */
   event(text: string, data: object): void;
-  /** The result: a text for people, an object for programs. On stdout. */
+  /** Prints the result to stdout: `text`, or `data` with `--json`. */
   result(text: string, data: object): void;
-  /** A failure. Printed even with `--quiet`. */
+  /** Prints an error, even with `--quiet`. */
   error(text: string, code: number): void;
 }
 
-/** JSON has no `Infinity`, and leaves out fields that are `undefined`: both become `null`. */
+/**
+ * Serializes `Infinity` and `undefined` as `null`, because JSON cannot represent the first and would omit the second.
+ */
 export function jsonOf(data: object): string {
   return JSON.stringify(data, (_, value) => (value === undefined || value === Infinity ? null : value));
 }
@@ -20,14 +22,14 @@ export function jsonOf(data: object): string {
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these characters must not reach a terminal.
 const UNSAFE = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/g;
 
-/** A name or label, safe to print: characters that would control the terminal are escaped. */
+/** Escapes terminal control characters, so that a name or label is safe to print. */
 export function escapeControls(text: string): string {
   return text.replace(UNSAFE, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
 /**
- * Lines of cells in columns. On a terminal that is too narrow for them, a long first cell has a line of its own, so that
- * the others stay in their columns and the text in one piece. `columns` is 0 where the width is unknown.
+ * Formats rows as aligned columns. If the terminal is too narrow, a long first cell gets its own line, so that it is
+ * not split and the other cells stay aligned. `columns` is 0 if the width is unknown.
  */
 export function table(rows: readonly (readonly string[])[], columns: number = 0): string {
   const widthOf = (cells: readonly (string | undefined)[]) => Math.max(...cells.map((cell = "") => cell.length));
@@ -47,8 +49,8 @@ export function table(rows: readonly (readonly string[])[], columns: number = 0)
 }
 
 /**
- * A text that begins in column `indent`, broken between words where the terminal ends. Left whole where the width is
- * unknown, or has no room for a few words.
+ * Word-wraps text that starts at column `indent` to the terminal width. Returns it unchanged if the width is unknown or
+ * too small.
  */
 export function wrapText(text: string, indent: number, columns: number = 0): string {
   if (columns < indent + 10) return text;
@@ -64,12 +66,12 @@ export function wrapText(text: string, indent: number, columns: number = 0): str
   return [...lines, line].join(`\n${" ".repeat(indent)}`);
 }
 
-/** Hides user and password of each address: behind a mistyped option it is a word like any other, and is repeated. */
+/** Redacts the credentials in every URL. Error messages can echo a URL, for example after a mistyped option. */
 export function redactUrls(text: string): string {
   return text.replace(/:\/\/\S*@/g, "://<secret>@").replace(/([?&]\w*password=)[^&\s]+/g, "$1<secret>");
 }
 
-/** Milliseconds for people. */
+/** Formats milliseconds as a human-readable duration. */
 export function formatDuration(ms: number): string {
   if (ms === Infinity) return "forever";
   if (ms < 1000) return `${Math.round(ms)} ms`;

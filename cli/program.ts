@@ -31,7 +31,7 @@ Exit codes:
 ${EXIT_DESCRIPTIONS.map(([code, meaning]) => `  ${code.padEnd(13)}  ${meaning}`).join("\n")}
 Otherwise run ends as COMMAND did: with its exit code, or by its signal.`;
 
-/** The width of all help. A terminal of 80 columns would break longer lines within words. */
+/** The help width. An 80-column terminal would wrap longer lines in the middle of a word. */
 const WIDTH = 80;
 
 const WAIT = "how long to wait for it; 0 tries once";
@@ -41,7 +41,7 @@ const OWNER = "the label that status shows";
 const NO_FENCE = "create no fencing token";
 const KEY = "the key that lock printed (default: HOLDFAST_TOKEN)";
 
-/** The command line. Each subcommand calls `end` with how the process has to end. */
+/** Defines the CLI. Each subcommand calls `end` with how the process should exit. */
 export function createProgram(args: readonly string[], end: (exit: Exit) => void): Command {
   const program = new Command("holdfast")
     .description("Distributed locks over Redis or PostgreSQL, from the command line.")
@@ -121,7 +121,7 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
     .argument("[ms]", "how long it lasts from now, in milliseconds", "30s")
     .action(async (name, key, ms, _, { args: given }) => {
       const { extend } = await import("./unlock.ts");
-      // No key begins with a digit: this is `extend NAME MS`, with the key in HOLDFAST_TOKEN.
+      // Tokens never start with a digit, so this is `extend NAME MS` with the token in HOLDFAST_TOKEN.
       const isTime = given.length === 2 && /^\d/.test(key);
       end(await (isTime ? extend(common(), name, undefined, key) : extend(common(), name, key, ms)));
     });
@@ -202,11 +202,14 @@ function distinct(args: readonly string[]): boolean {
   return args.slice(0, dashes < 0 ? undefined : dashes).includes("--distinct-codes");
 }
 
-/** The words after `--`. Without `--` an option of COMMAND would be read as one of holdfast, so it is required. */
+/**
+ * Returns the arguments after `--`. The separator is required, because otherwise COMMAND's options would be parsed as
+ * holdfast's.
+ */
 function afterDashes(args: readonly string[], name: string, command: readonly string[]): string[] {
   const dashes = args.indexOf("--");
   const rest = dashes < 0 ? [] : args.slice(dashes + 1);
-  // A name that begins with a dash follows a `--` of its own, and is then one of these words, but not of COMMAND.
+  // A lock name that starts with a dash needs its own `--`. It then appears in `rest`, but is not part of COMMAND.
   const own = rest.length > command.length && rest[0] === name && rest[1] === "--" ? rest.slice(2) : rest;
   if (own.length === 0 || own.length > command.length || (own === rest && own.length !== command.length)) {
     throw usage("write -- before COMMAND: holdfast run NAME -- COMMAND [ARGUMENT…]");

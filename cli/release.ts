@@ -1,15 +1,19 @@
 import type { Lease } from "holdfast";
 import { interruption } from "./signals.ts";
 
-/** How long Redis may take to reply after a signal to end, in milliseconds. A user who types Ctrl-C twice loses nothing. */
+/**
+ * How long to wait for Redis after a termination signal, in milliseconds, so that a double Ctrl-C still releases the
+ * lock.
+ */
 const INTERRUPTED_TIMEOUT = 250;
 
 /**
- * Releases a lease, even one that has expired by this process' clock. Resolves to whether the lease was held until then, or
- * to undefined if Redis did not reply. Tries for `limit` milliseconds, and after a signal to end only for a moment.
+ * Releases a lease, even if it has expired by the local clock. Resolves to whether the lease was still held, or to
+ * undefined if Redis did not respond. Waits up to `limit` milliseconds, or only briefly after a termination signal.
  */
 export async function tryRelease(lease: Lease, limit: number): Promise<boolean | undefined> {
-  // Verify first: a release cannot tell a key that somebody deleted from one that its own earlier copy deleted.
+  // Verify first, because a release cannot tell whether the key was deleted externally or by an earlier copy of the
+  // same request.
   const ask = () =>
     lease
       .verify()

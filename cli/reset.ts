@@ -7,7 +7,7 @@ import { inSession } from "./session.ts";
 import { shardsWarning } from "./shards.ts";
 import { snapshots, tableOf } from "./status.ts";
 
-/** The first line that is typed or piped in; nothing when there is none. */
+/** Resolves to the first line of input, or to undefined if stdin ends first. */
 async function prompt(question: string): Promise<string | undefined> {
   process.stderr.write(question);
   const lines = createInterface({ input: process.stdin });
@@ -21,7 +21,7 @@ async function prompt(question: string): Promise<string | undefined> {
   }
 }
 
-/** Warns of a key that may be a record of the application. Every lock expires, and only a lock has a fence. */
+/** Warns about a key that may be application data. Every lock expires, and only locks have a fencing token. */
 function dataWarning({ name, remaining, holders }: LockSnapshot, prefix: string): string | undefined {
   const warning = (lacks: string) =>
     `${escapeControls(name)} has ${lacks}: perhaps data of your application, which reset deletes.`;
@@ -29,13 +29,13 @@ function dataWarning({ name, remaining, holders }: LockSnapshot, prefix: string)
   return prefix === "" && !holders.some(({ fence }) => fence) ? warning("no prefix and no fence") : undefined;
 }
 
-/** Shows the locks, and throws unless the user agrees to free them. */
+/** Shows the locks, and throws unless the user confirms. */
 async function confirm(found: readonly LockSnapshot[], warnings: readonly string[]): Promise<void> {
   const lines = [
     tableOf(found, process.stderr.columns),
     "A holder learns of the reset at its next renewal; until then two may hold the lock.",
     ...warnings,
-    // Before the question, as a pipe that stays open never answers it.
+    // Printed before the prompt, because an open pipe may never answer it.
     ...(process.stdin.isTTY ? [] : ["The input is not a terminal: --yes skips the question."]),
     `Free ${found.length === 1 ? "this lock" : `these ${found.length} locks`}? [y/N] `,
   ];
@@ -51,7 +51,7 @@ export async function reset(
 ): Promise<Exit> {
   const { all = false, yes = false } = options;
   if (all === names.length > 0) throw usage("name the locks that are to be freed, or all of them by --all; not both.");
-  // A table of locks has no data of the application.
+  // A lock table contains no application data.
   const mayBeData = !common.database;
   if (all && common.prefix === "")
     throw usage(`--all without a prefix would free whatever is in ${mayBeData ? "Redis" : "the table"}.`);

@@ -11,7 +11,7 @@ import { CliError, EXIT, type Exit } from "./exits.ts";
 import type { Output } from "./output.ts";
 import { createOutput, escapeControls } from "./output.ts";
 
-/** The options that every subcommand takes. */
+/** The options that every subcommand accepts. */
 export interface GlobalOptions extends ServerFlags {
   prefix: string;
   timeout: string;
@@ -19,7 +19,7 @@ export interface GlobalOptions extends ServerFlags {
   quiet?: boolean;
 }
 
-/** The options for several holders of one lock, as the user typed them. */
+/** The unparsed options for semaphores and shared locks. */
 export interface SharingFlags {
   limit?: string;
   shared?: boolean;
@@ -29,17 +29,17 @@ export interface SharingFlags {
 export interface Session {
   output: Output;
   servers: Server[];
-  /** What messages call the servers. */
+  /** How messages refer to the backend. */
   backend: "Redis" | "the database";
-  /** The limit on any one command, in milliseconds. */
+  /** The timeout for each request, in milliseconds. */
   timeout: number;
-  /** Checks options and names, then connects. Throws if fewer than a majority of the servers can be reached. */
+  /** Validates the options and lock names, then connects. Throws unless a majority of the servers is reachable. */
   open(options: LocksOptions, names?: readonly string[]): Promise<Locks>;
-  /** Starts to connect at the first call, and waits for no server. */
+  /** Starts connecting on the first call, without waiting for any server. */
   connections(): Promise<Connection[]>;
-  /** A text without secrets. */
+  /** Redacts secrets from a string. */
   clean(text: string): string;
-  /** Tells the user that a lock could not be released. `close` then waits for nothing. */
+  /** Tells the user that a lock could not be released. After this, `close` does not wait for pending releases. */
   reportUnreleased(name: string): void;
   close(): Promise<void>;
 }
@@ -47,23 +47,23 @@ export interface Session {
 /** How long to wait for the other servers of a quorum once a majority has connected, in milliseconds. */
 const STRAGGLER_TIMEOUT = 200;
 
-/** A transport that sends nothing: `createLocks` checks options over it before the command connects. */
+/** A transport that sends nothing, so that `createLocks` can validate options before the CLI connects. */
 export const NOOP_TRANSPORT: Transport = { set: async () => null, eval: async () => null };
 
 const UNITS: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
-/** Converts a duration of the command line for the library. Digits alone are milliseconds. */
+/** Converts a CLI duration to a library option. A bare number is milliseconds. */
 export function durationOption(text: string): number | string {
   if (/^(forever|infinity)$/i.test(text)) return Infinity;
   return /^\d+$/.test(text) ? Number(text) : text;
 }
 
-/** Digits alone are milliseconds: tells a user who may have meant seconds. */
+/** Warns about a small bare number, in case the user meant seconds. */
 export function warnIfShort(output: Output, text: string): void {
   if (/^[1-9]\d{0,2}$/.test(text)) output.note(`${text} is ${text} ms: for seconds write ${text}s`);
 }
 
-/** Converts a duration that the library does not check to milliseconds. */
+/** Parses a duration that the library does not validate into milliseconds. */
 export function parseMilliseconds(what: string, text: string, min: number, max: number): number {
   const [, digits = "", unit = "ms"] = /^(\d+(?:\.\d+)?) ?(ms|s|m|h)?$/.exec(text) ?? [];
   const ms = digits ? Math.round(Number(digits) * (UNITS[unit] as number)) : Number.NaN;
@@ -74,7 +74,7 @@ export function parseMilliseconds(what: string, text: string, min: number, max: 
   );
 }
 
-/** Converts `--limit` and `--shared` for the library. */
+/** Converts `--limit` and `--shared` to library options. */
 export function sharing({ limit, shared }: SharingFlags): Pick<LocksOptions, "limit" | "mode"> {
   if (limit !== undefined && shared) throw new CliError(EXIT.usage, "--shared has no limit: leave out one of the two.");
   if (limit !== undefined && !/^[1-9]\d*$/.test(limit)) {
@@ -113,7 +113,10 @@ async function ready(connections: readonly Connection[], clean: (text: string) =
   });
 }
 
-/** The text of an error. Node's error for several addresses has no message of its own, but one for each address. */
+/**
+ * Returns an error's message. When a host has several addresses, Node's error has no message of its own, only one per
+ * address.
+ */
 export function errorText(error: Error & { errors?: Error[] }): string {
   const { message, errors, cause, name } = error;
   const text = message || errors?.map((each) => each.message).join(", ") || name;
@@ -131,13 +134,13 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
   let locks: Locks | undefined;
   let abandoned = false;
   let granted = false;
-  /** Names that the server may have locked for this command, and that could not be released. */
+  /** Locks that the server may have granted to this process and that could not be released. */
   const uncertain = new Set<string>();
 
   const notReleased = `could not be given back (${backend} did not answer, or refused): it is free when its ttl is over`;
   function note({ type, during, name }: LockEvent): void {
     granted ||= type === "acquired";
-    // A quorum does without one of its servers.
+    // A quorum tolerates a failed cleanup on one server.
     if (during === "clean-up" && servers.length === 1) uncertain.add(name);
   }
 
@@ -175,7 +178,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
     async close() {
       const closed = locks?.close().catch(() => {});
       if (!abandoned) await closed;
-      // The events of releases that `close` ended come in the next turn of the event loop.
+      // Releases that `close` aborted emit their events on the next turn of the event loop.
       await sleep(0);
       for (const name of granted ? [] : uncertain)
         output.note(`what may have been granted of ${escapeControls(name)} ${notReleased}`);
@@ -185,7 +188,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
   return session;
 }
 
-/** Runs a subcommand. Turns an error into a message and an exit code. */
+/** Runs a subcommand, and turns any error into a message and an exit code. */
 export async function inSession(common: GlobalOptions, use: (session: Session) => Promise<Exit>): Promise<Exit> {
   let session: Session | undefined;
   try {
@@ -194,7 +197,7 @@ export async function inSession(common: GlobalOptions, use: (session: Session) =
   } catch (error) {
     const { code, message } = describeError(error);
     const output = createOutput(common);
-    // `--quiet` hides that a lock was taken or not held: the exit code says so.
+    // `--quiet` suppresses "not acquired" and "not held", because the exit code already reports them.
     if (code !== EXIT.refused || !output.quiet)
       output.error(escapeControls(session ? session.clean(message) : message).replaceAll("\\u000a", "\n"), code);
     return { code };

@@ -5,7 +5,10 @@ export const NEEDS_KEYS = "refuses scripts without keys, as sharded services do"
 export const PARTIAL = "a list may have the locks of one shard only";
 export const BY_NAME = "Give status and reset the names of the locks";
 
-/** Runs a script without keys, and if the server refuses that, one with `key`. Rejects with the first refusal. */
+/**
+ * Runs a script without keys, and retries with `key` if the server rejects it. If both fail, rejects with the first
+ * error.
+ */
 export async function tryScript(
   { command, isServerError }: Pick<RedisConnection, "command" | "isServerError">,
   key: string,
@@ -14,14 +17,14 @@ export async function tryScript(
     return { reply: await command("EVAL", "return 1", "0"), needsKeys: false };
   } catch (error) {
     if (!isServerError(error)) throw error;
-    // A node of a Cluster may refuse this key.
+    // A Cluster node may reject this key.
     const reply = await command("EVAL", "return 1", "1", key).catch(() => Promise.reject(error));
-    // Not after a passing failure, such as LOADING or HTTP 502.
+    // A transient failure, such as LOADING or HTTP 502, does not mean that keys are required.
     return { reply, needsKeys: (error as Error).message.startsWith("ERR ") };
   }
 }
 
-/** Why this server seems to have shards. A service may also have them and show no sign. */
+/** Returns why the server appears to be sharded. Some sharded services cannot be detected. */
 async function detectSharding(connection: RedisConnection, key: string): Promise<string | undefined> {
   const [script, info] = await Promise.all([
     tryScript(connection, key).catch(() => undefined),
@@ -31,10 +34,13 @@ async function detectSharding(connection: RedisConnection, key: string): Promise
   return /^cluster_enabled:1/m.test(String(info)) ? "is in cluster mode" : undefined;
 }
 
-/** Resolves to a function that warns if a list may lack locks: the script that lists them sees only the shard it runs on. */
+/**
+ * Resolves to a function that warns if a listing may be incomplete, because the listing script sees only the shard that
+ * it runs on.
+ */
 export async function shardsWarning({ connections, output }: Session, prefix: string): Promise<() => void> {
   const [connection, ...others] = (await connections()).filter(isRedis);
-  // In a quorum one silent server would delay the list; doctor checks each of them.
+  // Skipped for a quorum, where one unresponsive server would delay the listing. `doctor` checks each server.
   const sign = connection && others.length === 0 && (await detectSharding(connection, prefix));
   if (!sign) return () => {};
   const message = `${connection.server.label} ${sign}: ${PARTIAL}. ${BY_NAME}.`;

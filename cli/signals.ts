@@ -1,4 +1,4 @@
-/** Signals that end a process unless it listens to them. While holdfast waits for a lock, they end the wait. */
+/** Signals that terminate a process by default. While holdfast is waiting for a lock, they abort the wait. */
 export const TERMINATING: readonly NodeJS.Signals[] = [
   "SIGHUP",
   "SIGINT",
@@ -10,8 +10,8 @@ export const TERMINATING: readonly NodeJS.Signals[] = [
 ];
 
 /**
- * All signals that a process can listen to, but those that report its own faults, its children, its writes (PIPE) and its
- * profiler (PROF).
+ * Every signal that a process can handle, except those about its own faults, children, writes (PIPE) and profiler
+ * (PROF).
  */
 export const ALL: readonly NodeJS.Signals[] = [
   ...TERMINATING,
@@ -19,14 +19,17 @@ export const ALL: readonly NodeJS.Signals[] = [
   ..."SIGABRT SIGTRAP SIGSTKFLT".split(" "),
 ] as NodeJS.Signals[];
 
-/** A terminal sends these to each process in its foreground: to COMMAND and to holdfast. */
+/** A terminal sends these to every foreground process, so both COMMAND and holdfast receive them. */
 export const TERMINAL_SIGNALS: ReadonlySet<string> = new Set(
   "SIGINT SIGQUIT SIGTSTP SIGTTIN SIGTTOU SIGWINCH".split(" "),
 );
-/** Those that stop a process. holdfast does not listen to them if COMMAND is in its group, and stops with COMMAND. */
+/**
+ * Signals that suspend a process. If COMMAND shares its process group, holdfast leaves them unhandled and is suspended
+ * along with it.
+ */
 const STOPPING: ReadonlySet<string> = new Set(["SIGTSTP", "SIGTTIN", "SIGTTOU"]);
 
-/** Why a wait ended: a signal. */
+/** The abort reason when a signal interrupts a wait. */
 export class Interrupted extends Error {
   readonly signal: NodeJS.Signals;
 
@@ -42,7 +45,7 @@ function listen(signals: readonly NodeJS.Signals[], listener: (signal: NodeJS.Si
       process.on(signal, listener);
       return true;
     } catch {
-      // The platform lacks this signal.
+      // The platform does not support this signal.
       return false;
     }
   });
@@ -51,14 +54,16 @@ function listen(signals: readonly NodeJS.Signals[], listener: (signal: NodeJS.Si
   };
 }
 
-/** An abort signal that fires with an `Interrupted` when a signal would end this process. */
+/** Returns an abort signal that fires with `Interrupted` when the process receives a termination signal. */
 export function interruption(): { signal: AbortSignal; ignore(): void } {
   const controller = new AbortController();
   const ignore = listen(TERMINATING, (signal) => controller.abort(new Interrupted(signal)));
   return { signal: controller.signal, ignore };
 }
 
-/** Listens to every signal, until the returned function is called. `leads`: whether COMMAND has a group of its own. */
+/**
+ * Listens for every signal until the returned function is called. `leads` is whether COMMAND has its own process group.
+ */
 export function onEverySignal(leads: boolean, listener: (signal: NodeJS.Signals) => void): () => void {
   return listen(leads ? ALL : ALL.filter((signal) => !STOPPING.has(signal)), listener);
 }

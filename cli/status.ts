@@ -17,12 +17,15 @@ export async function snapshots(locks: Locks, names: readonly string[]): Promise
   return found.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** When the lock was granted. Its fence is that time on the server's clock, in microseconds, unless the clock was set back. */
+/**
+ * When the lock was acquired. The fencing token is that time in microseconds on the server's clock, unless the clock
+ * was set back.
+ */
 function since(fence: number | undefined): string {
   return fence ? new Date(fence / 1000).toISOString().replace(/\.\d+Z$/, "Z") : "-";
 }
 
-/** A table with a row for each holder. `columns`: the width of the terminal. */
+/** Formats a table with one row per holder. `columns` is the terminal width. */
 export function tableOf(found: readonly LockSnapshot[], columns?: number): string {
   const rows = found.flatMap(({ name, held, kept, holders, remaining }) => {
     const row = (left: number, holder?: LockHolder) => [
@@ -43,9 +46,9 @@ or pass --owner to holdfast lock.`;
 function print(output: Output, prefix: string, found: LockSnapshot[], names: readonly string[]): void {
   const none = `No lock is held under the prefix ${JSON.stringify(prefix)}.`;
   const text = found.length > 0 || names.length > 0 ? tableOf(found, process.stdout.columns) : none;
-  // A key without an expiry is not a lock of holdfast, so no option gives it an owner.
+  // A key without an expiry is not a holdfast lock, so no option would give it an owner.
   const unowned = found.some(({ holders }) => holders.some(({ owner, remaining }) => !owner && remaining < Infinity));
-  // Only on a terminal: programs read each line of a pipe as a row.
+  // Only on a terminal, because scripts parse every piped line as a row.
   output.result(unowned && process.stdout.isTTY ? `${text}\n\n${NO_OWNER}` : text, {
     prefix,
     at: Date.now(),
@@ -58,7 +61,7 @@ export async function status(
   given: string[],
   options: { watch?: string | true },
 ): Promise<Exit> {
-  // `--watch NAME`: an interval begins with a digit, so this is a name.
+  // In `--watch NAME` the argument is a lock name, because an interval starts with a digit.
   const named = typeof options.watch === "string" && !/^\d/.test(options.watch) ? [options.watch] : [];
   const names = [...named, ...given];
   const watch = named.length > 0 ? true : options.watch;
@@ -74,12 +77,12 @@ export async function status(
       warn?.();
       return { code: names.length === 0 || found.every(({ held }) => held) ? EXIT.done : EXIT.refused };
     }
-    // A watch ends when a signal interrupts it, or when the reader closes the pipe.
+    // Watch until a signal arrives or the reader closes the pipe.
     const { signal: interrupted, ignore } = interruption();
     const controller = new AbortController();
     const { signal } = controller;
     interrupted.addEventListener("abort", () => controller.abort());
-    // After such an error Node still reports stdout as writable.
+    // Node still reports stdout as writable after this error.
     process.stdout.once("error", () => controller.abort());
     try {
       const clears = process.stdout.isTTY && !output.json;
@@ -98,7 +101,7 @@ export async function status(
   });
 }
 
-/** Resolves to the result of the work, or to nothing as soon as the signal fires, even if Redis does not reply. */
+/** Resolves to the result of `work`, or to undefined as soon as the signal fires, even if Redis does not respond. */
 function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const interrupted = () => resolve(undefined);

@@ -5,7 +5,7 @@ import { escapeControls } from "./output.ts";
 import type { GlobalOptions, Session } from "./session.ts";
 import { inSession, NOOP_TRANSPORT, warnIfShort } from "./session.ts";
 
-/** Restores the lease that belongs to a key. `ttl`: for `extend`. */
+/** Restores the lease for a token. `ttl` is used by `extend`. */
 async function leaseOf({ open }: Session, name: string, key: string | undefined, ttl?: string): Promise<Lease> {
   const token = key ?? process.env.HOLDFAST_TOKEN;
   if (!token) {
@@ -14,7 +14,7 @@ async function leaseOf({ open }: Session, name: string, key: string | undefined,
     );
   }
   try {
-    // The library judges the key before the command connects. `open` checks the name.
+    // Have the library validate the token before connecting. `open` validates the name.
     createLocks(NOOP_TRANSPORT).restore({ name: "any", token });
   } catch {
     throw usage("this is not the key of a lock: a key begins with t and 22 more characters.");

@@ -40,18 +40,21 @@ const POSTGRES_CAUSES: typeof CAUSES = [
   [/$/, "Check that it is running there, and the address (--database)"],
 ];
 
-/** What went wrong with a server that the command could not connect to. `reason`: the text of the error. */
+/** Summarizes a connection failure. `reason` is the error message. */
 export function failureOf(reason: string, { kind }: Server): string {
   const [login, database] = kind === "postgres" ? [POSTGRES_DENIED, POSTGRES_DATABASE] : [DENIED, DATABASE];
   if (login.test(reason)) return "refuses the login";
   return database.test(reason) ? "refuses the database" : "cannot be reached";
 }
 
-/** If only one side uses TLS, the server hangs up, is silent, or sends what the client cannot read. An outage may look alike. */
+/**
+ * If only one side uses TLS, the server disconnects, hangs or sends data that the client cannot parse. An outage can
+ * look the same.
+ */
 const NO_HANDSHAKE =
   /ECONNRESET|EPIPE|ETIMEDOUT|Connection is closed|no answer within|timed out|Protocol error|wrong version number|packet length too long|before secure TLS/;
 
-/** Advice about a server that the command could not connect to. `reason`: the text of the error. */
+/** Suggests a fix for a connection failure. `reason` is the error message. */
 export function adviceFor(reason: string, { kind, label, from }: Server): string {
   const known = (kind === "postgres" ? POSTGRES_CAUSES : CAUSES).find(([pattern]) => pattern.test(reason));
   if (known) return known[1];

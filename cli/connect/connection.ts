@@ -5,18 +5,18 @@ import type { Server } from "./servers.ts";
 export interface Connection {
   server: Server;
   transport: Transport;
-  /** Resolves once the server can be used, and rejects with the reason if it cannot. */
+  /** Resolves when the connection is ready, or rejects with the reason that it failed. */
   ready(): Promise<void>;
   close(): void;
 }
 
-/** A connection that also takes the commands of Redis. */
+/** A connection that also accepts raw Redis commands. */
 export interface RedisConnection extends Connection {
-  /** Sends one command, for `doctor`. */
+  /** Sends a raw command, for `doctor` and shard detection. */
   command(name: string, ...args: string[]): Promise<unknown>;
-  /** Subscribes in the same way as a waiting caller. */
+  /** Subscribes the same way a waiter does. */
   wakeups: Wakeups;
-  /** Whether this error is a refusal that the server sent. Otherwise there was no reply. */
+  /** Whether the server sent this error. Otherwise there was no response. */
   isServerError(error: unknown): boolean;
 }
 

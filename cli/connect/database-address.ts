@@ -1,7 +1,7 @@
 import { usage } from "../exits.ts";
 import { ENCODED, POSTGRES, QUOTED, type Server, UNQUOTE } from "./servers.ts";
 
-/** The options that choose where the locks are, as the user typed them. */
+/** The unparsed options that select the backend. */
 export interface ServerFlags {
   redis: string[];
   database?: string[];
@@ -10,11 +10,14 @@ export interface ServerFlags {
 
 const VARIABLE = /^[A-Z_][A-Z\d_]*$/;
 
-/** `URL` reads neither several hosts nor a login without a host, which drivers accept. */
+/** Drivers accept multiple hosts, and credentials without a host, but `URL` parses neither. */
 const ADDRESS = /^(\w+:\/\/)([^/?#]*@)?([^/?#@]*)(\/[^?#@=]*)?(\?[^#]*)?$/;
 const HOST = /^(\[[^\]]+\]|[^:=\s]*)(:\d+)?$/;
 
-/** The server of `--database`. No variable is read unless it is named: many who have a DATABASE_URL lock in Redis. */
+/**
+ * Returns the server for `--database`. An environment variable is read only if it is named, because many projects with
+ * a DATABASE_URL keep their locks in Redis.
+ */
 export function databaseOf({ redis, database = [], table }: ServerFlags, env: NodeJS.ProcessEnv): Server | undefined {
   const [given] = database;
   if (given === undefined) {
@@ -26,7 +29,10 @@ export function databaseOf({ redis, database = [], table }: ServerFlags, env: No
   return { ...(VARIABLE.test(given) ? read(env[given], given) : read(given, "--database")), table };
 }
 
-/** The driver gets the address unchanged, as in the program. No error repeats it: any part may be a password. */
+/**
+ * The driver gets the URL unchanged, as it does in the application. Errors never include it, because any part may be a
+ * password.
+ */
 function read(url: string | undefined, from: string): Server {
   if (!url) throw usage(`${from} is empty or not set. This command reads no .env file: export the variable.`);
   if (QUOTED.test(url)) throw usage(`${from} ${UNQUOTE}.`);
@@ -36,11 +42,12 @@ function read(url: string | undefined, from: string): Server {
     );
   }
   const [, scheme, login = "", hosts = "", path = "", query = ""] = ADDRESS.exec(url) ?? [];
-  // A password that was cut at its / # or ? would be shown as the port.
+  // An unescaped /, # or ? would split the password, and its first part would be printed as the port.
   if (!scheme || /^[^=]*@/.test(query) || !hosts.split(",").every((host) => HOST.test(host))) {
     throw usage(`${from} cannot be read. ${ENCODED}.`);
   }
-  // With their delimiters: a password is often "postgres", and hiding that word everywhere would give it away.
+  // Include the delimiters, because the password is often "postgres", and redacting that word everywhere would reveal
+  // it.
   const secrets = [login, ...(query.match(/password=[^&]+/g) ?? [])].filter(Boolean);
   return { kind: "postgres", url, label: scheme + hosts + path, from, secrets };
 }

@@ -5,14 +5,14 @@ import type pg from "pg";
 import type postgres from "postgres";
 import { usage } from "../exits.ts";
 
-/** A pool of either driver, which connects at its first statement. */
+/** A pool from either driver. It connects on the first query. */
 export interface Pool {
   client: object;
   query(text: string): Promise<unknown>;
   end(): Promise<void>;
 }
 
-/** A renewal need not wait behind a statement that hangs. */
+/** Two, so that a renewal does not have to wait behind a hung query. */
 const CONNECTIONS = 2;
 
 function pgPool(driver: typeof pg, url: string, timeout: number): Pool {
@@ -20,9 +20,9 @@ function pgPool(driver: typeof pg, url: string, timeout: number): Pool {
     connectionString: url,
     max: CONNECTIONS,
     connectionTimeoutMillis: timeout,
-    // The pool then replaces the silent connection.
+    // After a timeout, the pool replaces the unresponsive connection.
     query_timeout: timeout,
-    // Keeps the connection between renewals: a full server would refuse a new one.
+    // Keep the connection open between renewals, because a server at its connection limit would refuse a new one.
     idleTimeoutMillis: 0,
     application_name: "holdfast",
   });
@@ -34,11 +34,11 @@ function postgresJsPool(driver: typeof postgres, url: string, timeout: number): 
     max: CONNECTIONS,
     connect_timeout: timeout / 1000,
     query_timeout: timeout / 1000,
-    // In seconds. The default grows to 20, which may outlast the lock.
+    // In seconds. The default grows to 20, which may be longer than the TTL.
     backoff: (retries) => Math.min(retries * 0.05, 0.5),
-    // A pooler may not keep prepared statements.
+    // A connection pooler may not support prepared statements.
     prepare: false,
-    // By default notices go to stdout, where scripts read the key.
+    // By default, notices go to stdout, where scripts read the token.
     onnotice: () => {},
     connection: { application_name: "holdfast" },
   });
@@ -55,7 +55,10 @@ function resolve(name: string, from: string): string | undefined {
   }
 }
 
-/** Loads the project's driver, or else one beside holdfast. Under npx holdfast itself may be outside the project. */
+/**
+ * Loads the project's driver, falling back to one installed next to holdfast. With npx, holdfast itself may be outside
+ * the project.
+ */
 export async function loadDriver(): Promise<(url: string, timeout: number) => Pool> {
   for (const from of [join(process.cwd(), "package.json"), import.meta.url]) {
     for (const [name, poolOf] of Object.entries(DRIVERS)) {

@@ -5,7 +5,7 @@ import { loadDriver } from "./drivers.ts";
 import type { Server } from "./servers.ts";
 import { withTimeout } from "./timeout.ts";
 
-/** Connects by the project's own pg or postgres.js. */
+/** Connects with the project's own pg or postgres.js. */
 export async function connectPostgres(server: Server, timeout: number): Promise<Connection> {
   const { url, from, table } = server;
   const poolOf = await loadDriver();
@@ -19,7 +19,7 @@ export async function connectPostgres(server: Server, timeout: number): Promise<
   );
   return {
     server,
-    // This process wants one lock, so it has no other caller to hand the lock to.
+    // This process acquires a single lock, so there is no local waiter to hand it off to.
     transport: { ...transport, sharesProcess: false, advice: "Check that the database is up, and its address" },
     ready: async () => withTimeout(timeout, pool.query("SELECT 1")),
     close: () => void pool.end().catch(() => {}),

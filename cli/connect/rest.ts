@@ -3,7 +3,7 @@ import { subscribe } from "holdfast/upstash-subscribe";
 import type { RedisConnection } from "./connection.ts";
 import type { Server } from "./servers.ts";
 
-/** By the Upstash REST API. */
+/** Connects through the Upstash REST API. */
 export function connectRest(server: Server, timeout: number): RedisConnection {
   const { url, token = "" } = server;
 
@@ -31,7 +31,8 @@ export function connectRest(server: Server, timeout: number): RedisConnection {
     ready: async () => void (await command("PING")),
     wakeups: subscribe({ url, token, timeout }),
     command,
-    // `command` and the adapter mark the errors that they read from a reply. An error of `fetch` has no mark.
+    // `command` and the adapter set `definitive` on errors that came from a response. Errors from `fetch` do not have
+    // it.
     isServerError: (error) => "definitive" in (error as object),
     close: () => {},
   };

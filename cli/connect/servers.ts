@@ -1,17 +1,17 @@
 import { usage } from "../exits.ts";
 
-/** The address of a server, and the parts of it that may be printed. */
+/** A server's URL, and the parts of it that are safe to print. */
 export interface Server {
-  /** `tcp` is Redis' own protocol, also over a Unix socket. */
+  /** `tcp` is the native Redis protocol, including over a Unix socket. */
   kind: "tcp" | "rest" | "postgres";
   url: string;
-  /** For REST. */
+  /** The REST token. */
   token?: string;
-  /** For PostgreSQL, unless it is the library's default. */
+  /** The PostgreSQL table, if it is not the library's default. */
   table?: string | undefined;
-  /** The address without credentials. */
+  /** The URL without credentials. */
   label: string;
-  /** Where the address came from: `--redis`, a variable, the default. */
+  /** Where the URL came from: an option, an environment variable or the default. */
   from: string;
   /** Passwords and tokens, which must not be printed. */
   secrets: string[];
@@ -19,7 +19,7 @@ export interface Server {
 
 const DEFAULT_URL = "redis://127.0.0.1:6379";
 
-/** The servers from the command line, or else from the environment, or else the one on this machine. */
+/** Returns the servers from the command line, falling back to the environment and then to localhost. */
 export function serversOf(given: readonly string[], env: NodeJS.ProcessEnv): Server[] {
   const servers = chosen(given, env);
   const duplicate = servers.find(({ label }, index) => servers.findIndex((other) => other.label === label) !== index);
@@ -45,7 +45,10 @@ export const UNQUOTE = "begins with a quotation mark: remove the quotes, which d
 
 const SOCKET = "unix:///path/to/redis.sock";
 
-/** Rewrites the address of a Unix socket for `URL`, which reads no login without a host. Undefined for other addresses. */
+/**
+ * Rewrites a Unix socket address for `URL`, which cannot parse credentials without a host. Returns undefined for other
+ * addresses.
+ */
 function socketAsUrl(address: string, from: string): string | undefined {
   if (!/^((redis\+)?unix:|\/[^/])/i.test(address)) return undefined;
   const [, login = "", path] = /^(?:[a-z+]+:(?:\/\/([^/?#]*@)?)?)?(\/[^/].*)$/i.exec(address) ?? [];
@@ -53,7 +56,7 @@ function socketAsUrl(address: string, from: string): string | undefined {
   return `redis://${login}localhost${path}`;
 }
 
-/** Reads an address. An error does not repeat an address that cannot be read, as any part of it may be a password. */
+/** Parses a URL. Errors never include an invalid URL, because any part of it may be a password. */
 function read(address: string, from: string, env: NodeJS.ProcessEnv): Server {
   if (QUOTED.test(address)) throw usage(`${from} ${UNQUOTE}.`);
   if (POSTGRES.test(address)) throw usage(`${from} has an address of PostgreSQL: give it to --database instead.`);
@@ -70,7 +73,8 @@ function read(address: string, from: string, env: NodeJS.ProcessEnv): Server {
     );
   }
   const { protocol, host, pathname, search, hash } = url;
-  // A password was cut at its / # or ?, and what follows would be shown as the host. A query may have an @ in its values.
+  // An unescaped /, # or ? split the password, so part of it would be printed as the host. Query values may contain an
+  // @.
   if (/@/.test(pathname + hash + search.replace(/=.*/, ""))) throw usage(`${from} cannot be read. ${ENCODED}.`);
   const given = url.password;
   escapeBarePercent(url);
@@ -79,13 +83,13 @@ function read(address: string, from: string, env: NodeJS.ProcessEnv): Server {
   if (socket) {
     const db = url.searchParams.get("db");
     if (db && !/^\d+$/.test(db)) throw usage(`${from} has a database that is not a number: ${SOCKET}?db=2.`);
-    // ioredis reads its options from the query, and prefers `path` to the host.
+    // ioredis reads options from the query string, and prefers `path` to the host.
     url.searchParams.set("path", decode(pathname));
     url.pathname = "";
     const label = `unix://${pathname}${db ? `?db=${db}` : ""}`;
     return { kind: "tcp", url: url.href, label, from, secrets: secrets.filter(Boolean) };
   }
-  // ioredis would ignore the path, and connect to this machine. A number is a database there.
+  // ioredis would ignore the path and connect to localhost. A numeric path is allowed, because it selects a database.
   if (/^rediss?:\/\/\//.test(url.href) && !/^\/\d*\/?$/.test(pathname) && !url.searchParams.has("path")) {
     throw usage(`${from} has a path and no host: write ${protocol}//host:port with two slashes, or ${SOCKET}.`);
   }
@@ -114,7 +118,9 @@ function read(address: string, from: string, env: NodeJS.ProcessEnv): Server {
   };
 }
 
-/** Clients decode user and password. Encodes the `%` of one that cannot be decoded, and so was not encoded. */
+/**
+ * Clients percent-decode credentials. If decoding fails, the value was never encoded, so this escapes its `%` signs.
+ */
 function escapeBarePercent(url: URL): void {
   for (const part of ["username", "password"] as const) {
     try {
@@ -133,7 +139,7 @@ function decode(text: string): string {
   }
 }
 
-/** Replaces the secrets of these servers in a text. */
+/** Redacts the secrets of these servers from a string. */
 export function scrub(text: string, servers: readonly Server[]): string {
   const secrets = servers.flatMap((server) => server.secrets).sort((a, b) => b.length - a.length);
   return secrets.reduce((clean, secret) => clean.replaceAll(secret, "<secret>"), text);

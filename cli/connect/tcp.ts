@@ -5,17 +5,21 @@ import type { RedisConnection } from "./connection.ts";
 import type { Server } from "./servers.ts";
 import { withTimeout } from "./timeout.ts";
 
-/** Connects by ioredis, which reconnects while COMMAND runs. It queues nothing, as a late renewal is of no use. */
+/**
+ * Connects with ioredis, which reconnects while COMMAND runs. The offline queue is disabled, because a late renewal is
+ * useless.
+ */
 export function connectTcp(server: Server, timeout: number): RedisConnection {
   const client = new Redis(server.url, {
     lazyConnect: true,
     connectTimeout: timeout,
-    // Also limits the handshake: ioredis disconnects from a server that accepts and does not reply, and tries again.
+    // Also applies to the handshake: if a server accepts the connection but never responds, ioredis disconnects and
+    // retries.
     commandTimeout: timeout,
     enableOfflineQueue: false,
     autoResendUnfulfilledCommands: false,
     maxRetriesPerRequest: 0,
-    // The check needs the right to run INFO. The library itself retries after LOADING.
+    // The ready check needs permission to run INFO. The library already retries after LOADING.
     enableReadyCheck: false,
     disableClientInfo: true,
     retryStrategy: (times) => Math.min(times * 50, 500),
@@ -24,18 +28,18 @@ export function connectTcp(server: Server, timeout: number): RedisConnection {
   client.on("error", (error) => {
     reason = error;
   });
-  // Connect now, so that several servers connect at the same time. `ready` reports the result.
+  // Start now, so that the servers of a quorum connect in parallel. `ready` reports the result.
   const connected = withTimeout(timeout, client.connect());
   connected.catch(() => {});
   return {
     server,
-    // This process wants one lock, so it has no other caller to hand the lock to.
+    // This process acquires a single lock, so there is no local waiter to hand it off to.
     transport: { ...ioredis(client, { wakeups: false }), sharesProcess: false },
     async ready() {
       await connected.catch((error) => {
         throw reason ?? error;
       });
-      // If it may not select the database of the address, ioredis goes on in database 0.
+      // If it cannot select the database in the URL, ioredis continues with database 0.
       if (client.options.db) await client.select(client.options.db);
     },
     wakeups: ioredis(client).wakeups as Wakeups,

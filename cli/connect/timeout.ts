@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** Rejects if the work takes longer than `ms`. */
+/** Rejects if `work` takes longer than `ms`. */
 export async function withTimeout(ms: number, work: Promise<unknown>): Promise<void> {
   const controller = new AbortController();
   const timeout = sleep(ms, undefined, { signal: controller.signal }).then(() => {

@@ -8,10 +8,10 @@ import type { Finding } from "./findings.ts";
 
 const COLOR: Readonly<Record<Finding["status"], number>> = { ok: 32, note: 36, warn: 33, fail: 31 };
 const WIDTH = 12;
-/** The column in which each finding begins. */
+/** The column where the text of each finding starts. */
 const INDENT = WIDTH + 10;
 
-/** Findings about the servers of a quorum together. */
+/** Findings about the quorum as a whole. */
 function together(examined: readonly Examination[]): Finding[] {
   const size = examined.length;
   if (size < 2) return [];
@@ -77,7 +77,7 @@ export async function doctor(common: GlobalOptions, options: { ttl: string }): P
     );
     const reached = examined.filter(({ reachable }) => reachable).length;
     const enough = reached > Math.floor(servers.length / 2);
-    // A quorum works on while a minority of its servers is away, which is a warning and no failure.
+    // A quorum keeps working while a minority of its servers is down, so that is only a warning.
     const fit = enough && failed.every(({ check }) => check === "reachable");
 
     const downgrade = (finding: Finding): Finding =>

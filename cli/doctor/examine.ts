@@ -9,35 +9,35 @@ import { type FailFast, failFast } from "./fail-fast.ts";
 import type { Finding, Info } from "./findings.ts";
 import * as judge from "./findings.ts";
 
-/** The findings about one server. */
+/** The findings for one server. */
 export interface Examination {
   reachable: boolean;
-  /** The server's `run_id`, if INFO has it. */
+  /** The server's `run_id`, if INFO reports it. */
   runId?: string | undefined;
   findings: Finding[];
 }
 
 const TRIPS = 5;
 const DAY = 86_400_000;
-/** The consequence of missing messages, in the words of the adapters. */
+/** The consequence when pub/sub does not work. */
 const POLLING = "no messages come, so waiting callers poll";
-/** The least ttl of the locks that doctor takes, in milliseconds. */
+/** The minimum TTL of the test locks, in milliseconds. */
 const TRIAL_TTL = 10_000;
 
-/** The connection and the options of all checks. */
+/** The connection and options that all checks share. */
 interface Work extends FailFast {
   prefix: string;
-  /** The ttl to judge by, in milliseconds. */
+  /** The TTL that the application uses, in milliseconds. */
   ttl: number;
-  /** The limit on any one command, in milliseconds. */
+  /** The timeout for each command, in milliseconds. */
   timeout: number;
   info: Info;
   wakeups: RedisConnection["wakeups"];
 }
 
 /**
- * Examines one server: reads its settings, and takes a lock there. Once the server does not reply to a command, doctor sends
- * no more.
+ * Checks one server by reading its settings and acquiring a test lock. The checks stop at the first command that gets
+ * no response.
  */
 export async function examine(
   connection: RedisConnection,
@@ -64,7 +64,7 @@ export async function examine(
   return { reachable: true, runId: work.info.get("run_id"), findings };
 }
 
-/** Measures the round trip, and the difference of the clocks by the quickest one. */
+/** Measures the round-trip time, and estimates clock skew from the fastest round trip. */
 async function time({ command, ttl }: Work): Promise<Finding[]> {
   const trips: number[] = [];
   let best = { trip: Infinity, ahead: 0 };
@@ -96,16 +96,16 @@ async function scripts({ command, prefix, outage }: Work): Promise<Finding[]> {
   }
 }
 
-/** The options of the locks that doctor takes. They expire soon, and tell a refusal from a missing reply. */
+/** The options for test locks, which expire quickly and distinguish an error response from no response. */
 function trialOptions({ prefix, timeout }: Work) {
-  // The ttl has room for three commands, which is the most between two extensions.
+  // The TTL allows for three commands, the most that run between two extensions.
   const ttl = `${Math.min(Math.max(TRIAL_TTL, 3 * timeout), DAY)}ms`;
-  // The connection's own limit ends first, and tells a missing reply from a refusal.
+  // The connection's own timeout must fire first, because it distinguishes no response from an error response.
   const commandTimeout = `${Math.min(timeout + 1000, DAY)}ms`;
   return { prefix, ttl, maxHold: ttl, wait: 0, commandTimeout };
 }
 
-/** Calls `use` with a name that no other program has, and deletes its keys afterwards. */
+/** Calls `use` with a unique lock name, and deletes its keys afterwards. */
 async function withName<T>(
   { prefix, command, outage, sendAnyway }: Work,
   use: (name: string) => Promise<T>,
@@ -120,7 +120,7 @@ async function withName<T>(
   }
 }
 
-/** Takes a lock, extends, queries and releases it, which shows any missing right. */
+/** Acquires, extends, queries and releases a lock, which reveals any missing permission. */
 async function trial(work: Work): Promise<Finding[]> {
   const locks = createLocks(work.transport, trialOptions(work));
   return withName(work, async (name) => {
@@ -144,7 +144,7 @@ async function trial(work: Work): Promise<Finding[]> {
   });
 }
 
-/** Joins the line for a lock that doctor holds. Locks work without the rights for that, too. */
+/** Joins the wait queue of a lock that doctor holds. Locks still work without the permissions for this. */
 async function waitQueue(work: Work): Promise<Finding[]> {
   const locks = createLocks(work.transport, { ...trialOptions(work), fair: true, maxAttempts: 1 });
   return withName(work, async (name) => {
@@ -165,7 +165,7 @@ async function waitQueue(work: Work): Promise<Finding[]> {
   });
 }
 
-/** Subscribes as a waiting caller does, and publishes as a release does. */
+/** Subscribes the way a waiter does, and publishes the way a release does. */
 async function pubSub({ command, wakeups, timeout }: Work): Promise<Finding[]> {
   const check = "messages";
   const channel = `holdfast:doctor:${randomBytes(8).toString("hex")}`;
@@ -190,7 +190,10 @@ async function pubSub({ command, wakeups, timeout }: Work): Promise<Finding[]> {
   }
 }
 
-/** Splits an error of the library into its cause and its advice. */
+/**
+ * Splits a library error into its cause and the advice that follows. Relies on sentence boundaries, not on specific
+ * wording.
+ */
 function causeAndAdvice({ message, cause }: Error): [found: string, advice: string] {
   const reason = cause instanceof Error ? message.indexOf(cause.message) : 0;
   const [found = "", advice = ""] = message.slice(Math.max(reason, 0)).split(/\. (?=[A-Z])/);

@@ -1,11 +1,14 @@
 import type { RedisConnection } from "../connect/connection.ts";
 import { errorText } from "../session.ts";
 
-/** A connection that sends nothing more after the first command without a reply. */
+/** A connection that stops sending after the first command that gets no response. */
 export interface FailFast extends Pick<RedisConnection, "transport" | "command"> {
-  /** Why that command had no reply, or undefined if all had one. */
+  /** Why that command got no response, or undefined if all of them got one. */
   outage(): string | undefined;
-  /** Sends a command even then, and does not wait. A server that goes on later executes it after the earlier ones. */
+  /**
+   * Sends a command even during an outage, without waiting. If the server resumes, it runs the command after the
+   * earlier ones.
+   */
   sendAnyway(name: string, ...args: string[]): void;
 }
 

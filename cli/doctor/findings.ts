@@ -3,14 +3,14 @@ import { formatDuration } from "../output.ts";
 /** The result of one check. */
 export interface Finding {
   check: string;
-  /** `fail`: locks do not work. `warn`: a guarantee does not hold. `note`: worth knowing, or could not be checked. */
+  /** `fail`: locks do not work. `warn`: a guarantee does not hold. `note`: informational, or could not be checked. */
   status: "ok" | "note" | "warn" | "fail";
   found: string;
-  /** How to mend it. */
+  /** How to fix it. */
   advice?: string;
 }
 
-/** The lines of INFO. */
+/** The fields of an INFO response. */
 export type Info = ReadonlyMap<string, string>;
 
 export function parseInfo(text: unknown): Info {
@@ -57,7 +57,7 @@ export function memory(info: Info): Finding | undefined {
   return { check: "memory", status: "warn", found, advice: "Free some memory, or raise maxmemory" };
 }
 
-/** `settings`: the replies of CONFIG GET, if this user may run it. */
+/** `settings` holds the CONFIG GET results, if the user has permission to run it. */
 export function persistence(info: Info, settings: Info): Finding {
   const check = "persistence";
   const failing = info.get("rdb_last_bgsave_status") === "err" || info.get("aof_last_write_status") === "err";
@@ -122,7 +122,7 @@ export function age(info: Info, ttl: number): Finding | undefined {
   return { check: "uptime", status: "note", found, advice: "Wait one ttl; a quorum ignores the server for that time" };
 }
 
-/** `ahead`: by how many milliseconds the server's clock is ahead of this machine's, give or take half a round trip. */
+/** `ahead` is how many milliseconds the server's clock is ahead of the local one, accurate to half a round trip. */
 export function clock(ahead: number, trip: number): Finding {
   const check = "clock";
   const size = Math.abs(ahead);

@@ -8,32 +8,35 @@ import { inForeground, ownSession } from "./processes.ts";
 import { deadlineIn, endGroup, margin, until } from "./terminate.ts";
 import { startWatchdog } from "./watchdog-client.ts";
 
-/** How often to compare the clocks with the deadline, in milliseconds: timers do not run while the machine sleeps. */
+/**
+ * How often to check the deadline, in milliseconds. Polling is needed because timers do not run while the machine is
+ * asleep.
+ */
 const POLL_INTERVAL = 500;
 
-/** How a command ended. */
+/** How the command exited. */
 export interface Ended {
   code: number | null;
   signal: NodeJS.Signals | null;
-  /** Why the lock was lost, as a reason of the library's. */
+  /** The library's reason for the loss, if the lock was lost. */
   lost?: string;
-  /** Whether the command ended before holdfast learned of the loss. */
+  /** Whether the command exited before holdfast detected the loss. */
   late?: boolean;
 }
 
-/** A command to run under a lease, and what to do when something happens to either. */
+/** A command to run under a lease, with callbacks for events on either. */
 export interface Work {
   command: readonly string[];
-  /** Milliseconds between TERM and KILL. */
+  /** Milliseconds between SIGTERM and SIGKILL. */
   grace: number;
-  /** The ttl that the lease is renewed with. */
+  /** The TTL that the lease is renewed with. */
   ttl: number;
-  /** How long the release may take afterwards, in milliseconds. */
+  /** The timeout for the final release, in milliseconds. */
   timeout: number;
-  /** Whether the command gets a session and a group of its own. */
+  /** Whether the command gets its own session and process group. */
   leads: boolean;
   env: NodeJS.ProcessEnv;
-  /** The listener for signals during the wait for the lock. */
+  /** The signal listener that was installed while waiting for the lock. */
   interrupted: { ignore(): void };
   /** Sets the function to call after each renewal. */
   onRenewed(renewed: () => void): void;
@@ -44,7 +47,7 @@ export interface Work {
   onWatchdogLost(): void;
 }
 
-/** Runs a command while the lease is held. Resolves once none of its processes is left. */
+/** Runs a command while the lease is held. Resolves when all of its processes have exited. */
 export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
   const { command, grace, ttl, leads, env } = work;
   const reserve = margin(ttl);
@@ -56,12 +59,13 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
   /** Whether `onLost` was called. */
   let reported = false;
 
-  // Steps that can fail come before the start: after a failure the command would run on without the lock.
+  // Do everything that can fail before spawning, because a later failure would leave the command running without the
+  // lock.
   const session = leads ? 0 : ownSession();
   const watchdog = startWatchdog(() => work.onWatchdogLost());
   const mark = `HOLDFAST_TOKEN=${lease.token}`;
   const watched = { leads, mark, session, grace, margin: reserve };
-  // Before the start, as this process may be stopped or killed right after it.
+  // Sent before spawning, because this process may be suspended or killed immediately afterwards.
   watchdog.send({ command: watched, deadline });
   const [program = "", ...args] = command;
   const child = spawn(program, args, { stdio: "inherit", detached: leads, env });
@@ -92,7 +96,10 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
     work.onLost(reason);
     void end();
   }
-  /** So early that the grace is over before the deadline. From then on the guardian may have begun, so there is no way back. */
+  /**
+   * Declares the lock lost early enough for the grace period to end before the deadline. This is irreversible, because
+   * the watchdog may already be terminating the command.
+   */
   function watch(): void {
     clearTimeout(timer);
     if (lost !== undefined || exited) return;
@@ -115,27 +122,27 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
 
   const stopListening = onEverySignal(leads, (received) => {
     if (leads || !TERMINAL_SIGNALS.has(received) || !inForeground()) group.pass(received);
-    // This process may have been stopped for a long time.
+    // This process may have been suspended for a long time.
     watch();
   });
-  // From here on signals are passed on to the command.
+  // From here on, signals are forwarded to the command.
   work.interrupted.ignore();
   try {
     const [code, by] = await ended;
     watch();
     exited = true;
     const inTime = lost === undefined && lease.held;
-    // No process that the command left behind may go on without the lock.
+    // Leftover processes must not keep running without the lock.
     if (!ending && group.left()) work.onLeftBehind();
     const gone = ending || group.left() ? await end() : true;
     if (!inTime) {
-      // The lock no longer protects anything, so release it. After the deadline it has expired.
+      // The lock no longer protects anything, so release it, unless it has already expired.
       const rest = until(deadline);
       if (gone && rest > 0 && (await tryRelease(lease, Math.min(work.timeout, rest))) === undefined)
         work.onUnreleased();
       return { code, signal: by, lost: lost ?? "expired", late: !reported };
     }
-    // The lease was held by this process' clock. Redis may know better.
+    // The lease was held according to the local clock, but Redis may disagree.
     const held = await tryRelease(lease, work.timeout);
     if (held === undefined) work.onUnreleased();
     return held === false ? { code, signal: by, lost: lost ?? "deleted", late: true } : { code, signal: by };

@@ -1,30 +1,32 @@
 import { type Process, processes, startedWith } from "./processes.ts";
 
-/** Which processes are the command's. */
+/** Identifies the processes that belong to the command. */
 export interface Membership {
-  /** The command. */
+  /** The command's process ID. */
   pid: number;
-  /** Whether it leads a session and a group of its own; otherwise it is in the group of whoever started us. */
+  /** Whether the command leads its own session and process group. Otherwise it is in the caller's group. */
   leads: boolean;
-  /** What is in the environment of everything that it starts. */
+  /** An environment entry that all of its descendants inherit. */
   mark: string;
-  /** The session it is in if it does not lead one, and who is not the command's: we, and what we work with. */
+  /**
+   * The command's session if it does not lead one. That session also contains unrelated processes, including this one.
+   */
   session: number;
 }
 
-/** The command, and what it has started and not let go. */
+/** The command and those of its descendants that have not detached. */
 export interface Group {
-  /** As a terminal would: to the group. */
+  /** Signals the process group, as a terminal would. */
   pass(signal: NodeJS.Signals): void;
-  /** To every member. */
+  /** Signals every member. */
   send(signal: NodeJS.Signals): void;
-  /** Whether any member is left. */
+  /** Whether any member is still running. */
   left(): boolean;
-  /** Whether something has left it whose parent is still a member: the command of a `run` inside of this one, maybe. */
+  /** Whether a member has a child outside the group, such as the command of a nested `run`. */
   hasStrays(): boolean;
 }
 
-/** Adds to these all that they have started, as far as it is in the list. */
+/** Adds all descendants of `found` that appear in `list`. */
 function addDescendants(found: Set<number>, list: readonly Process[]): Set<number> {
   for (let before = 0; before < found.size; ) {
     before = found.size;
@@ -36,12 +38,13 @@ function addDescendants(found: Set<number>, list: readonly Process[]): Set<numbe
 export function groupOf({ pid, leads, mark, session }: Membership): Group {
   function members(): Process[] {
     const all = processes();
-    // `ps` failed, which does not mean that the command ended. The command and its own group need no list.
+    // `ps` failed, which does not mean that the command exited. The command and its own group can be signaled without a
+    // process list.
     if (all.length === 0) return kill(leads ? -pid : pid, 0) ? [{ pid, parent: 0, group: pid, session }] : [];
     if (leads) return all.filter((one) => one.group === pid || one.session === pid);
     const mine = all.filter((one) => one.session === session);
     const found = addDescendants(new Set([pid]), mine);
-    // What lost its parent is known by what it was started with.
+    // Orphans are recognized by their environment.
     return mine.filter((one) => one.pid !== process.pid && (found.has(one.pid) || startedWith(one.pid, mark)));
   }
 
@@ -60,12 +63,12 @@ export function groupOf({ pid, leads, mark, session }: Membership): Group {
   };
 }
 
-/** Returns whether the signal reached a process. The signal 0 only checks that. */
+/** Returns whether the signal reached a process. Signal 0 only checks that it would. */
 function kill(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(pid, signal);
   } catch {
-    // It has ended, or has become another user's, and is out of our reach.
+    // The process has exited, or now belongs to another user and cannot be signaled.
     return false;
   }
 }

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync, readdirSync, readFileSync } from "node:fs";
 
-/** What is known of a process. */
+/** An entry in the process table. */
 export interface Process {
   pid: number;
   parent: number;
@@ -9,7 +9,7 @@ export interface Process {
   session: number;
 }
 
-/** All processes that have not ended. Without /proc the session is not known, and counts as one for all. */
+/** Lists all running processes. Without /proc, sessions are unknown, so all processes count as one session. */
 export function processes(): Process[] {
   return process.platform === "linux" ? fromProc() : fromPs();
 }
@@ -20,7 +20,7 @@ function fromProc(): Process[] {
     if (!(pid > 0)) return [];
     try {
       const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
-      // The name of the program stands in parentheses, and may contain anything.
+      // The executable name is in parentheses and may contain any character.
       const [state, parent, group, session] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
       if (state === "Z" || state === "X") return [];
       return [{ pid, parent: Number(parent), group: Number(group), session: Number(session) }];
@@ -30,9 +30,9 @@ function fromProc(): Process[] {
   });
 }
 
-/** What `ps` says, for where there is no /proc. Empty if `ps` is missing or fails. */
+/** Lists processes with `ps`, for systems without /proc. Returns an empty list if `ps` is missing or fails. */
 export function fromPs(): Process[] {
-  // One -o for each column: FreeBSD reads all that follows the first = as a header, commas included.
+  // One -o per column, because FreeBSD treats everything after the first = as a header, including commas.
   const columns = ["pid=", "ppid=", "pgid=", "stat="].flatMap((column) => ["-o", column]);
   const { stdout } = spawnSync("ps", ["-A", ...columns], { encoding: "utf8" });
   const rows = (stdout ?? "").matchAll(/^[ \t]*(\d+)[ \t]+(\d+)[ \t]+(\d+)[ \t]+[^Z\s]/gm);
@@ -44,7 +44,7 @@ export function fromPs(): Process[] {
   }));
 }
 
-/** Whether a process was started with this variable; false where that cannot be read. */
+/** Whether a process was started with this environment entry. False if its environment cannot be read. */
 export function startedWith(pid: number, variable: string): boolean {
   try {
     return readFileSync(`/proc/${pid}/environ`, "utf8").split("\0").includes(variable);
@@ -53,7 +53,7 @@ export function startedWith(pid: number, variable: string): boolean {
   }
 }
 
-/** Whether what is typed on the terminal reaches us: our group is the one in its foreground. True where unknown. */
+/** Whether this process is in the terminal's foreground group, and so receives keyboard signals. True if unknown. */
 export function inForeground(): boolean {
   try {
     const stat = readFileSync("/proc/self/stat", "latin1");
@@ -64,12 +64,12 @@ export function inForeground(): boolean {
   }
 }
 
-/** The session that we are in; 0 where it is not known. */
+/** The session ID of this process, or 0 if unknown. */
 export function ownSession(): number {
   return processes().find(({ pid }) => pid === process.pid)?.session ?? 0;
 }
 
-/** Whether there is a terminal that the command could use, if only as /dev/tty. */
+/** Whether the command could use a terminal, even if only through /dev/tty. */
 export function hasTerminal(): boolean {
   try {
     closeSync(openSync("/dev/tty", "r+"));

@@ -9,7 +9,7 @@ import { Interrupted, interruption } from "../signals.ts";
 import { runUnder } from "./child.ts";
 import { hasTerminal } from "./processes.ts";
 
-/** The options of `run`, as the user typed them. */
+/** The unparsed options of `run`. */
 export interface RunOptions extends SharingFlags {
   ttl: string;
   wait: string;

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Group } from "./group.ts";
 
-/** How often is looked for what is left of a group, in milliseconds. */
+/** How often to check for remaining processes, in milliseconds. */
 const POLL_INTERVAL = 25;
-/** What was killed is gone within this; what is not is out of reach. */
+/** How long to wait after SIGKILL, in milliseconds. A process that survives this long cannot be killed. */
 const KILL_TIMEOUT = 2000;
 
-/** A moment on both clocks, of which the monotonic one is the same for all processes of a machine. */
+/** A point in time on both clocks. The monotonic clock is shared by all processes on a machine. */
 export interface Deadline {
   mono: number;
   wall: number;
@@ -20,36 +20,37 @@ export function deadlineIn(ms: number): Deadline {
   return { mono: monotonic() + ms, wall: Date.now() + ms };
 }
 
-/** Milliseconds until then, by the clock that leaves less. */
+/** Milliseconds until the deadline, by whichever clock reaches it first. */
 export function until({ mono, wall }: Deadline): number {
   return Math.min(mono - monotonic(), wall - Date.now());
 }
 
-/** How long before the deadline nothing may be left: timers are late on busy machines. */
+/** How long before the deadline all processes must be gone, because timers fire late on a busy machine. */
 export function margin(ttl: number): number {
   return Math.min(ttl / 10, 100);
 }
 
-/** What `run` is given before the guardian does its work, in milliseconds. */
+/** How long the watchdog waits for `run` to act first, in milliseconds. */
 const HEAD_START = 100;
 
 /**
- * How long the guardian still waits with `left` milliseconds left. Between TERM and KILL is what `run` left of the time; if
- * it has begun, all that is left is the KILL, which a short grace does not put off.
+ * How long the watchdog should wait when `left` milliseconds remain. It gives `run` a head start, taken out of the
+ * grace period. If `run` has `begun` terminating the command, only the final SIGKILL is left to do. A short grace
+ * period never delays that.
  */
 export function watchdogDelay(left: number, grace: number, begun: boolean): number {
   return left - (begun ? 0 : Math.max(0, grace - HEAD_START));
 }
 
 /**
- * Ends a group: TERM, and KILL for what is left after `grace`, but no later than when `left` says that no time is.
- * Resolves when nothing of it is left, or what is left is out of reach, to whether nothing that it has started works on.
+ * Terminates a group with SIGTERM, then sends SIGKILL after `grace`, or earlier if `left` reaches zero. Resolves once
+ * every process has exited or cannot be killed. The result is true if nothing that the group started is still running.
  */
 export async function endGroup(group: Group, grace: number, left: () => number): Promise<boolean> {
   const graceEnd = deadlineIn(grace);
   if (Math.min(grace, left()) > 0) {
     group.send("SIGTERM");
-    // Who is stopped cannot obey.
+    // A suspended process cannot handle SIGTERM.
     group.send("SIGCONT");
   }
   for (;;) {
@@ -58,7 +59,7 @@ export async function endGroup(group: Group, grace: number, left: () => number):
     if (!group.left()) return true;
     await sleep(Math.min(rest, POLL_INTERVAL));
   }
-  // Look for strays before KILL: a killed `run` cannot end its own command.
+  // Check for strays before SIGKILL, because a nested `run` that is killed cannot terminate its own command.
   const strays = group.hasStrays();
   const end = deadlineIn(KILL_TIMEOUT);
   do {

@@ -2,19 +2,23 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { WatchdogMessage } from "./watchdog.ts";
 
-/** holdfast's end of the pipe to the guardian. */
+/** The sending end of the pipe to the watchdog. */
 export interface WatchdogClient {
   send(message: WatchdogMessage): void;
 }
 
-/** Starts the guardian in a session of its own: no signal to holdfast's group, or from the terminal, reaches it. */
+/**
+ * Starts the watchdog in its own session, so that signals from the terminal or to holdfast's process group do not reach
+ * it.
+ */
 export function startWatchdog(onLoss: () => void): WatchdogClient {
   const file = import.meta.url.endsWith(".ts") ? "./watchdog.ts" : "./watchdog.js";
-  // If no file descriptor is left, the guardian has no pipe, and `spawn` emits an error.
+  // If file descriptors run out, the watchdog has no pipe and `spawn` emits an error.
   const watchdog: ChildProcess = spawn(process.execPath, [fileURLToPath(new URL(file, import.meta.url))], {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
-    // Empty: no secrets, and no HOLDFAST_TOKEN, which marks a process as the command's.
+    // Empty, so that it inherits neither secrets nor HOLDFAST_TOKEN, which would mark it as one of the command's
+    // processes.
     env: {},
   });
   let over = false;

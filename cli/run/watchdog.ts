@@ -1,41 +1,46 @@
-// A second process, started by `run`. It ends the command in time when `run` cannot: because it was killed, stopped, or
-// hangs. It knows the deadline of the lock, and that `run` is there, by a pipe.
+// A separate process that terminates the command in time if `run` is killed, is suspended or hangs. It receives the
+// lock's deadline over a pipe, which also tells it whether `run` is still alive.
 import { createInterface } from "node:readline";
 import type { Membership } from "./group.ts";
 import { groupOf } from "./group.ts";
 import { processes, startedWith } from "./processes.ts";
 import { type Deadline, endGroup, until, watchdogDelay } from "./terminate.ts";
 
-/** What is to be ended. */
+/** The command to terminate. */
 export interface WatchedCommand extends Omit<Membership, "pid"> {
   pid?: number;
   grace: number;
   margin: number;
 }
 
-/** What `run` tells, one object a line. */
+/** A message from `run`, sent as one line of JSON. */
 export interface WatchdogMessage {
-  /** What is guarded: before it is started, and again with its process id. */
+  /** Sent before the command is spawned, and again with its process ID. */
   command?: WatchedCommand;
-  /** The lock's deadline, again after each renewal. */
+  /** The lock's deadline, sent again after each renewal. */
   deadline?: Deadline;
-  /** `run` is ending the command itself. */
+  /** `run` is terminating the command itself. */
   ending?: true;
-  /** The command has ended. */
+  /** The command has exited. */
   over?: true;
 }
 
-/** The clocks are looked at this often, in milliseconds: while the machine sleeps timers do not run. */
+/**
+ * How often to check the deadline, in milliseconds. Polling is needed because timers do not run while the machine is
+ * asleep.
+ */
 const POLL_INTERVAL = 500;
 
-// It is not the one to be told to end.
+// These signals are meant for `run` or the command, so the watchdog must survive them.
 for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const) process.on(signal, () => {});
 
 let { command, deadline, ending, over }: WatchdogMessage = {};
 let timer: NodeJS.Timeout | undefined;
 let done = false;
 
-/** Its process id, also of one that `run` had no time to tell of: it is the oldest of those that have the mark. */
+/**
+ * Returns the command's process ID. If `run` had no time to send it, this is the first listed process with the mark.
+ */
 function pidOf({ pid, leads, mark }: WatchedCommand): number | undefined {
   if (pid) return pid;
   return processes().find((one) => (!leads || one.group === one.pid) && startedWith(one.pid, mark))?.pid;
@@ -57,7 +62,7 @@ function watch(): void {
   if (done || over || !command || !deadline) return;
   const rest = watchdogDelay(until(deadline) - command.margin, command.grace, ending === true);
   if (rest <= 0) void end();
-  // Also after that, as long as nothing is there to be ended: `run` may have been stopped before it started it.
+  // Keep polling past the deadline until the command exists, because `run` may have been suspended before spawning it.
   if (!done) timer = setTimeout(watch, Math.max(1, Math.min(rest > 0 ? rest : POLL_INTERVAL, POLL_INTERVAL)));
 }
 

@@ -18,7 +18,7 @@ let secure: string;
 let socket: string;
 let certificate: string;
 
-// TLS and the socket are relays, as Redis may be built without TLS, or run in a container.
+// TLS and the Unix socket go through proxies, because Redis may be built without TLS or run in a container.
 beforeAll(async () => {
   const { host, port } = await ownRedis("--requirepass", SECRET);
   const relay = (client: Socket) => pipeline(client, connect(port, host), client, () => {});
@@ -45,7 +45,7 @@ test.for([
   [{ REDIS_URL: "unix:///redis.sock?db=two" }, "not a number"],
   [{ REDIS_URL: `unix://:a/${SECRET}@/redis.sock` }, "%2F for /"],
   [{ REDIS_URL: `unix://:a@/${SECRET}@/redis.sock` }, "%2F for /"],
-] as const)("the refusal of %j names the cause, and no secret", ([env, cause]) => {
+] as const)("the error for %j states the cause without leaking secrets", ([env, cause]) => {
   expect(() => serversOf([], env)).toThrow(cause);
   expect(() => serversOf([], env)).not.toThrow(SECRET);
 });
@@ -57,12 +57,12 @@ test.for([
   ["/run/my redis.sock", { path: "/run/my redis.sock" }],
   ["unix:/redis.sock", { path: "/redis.sock" }],
   ["redis+unix://me:p%40ss@/redis.sock?db=2", { path: "/redis.sock", username: "me", password: "p@ss", db: 2 }],
-] as const)("the client reads %s as %j", ([address, options]) => {
+] as const)("the client parses %s as %j", ([address, options]) => {
   const [server] = serversOf([address], {});
   expect(new Redis(server?.url as string, { lazyConnect: true }).options).toMatchObject(options);
 });
 
-test("a lock over a Unix socket is the same lock as over TCP, and messages come", async () => {
+test("a Unix socket reaches the same locks as TCP and supports pub/sub", async () => {
   const env = { REDIS_URL: `unix://:${SECRET}@${socket}?db=2` };
   expect((await ask(["lock", "it", "60000"], env)).code).toBe(0);
   expect((await ask(["status", "it"], { REDIS_URL: `redis://${plain}/2` })).code).toBe(0);
@@ -71,7 +71,7 @@ test("a lock over a Unix socket is the same lock as over TCP, and messages come"
   expect(stdout).toMatch(/ok +messages/);
 });
 
-test("a failure to connect names its cause, and no secret", async () => {
+test("a connection error states the cause without leaking secrets", async () => {
   for (const [REDIS_URL, timeout, advice] of [
     [`redis://${secure}`, "5s", "write rediss:// for redis://"],
     [`rediss://${plain}`, "200ms", "write redis:// for rediss://"],
@@ -87,7 +87,7 @@ test("a failure to connect names its cause, and no secret", async () => {
   }
 });
 
-test("both remedies for a self-signed certificate work", async () => {
+test("both suggested fixes for a self-signed certificate work", async () => {
   const remedies = { NODE_EXTRA_CA_CERTS: certificate, NODE_TLS_REJECT_UNAUTHORIZED: "0" };
   for (const [name, value] of Object.entries(remedies)) {
     expect(await holdfast(["status"], { REDIS_URL: `rediss://${secure}`, [name]: value })).toMatchObject({ code: 0 });

@@ -18,7 +18,7 @@ const THERE = ["--database", "DATABASE_URL"];
 
 let server: PostgresServer;
 let pool: Pool;
-/** A copy of the package that is in no project, as in the cache of npx. */
+/** A copy of the package outside any project, like the one in the npx cache. */
 let cached: string;
 
 beforeAll(async () => {
@@ -39,7 +39,7 @@ function address({ user = "postgres", host = `${server.host}:${server.port}`, na
 
 const there = (args: string[], url = address()) => ask([...THERE, ...args], { DATABASE_URL: url });
 
-/** Starts the cached command in a subfolder of a project that has only this driver. */
+/** Starts the cached CLI in a subdirectory of a project that has only this driver. */
 function inProject(driver: string | undefined, args: string[], url = address()) {
   const project = freshFile();
   for (const folder of ["node_modules", "src"]) mkdirSync(join(project, folder), { recursive: true });
@@ -55,7 +55,7 @@ function expectFailure({ code, stdout, stderr }: Finished, expected: number, tex
 }
 
 describe.each(["pg", "postgres"])("in a project with %s", (driver) => {
-  test("run and a program exclude each other, also after the server cut the connection", async () => {
+  test("run and an application exclude each other, even after the server drops the connection", async () => {
     const name = fresh();
     await using locks = createLocks(database(pool, { wakeups: false }));
     const lease = await locks.acquire(name);
@@ -75,7 +75,7 @@ describe.each(["pg", "postgres"])("in a project with %s", (driver) => {
     expect((await locks.query(name)).held).toBe(false);
   });
 
-  test("run ends COMMAND when the database falls silent", async () => {
+  test("run terminates COMMAND when the database stops responding", async () => {
     const way = await wayTo(server.url);
     const args = ["run", fresh(), "--ttl", "2s", "--timeout", "2s", "--", "sh", "-c", "echo began; read _"];
     const run = inProject(driver, args, address({ host: new URL(way.url).host }));
@@ -84,18 +84,18 @@ describe.each(["pg", "postgres"])("in a project with %s", (driver) => {
     expectFailure(await run.finished, 114, "not renewed in time: the database did not answer");
   });
 
-  test("an unknown user is a refused login", async () => {
+  test("an unknown user is reported as an authentication failure", async () => {
     const refused = await inProject(driver, ["status"], address({ user: "unknown" })).finished;
     expectFailure(refused, 3, /\(from DATABASE_URL\) refuses the login: .* Check the user/);
   });
 });
 
-test("the command brings no driver, and says what to install", async () => {
+test("the CLI bundles no driver and says which one to install", async () => {
   expectFailure(await inProject(undefined, ["status"]).finished, 2, "npm install pg");
   expect(readFileSync(join(COMMAND, "../THIRD-PARTY.txt"), "utf8")).not.toMatch(/^(pg|postgres)\b/m);
 });
 
-test("outside a project the command takes the driver beside itself, but not in place of a broken one", async () => {
+test("the CLI falls back to the driver next to it, unless the project has a broken one", async () => {
   const folder = freshFile();
   mkdirSync(join(folder, "node_modules"), { recursive: true });
   const status = () => launch([process.execPath, COMMAND, "status", "--database", server.url], {}, "", folder).finished;
@@ -104,7 +104,7 @@ test("outside a project the command takes the driver beside itself, but not in p
   expectFailure(await status(), 2, "pg cannot be loaded");
 });
 
-test("status and reset make no table; lock, extend, unlock and reset work in the one of --table", async () => {
+test("status and reset create no table, and lock, extend, unlock and reset use --table", async () => {
   const other = (...args: string[]) => there(["--table", "other.locks", ...args]);
   expect(await other("status")).toMatchObject({ code: 0, stdout: expect.stringContaining("No lock"), stderr: "" });
   expect(await other("status", "a")).toMatchObject({ code: 1, stderr: "" });
@@ -122,7 +122,7 @@ test("status and reset make no table; lock, extend, unlock and reset work in the
   expect((await locks.query("a")).held).toBe(false);
 });
 
-test("a server that refuses or is silent gets advice for PostgreSQL", async () => {
+test("errors and timeouts come with PostgreSQL-specific advice", async () => {
   expectFailure(await there(["status"], address({ name: "none" })), 3, "refuses the database");
   expectFailure(await there(["status"], `${address()}?sslmode=verify-full`), 3, "Check sslmode");
   await pool.query("CREATE USER guest");
@@ -133,7 +133,7 @@ test("a server that refuses or is silent gets advice for PostgreSQL", async () =
   expectFailure(silent, 3, /cannot be reached: .*\(--database\)/);
 });
 
-test("a wrong command line says what to write instead", async () => {
+test("usage errors say how to fix the command line", async () => {
   const url = address();
   for (const [text, ...args] of [
     ["holdfast lock trial", "doctor", "--database", url],
@@ -153,7 +153,7 @@ test("a wrong command line says what to write instead", async () => {
   }
 });
 
-test("no part of a password gets into the label of an address", () => {
+test("the label of a URL contains no part of the password", () => {
   const label = (url: string) => databaseOf({ redis: [], database: [url] }, {})?.label;
   expect(label("postgres://me:p@ss@a:1,[::1]:2/db?password=x@y")).toBe("postgres://a:1,[::1]:2/db");
   expect(label("postgres://me:pass@/db?host=/run/postgresql")).toBe("postgres:///db");
@@ -161,7 +161,7 @@ test("no part of a password gets into the label of an address", () => {
     expect(() => label(`postgres://me:${password}@host/db`)).toThrow("%2F");
 });
 
-test("DATABASE_URL alone chooses no database, and the default's advice names the option", () => {
+test("DATABASE_URL alone does not select PostgreSQL, but the advice for the default URL mentions --database", () => {
   const env = { DATABASE_URL: address() };
   expect(databaseOf({ redis: [] }, env)).toBeUndefined();
   expect(adviceFor("ECONNREFUSED", serversOf([], env)[0] as Server)).toContain("--database DATABASE_URL");

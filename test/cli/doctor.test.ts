@@ -36,7 +36,7 @@ interface Found {
   advice?: string;
 }
 
-/** The findings for one server, by the name of the check. */
+/** The findings for one server, keyed by check name. */
 async function diagnose(url: string): Promise<{ code: number | null; findings: Record<string, Found> }> {
   const { code, stdout } = await ask(["doctor", "--json", "--redis", url]);
   const [server] = JSON.parse(stdout).servers as { findings: Found[] }[];
@@ -45,13 +45,13 @@ async function diagnose(url: string): Promise<{ code: number | null; findings: R
 
 const has = (text: string) => expect.stringContaining(text);
 
-/** The shared Redis behind Upstash's protocol, and its address with the token. */
+/** An Upstash REST server in front of the shared Redis, and its URL including the token. */
 async function upstash(): Promise<{ rest: RestServer; address: string }> {
   const rest = closedLater(await startRestServer({ redisUrl: inject("redisUrl"), token: "the-token" }));
   return { rest, address: rest.url.replace("//", "//:the-token@") };
 }
 
-test("of a server that will do it says so, in words, and leaves nothing behind", async () => {
+test("reports every check for a healthy server and leaves no keys behind", async () => {
   const prefix = `${PREFIX}${fresh("doctor")}:`;
   const { code, stdout } = await ask(["doctor", "--redis", HERE[1] as string, "--prefix", prefix]);
   expect(code).toBe(0);
@@ -61,7 +61,7 @@ test("of a server that will do it says so, in words, and leaves nothing behind",
   expect(await keysLike(shared(), `*${prefix}*`)).toEqual([]);
 });
 
-test("eviction: a policy that throws locks away, and memory that is full", async () => {
+test("reports an eviction policy that can delete locks, and full memory", async () => {
   const { url, client } = await ownRedis("--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru");
   const found = has("allkeys-lru: at 105 MB Redis deletes keys");
   const evicts = { status: "warn", found, advice: has("noeviction") };
@@ -72,7 +72,7 @@ test("eviction: a policy that throws locks away, and memory that is full", async
   expect(await diagnose(url)).toMatchObject({ code: 1, findings: { locks, memory: { status: "warn" } } });
 });
 
-test("permissions: a user that may not run scripts, and one that may not see the fences", async () => {
+test("reports missing permissions for scripts and for fencing token keys", async () => {
   const { url, client } = await ownRedis();
   await client.send("ACL", "SETUSER", "half", "on", ">pw", "~*", "+@all", "-@scripting");
   await client.send("ACL", "SETUSER", "keys", "on", ">pw", "~lock:*", "+@all", "-info", "-config");
@@ -90,7 +90,7 @@ test("permissions: a user that may not run scripts, and one that may not see the
   });
 });
 
-test("without the rights for a line, or for messages, locks work, and it says what is missing", async () => {
+test("reports missing wait queue or pub/sub permissions as a note, because locks still work", async () => {
   const { url, client } = await ownRedis();
   const line = { status: "note", found: has("polls"), advice: expect.stringMatching(/@sortedset.* queue\.b0v5/) };
   const messages = {
@@ -110,7 +110,7 @@ test("without the rights for a line, or for messages, locks work, and it says wh
   }
 });
 
-test("messages that are lost on the way: an address that leads to another server each time", async () => {
+test("detects lost pub/sub messages behind a load balancer", async () => {
   const servers = [await ownRedis(), await ownRedis()];
   let connections = 0;
   const balancer = createServer((client) => {
@@ -131,7 +131,7 @@ test("messages that are lost on the way: an address that leads to another server
   });
 });
 
-test("a host that refuses scripts without keys is fit, and its locks are listed with a warning", async () => {
+test("a server that rejects scripts without keys passes, and listing its locks prints a warning", async () => {
   const { rest, address } = await upstash();
   const text = "ERR eval/evalsha numkeys must be bigger than zero in redis cluster mode";
   rest.faults.always("error", { text, when: ([command, , keys]) => /^EVAL/.test(command ?? "") && keys === "0" });
@@ -157,7 +157,7 @@ test("a host that refuses scripts without keys is fit, and its locks are listed 
   expect(JSON.parse(reset.stderr)).toEqual({ event: "partial", message: stderr });
 });
 
-test("a replica is the wrong server, and its master may lose a lock to it", async () => {
+test("fails on a replica, and warns on its primary that a failover can lose locks", async () => {
   const { url, port, client } = await ownRedis("--repl-diskless-sync-delay", "0");
   const replica = await ownRedis("--replicaof", `127.0.0.1 ${port}`);
   const online = async () => String(await client.send("INFO", "replication")).includes("state=online");
@@ -169,7 +169,7 @@ test("a replica is the wrong server, and its master may lose a lock to it", asyn
   expect(await diagnose(url)).toMatchObject({ code: 0, findings: { replicas: lagging } });
 });
 
-test("persistence: none, a file that lags a second, a file that does not", async () => {
+test("reports each persistence mode", async () => {
   const { url, client } = await ownRedis();
   for (const [setting, value, status, found] of [
     ["save", "", "warn", /^none: a restart forgets every lock/],
@@ -183,14 +183,14 @@ test("persistence: none, a file that lags a second, a file that does not", async
   }
 });
 
-test("a node of a Cluster has a part of the names", async () => {
+test("warns that a Cluster node holds only some of the locks", async () => {
   const [node] = inject("clusterNodes");
   expect((await diagnose(`redis://${node?.host}:${node?.port}`)).findings.cluster?.status).toBe("warn");
   const listed = await ask(["status", "--redis", `redis://${node?.host}:${node?.port}`, "--prefix", PREFIX]);
   expect(listed).toMatchObject({ code: 0, stderr: has("is in cluster mode: a list may have") });
 });
 
-test("a server that was just started is told apart, and the same one twice by two addresses too", async () => {
+test("detects a recent restart, and two URLs for the same server", async () => {
   const { url, port } = await ownRedis();
   const { code, stdout } = await ask(["doctor", "--json", "--redis", url, "--redis", `redis://localhost:${port}`]);
   const { servers, together, fit } = JSON.parse(stdout);
@@ -200,7 +200,7 @@ test("a server that was just started is told apart, and the same one twice by tw
   expect({ code, fit }).toEqual({ code: 1, fit: false });
 });
 
-test.concurrent("Upstash is examined by REST; an error of a gateway is an answer, and silence is the end", async () => {
+test.concurrent("checks Upstash over REST, continuing after a gateway error but stopping after a timeout", async () => {
   const { rest, address } = await upstash();
   const meets = (fault: "stall" | "badGateway", name: string) => {
     rest.faults.clear();
@@ -218,7 +218,7 @@ test.concurrent("Upstash is examined by REST; an error of a gateway is an answer
   }
 });
 
-test.concurrent("a server that falls silent while it has our lock is asked nothing more, and forgets it by itself", async () => {
+test.concurrent("stops sending when the server hangs while the test lock is held, and the lock expires", async () => {
   const redis = await ownRedis();
   const { url, unanswered } = await silentAfter("granted", redis.url);
   const { code, stdout } = await holdfast(["doctor", "--json", "--redis", url, "--timeout", "3s"]);
@@ -227,7 +227,7 @@ test.concurrent("a server that falls silent while it has our lock is asked nothi
   expect(reachable).toBe(false);
   const failed = findings.filter(({ status }: Found) => status === "fail");
   expect(failed).toMatchObject([{ found: expect.stringMatching(/^it stopped answering in the middle: /) }]);
-  // The request that timed out and the clean-up of the lock, not a request for each check.
+  // Only the request that timed out and the lock cleanup, not one request per check.
   expect(unanswered()).toBe(2);
   const keys = ((await redis.client.send("KEYS", "*")) as Buffer[]).map(String).sort();
   expect(keys).toEqual([expect.stringMatching(/^fence/), expect.stringMatching(/^lock:holdfast-doctor-/)]);
@@ -238,7 +238,7 @@ test.concurrent("a server that falls silent while it has our lock is asked nothi
   }
 });
 
-test.concurrent("one that only comes to a stop finds the end of it when it goes on, and nothing is left", async () => {
+test.concurrent("a paused server runs the cleanup when it resumes, so no keys are left", async () => {
   const redis = await ownRedis();
   const { url } = await wayTo(redis.url, (bytes, direction) => {
     if (direction === "replies" && bytes.includes("granted")) process.kill(redis.pid, "SIGSTOP");
@@ -248,7 +248,7 @@ test.concurrent("one that only comes to a stop finds the end of it when it goes 
   await until(async () => (await redis.client.send("DBSIZE")) === 0, "something was left");
 });
 
-test("what cannot be had here: old versions, clocks apart, slow lines, disks that fail, a server that tells nothing", () => {
+test("reports old versions, clock skew, high latency, disk errors and missing INFO fields", () => {
   const info = (text: string) => parseInfo(text.replaceAll(" ", "\r\n"));
   expect(version(info("redis_version:6.0.16"))).toMatchObject({ status: "fail", found: "Redis 6.0.16 is too old" });
   expect(version(info("redis_version:6.2.0"))).toMatchObject({ status: "ok" });

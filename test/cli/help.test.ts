@@ -10,7 +10,7 @@ const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta
 const page = read("docs/cli.md");
 const COMMANDS = ["run", "lock", "extend", "unlock", "status", "reset", "doctor"];
 
-test("the page has the help of run and of what all commands take word for word, and names all other options", async () => {
+test("docs/cli.md quotes the help for run and the global options verbatim, and mentions every other option", async () => {
   const help = async (...words: string[]) => {
     const { code, stdout } = await ask([...words, "--help"]);
     expect(code).toBe(0);
@@ -32,17 +32,17 @@ test("the page has the help of run and of what all commands take word for word, 
   }
 });
 
-test("without a subcommand there is the help, and 2; the version is the package's", async () => {
+test("no subcommand prints the help and exits with 2, and --version prints the package version", async () => {
   expect(await ask([])).toMatchObject({ code: 2, stderr: expect.stringContaining("Usage: holdfast") });
   expect(await ask(["--version"])).toMatchObject({ code: 0, stdout: `${JSON.parse(read("package.json")).version}\n` });
 });
 
-test("words that people try first lead to the command that they mean", async () => {
+test("aliases resolve to their commands", async () => {
   for (const [word, command] of Object.entries({ list: "status", release: "unlock", free: "reset", kill: "reset" }))
     expect((await ask([word, "--help"])).stdout).toContain(`Usage: holdfast ${command}|`);
 });
 
-test("a table stays one on a narrow terminal: a long name has a line of its own, and is whole", () => {
+test("on a narrow terminal, a long name gets its own line and the columns stay aligned", () => {
   const long = "a:name:that:is:longer:than:a:quarter:of:it";
   const rows = [
     ["NAME", "STATE", "OWNER"],
@@ -52,7 +52,7 @@ test("a table stays one on a narrow terminal: a long name has a line of its own,
   expect(table(rows, 40)).toBe(`NAME  STATE  OWNER\nit    held   a\n${long}\n      free   b`);
   expect(table(rows).split("\n").at(-1)).toBe(`${long}  free   b`);
   expect(wrapText("a text of some words", 4, 14)).toBe("a text of\n    some words");
-  // As in some containers, whose terminals have no width.
+  // Terminals in some containers report a width of 0.
   expect(wrapText("a text of some words", 4, 0)).toBe("a text of some words");
   expect(table(rows, 0)).toBe(table(rows));
 });

@@ -8,7 +8,7 @@ startsProcesses();
 const OTHER = "tAAAAAAAAAAAAAAAAAAAAAA";
 const left = async (name: string) => Number(await shared().send("PTTL", PREFIX + name));
 
-test("lock NAME MS prints the key, and unlock NAME KEY gives it back, as with redlock-py", async () => {
+test("lock NAME MS prints the token and unlock NAME TOKEN releases the lock, as in redlock-py", async () => {
   const name = fresh();
   const locked = await ask(["--redis", HERE[1] as string, "--prefix", PREFIX, "lock", name, "60000"]);
   const key = locked.stdout.trim();
@@ -19,7 +19,7 @@ test("lock NAME MS prints the key, and unlock NAME KEY gives it back, as with re
 
   expect(await ask(["lock", name, "60000", "--wait", "0", ...HERE])).toMatchObject({ code: 1, stdout: "" });
   expect(await ask(["unlock", name, key, ...HERE])).toMatchObject({ code: 0, stdout: "" });
-  // Nothing is left but a record that expires.
+  // Only the fencing record remains, and it expires.
   const record = `fence.7t5:${PREFIX}${name}`;
   expect(await keysLike(shared(), `*${name}*`)).toEqual([record]);
   expect(await shared().send("PTTL", record)).toBeGreaterThan(0);
@@ -27,7 +27,7 @@ test("lock NAME MS prints the key, and unlock NAME KEY gives it back, as with re
   expect(await ask(["unlock", name, key, ...HERE, "--quiet"])).toEqual(silent);
 });
 
-test("with --quiet the key is all there is, and milliseconds may be few", async () => {
+test("--quiet prints only the token, and a TTL below one second is accepted", async () => {
   const name = fresh();
   const { code, stdout, stderr } = await ask(["lock", name, "300", "--quiet", ...HERE]);
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
@@ -35,7 +35,7 @@ test("with --quiet the key is all there is, and milliseconds may be few", async 
   await until(async () => (await holderOf(name)) === null, "the ttl did not free it");
 });
 
-test("digits alone are milliseconds, which whoever counts in seconds is told", async () => {
+test("a small bare number prints a hint that it means milliseconds", async () => {
   const [name, hint] = [fresh(), expect.stringContaining("900 is 900 ms: for seconds write 900s\n")];
   expect(await ask(["lock", name, "900", ...HERE])).toMatchObject({ code: 0, stderr: hint });
   const key = (await ask(["lock", name, ...HERE])).stdout.trim();
@@ -44,7 +44,7 @@ test("digits alone are milliseconds, which whoever counts in seconds is told", a
   expect(ran).toMatchObject({ code: 0, stderr: hint });
 });
 
-test("extend lengthens and never shortens, and a key that is not the lock's does nothing", async () => {
+test("extend never shortens the TTL, and a wrong token has no effect", async () => {
   const name = fresh();
   const key = (await ask(["lock", name, "60000", "--no-fence", ...HERE])).stdout.trim();
   for (const ms of ["300000", "1000"]) {
@@ -55,7 +55,7 @@ test("extend lengthens and never shortens, and a key that is not the lock's does
   expect(await holderOf(name)).toBe(key);
 });
 
-test("without a key extend and unlock take it from HOLDFAST_TOKEN, also if extend is told how long", async () => {
+test("extend and unlock default to HOLDFAST_TOKEN, even when extend is given a duration", async () => {
   const name = fresh();
   const env = { HOLDFAST_TOKEN: (await ask(["lock", name, ...HERE])).stdout.trim() };
   expect(await ask(["extend", name, "300000", ...HERE], env)).toMatchObject({ code: 0 });
@@ -64,7 +64,7 @@ test("without a key extend and unlock take it from HOLDFAST_TOKEN, also if exten
   expect(await ask(["unlock", name, ...HERE], env)).toMatchObject({ code: 0 });
 });
 
-test("a key that nobody could read is given back", async () => {
+test("lock releases the lock if it cannot print the token", async () => {
   const name = fresh();
   const running = start(["lock", name, ...HERE]);
   running.child.stdout?.destroy();
@@ -72,7 +72,7 @@ test("a key that nobody could read is given back", async () => {
   await expectFree(name);
 });
 
-test("what redlock-py has locked is waited for, and the other way round, without a prefix", async () => {
+test("with an empty prefix, holdfast and redlock-py exclude each other", async () => {
   const name = PREFIX + fresh();
   const here = ["--redis", HERE[1] as string, "--prefix", "", "--wait", "0"];
   await shared().send("SET", name, "0123456789012345678901", "NX", "PX", "60000");
@@ -82,7 +82,7 @@ test("what redlock-py has locked is waited for, and the other way round, without
   expect(await shared().send("SET", name, "0123456789012345678901", "NX", "PX", "1000")).toBeNull();
 });
 
-test("a bug in holdfast ends with 70, and leaves no lock behind", async () => {
+test("an internal error exits with 70 and releases the lock", async () => {
   const name = fresh();
   const broken = "Date.prototype.toISOString = () => { throw new TypeError('broken') }";
   const bug = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(broken)}` };

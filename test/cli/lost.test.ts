@@ -22,7 +22,7 @@ import {
   untilGone,
 } from "./support.ts";
 
-// Six tests run at once, so the longest come first.
+// Six tests run concurrently, so the slowest come first.
 startsProcesses();
 
 /** A shell with two child processes. All three survive TERM. */
@@ -33,8 +33,8 @@ function family(file: string): string[] {
 
 const TTL = 7200;
 /**
- * TERM is due 2 s, the grace, before the deadline, and may be 1 s late on a busy machine. A test is retried if it is later
- * still: a bug makes it late each time.
+ * SIGTERM is due 2 s (the grace period) before the deadline, and may be 1 s late on a busy machine. If it is any later,
+ * the test is retried, because a real bug would make it late every time.
  */
 const ALLOWED = 1000;
 const IN_TIME = { retry: 2 };
@@ -48,7 +48,7 @@ function expectInTime(file: string, deadline: number): number {
   return Math.min(...terms);
 }
 
-/** Starts a stubborn family under a lock on a server of its own, and acts right after a renewal of it. */
+/** Runs a `family` under a lock on a dedicated server, and calls `act` right after a renewal. */
 async function afterRenewal(act: (redis: RedisServer, pid: number) => unknown) {
   const redis = await ownRedis();
   const { client } = redis;
@@ -64,7 +64,7 @@ async function afterRenewal(act: (redis: RedisServer, pid: number) => unknown) {
     await until(async () => (await expiry()) > before, "it was not renewed");
     const seen = Date.now();
     deadline = await expiry();
-    // The next renewal comes a third of the ttl after this one, and is not to be missed.
+    // `act` must run before the next renewal, which is a third of the TTL away.
     slow = Date.now() - seen > TTL / 12 || deadline - Date.now() < TTL * 0.8;
   }
   await act(redis, running.pid);
@@ -72,12 +72,12 @@ async function afterRenewal(act: (redis: RedisServer, pid: number) => unknown) {
 }
 
 test.concurrent(
-  "Redis stopped: TERM in time for the grace, and nothing is left when the ttl is over",
+  "when Redis stalls, the command gets its grace period and is gone before the lock expires",
   IN_TIME,
   async () => {
     const { redis, file, running, pids, deadline } = await afterRenewal((server) => server.kill("SIGSTOP"));
     await untilGone(pids);
-    // Not at once: Redis may come back.
+    // Not immediately, because Redis may recover.
     expect(expectInTime(file, deadline)).toBeGreaterThan(deadline - TTL / 2);
     await redis.kill("SIGCONT");
     const { code, stderr } = await running.finished;
@@ -87,7 +87,7 @@ test.concurrent(
 );
 
 test.concurrent(
-  "holdfast itself is stopped: the guardian ends the command before the ttl is over",
+  "when holdfast is suspended, the watchdog terminates the command before the lock expires",
   IN_TIME,
   async () => {
     const act = (_: RedisServer, pid: number) => process.kill(pid, "SIGSTOP");
@@ -99,16 +99,16 @@ test.concurrent(
   },
 );
 
-test.concurrent("--max-hold: the lock is given back when the last grandchild is gone, not before", async () => {
+test.concurrent("after --max-hold, the lock is not released until the last grandchild has exited", async () => {
   const name = fresh();
   const file = freshFile();
   const [node, flag, program] = stubborn(file) as [string, string, string];
-  // Two thirds of the ttl are left after --max-hold, so only a release can free the lock that early.
+  // Two thirds of the TTL remain after --max-hold, so only a release can free the lock that early.
   const held = ["--ttl", "9s", "--max-hold", "9s", "--grace", "300ms"];
   const script = `"$0" ${flag} "$1" "$2" & wait`;
   const running = start(["run", name, ...HERE, ...held, "--", "sh", "-c", script, node, program, file]);
   const pids = await pidsIn(`${file}.pid`, 1);
-  // In this order: a process that still runs after the lock is free ran without it.
+  // The order matters: a process that is still running after the lock is free has run without it.
   while ((await holderOf(name)) !== null) await sleep(5);
   expect(pids.some(runs)).toBe(false);
   const { code, stderr } = await running.finished;
@@ -120,7 +120,7 @@ test.concurrent("--max-hold: the lock is given back when the last grandchild is 
   expect(linesOf(`${file}.term`)).toHaveLength(1);
 });
 
-test.concurrent("the outer lock is left to its ttl when the inner one was killed: its command may be there yet", async () => {
+test.concurrent("the outer lock is left to expire if a nested run was killed, because its command may still be running", async () => {
   const [a, b] = [fresh("a"), fresh("b")];
   const file = freshFile();
   const within = [process.execPath, COMMAND, "run", b, ...HERE, "--grace", "1s", "--", ...stubborn(file)];
@@ -132,7 +132,7 @@ test.concurrent("the outer lock is left to its ttl when the inner one was killed
   await untilGone(pids);
 });
 
-test.concurrent("Redis away for less than that costs nothing", async () => {
+test.concurrent("a short Redis outage does not affect the command", async () => {
   const { url, client, kill } = await ownRedis();
   const words = ["--ttl", "12s", "--grace", "500ms", "--", "sh", "-c", "echo up; read -r _; exit 5"];
   const running = start(["run", "it", "--redis", url, ...words]);
@@ -145,7 +145,7 @@ test.concurrent("Redis away for less than that costs nothing", async () => {
   expect(await running.finished).toMatchObject({ code: 5, stderr: "" });
 });
 
-test.concurrent("a lock deleted by hand: the command and what it started hear TERM, and the code is 114", async () => {
+test.concurrent("deleting the lock sends SIGTERM to the command and its children, and exits with 114", async () => {
   const name = fresh();
   const file = freshFile();
   const script = `trap 'echo outer >> ${file}; exit 0' TERM; sh -c 'trap "echo inner >> ${file}; exit" TERM; echo up; while :; do sleep 0.05; done' & wait; wait`;
@@ -160,7 +160,7 @@ test.concurrent("a lock deleted by hand: the command and what it started hear TE
   await expectFree(name);
 });
 
-test.concurrent("what another has is left to it, and whoever ignores TERM is killed, grandchildren too", async () => {
+test.concurrent("when another client takes the lock, run leaves it alone and kills all processes that ignore SIGTERM", async () => {
   const name = fresh();
   const file = freshFile();
   const running = start(["run", name, ...HERE, "--ttl", "6s", "--grace", "300ms", "--", ...family(file)]);
@@ -174,7 +174,7 @@ test.concurrent("what another has is left to it, and whoever ignores TERM is kil
   expect(await holderOf(name)).toBe("somebody else's");
 });
 
-test.concurrent("a command that ends well after its lock was deleted is not passed off as protected", async () => {
+test.concurrent("a command that succeeds after its lock was deleted is reported as unprotected", async () => {
   const name = fresh();
   const running = start(["run", name, ...HERE, "--", "sh", "-c", "echo up; read -r _; exit 0"]);
   await running.says("up");
@@ -185,7 +185,7 @@ test.concurrent("a command that ends well after its lock was deleted is not pass
   expect(stderr).toContain("its work was unprotected");
 });
 
-test.concurrent("in the group of its caller the command ends with all of its own, and the caller does not", async () => {
+test.concurrent("with --foreground, the command and its descendants are terminated, but the caller is not", async () => {
   const name = fresh();
   const file = freshFile();
   // One grandchild is an orphan: holdfast finds it by its environment.
@@ -200,7 +200,7 @@ test.concurrent("in the group of its caller the command ends with all of its own
   expect(linesOf(`${file}.term`)).toHaveLength(2);
 });
 
-/** Nests two runs, and deletes the outer lock. Resolves to the name of the inner lock when the outer run has ended. */
+/** Nests two runs and deletes the outer lock. Resolves to the inner lock's name when the outer run exits. */
 async function nested(grace: string, inner: string[], command: string[], up: (running: Running) => Promise<unknown>) {
   const [a, b] = [fresh("a"), fresh("b")];
   const within = [process.execPath, COMMAND, "run", b, ...HERE, ...inner, "--", ...command];
@@ -211,26 +211,26 @@ async function nested(grace: string, inner: string[], command: string[], up: (ru
   return b;
 }
 
-test.concurrent("one run inside of another: TERM is passed on, and the inner one gives its lock back", async () => {
+test.concurrent("a nested run forwards SIGTERM and releases its lock", async () => {
   const script = "trap 'exit 3' TERM; echo up; while :; do sleep 0.05; done";
   await expectFree(await nested("2s", [], ["sh", "-c", script], (running) => running.says("up")));
 });
 
 test.concurrent.for([
-  // The inner run sends one TERM, and its guardian another.
+  // The inner run sends one SIGTERM, and its watchdog sends another.
   [["--grace", "500ms"], 2],
   [["--grace", "0"], 1],
   [["--foreground"], undefined],
-] as const)("who ignores it is ended all the same: %s", async ([options, terms]) => {
+] as const)("a nested command that ignores SIGTERM is still killed: %s", async ([options, terms]) => {
   const file = freshFile();
   let pids: number[] = [];
   const b = await nested("300ms", [...options], stubborn(file), async () => {
     pids = await pidsIn(`${file}.pid`, 1);
   });
-  // With --foreground the outer run ends every process.
+  // With --foreground, the outer run terminates every process.
   if (terms === undefined) expect(pids.some(runs)).toBe(false);
   await untilGone(pids);
   if (terms !== undefined) expect(linesOf(`${file}.term`)).toHaveLength(terms);
-  // The inner run was killed before it could release.
+  // The inner run was killed before it could release its lock.
   expect(await holderOf(b)).toMatch(/^t/);
 });

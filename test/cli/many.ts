@@ -1,8 +1,8 @@
-// Runs command lines one after another, each as `holdfast` does in a process of its own: Node takes longer to start than
-// most of them to run. What they say is collected; what they are asked comes from a text.
+// Runs CLI invocations one after another in a single process, because starting Node takes longer than most of them.
+// Their output is captured, and their input comes from a string.
 import { Readable } from "node:stream";
 
-/** One command line. */
+/** One CLI invocation. */
 export interface Line {
   args: readonly string[];
   env: Record<string, string>;
@@ -12,7 +12,7 @@ export interface Line {
 const [, , command = ""] = process.argv;
 const environment = process.env;
 const { exit } = process;
-// Each of them listens, and sets a timer to end whoever is not done.
+// Each invocation adds listeners and sets a timer that would exit the process.
 for (const emitter of [process, process.stdout, process.stderr]) emitter.setMaxListeners(0);
 process.exit = (() => {}) as typeof exit;
 

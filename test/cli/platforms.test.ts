@@ -21,13 +21,13 @@ import {
 
 startsProcesses();
 
-/** Starts the command with another `process.platform`. */
+/** Starts the CLI with a fake `process.platform`. */
 function startOn(platform: string, args: string[], env: Record<string, string> = {}): Running {
   const pretend = `data:text/javascript,Object.defineProperty(process,"platform",{value:"${platform}"})`;
   return launch([process.execPath, "--import", pretend, COMMAND, ...args], env);
 }
 
-/** Like the `ps` of FreeBSD, it prints no column that follows an = in the same argument. */
+/** Like FreeBSD's `ps`, this ignores columns that follow an = in the same argument. */
 const FREEBSD_PS = `#!/bin/sh
 for word; do shift; case $word in *=*) word=\${word%%=*}= ;; esac; set -- "$@" "$word"; done
 exec ${execSync("command -v ps").toString().trim()} "$@"
@@ -46,7 +46,7 @@ test.concurrent.for([
   const words = ["run", name, ...HERE, ...mode, "--ttl", "4s", "--grace", "100ms", "--", ...command];
   const { finished, pid: run } = startOn("freebsd", words, { PATH });
   const pids = await pidsIn(`${file}.pid`, 1);
-  // The guardian sees Linux, and would end the command by /proc.
+  // The watchdog still sees Linux, so it would terminate the command using /proc.
   const watchdog = processes().find(({ pid, parent }) => parent === run && !startedWith(pid, `PATH=${PATH}`));
   process.kill(watchdog?.pid as number, "SIGKILL");
   await shared().send("DEL", PREFIX + name);
@@ -54,7 +54,7 @@ test.concurrent.for([
   expect((await finished).code).toBe(114);
 });
 
-test.concurrent("on Windows Ctrl-C ends a wait with 130, as a signal to itself would be the code 1 there", async () => {
+test.concurrent("on Windows, Ctrl-C during a wait exits with 130, because re-raising the signal would exit with 1", async () => {
   const name = fresh();
   await shared().send("SET", PREFIX + name, "x", "PX", "60000");
   let waits = false;
@@ -67,7 +67,7 @@ test.concurrent("on Windows Ctrl-C ends a wait with 130, as a signal to itself w
   expect(await finished).toMatchObject({ code: 130, signal: null });
 });
 
-test("Yarn PnP is asked to unpack the package, as Node cannot start the guardian from a zip file", () => {
+test("the package asks Yarn PnP to unplug it, because Node cannot start the watchdog from a zip file", () => {
   const manifest = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"));
   expect(manifest.preferUnplugged).toBe(true);
 });

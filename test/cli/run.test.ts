@@ -23,7 +23,7 @@ import {
 
 startsProcesses();
 
-test.concurrent("the command knows what it holds, and holds it: name, token, fence and deadline", async () => {
+test.concurrent("the command runs under the lock, with its name, token, fencing token and expiry in the environment", async () => {
   const name = fresh();
   const began = Date.now();
   const script = 'echo "$HOLDFAST_NAME|$HOLDFAST_TOKEN|$HOLDFAST_FENCE|$HOLDFAST_EXPIRES_AT"; read -r _';
@@ -41,7 +41,7 @@ test.concurrent("the command knows what it holds, and holds it: name, token, fen
   await expectFree(name);
 });
 
-test.concurrent("input, output, arguments, exit code and working directory are the command's own, without a shell", async () => {
+test.concurrent("stdio, arguments, exit code and working directory pass through without a shell", async () => {
   const script = 'test -z "$HOLDFAST_FENCE" && cat; pwd -P; echo "$1" >&2; exit 7';
   const options = ["--no-fence", "--distinct-codes"];
   const words = ["run", fresh(), ...HERE, ...options, "--", "sh", "-c", script, "sh", "--json; x"];
@@ -52,18 +52,18 @@ test.concurrent("input, output, arguments, exit code and working directory are t
 
 test.concurrent.for([
   ["TERM", null, "SIGTERM"],
-  // What would dump core, or what Node ignores, is told by a code as shells do it.
+  // Signals that dump core or that Node ignores are reported as an exit code, as shells do.
   ["SEGV", 139, null],
   ["PIPE", 141, null],
-  // Of a real-time signal Node knows nothing.
+  // Node does not report real-time signals.
   ["35", 0, null],
-] as const)("a command that %s ended is seen to have ended by it", async ([by, code, signal]) => {
+] as const)("run reports that the command was terminated by %s", async ([by, code, signal]) => {
   const name = fresh();
   expect(await holdfast(["run", name, ...HERE, "--", "sh", "-c", `kill -${by} $$`])).toMatchObject({ code, signal });
   await expectFree(name);
 });
 
-test.concurrent("a lock is renewed for as long as the command runs", async () => {
+test.concurrent("the lock is renewed for as long as the command runs", async () => {
   const name = fresh();
   const words = ["--ttl", "3s", "--grace", "100ms", "--owner", "nightly", "--", "sh", "-c", "echo up; read -r _"];
   const running = start(["run", name, ...HERE, ...words]);
@@ -77,7 +77,7 @@ test.concurrent("a lock is renewed for as long as the command runs", async () =>
   await expectFree(name);
 });
 
-test.concurrent("a lock of run and one of a program exclude each other; who waits is told, and gets it", async () => {
+test.concurrent("run and an application exclude each other, and run reports that it is waiting", async () => {
   const redis = new Redis(inject("redisUrl"));
   const locks = createLocks(ioredis(redis), { prefix: PREFIX });
   const name = fresh();
@@ -99,7 +99,7 @@ test.concurrent("a lock of run and one of a program exclude each other; who wait
   }
 });
 
-test("or does not wait, and ends with 1, or 111, and says who holds it", async () => {
+test("with --wait 0, run prints the holder and exits with 1, or 111 with --distinct-codes", async () => {
   const name = fresh();
   await ask(["lock", name, "10m", "--owner", "the first", ...HERE]);
   const file = freshFile();
@@ -116,7 +116,7 @@ test("or does not wait, and ends with 1, or 111, and says who holds it", async (
   expect(existsSync(file)).toBe(false);
 });
 
-test.concurrent("for programs there are objects on stderr, without a token", async () => {
+test.concurrent("--json prints events to stderr without the token", async () => {
   const name = fresh();
   const { stderr } = await holdfast(["run", name, ...HERE, "--json", "--", "sh", "-c", "exit 4"]);
   const events = stderr.trim().split("\n");
@@ -126,12 +126,12 @@ test.concurrent("for programs there are objects on stderr, without a token", asy
   ]);
 });
 
-test.concurrent("a command may be called like the lock, and take a -- of its own", async () => {
+test.concurrent("the command can have the same name as the lock, and its own -- argument", async () => {
   const ran = await holdfast(["run", "printf", ...HERE, "--", "printf", "--", "<%s>", "a", "--"]);
   expect(ran).toMatchObject({ code: 0, stdout: "<a><-->" });
 });
 
-test.concurrent("a command that is not there ends with 127, one that is no program with 126, and neither keeps the lock", async () => {
+test.concurrent("a missing command exits with 127 and a non-executable one with 126, and both release the lock", async () => {
   const name = fresh();
   const file = freshFile();
   writeFileSync(file, "no program");
@@ -142,7 +142,7 @@ test.concurrent("a command that is not there ends with 127, one that is no progr
   await expectFree(name);
 });
 
-test.concurrent("with --min-hold the name stays locked after a command that was quick, or crashed", async () => {
+test.concurrent("with --min-hold, the lock stays held after the command exits early or crashes", async () => {
   const name = fresh();
   const crash = ["run", name, ...HERE, "--min-hold", "1h", "--", "sh", "-c", "kill -KILL $$"];
   expect(await holdfast(crash)).toMatchObject({ signal: "SIGKILL" });
@@ -152,7 +152,7 @@ test.concurrent("with --min-hold the name stays locked after a command that was 
   expect((await ask(["run", name, ...HERE, "--wait", "0", "--", "true"])).code).toBe(1);
 });
 
-test.concurrent("what the command has left behind in its group ends before the lock is given back", async () => {
+test.concurrent("leftover processes are terminated before the lock is released", async () => {
   const name = fresh();
   const file = freshFile();
   const script = `(trap 'echo ended >> ${file}; exit' TERM; echo there >> ${file}; while :; do sleep 0.05; done) & while [ ! -s ${file} ]; do sleep 0.02; done`;
@@ -164,7 +164,7 @@ test.concurrent("what the command has left behind in its group ends before the l
   expect(readFileSync(file, "utf8")).toBe("there\nended\n");
 });
 
-test.concurrent("on Windows run is refused as wrong use, before anything is sent or started", async () => {
+test.concurrent("on Windows, run fails with a usage error before connecting or spawning anything", async () => {
   const file = freshFile();
   const windows = 'data:text/javascript,Object.defineProperty(process, "platform", { value: "win32" })';
   const words = ["run", fresh(), ...HERE, "--", "touch", file];

@@ -32,7 +32,7 @@ beforeAll(async () => {
 
 const prefixed = ["--prefix", PREFIX];
 
-/** An address that refuses connections. No server can take its port, which an outgoing connection occupies. */
+/** Returns a URL that refuses connections. An outgoing connection occupies the port, so no server can bind to it. */
 async function dead(): Promise<string> {
   const redis = new URL(inject("redisUrl"));
   const socket = connect(Number(redis.port || 6379), redis.hostname);
@@ -41,12 +41,12 @@ async function dead(): Promise<string> {
   return `redis://127.0.0.1:${socket.localPort}`;
 }
 
-/** Inserts the addresses into a command line, right after the subcommand. */
+/** Inserts the URLs into a command line, right after the subcommand. */
 function to(addresses: readonly string[], [command = "", ...words]: readonly string[]): string[] {
   return [command, ...addresses.flatMap((address) => ["--redis", address]), ...words];
 }
 
-test("REDIS_URL says which Redis, and --redis says it before REDIS_URL", async () => {
+test("REDIS_URL selects the server, and --redis overrides it", async () => {
   const name = fresh();
   const env = { REDIS_URL: inject("redisUrl"), UPSTASH_REDIS_REST_URL: (await dead()).replace("redis", "http") };
   const key = (await ask(["lock", name, ...prefixed], env)).stdout.trim();
@@ -54,7 +54,7 @@ test("REDIS_URL says which Redis, and --redis says it before REDIS_URL", async (
   expect((await ask(["unlock", name, key, ...HERE], { REDIS_URL: await dead() })).code).toBe(0);
 });
 
-test("a password with a bare % is taken as it is, one that was encoded is decoded", async () => {
+test("a password with a bare % is used literally, and a percent-encoded one is decoded", async () => {
   const { host, port } = await ownRedis("--requirepass", "100%sure");
   for (const password of ["100%sure", "100%25sure"]) {
     const { code, stderr } = await ask(["status"], { REDIS_URL: `redis://:${password}@${host}:${port}` });
@@ -65,7 +65,7 @@ test("a password with a bare % is taken as it is, one that was encoded is decode
   expect(wrong.stderr).not.toMatch(/200%/);
 });
 
-test("Upstash: from the environment, or by an address that carries the token", async () => {
+test("Upstash credentials come from the environment or from the URL", async () => {
   const token = { UPSTASH_REDIS_REST_TOKEN: SECRET };
   const withToken = rest.url.replace("//", `//:${SECRET}@`);
   const asUser = rest.url.replace("//", `//${SECRET}@`);
@@ -82,7 +82,7 @@ test("Upstash: from the environment, or by an address that carries the token", a
   await expectFree(name);
 });
 
-test("with a password, which nothing that is said has in it", async () => {
+test("the output never contains the password", async () => {
   const right = guarded.replace("//", `//:${SECRET}@`);
   const wrong = [
     guarded.replace("//", `//default:wr0ng-${SECRET}@`),
@@ -99,7 +99,7 @@ test("with a password, which nothing that is said has in it", async () => {
     ["reset", "it"],
     ["doctor"],
   ];
-  // Clients read DEBUG when they are loaded, so this needs a new process.
+  // Clients read DEBUG at load time, so this needs a new process.
   const finished = [await holdfast(to([right], ["lock", fresh(), "--json"]), { DEBUG: "*" })];
   expect(finished[0]?.code).toBe(0);
   for (const address of wrong) {
@@ -114,7 +114,7 @@ test("with a password, which nothing that is said has in it", async () => {
   for (const { stdout, stderr } of finished) expect(stdout + stderr).not.toContain(SECRET);
 });
 
-test("whatever a client or a server may put into its errors, the secrets in it are not shown", () => {
+test("secrets are redacted from client and server errors", () => {
   const all = ["redis://user:p%40ss-word@host", "https://:the-token@host", "rediss://the-user@host"];
   const servers = serversOf(all, {});
   const said = "AUTH p@ss-word failed for p%40ss-word, the-token, the-user";
@@ -123,12 +123,12 @@ test("whatever a client or a server may put into its errors, the secrets in it a
   expect(serversOf([], {})).toMatchObject([{ label: "redis://127.0.0.1:6379" }]);
 });
 
-test("whoever has lost the key of a lock is told of reset", async () => {
+test("unlock without a token suggests reset", async () => {
   const { code, stderr } = await ask(to([await dead()], ["unlock", "it"]));
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining("holdfast reset it") });
 });
 
-test("a command line that cannot be right is 2, and nothing is sent", async () => {
+test("an invalid command line exits with 2 without connecting", async () => {
   const address = await dead();
   const wrong = [
     ["no-such-command"],
@@ -168,9 +168,9 @@ test("a command line that cannot be right is 2, and nothing is sent", async () =
   expect((await ask(to([address], ["run", "it", "--distinct-codes"]))).code).toBe(112);
 });
 
-test("an address that cannot be read is not repeated", async () => {
+test("an invalid URL is not echoed in the error", async () => {
   const { host, port } = new URL(rest.url);
-  // The host name does not count as local, so a token for it needs https.
+  // The hostname does not count as local, so sending a token to it requires https.
   for (const address of [
     `redis//:${SECRET}@${host}`,
     `ftp://:${SECRET}@${host}`,
@@ -191,7 +191,7 @@ test("an address that cannot be read is not repeated", async () => {
   expect((await ask(to([rest.url, rest.url], ["status"]), { UPSTASH_REDIS_REST_TOKEN: "x" })).code).toBe(2);
 });
 
-test("nor is one behind a mistyped option, or in the place of something else", async () => {
+test("credentials are redacted from a URL after a mistyped option or in the wrong position", async () => {
   const address = `redis://:${SECRET}@127.0.0.1`;
   for (const words of [[`--redis-url=${address}`, "status"], [address], ["status", "--timeout", address]]) {
     const { code, stderr } = await ask(words);
@@ -203,7 +203,7 @@ test("nor is one behind a mistyped option, or in the place of something else", a
   }
 });
 
-test("a database that the user may not select, or that is not there, is 3, and no lock is taken in another", async () => {
+test("a forbidden or nonexistent database exits with 3 instead of locking in another database", async () => {
   const { host, port, client } = await ownRedis();
   await client.send("ACL", "SETUSER", "locks", "on", `>${SECRET}`, "~*", "&*", "+@all", "-select");
   for (const place of [`locks:${SECRET}@${host}:${port}/1`, `${host}:${port}/99`]) {
@@ -219,7 +219,7 @@ test("a database that the user may not select, or that is not there, is 3, and n
   expect(await client.send("EXISTS", "lock:it")).toBe(1);
 });
 
-test("several addresses are a quorum: a majority is enough, though one is silent; a minority is 3", async () => {
+test("multiple URLs form a quorum, which tolerates an unresponsive server and exits with 3 without a majority", async () => {
   const [first, second, third] = [await ownRedis(), await ownRedis(), await ownRedis()];
   const all = [first.url, second.url, third.url];
   // A server that has just started may have lost a lock, so the quorum waits before it counts that server.

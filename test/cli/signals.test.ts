@@ -26,11 +26,11 @@ import {
 
 startsProcesses();
 
-/** The signals that are passed on, but for TERM, which ends. */
+/** The forwarded signals, except SIGTERM, which ends the test program. */
 const PASSED: readonly string[] =
   "HUP INT QUIT USR1 USR2 ALRM CONT WINCH TSTP URG XCPU XFSZ VTALRM IO PWR SYS TTIN TTOU ABRT TRAP STKFLT".split(" ");
 
-/** A program that notes each signal it hears, and ends at TERM with code 9. */
+/** A program that logs each signal it receives, and exits with code 9 on SIGTERM. */
 const LISTENER = `
   const { appendFileSync } = require("node:fs");
   for (const signal of process.argv[2].split(","))
@@ -40,18 +40,19 @@ const LISTENER = `
   console.log("listening " + process.pid + " of " + process.ppid + ";");
 `;
 
-/** Words that run it. */
+/** The command line for that program. */
 function listener(file: string): string[] {
   return [process.execPath, "-e", LISTENER, file, PASSED.join(",")];
 }
 
 for (const mode of [[], ["--foreground"]]) {
-  test.concurrent(`every signal is passed on, once each ${mode}`, async () => {
+  test.concurrent(`every signal is forwarded exactly once ${mode}`, async () => {
     const name = fresh();
     const file = freshFile();
     const running = start(["run", name, ...HERE, ...mode, "--", ...listener(file)]);
     await running.says("listening");
-    // In the caller's group we stop as the command does, so that the caller sees it; nobody is stopped twice.
+    // In the caller's process group, holdfast is suspended along with the command so that the caller notices. It does
+    // not forward these signals.
     const passed = mode.length > 0 ? PASSED.filter((signal) => !/^T(STP|TIN|TOU)$/.test(signal)) : PASSED;
     for (const [index, signal] of passed.entries()) {
       process.kill(running.pid, `SIG${signal}` as NodeJS.Signals);
@@ -64,7 +65,7 @@ for (const mode of [[], ["--foreground"]]) {
   });
 }
 
-test.concurrent("a signal reaches grandchildren, and the lock is given back when all have ended", async () => {
+test.concurrent("a signal reaches grandchildren, and the lock is released after all of them exit", async () => {
   const name = fresh();
   const file = freshFile();
   const inner = `trap "while [ ! -s ${file} ]; do sleep 0.05; done; exit" TERM; echo up; while :; do sleep 0.05; done`;
@@ -80,7 +81,7 @@ test.concurrent("a signal reaches grandchildren, and the lock is given back when
   await expectFree(name);
 });
 
-test.concurrent("whatever would end a process ends a wait, says so, and leaves no key behind", async () => {
+test.concurrent("every termination signal aborts a wait, reports it and leaves no key behind", async () => {
   const name = fresh();
   const file = freshFile();
   await shared().send("SET", PREFIX + name, "somebody else's", "PX", "600000");
@@ -91,7 +92,7 @@ test.concurrent("whatever would end a process ends a wait, says so, and leaves n
       await running.says("waiting");
       process.kill(running.pid, signal);
       const { code, signal: by, stdout, stderr } = await running.finished;
-      // One that dumps core is not repeated.
+      // A signal that dumps core is not re-raised.
       expect(by ?? code).toBe(signal === "SIGQUIT" ? 131 : signal);
       expect(stdout).toBe("");
       const events = stderr.trim().split("\n");
@@ -110,7 +111,7 @@ const HOST = fileURLToPath(new URL("terminal.ts", import.meta.url));
 const CLEAR = "\u001b[H\u001b[2J\u001b[3J";
 const CTRL_C = "\u0003";
 
-/** Starts words on a terminal of their own. */
+/** Starts a command in a new pseudo-terminal. */
 function onTerminal(...words: string[]): Running {
   return launch([BUN, "run", HOST, ...words]);
 }
@@ -119,7 +120,7 @@ function type({ child }: Running, keys: string): void {
   child.stdin?.write(keys);
 }
 
-test.concurrent("the command has the terminal and its caller's group, and hears what is typed once", async () => {
+test.concurrent("on a terminal, the command shares the caller's process group and receives each keyboard signal once", async () => {
   const name = fresh();
   const file = freshFile();
   const shell = 'test -t 0 && test -t 1 && test -t 2 && echo a-terminal; exec "$@"';
@@ -133,7 +134,7 @@ test.concurrent("the command has the terminal and its caller's group, and hears 
 
   const expected: string[] = [];
   async function hears(...signals: string[]): Promise<void> {
-    // What is passed on comes after whatever holdfast has heard before it.
+    // SIGUSR1 is forwarded after any signal that holdfast received earlier.
     process.kill(holdfast as number, "SIGUSR1");
     expected.push(...signals, "USR1");
     await until(async () => linesOf(file).length >= expected.length, `${signals} did not arrive`);
@@ -148,7 +149,7 @@ test.concurrent("the command has the terminal and its caller's group, and hears 
     await until(async () => linesOf(file).length > expected.length, `${signal} did not arrive`);
     await hears(signal);
   }
-  // As if it was typed, which the command would have heard by itself.
+  // holdfast treats this as Ctrl-C, which the command would have received directly.
   process.kill(holdfast as number, "SIGINT");
   await hears();
   process.kill(holdfast as number, "SIGTERM");
@@ -156,7 +157,7 @@ test.concurrent("the command has the terminal and its caller's group, and hears 
   await expectFree(name);
 });
 
-test.concurrent("who stops a job on a terminal for longer than the ttl finds it ended", async () => {
+test.concurrent("a job that is suspended for longer than the TTL is terminated", async () => {
   const name = fresh();
   const file = freshFile();
   const job = `echo $$ >> ${file}; echo up; while :; do sleep 0.05; done`;
@@ -173,7 +174,7 @@ test.concurrent("who stops a job on a terminal for longer than the ttl finds it 
   expect(linesOf(file).map(Number).some(runs)).toBe(false);
 });
 
-test.concurrent("status --watch draws its table anew, until Ctrl-C is typed", async () => {
+test.concurrent("status --watch redraws its table until Ctrl-C", async () => {
   const prefix = `${PREFIX}${fresh("apart")}:`;
   const words = ["status", "--watch", "100ms", "--redis", HERE[1] as string, "--prefix", prefix];
   const running = onTerminal(process.execPath, COMMAND, ...words);
@@ -188,7 +189,7 @@ test.concurrent("status --watch draws its table anew, until Ctrl-C is typed", as
   await shows(/^No lock is held[^\n]*\n$/);
   type(running, CTRL_C);
   expect((await running.finished).code).toBe(0);
-  // Nothing but whole pictures, each on a screen that was cleared.
+  // The output consists of complete frames, each on a cleared screen.
   const [before, ...pictures] = running.out().replace("^C", "").split(CLEAR);
   expect(before).toBe("");
   for (const picture of pictures) expect(picture).toMatch(/^(No lock[^\n]*|NAME[^\n]*\nnew[^\n]*(\n[^\n]*){3})\n$/);

@@ -18,13 +18,13 @@ import {
 
 startsProcesses();
 
-/** So long that a test times out if holdfast waits for the lock to expire. */
+/** Long enough that the test times out if holdfast waits for the lock to expire. */
 const TTL = "10m";
 /** Enough to connect on a busy machine. */
 const TIMEOUT = ["--timeout", "3s"];
 const left = (name: string) => `${name} could not be given back (Redis did not answer, or refused): it is free when`;
 
-test.concurrent("a Redis that accepts and does not answer is 3, after --timeout", async () => {
+test.concurrent("exits with 3 after --timeout if Redis accepts the connection but does not respond", async () => {
   const silent = await wayTo();
   silent.blackhole(true);
   const here = ["--redis", silent.url, "--timeout", "500ms"];
@@ -46,7 +46,7 @@ test.concurrent("a Redis that accepts and does not answer is 3, after --timeout"
   expect(JSON.parse(stdout).servers[0]).toMatchObject({ reachable: false, findings });
 });
 
-test.concurrent("who meets silence when reconnecting tries again, and keeps the lock", async () => {
+test.concurrent("run retries a reconnect that hangs, and keeps the lock", async () => {
   const way = await wayTo();
   const name = fresh();
   const words = ["--timeout", "5s", "--", "sh", "-c", "echo up; read -r _; exit 5"];
@@ -62,7 +62,7 @@ test.concurrent("who meets silence when reconnecting tries again, and keeps the 
   await expectFree(name);
 });
 
-/** Runs a command, and stops the server before the command ends. `command` is its process id. */
+/** Runs a command and pauses the server before the command exits. `command` is its process ID. */
 async function stoppedAtTheEnd(...options: string[]): Promise<{ running: Running; command: number }> {
   const redis = await ownRedis();
   const words = [...options, "--", "sh", "-c", "echo $$; read -r _; exit 5"];
@@ -73,21 +73,21 @@ async function stoppedAtTheEnd(...options: string[]): Promise<{ running: Running
   return { running, command: Number(running.out()) };
 }
 
-test.concurrent("a lock that cannot be given back is left to its ttl after --timeout, and the user is told", async () => {
+test.concurrent("if the release times out, run warns and leaves the lock to expire", async () => {
   const { running } = await stoppedAtTheEnd(...TIMEOUT);
   expect(await running.finished).toMatchObject({ code: 5, stderr: expect.stringContaining(left("it")) });
 });
 
-test.concurrent("a signal ends the giving back, and the code is the command's", async () => {
+test.concurrent("a signal aborts the release, and run exits with the command's code", async () => {
   const { running, command } = await stoppedAtTheEnd("--timeout", "10m", "--quiet");
   const { pid, finished } = running;
   await untilGone([command]);
-  // holdfast may not have noticed yet that the command ended. While holdfast exits, another signal would kill it.
+  // holdfast may not have noticed yet that the command exited. Another signal during its own exit would kill it.
   const timer = setInterval(() => process.kill(pid, "SIGINT"), 4000);
   expect(await finished.finally(() => clearInterval(timer))).toMatchObject({ code: 5, stderr: "" });
 });
 
-test.concurrent("lock: a key that nobody reads while Redis falls silent is 3, and the user is told", async () => {
+test.concurrent("lock warns and exits with 3 if it can neither print the token nor release the lock", async () => {
   const name = fresh();
   const { url } = await silentAfter("granted");
   const running = start(["lock", name, TTL, "--redis", url, "--prefix", PREFIX, ...TIMEOUT]);
@@ -99,18 +99,18 @@ test.concurrent("lock: a key that nobody reads while Redis falls silent is 3, an
   expect(await holderOf(name)).toMatch(/^t/);
 });
 
-test.concurrent("who is not answered says so when the wait is over, and that it may have been granted", async () => {
+test.concurrent("an acquisition that gets no response fails after --wait and warns that the lock may be held", async () => {
   const way = await wayTo(undefined, (bytes, direction) => {
     if (direction === "requests" && bytes.includes("evalsha")) way.blackhole(true);
   });
   const { code, stderr } = await ask(["lock", "it", TTL, "--redis", way.url, ...TIMEOUT, "--wait", "3s"]);
   expect(code).toBe(3);
-  // The client's own limit is as long as the library's: either may come first.
+  // The client and the library have the same timeout, so either may fire first.
   expect(stderr).toMatch(/^holdfast: Redis did not grant "it": (no answer within \d+ ms|Command timed out)\. /m);
   expect(stderr).toContain(`holdfast: what may have been granted of ${left("it")}`);
 });
 
-/** Stops Redis while a command waits for a lock that another has, and interrupts the wait. */
+/** Pauses Redis while the CLI is waiting for a held lock, then interrupts the wait. */
 async function interrupted(command: string, ...options: string[]) {
   const { url, client, kill } = await ownRedis();
   await client.send("SET", "lock:it", "somebody else's", "PX", "60000");
@@ -118,7 +118,7 @@ async function interrupted(command: string, ...options: string[]) {
   const running = start([command, "it", ...options, "--redis", url, "--wait", "forever", ...run]);
   const asked = async () => /cmdstat_evalsha?:calls=/.test(String(await client.send("INFO", "commandstats")));
   await until(asked, "nobody asked for it");
-  // The lock expires while Redis is stopped.
+  // The lock expires while Redis is paused.
   await client.send("PEXPIRE", "lock:it", "500");
   await kill("SIGSTOP");
   await sleep(600);
@@ -127,10 +127,10 @@ async function interrupted(command: string, ...options: string[]) {
 }
 
 test.concurrent.for([["run"], ["lock", TTL]])(
-  "a wait that is interrupted while Redis hangs gives back what it may have been granted: %s",
+  "a wait that is interrupted while Redis hangs releases the lock in case it was granted: %s",
   async ([command = "", ...options]) => {
     const { finished, client, goOn } = await interrupted(command, ...options);
-    // Let the signal arrive first: holdfast keeps a lock that is granted before it.
+    // Let the signal arrive first, because holdfast keeps a lock that is granted before it.
     await sleep(1000);
     await goOn();
     expect(await finished).toMatchObject({ signal: "SIGINT", stdout: "" });
@@ -138,13 +138,13 @@ test.concurrent.for([["run"], ["lock", TTL]])(
   },
 );
 
-test.concurrent("it waits for that no longer than --timeout, and the user is told", async () => {
+test.concurrent("cleanup after an interrupted wait gives up after --timeout with a warning", async () => {
   const { finished } = await interrupted("run", ...TIMEOUT);
   const stderr = expect.stringContaining(`holdfast: what may have been granted of ${left("it")}`);
   expect(await finished).toMatchObject({ signal: "SIGINT", stderr });
 });
 
-test.concurrent("a second signal ends that, however long --timeout is", async () => {
+test.concurrent("a second signal aborts the cleanup regardless of --timeout", async () => {
   const { child, finished } = await interrupted("lock", "--timeout", "10m");
   // Two signals in quick succession may be delivered as one.
   const timer = setInterval(() => child.kill("SIGINT"), 500);

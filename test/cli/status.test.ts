@@ -4,13 +4,13 @@ import { ask, expectFree, fresh, HERE, holderOf, ownRedis, PREFIX, shared, start
 
 startsProcesses();
 
-/** Arguments with a prefix of its own, so that other tests' locks are not in the list. */
+/** Arguments with a unique prefix, so that other tests' locks are not listed. */
 function apart(): { prefix: string; here: string[] } {
   const prefix = `${PREFIX}${fresh("apart")}:`;
   return { prefix, here: ["--redis", HERE[1] as string, "--prefix", prefix] };
 }
 
-test("a table of what is held, by whom, for how long; no name or label steers the terminal", async () => {
+test("status lists locks with their owner and remaining time, and escapes control characters", async () => {
   const { here, prefix } = apart();
   const none = await ask(["status", ...here]);
   expect(none).toMatchObject({ code: 0, stdout: `No lock is held under the prefix ${JSON.stringify(prefix)}.\n` });
@@ -27,7 +27,7 @@ test("a table of what is held, by whom, for how long; no name or label steers th
   expect(Math.abs(Date.parse(second?.at(3) ?? "") - Date.now())).toBeLessThan(60_000);
 });
 
-test("of names, which of them are held; and 1 unless all are", async () => {
+test("status with names reports each lock, and exits with 1 unless all are held", async () => {
   const { here, prefix } = apart();
   await ask(["lock", "held", "60000", "--owner", "the owner", ...here]);
   await shared().send("SET", `${prefix}foreign`, "x");
@@ -46,7 +46,7 @@ test("of names, which of them are held; and 1 unless all are", async () => {
   expect((await ask(["status", "held", "--quiet", ...here])).code).toBe(0);
 });
 
-test("--limit lets so many in, and status has a row for each of them", async () => {
+test("--limit caps the number of holders, and status shows a row for each", async () => {
   const name = fresh();
   const words = ["run", name, "--limit", "2", ...HERE, "--", "sh", "-c", "echo up; read -r _"];
   const running = [start(words), start(words)];
@@ -62,7 +62,7 @@ test("--limit lets so many in, and status has a row for each of them", async () 
   await expectFree(name);
 });
 
-test("--shared holds it with all who say so, each with a key of its own", async () => {
+test("--shared allows multiple holders, each with its own token", async () => {
   const name = fresh();
   const keys = [];
   for (const owner of ["a", "b"]) {
@@ -79,7 +79,7 @@ test("--shared holds it with all who say so, each with a key of its own", async 
   await expectFree(name);
 });
 
-test.concurrent("--watch sees what changes, until it is told to stop or nobody reads it any more", async () => {
+test.concurrent("--watch shows changes until it is interrupted or the pipe closes", async () => {
   const { here, prefix } = apart();
   const unread = start(["status", "--watch", "100ms", ...here]);
   const running = start(["status", "--json", ...here, "--watch", "new", "other"]);
@@ -96,7 +96,7 @@ test.concurrent("--watch sees what changes, until it is told to stop or nobody r
   expect((await unread.finished).code).toBe(0);
 });
 
-test.concurrent("--watch ends with 3 when Redis is gone, and at once when it is told to stop while Redis hangs", async () => {
+test.concurrent("--watch exits with 3 when Redis is unavailable, and exits immediately on a signal while Redis hangs", async () => {
   const { url, kill } = await ownRedis();
   const watch = ["status", "--watch", "100ms", "--redis", url, "--timeout"];
   const [waits, fails] = [start([...watch, "10m"]), start([...watch, "500ms"])];
@@ -108,7 +108,7 @@ test.concurrent("--watch ends with 3 when Redis is gone, and at once when it is 
   expect((await waits.finished).code).toBe(0);
 });
 
-test("reset asks, and takes no for an answer", async () => {
+test("reset asks for confirmation and does nothing without it", async () => {
   const { here, prefix } = apart();
   await ask(["lock", "it", "60000", "--owner", "the owner", ...here]);
   for (const answer of ["", "\n", "yesterday\n"]) {
@@ -124,7 +124,7 @@ test("reset asks, and takes no for an answer", async () => {
   expect(await ask(["reset", "it", ...here])).toMatchObject({ code: 0, stderr: nothing });
 });
 
-test("reset --all frees everything under the prefix, and nothing else; its holders learn of it", async () => {
+test("reset --all releases only the locks under the prefix, and their holders notice", async () => {
   const { here, prefix } = apart();
   const beside = fresh();
   const running = start(["run", "running", "--ttl", "4s", ...here, "--", "sh", "-c", "echo up; read -r _"]);
@@ -139,7 +139,7 @@ test("reset --all frees everything under the prefix, and nothing else; its holde
   await until(async () => (await shared().send("EXISTS", `${prefix}running`)) === 0, "it was not freed");
 });
 
-test("reset warns of keys that may be data, and --yes frees them all the same", async () => {
+test("reset warns about keys that may be application data, and --yes deletes them anyway", async () => {
   const { url, client } = await ownRedis();
   const here = ["--redis", url, "--prefix", ""];
   await client.send("SET", "user:42", "Ann");
@@ -155,7 +155,7 @@ test("reset warns of keys that may be data, and --yes frees them all the same", 
   expect(await client.send("GET", "user:42")).toBeNull();
 });
 
-test("reset without a terminal names --yes, before it waits and when no answer comes", async () => {
+test("without a terminal, reset suggests --yes before the prompt and when it gets no answer", async () => {
   const { here } = apart();
   await ask(["lock", "it", "60000", "--no-fence", ...here]);
   const { code, stderr } = await ask(["reset", "it", ...here]);
@@ -164,7 +164,7 @@ test("reset without a terminal names --yes, before it waits and when no answer c
   expect(stderr).not.toContain("perhaps data");
 });
 
-test("a pipe gets only the table, also if a lock has no owner", async () => {
+test("piped output contains only the table, even if a lock has no owner", async () => {
   const { here } = apart();
   await ask(["lock", "it", "60000", ...here]);
   expect(await ask(["status", ...here])).toMatchObject({

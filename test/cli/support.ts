@@ -20,7 +20,7 @@ export const PREFIX: string = `${inject("redisPrefix")}cli:`;
 const OURS = /^(redis_url|upstash_|holdfast_|node_|npm_|vitest|no_color|force_color)/i;
 const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !OURS.test(name)));
 
-/** For a busy machine to start a few processes, or to end them. */
+/** Long enough for a busy machine to start or terminate a few processes. */
 const PROCESS_TIMEOUT = 45_000;
 
 const children = new Set<ChildProcess>();
@@ -31,18 +31,18 @@ let many: ChildProcess | undefined;
 let asked: Promise<unknown> = Promise.resolve();
 let count = 0;
 
-/** Call it at the top of a file: nothing that its tests have started outlives them. */
+/** Call this at the top of a test file, so that no process outlives its tests. */
 export function startsProcesses(): void {
   beforeAll(() => {
-    // Each test starts several processes. Set in a hook: vitest caps a worker for good at the limit that its first file
-    // sets while loading.
+    // Each test starts several processes. This is set in a hook, because vitest permanently caps a worker at the limit
+    // that its first file sets while loading.
     vi.setConfig({ maxConcurrency: 6 });
     folder = mkdtempSync(join(tmpdir(), "holdfast-cli-"));
     redis = respClient(inject("redisUrl"));
   });
   afterAll(async () => {
     for (const child of children) child.kill("SIGKILL");
-    // What a test that failed has left running, whoever was to end it.
+    // Kill anything that a failed test left running.
     for (const file of readdirSync(folder).filter((name) => name.endsWith(".pid"))) {
       for (const pid of linesOf(join(folder, file)).map(Number)) if (runs(pid)) process.kill(pid, "SIGKILL");
     }
@@ -54,13 +54,13 @@ export function startsProcesses(): void {
   });
 }
 
-/** Closes it when the tests of the file are over. */
+/** Closes the resource after all tests in the file. */
 export function closedLater<T extends { close(): unknown }>(one: T): T {
   opened.push(one);
   return one;
 }
 
-/** A Redis that no other test uses, and a raw client of it. */
+/** Starts a dedicated Redis server, with a raw client. */
 export async function ownRedis(...args: string[]): Promise<RedisServer & { client: RespClient }> {
   const server = await startRedis({ args });
   const client = closedLater(respClient(server.url));
@@ -74,7 +74,7 @@ export async function wayTo(url: string = inject("redisUrl"), watch?: Watch): Pr
   return closedLater(await startTcpProxy(Number(port || 6379), hostname, watch));
 }
 
-/** A proxy that falls silent after the first reply with this text, and counts the later requests. */
+/** A proxy that stops responding after the first response that contains `last`, and counts the later requests. */
 export async function silentAfter(last: string, url?: string): Promise<{ url: string; unanswered(): number }> {
   let unanswered: number | undefined;
   const way = await wayTo(url, (bytes, direction) => {
@@ -87,15 +87,15 @@ export async function silentAfter(last: string, url?: string): Promise<{ url: st
   return { url: way.url, unanswered: () => unanswered ?? 0 };
 }
 
-/** The shared server, as the command's own arguments. */
+/** The CLI arguments for the shared server. */
 export const HERE: readonly string[] = ["--redis", inject("redisUrl"), "--prefix", PREFIX];
 
-/** A raw client of the shared server. */
+/** A raw client for the shared server. */
 export function shared(): RespClient {
   return redis;
 }
 
-/** A name of a lock, or of a file, that no other test has. */
+/** Returns a unique lock or file name. */
 export function fresh(what = "lock"): string {
   return `${what}-${++count}-${randomBytes(4).toString("hex")}`;
 }
@@ -114,14 +114,14 @@ export interface Finished {
 export interface Running {
   child: ChildProcess;
   pid: number;
-  /** What it has printed so far. */
+  /** The stdout so far. */
   out(): string;
-  /** Resolves when its output has this in it. */
+  /** Resolves when stdout or stderr contains `text`. */
   says(text: string): Promise<void>;
   finished: Promise<Finished>;
 }
 
-/** Starts the command. It has a session of its own, so that tests are the same with a terminal and without. */
+/** Starts the CLI in its own session, so that tests behave the same with and without a terminal. */
 export function start(args: readonly string[], env: Record<string, string> = {}, input?: string): Running {
   return launch([process.execPath, COMMAND, ...args], env, input);
 }
@@ -167,12 +167,12 @@ export function launch(
   };
 }
 
-/** Runs the command to its end in a process of its own, with nothing to read unless input is given. */
+/** Runs the CLI to completion in its own process. Stdin is empty unless `input` is given. */
 export function holdfast(args: readonly string[], env: Record<string, string> = {}, input = ""): Promise<Finished> {
   return start(args, env, input).finished;
 }
 
-/** Like `holdfast`, for commands that start no process and end by themselves. They run in turn in many.ts. */
+/** Like `holdfast`, for commands that spawn nothing and exit on their own. They run sequentially in many.ts. */
 export function ask(args: readonly string[], env: Record<string, string> = {}, input = ""): Promise<Finished> {
   many ??= fork(fileURLToPath(new URL("many.ts", import.meta.url)), [pathToFileURL(COMMAND).href], {
     env: environment,
@@ -195,7 +195,7 @@ export function ask(args: readonly string[], env: Record<string, string> = {}, i
   return answer;
 }
 
-/** Whether a process is there, and has not ended. */
+/** Whether a process exists and is not a zombie. */
 export function runs(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -214,7 +214,7 @@ export function linesOf(file: string): string[] {
   return existsSync(file) ? readFileSync(file, "utf8").split("\n").filter(Boolean) : [];
 }
 
-/** The process ids that are in a file, once there are so many. */
+/** Waits until the file contains `count` process IDs, and returns them. */
 export async function pidsIn(file: string, count: number): Promise<number[]> {
   await until(async () => linesOf(file).length >= count, `${file} did not get ${count} lines`, PROCESS_TIMEOUT);
   return linesOf(file).map(Number);
@@ -226,7 +226,7 @@ export async function holderOf(name: string): Promise<string | null> {
   return value === null ? null : String(value);
 }
 
-/** Expects that nobody holds the name. */
+/** Asserts that the lock is not held. */
 export async function expectFree(name: string): Promise<void> {
   expect(await holderOf(name)).toBeNull();
 }

@@ -1,4 +1,4 @@
-/** What is used here of Bun, which has terminals; Node has none. */
+/** The part of Bun's API that is used here. Bun can create pseudo-terminals, and Node cannot. */
 declare const Bun: {
   spawn(
     words: string[],
@@ -7,8 +7,7 @@ declare const Bun: {
 };
 
 /**
- * Words on a terminal of their own, whose session they lead. What is read is typed, what appears on the screen is
- * printed, and the exit code is theirs.
+ * Runs a command as the session leader of a new pseudo-terminal, and passes through its input, output and exit code.
  */
 async function host(words: string[]): Promise<void> {
   let code: Promise<number> | undefined;

@@ -18,7 +18,7 @@ afterAll(async () => {
   await locks.close();
 });
 
-/** Who was started is there as soon as `spawn` has returned. */
+/** A child appears here as soon as `spawn` returns. */
 const children = () => processes().flatMap(({ pid, parent }) => (parent === process.pid ? pid : []));
 
 const work: Work = {
@@ -36,7 +36,7 @@ const work: Work = {
   onWatchdogLost() {},
 };
 
-test("what fails while a command is being started leaves none running without the lock", async () => {
+test("a failure during startup does not leave the command running without the lock", async () => {
   const before = children();
   watchdog.start = () => {
     throw new Error("EMFILE");
@@ -45,7 +45,7 @@ test("what fails while a command is being started leaves none running without th
   expect(children().filter((pid) => !before.includes(pid))).toEqual([]);
 });
 
-test("the guardian is told what is its own before that is started, and whom when it was", async () => {
+test("the watchdog is told about the command before it is spawned, and gets its process ID afterwards", async () => {
   const before = children();
   const sent: [pid: number | undefined, started: number[]][] = [];
   watchdog.start = () => ({
@@ -63,21 +63,21 @@ test("the guardian is told what is its own before that is started, and whom when
   ]);
 });
 
-test("ps says of a process what /proc says, but for its session", () => {
+test("ps and /proc agree on everything except the session", () => {
   for (const list of [fromPs(), processes()]) {
     const found = list.find(({ pid }) => pid === sleeper.pid);
     expect(found).toMatchObject({ pid: sleeper.pid, parent: process.pid, group: sleeper.pid });
   }
 });
 
-/** A group that ends at a signal, or does not, and notes what it hears. */
+/** A fake group that records signals and exits on `endsAt`. */
 function fakeGroup(endsAt: NodeJS.Signals, strays = false): { group: Group; received: string[] } {
   const received: string[] = [];
   const send = (signal: NodeJS.Signals) => void received.push(signal);
   return { received, group: { pass: send, send, left: () => !received.includes(endsAt), hasStrays: () => strays } };
 }
 
-test("KILL for who does not end by TERM when the grace is over, or the time is, and at once when there is neither", async () => {
+test("SIGKILL follows SIGTERM after the grace period or at the deadline, and is immediate if no time is left", async () => {
   for (const [endsAt, grace, time, expected] of [
     ["SIGTERM", 60_000, 60_000, ["SIGTERM", "SIGCONT"]],
     ["SIGKILL", 50, 60_000, ["SIGTERM", "SIGCONT", "SIGKILL"]],
@@ -89,18 +89,18 @@ test("KILL for who does not end by TERM when the grace is over, or the time is, 
     expect(await endGroup(group, grace, () => until(deadline))).toBe(true);
     expect(received).toEqual(expected);
   }
-  // Who was killed with something of its own outside of the group has ended nothing there; who ended at TERM has.
+  // A member that is killed cannot have terminated its children outside the group, but one that exits on SIGTERM has.
   expect(await endGroup(fakeGroup("SIGKILL", true).group, 0, () => 60_000)).toBe(false);
   expect(await endGroup(fakeGroup("SIGTERM", true).group, 60_000, () => 60_000)).toBe(true);
 });
 
-test("a deadline passes when either clock says so, and the guardian gives precedence out of the grace alone", () => {
+test("a deadline passes on either clock, and the watchdog's delay only shortens the grace period", () => {
   const deadline = deadlineIn(60_000);
   expect(until(deadline)).toBeGreaterThan(0);
   expect(until({ ...deadline, wall: Date.now() - 1 })).toBeLessThan(0);
   expect(until({ ...deadline, mono: 0 })).toBeLessThan(0);
   expect([margin(200), margin(30_000)]).toEqual([20, 100]);
   expect([watchdogDelay(1000, 300, false), watchdogDelay(1000, 300, true)]).toEqual([800, 1000]);
-  // --ttl 400ms --grace 0: the KILL is due with the reserve still left.
+  // With --ttl 400ms --grace 0, SIGKILL is due while the safety margin is still left.
   expect([watchdogDelay(0, 0, false), watchdogDelay(0, 99, false)]).toEqual([0, 0]);
 });

@@ -29,7 +29,7 @@ const WATCHDOG = fileURLToPath(new URL("../../dist/cli/watchdog.js", import.meta
 const of = (pid: number) => processes().find((one) => one.pid === pid);
 
 test.concurrent.for([[], ["--foreground"]])(
-  "the command has a session and a group of its own, or is in its caller's; the guardian has one in either case: %s",
+  "the command gets its own session unless it runs in the foreground, and the watchdog always does: %s",
   async (mode) => {
     const running = start(["run", fresh(), ...HERE, ...mode, "--", "sh", "-c", "echo $$; read -r _"]);
     await running.says("\n");
@@ -48,11 +48,11 @@ test.concurrent.for([[], ["--foreground"]])(
   },
 );
 
-test.concurrent("what has left the session goes on, without the lock", async () => {
+test.concurrent("a process that leaves the session keeps running without the lock", async () => {
   const file = freshFile();
   const script = `setsid "$@" > /dev/null 2>&1 & while [ ! -s ${file}.pid ]; do sleep 0.02; done`;
   const finished = await holdfast(["run", fresh(), ...HERE, "--", "sh", "-c", script, "sh", ...stubborn(file)]);
-  // Nobody waited for it, and nothing was ended.
+  // holdfast neither waited for it nor terminated anything.
   expect(finished).toMatchObject({ code: 0, stderr: "" });
   const [pid] = (await pidsIn(`${file}.pid`, 1)) as [number];
   expect(runs(pid)).toBe(true);
@@ -60,7 +60,7 @@ test.concurrent("what has left the session goes on, without the lock", async () 
   expect(linesOf(`${file}.term`)).toEqual([]);
 });
 
-/** A command under a lock whose ttl is not over before the test is. */
+/** Runs a command under a lock whose TTL outlasts the test. */
 async function held() {
   const name = fresh();
   const file = freshFile();
@@ -71,7 +71,7 @@ async function held() {
 }
 
 test.concurrent.for(["SIGPROF", "SIGKILL"] as const)(
-  "%s ends holdfast, and the guardian the command: at once, with TERM, the grace and KILL; the lock is left",
+  "when %s kills holdfast, the watchdog terminates the command immediately and the lock stays held",
   async (signal) => {
     const { running, name, file, command } = await held();
     process.kill(running.pid, signal);
@@ -83,7 +83,7 @@ test.concurrent.for(["SIGPROF", "SIGKILL"] as const)(
   },
 );
 
-test.concurrent("when the guardian is killed the user is told, and the command goes on, whoever is killed next", async () => {
+test.concurrent("holdfast warns when the watchdog is killed, and the command then outlives holdfast", async () => {
   const { running, name, file, command, watchdog } = await held();
   process.kill(watchdog, "SIGKILL");
   await running.says("holdfast: the guardian has ended: if this process is killed, the command will go on\n");
@@ -96,7 +96,7 @@ test.concurrent("when the guardian is killed the user is told, and the command g
   await shared().send("DEL", PREFIX + name);
 });
 
-/** A guardian that was told of a command, and not of its process id. */
+/** Starts a watchdog that knows about a command but not its process ID. */
 function watchdogWithoutPid(ms: number) {
   const token = randomBytes(16).toString("hex");
   const watchdog = spawn(process.execPath, [WATCHDOG], { stdio: ["pipe", "ignore", "ignore"] });
@@ -110,7 +110,7 @@ test.concurrent.for([
   ["killed", 600_000],
   ["stopped", 1000],
 ] as const)(
-  "a run that is %s before it could tell whom it has started: that is ended all the same",
+  "the watchdog terminates the command even if run is %s before sending its process ID",
   async ([how, ms]) => {
     const { watchdog, gone, token } = watchdogWithoutPid(ms);
     const file = freshFile();
@@ -123,7 +123,7 @@ test.concurrent.for([
   },
 );
 
-test.concurrent("where nothing was started there is nothing to end, and the guardian goes", async () => {
+test.concurrent("the watchdog exits if no command was started", async () => {
   const { watchdog, gone } = watchdogWithoutPid(600_000);
   watchdog.stdin.end();
   expect(await gone).toBe(0);

@@ -3,16 +3,16 @@ import { fileURLToPath } from "node:url";
 import { expect, inject, test, vi } from "vitest";
 import { freePort } from "../../support/redis-process.ts";
 
-// Each test is some processes, which on a busy machine take their time to start.
+// Each test spawns several processes, which start slowly on a busy machine.
 vi.setConfig({ testTimeout: 240_000 });
 
-// What scripts rely on: flags, exit codes, and what is printed for programs.
+// These tests pin what scripts rely on: flags, exit codes and machine-readable output.
 const command = fileURLToPath(new URL("../../../dist/cli/main.js", import.meta.url));
 const here = ["--redis", inject("redisUrl"), "--prefix", `${inject("redisPrefix")}command:`, "--timeout", "20s"];
 
 interface Ended {
   code: number;
-  /** The objects that were printed, one a line. */
+  /** The printed JSON objects, one per line. */
   out: object[];
   err: object[];
 }
@@ -79,7 +79,7 @@ test.concurrent("ab04b0e: --limit and --shared", async () => {
   expect((await lock("cache", "--shared", "--limit", "2")).code).toBe(2);
 });
 
-test.concurrent("run: the environment and the end of a command", async () => {
+test.concurrent("run: environment variables, events and exit code", async () => {
   const flags = "--ttl 30s --wait 0 --grace 1s --max-hold 20m --min-hold 10m --owner deploy --distinct-codes --json";
   const print =
     "const { HOLDFAST_NAME: name, HOLDFAST_FENCE: fence, HOLDFAST_TOKEN: key, HOLDFAST_EXPIRES_AT: at } = process.env;" +
@@ -91,11 +91,11 @@ test.concurrent("run: the environment and the end of a command", async () => {
     { event: "acquired", name: "deploy" },
     { event: "ended", name: "deploy" },
   ]);
-  // Kept until its `--min-hold` is over.
+  // The lock stays held until `--min-hold` has elapsed.
   expect(await holdfast(run)).toMatchObject({ code: 111, out: [] });
 });
 
-test.concurrent("exit codes: the command line, Redis, a lock that is lost, a command that is not there", async () => {
+test.concurrent("exit codes for a usage error, an unavailable Redis, a lost lock and a missing command", async () => {
   const away = ["--redis", `redis://127.0.0.1:${await freePort()}`, "--timeout", "1s"];
   const cases: [number, string[]][] = [
     [0, ["--version"]],
