@@ -26,13 +26,13 @@ export const DISTINCT_OFFSET = 110;
 
 /** Exit code descriptions for the help and the docs. */
 export const EXIT_DESCRIPTIONS: readonly (readonly [code: string, meaning: string])[] = [
-  ["0", "done"],
-  ["1", "not acquired, not held, or not yours; doctor: a check failed"],
-  ["2", "the command line is wrong; nothing was sent to the server"],
-  ["3", "the server was not reached, refused, or gave no usable answer"],
-  ["70", "a bug in holdfast"],
+  ["0", "success"],
+  ["1", "not acquired, not held or wrong token; doctor: a check failed"],
+  ["2", "usage error; nothing was sent to the server"],
+  ["3", "server unreachable, request rejected or invalid response"],
+  ["70", "internal error (a bug in holdfast)"],
   ["111, 112, 113", "run --distinct-codes: instead of 1, 2, 3"],
-  ["114", "run: the lock was lost while COMMAND ran"],
+  ["114", "run: the lock was lost while COMMAND was running"],
   ["126", "run: COMMAND cannot be executed"],
   ["127", "run: COMMAND was not found"],
 ];

@@ -29,7 +29,7 @@ export async function lock(common: GlobalOptions, name: string, ms: string, opti
       lease = await locks.acquire(name, { signal: interrupted.signal });
       interrupted.signal.throwIfAborted();
       await printToken(lease, output.json, fence);
-      output.note(`${escapeControls(name)} is locked until ${new Date(lease.expiresAt).toISOString()}`);
+      output.note(`acquired lock "${escapeControls(name)}" until ${new Date(lease.expiresAt).toISOString()}`);
       warnIfShort(output, ms);
       lease.handOver();
       return { code: EXIT.done };
@@ -53,7 +53,7 @@ function printToken(lease: Lease, json: boolean, fence: boolean): Promise<void> 
   const { name, token, expiresAt } = lease;
   const text = json ? jsonOf({ name, key: token, fence: fence ? lease.fence : undefined, expiresAt }) : token;
   return new Promise((resolve, reject) => {
-    const fail = (error: Error) => reject(new StdoutError(`nobody reads the key (${error.message})`));
+    const fail = (error: Error) => reject(new StdoutError(`could not write the token to stdout (${error.message})`));
     process.stdout.once("error", fail);
     process.stdout.write(`${text}\n`, (error) => (error ? fail(error) : resolve()));
   });

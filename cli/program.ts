@@ -8,53 +8,51 @@ const EXAMPLES = `
 Examples:
   holdfast run deploy -- ./deploy.sh --to production
   holdfast run cron:report --wait 0 --min-hold 50s -- node report.js
-  KEY=$(holdfast lock invoice:42 30000) && holdfast unlock invoice:42 "$KEY"
+  TOKEN=$(holdfast lock invoice:42 30000) && holdfast unlock invoice:42 "$TOKEN"
   holdfast run migrations --database DATABASE_URL --wait 1h -- npm run migrate
   holdfast status --watch
   holdfast doctor`;
 
 const SERVERS = `
-Which Redis, in this order:
-  --redis URL, several times for a quorum of independent servers
-  REDIS_URL, several addresses with spaces between them for a quorum
+Redis connection, in order of precedence:
+  --redis URL (repeat it for a quorum of independent servers)
+  REDIS_URL (separate URLs with spaces for a quorum)
   UPSTASH_REDIS_REST_URL and UPSTASH_REDIS_REST_TOKEN
-  KV_REST_API_URL and KV_REST_API_TOKEN, which Vercel sets
+  KV_REST_API_URL and KV_REST_API_TOKEN (set by Vercel)
   redis://127.0.0.1:6379
-With TLS: rediss://host:port. A Unix socket: unix:///path/to/redis.sock
-PostgreSQL instead: --database, with the package pg or postgres of your project
-In a password write %40 for @, %2F for /, %23 for #, %3F for ?`;
+Use rediss://host:port for TLS, or unix:///path/to/redis.sock for a Unix socket.
+For PostgreSQL, use --database. It needs pg or postgres in your project.
+Percent-encode passwords: %40 for @, %2F for /, %23 for #, %3F for ?`;
 
 const CODES = `
-Durations: 250ms, 30s, 5m, 1h, forever; digits alone are milliseconds.
+Durations: 250ms, 30s, 5m, 1h, forever. A bare number is milliseconds.
 
 Exit codes:
 ${EXIT_DESCRIPTIONS.map(([code, meaning]) => `  ${code.padEnd(13)}  ${meaning}`).join("\n")}
-Otherwise run ends as COMMAND did: with its exit code, or by its signal.`;
+Otherwise, run exits with COMMAND's exit code or signal.`;
 
 /** The help width. An 80-column terminal would wrap longer lines in the middle of a word. */
 const WIDTH = 80;
 
-const WAIT = "how long to wait for it; 0 tries once";
-const LIMIT = "let so many hold the lock at once";
-const SHARED = "share the lock with all who say --shared";
-const OWNER = "the label that status shows";
-const NO_FENCE = "create no fencing token";
-const KEY = "the key that lock printed (default: HOLDFAST_TOKEN)";
+const WAIT = "maximum wait time; 0 tries once";
+const LIMIT = "maximum number of concurrent holders";
+const SHARED = "acquire a shared (read) lock";
+const OWNER = "owner label shown by status";
+const NO_FENCE = "do not generate a fencing token";
+const TOKEN = "the token printed by lock (default: HOLDFAST_TOKEN)";
 
 /** Defines the CLI. Each subcommand calls `end` with how the process should exit. */
 export function createProgram(args: readonly string[], end: (exit: Exit) => void): Command {
   const program = new Command("holdfast")
-    .description("Distributed locks over Redis or PostgreSQL, from the command line.")
+    .description("Distributed locks on Redis or PostgreSQL, from the command line.")
     .version(versionOf(), "-V, --version", "print the version")
-    .addOption(
-      new Option("--redis <url>", "redis://… or https://… of Upstash").argParser(collect).default([], "REDIS_URL"),
-    )
-    .option("--database <url>", "postgres://…, or the name of a variable that has it", collect)
-    .option("--table <name>", "the table in that database (default: holdfast.locks)")
-    .option("--prefix <text>", "what the key of each lock begins with", "lock:")
-    .option("--timeout <duration>", "how long the server's answer may take", "5s")
-    .option("--json", "print JSON, one object a line")
-    .option("--quiet", "print only keys and errors")
+    .addOption(new Option("--redis <url>", "Redis URL or Upstash REST URL").argParser(collect).default([], "REDIS_URL"))
+    .option("--database <url>", "PostgreSQL URL, or the name of an environment variable that contains it", collect)
+    .option("--table <name>", "PostgreSQL lock table (default: holdfast.locks)")
+    .option("--prefix <text>", "key prefix", "lock:")
+    .option("--timeout <duration>", "connection and request timeout", "5s")
+    .option("--json", "print JSON, one object per line")
+    .option("--quiet", "print only tokens and errors")
     .configureHelp({
       showGlobalOptions: true,
       helpWidth: WIDTH,
@@ -62,7 +60,7 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
     })
     .configureOutput({ outputError: (text, write) => write(redactUrls(text.replace(/^error: /, "holdfast: "))) })
     .showHelpAfterError("(see holdfast --help)")
-    .helpCommand("help [command]", "print the help of a command")
+    .helpCommand("help [command]", "print help for a command")
     .helpOption("-h, --help", "print this help")
     .addHelpText("after", `${EXAMPLES}\n${SERVERS}\n${CODES}`)
     .exitOverride();
@@ -72,24 +70,24 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
     .command("run")
     .description("run a command while holding a lock")
     .usage("[options] NAME -- COMMAND [ARGUMENT…]")
-    .argument("<name>", "the name of the lock")
+    .argument("<name>", "lock name")
     .argument("<command...>", "the command to run, after --")
-    .option("--ttl <duration>", "how long the lock outlives run if that dies", "30s")
+    .option("--ttl <duration>", "lock expiry if holdfast crashes", "30s")
     .option("--wait <duration>", WAIT, "10s")
     .option("--limit <number>", LIMIT)
     .option("--shared", SHARED)
     .option(
       "--grace <duration>",
-      "time from TERM to KILL when the lock is lost (default: 5s, or a quarter of a ttl below 20s)",
+      "time between SIGTERM and SIGKILL if the lock is lost (default: 5s, at most a quarter of the TTL)",
     )
-    .option("--max-hold <duration>", "end COMMAND after this time", "forever")
-    .option("--min-hold <duration>", "keep the lock so long, even if COMMAND ends sooner", "0")
+    .option("--max-hold <duration>", "terminate COMMAND after this long", "forever")
+    .option("--min-hold <duration>", "hold the lock at least this long, even if COMMAND exits sooner", "0")
     .option("--owner <text>", `${OWNER} (default: host:pid)`)
     .option("--no-fence", NO_FENCE)
-    .option("--foreground", "leave COMMAND in this process group, as on a terminal")
+    .option("--foreground", "keep COMMAND in the current process group (always the case on a terminal)")
     .option(
       "--distinct-codes",
-      `exit with ${1 + DISTINCT_OFFSET}, ${2 + DISTINCT_OFFSET}, ${3 + DISTINCT_OFFSET} instead of 1, 2, 3, which COMMAND may use itself`,
+      `exit with ${1 + DISTINCT_OFFSET}, ${2 + DISTINCT_OFFSET}, ${3 + DISTINCT_OFFSET} instead of 1, 2, 3, to avoid clashing with COMMAND's exit codes`,
     )
     .action(async (name, command, options) => {
       const { run } = await import("./run/run.ts");
@@ -99,13 +97,13 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
   program
     .command("lock")
     .aliases(["acquire"])
-    .description("take a lock and print its key, for extend and unlock")
-    .argument("<name>", "the name of the lock")
-    .argument("[ms]", "how long it lasts, in milliseconds", "30s")
+    .description("acquire a lock and print its token")
+    .argument("<name>", "lock name")
+    .argument("[ms]", "TTL, in milliseconds or as a duration", "30s")
     .option("--wait <duration>", WAIT, "10s")
     .option("--limit <number>", LIMIT)
     .option("--shared", SHARED)
-    .option("--owner <text>", `${OWNER}; a part of the key`)
+    .option("--owner <text>", `${OWNER}; becomes part of the token`)
     .option("--no-fence", NO_FENCE)
     .action(async (name, ms, options) => {
       const { lock } = await import("./lock.ts");
@@ -115,10 +113,10 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
   program
     .command("extend")
     .aliases(["renew"])
-    .description("make a lock last longer; never shortens it")
-    .argument("<name>", "the name of the lock")
-    .argument("[key]", KEY)
-    .argument("[ms]", "how long it lasts from now, in milliseconds", "30s")
+    .description("extend a lock's TTL (never shortens it)")
+    .argument("<name>", "lock name")
+    .argument("[token]", TOKEN)
+    .argument("[ms]", "new TTL, in milliseconds or as a duration", "30s")
     .action(async (name, key, ms, _, { args: given }) => {
       const { extend } = await import("./unlock.ts");
       // Tokens never start with a digit, so this is `extend NAME MS` with the token in HOLDFAST_TOKEN.
@@ -129,9 +127,9 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
   program
     .command("unlock")
     .aliases(["release"])
-    .description("give a lock back")
-    .argument("<name>", "the name of the lock")
-    .argument("[key]", KEY)
+    .description("release a lock")
+    .argument("<name>", "lock name")
+    .argument("[token]", TOKEN)
     .action(async (name, key) => {
       const { unlock } = await import("./unlock.ts");
       end(await unlock(common(), name, key));
@@ -140,12 +138,12 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
   program
     .command("status")
     .aliases(["list", "ls"])
-    .description("show who holds which locks")
+    .description("list locks and their holders")
     .argument(
       "[names...]",
-      "the names of locks (default: all under the prefix);\nthe exit code is 1 unless all of them are held",
+      "lock names (default: all locks under the prefix);\nexits with 1 unless all named locks are held",
     )
-    .option("--watch [interval]", "show it again after each interval, 1s if none is given")
+    .option("--watch [interval]", "refresh at this interval (1s if omitted)")
     .action(async (names, options) => {
       const { status } = await import("./status.ts");
       end(await status(common(), names, options));
@@ -154,10 +152,10 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
   program
     .command("reset")
     .aliases(["free", "kill"])
-    .description("free locks, whoever holds them; asks first")
-    .argument("[names...]", "the names of locks")
-    .option("--all", "free all locks under the prefix")
-    .option("--yes", "do not ask")
+    .description("force-release locks (asks for confirmation)")
+    .argument("[names...]", "lock names")
+    .option("--all", "force-release all locks under the prefix")
+    .option("--yes", "skip the confirmation prompt")
     .action(async (names, options) => {
       const { reset } = await import("./reset.ts");
       end(await reset(common(), names, options));
@@ -165,8 +163,8 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
 
   program
     .command("doctor")
-    .description("check whether this Redis can keep locks")
-    .addOption(new Option("--ttl <duration>", "the ttl that your program uses").default("30s"))
+    .description("check that Redis is set up correctly for locking")
+    .addOption(new Option("--ttl <duration>", "the TTL that your application uses").default("30s"))
     .action(async (options) => {
       const { doctor } = await import("./doctor/doctor.ts");
       end(await doctor(common(), options));
@@ -212,9 +210,9 @@ function afterDashes(args: readonly string[], name: string, command: readonly st
   // A lock name that starts with a dash needs its own `--`. It then appears in `rest`, but is not part of COMMAND.
   const own = rest.length > command.length && rest[0] === name && rest[1] === "--" ? rest.slice(2) : rest;
   if (own.length === 0 || own.length > command.length || (own === rest && own.length !== command.length)) {
-    throw usage("write -- before COMMAND: holdfast run NAME -- COMMAND [ARGUMENT…]");
+    throw usage("expected -- before COMMAND. Usage: holdfast run NAME -- COMMAND [ARGUMENT…]");
   }
-  if (own[0] === "") throw usage("COMMAND is empty.");
+  if (own[0] === "") throw usage("COMMAND must not be empty.");
   return own;
 }
 

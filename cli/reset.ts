@@ -24,24 +24,25 @@ async function prompt(question: string): Promise<string | undefined> {
 /** Warns about a key that may be application data. Every lock expires, and only locks have a fencing token. */
 function dataWarning({ name, remaining, holders }: LockSnapshot, prefix: string): string | undefined {
   const warning = (lacks: string) =>
-    `${escapeControls(name)} has ${lacks}: perhaps data of your application, which reset deletes.`;
+    `"${escapeControls(name)}" has ${lacks}, so it may be application data. Resetting it deletes that data.`;
   if (remaining === Infinity) return warning("no expiry");
-  return prefix === "" && !holders.some(({ fence }) => fence) ? warning("no prefix and no fence") : undefined;
+  return prefix === "" && !holders.some(({ fence }) => fence) ? warning("no prefix and no fencing token") : undefined;
 }
 
 /** Shows the locks, and throws unless the user confirms. */
 async function confirm(found: readonly LockSnapshot[], warnings: readonly string[]): Promise<void> {
   const lines = [
     tableOf(found, process.stderr.columns),
-    "A holder learns of the reset at its next renewal; until then two may hold the lock.",
+    "A holder only notices the reset at its next renewal. Until then, two processes may hold the lock.",
     ...warnings,
     // Printed before the prompt, because an open pipe may never answer it.
-    ...(process.stdin.isTTY ? [] : ["The input is not a terminal: --yes skips the question."]),
-    `Free ${found.length === 1 ? "this lock" : `these ${found.length} locks`}? [y/N] `,
+    ...(process.stdin.isTTY ? [] : ["stdin is not a terminal. Use --yes to skip this prompt."]),
+    `Force-release ${found.length === 1 ? "this lock" : `these ${found.length} locks`}? [y/N] `,
   ];
   const answer = await prompt(lines.join("\n"));
-  if (answer === undefined) throw new CliError(EXIT.refused, "nothing was freed, as no answer came: add --yes");
-  if (!/^\s*y(es)?\s*$/i.test(answer)) throw new CliError(EXIT.refused, "nothing was freed");
+  if (answer === undefined)
+    throw new CliError(EXIT.refused, "no locks released because the prompt was not answered. Use --yes to skip it.");
+  if (!/^\s*y(es)?\s*$/i.test(answer)) throw new CliError(EXIT.refused, "canceled, no locks released");
 }
 
 export async function reset(
@@ -50,12 +51,15 @@ export async function reset(
   options: { all?: boolean; yes?: boolean },
 ): Promise<Exit> {
   const { all = false, yes = false } = options;
-  if (all === names.length > 0) throw usage("name the locks that are to be freed, or all of them by --all; not both.");
+  if (all === names.length > 0) throw usage("specify either lock names or --all, but not both.");
   // A lock table contains no application data.
   const mayBeData = !common.database;
   if (all && common.prefix === "")
-    throw usage(`--all without a prefix would free whatever is in ${mayBeData ? "Redis" : "the table"}.`);
-  if (!yes && (common.json || common.quiet)) throw usage("--json and --quiet leave no room for a question: add --yes.");
+    throw usage(
+      `--all requires a prefix, because it would otherwise reset everything in ${mayBeData ? "Redis" : "the table"}.`,
+    );
+  if (!yes && (common.json || common.quiet))
+    throw usage("cannot ask for confirmation with --json or --quiet. Add --yes.");
   return inSession(common, async (session) => {
     const { output, open } = session;
     const locks = await open({}, names);
@@ -68,9 +72,9 @@ export async function reset(
     for (const { name } of found) {
       if (!(await locks.forceRelease(name))) continue;
       freed.push(name);
-      output.note(`${escapeControls(name)} is freed`);
+      output.note(`force-released lock "${escapeControls(name)}"`);
     }
-    if (freed.length === 0) output.note("there was nothing to free");
+    if (freed.length === 0) output.note("no locks to release");
     output.result("", { prefix: common.prefix, freed });
     return { code: EXIT.done };
   });

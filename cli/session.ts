@@ -60,7 +60,7 @@ export function durationOption(text: string): number | string {
 
 /** Warns about a small bare number, in case the user meant seconds. */
 export function warnIfShort(output: Output, text: string): void {
-  if (/^[1-9]\d{0,2}$/.test(text)) output.note(`${text} is ${text} ms: for seconds write ${text}s`);
+  if (/^[1-9]\d{0,2}$/.test(text)) output.note(`${text} means ${text} ms. For seconds, use ${text}s.`);
 }
 
 /** Parses a duration that the library does not validate into milliseconds. */
@@ -70,15 +70,15 @@ export function parseMilliseconds(what: string, text: string, min: number, max: 
   if (ms >= min && ms <= max) return ms;
   throw new CliError(
     EXIT.usage,
-    `${what} is ${JSON.stringify(text)}: expected "250ms", "30s", "5m", "1h", from ${min} to ${max} ms.`,
+    `invalid ${what} ${JSON.stringify(text)}: expected a duration from ${min}ms to ${max / 3_600_000}h, such as "250ms", "30s" or "5m".`,
   );
 }
 
 /** Converts `--limit` and `--shared` to library options. */
 export function sharing({ limit, shared }: SharingFlags): Pick<LocksOptions, "limit" | "mode"> {
-  if (limit !== undefined && shared) throw new CliError(EXIT.usage, "--shared has no limit: leave out one of the two.");
+  if (limit !== undefined && shared) throw new CliError(EXIT.usage, "--shared and --limit cannot be used together.");
   if (limit !== undefined && !/^[1-9]\d*$/.test(limit)) {
-    throw new CliError(EXIT.usage, `--limit is ${JSON.stringify(limit)}: expected a whole number from 1 up.`);
+    throw new CliError(EXIT.usage, `invalid --limit ${JSON.stringify(limit)}: expected a positive integer.`);
   }
   return { limit: limit === undefined ? undefined : Number(limit), mode: shared ? "shared" : undefined };
 }
@@ -137,7 +137,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
   /** Locks that the server may have granted to this process and that could not be released. */
   const uncertain = new Set<string>();
 
-  const notReleased = `could not be given back (${backend} did not answer, or refused): it is free when its ttl is over`;
+  const notReleased = `could not be released: ${backend} did not respond or returned an error. It will expire after its TTL.`;
   function note({ type, during, name }: LockEvent): void {
     granted ||= type === "acquired";
     // A quorum tolerates a failed cleanup on one server.
@@ -152,7 +152,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
     clean,
     reportUnreleased(name) {
       abandoned = true;
-      output.note(`${escapeControls(name)} ${notReleased}`);
+      output.note(`lock "${escapeControls(name)}" ${notReleased}`);
     },
     async connections() {
       if (opened.length === 0) opened = await Promise.all(servers.map((server) => connect(server, timeout)));
@@ -181,7 +181,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
       // Releases that `close` aborted emit their events on the next turn of the event loop.
       await sleep(0);
       for (const name of granted ? [] : uncertain)
-        output.note(`what may have been granted of ${escapeControls(name)} ${notReleased}`);
+        output.note(`lock "${escapeControls(name)}" may have been acquired and ${notReleased}`);
       for (const connection of opened) connection.close();
     },
   };

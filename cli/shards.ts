@@ -1,9 +1,9 @@
 import { isRedis, type RedisConnection } from "./connect/connection.ts";
 import type { Session } from "./session.ts";
 
-export const NEEDS_KEYS = "refuses scripts without keys, as sharded services do";
-export const PARTIAL = "a list may have the locks of one shard only";
-export const BY_NAME = "Give status and reset the names of the locks";
+export const NEEDS_KEYS = "rejects scripts without keys, which suggests that it is sharded";
+export const PARTIAL = "listings may include locks from only one shard";
+export const BY_NAME = "Pass lock names to status and reset";
 
 /**
  * Runs a script without keys, and retries with `key` if the server rejects it. If both fail, rejects with the first

@@ -40,11 +40,11 @@ export function tableOf(found: readonly LockSnapshot[], columns?: number): strin
   return table([["NAME", "STATE", "LEFT", "SINCE", "OWNER"], ...rows], columns);
 }
 
-const NO_OWNER = `To see an OWNER, set one in the program: createLocks(…, { owner: "web-1" }),
+const NO_OWNER = `To see an OWNER, set one in your code with createLocks(…, { owner: "web-1" }),
 or pass --owner to holdfast lock.`;
 
 function print(output: Output, prefix: string, found: LockSnapshot[], names: readonly string[]): void {
-  const none = `No lock is held under the prefix ${JSON.stringify(prefix)}.`;
+  const none = `No locks are held under the prefix ${JSON.stringify(prefix)}.`;
   const text = found.length > 0 || names.length > 0 ? tableOf(found, process.stdout.columns) : none;
   // A key without an expiry is not a holdfast lock, so no option would give it an owner.
   const unowned = found.some(({ holders }) => holders.some(({ owner, remaining }) => !owner && remaining < Infinity));

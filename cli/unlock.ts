@@ -10,14 +10,14 @@ async function leaseOf({ open }: Session, name: string, key: string | undefined,
   const token = key ?? process.env.HOLDFAST_TOKEN;
   if (!token) {
     throw usage(
-      `the key is missing: give what lock printed, or set HOLDFAST_TOKEN. Without it, free the lock with: holdfast reset ${escapeControls(name)}`,
+      `missing token. Pass the token that "holdfast lock" printed, or set HOLDFAST_TOKEN. If you lost it, force-release the lock with: holdfast reset ${escapeControls(name)}`,
     );
   }
   try {
     // Have the library validate the token before connecting. `open` validates the name.
     createLocks(NOOP_TRANSPORT).restore({ name: "any", token });
   } catch {
-    throw usage("this is not the key of a lock: a key begins with t and 22 more characters.");
+    throw usage('invalid lock token: a token starts with "t" followed by 22 characters.');
   }
   return (await open({ ttl }, [name])).restore({ name, token });
 }
@@ -28,7 +28,7 @@ export async function unlock(common: GlobalOptions, name: string, key: string | 
     const unlocked = await lease.release();
     session.output.result("", { name, unlocked });
     session.output.note(
-      unlocked ? `${escapeControls(name)} is unlocked` : `${escapeControls(name)} was not held by this key`,
+      unlocked ? `released lock "${escapeControls(name)}"` : `lock "${escapeControls(name)}" is not held by this token`,
     );
     return { code: unlocked ? EXIT.done : EXIT.refused };
   });
@@ -42,13 +42,13 @@ export async function extend(common: GlobalOptions, name: string, key: string | 
       const expiresAt = await lease.extend();
       lease.handOver();
       output.result("", { name, extended: true, expiresAt });
-      output.note(`${escapeControls(name)} is locked until ${new Date(expiresAt).toISOString()}, or longer if it was`);
+      output.note(`lock "${escapeControls(name)}" is now held until at least ${new Date(expiresAt).toISOString()}`);
       warnIfShort(output, ms);
       return { code: EXIT.done };
     } catch (error) {
       if (!isLockError(error, "LOST")) throw error;
       output.result("", { name, extended: false, expiresAt: null });
-      output.note(`${escapeControls(name)} is not held by this key`);
+      output.note(`lock "${escapeControls(name)}" is not held by this token`);
       return { code: EXIT.refused };
     }
   });

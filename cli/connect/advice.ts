@@ -2,23 +2,26 @@ import type { Server } from "./servers.ts";
 
 export const DENIED: RegExp = /NOAUTH|WRONGPASS|Unauthorized/i;
 const DATABASE = /'select'|SELECT|DB index/;
-export const RUNNING = "Check that it is running there, and the address (--redis, REDIS_URL)";
+export const RUNNING = "Check that the server is running and the URL is correct (--redis, REDIS_URL)";
 
 const CAUSES: readonly (readonly [reason: RegExp, advice: string])[] = [
   [DENIED, "Check the password or token"],
-  [DATABASE, "Leave the database out of the address, or allow this user +select"],
+  [DATABASE, "Remove the database number from the URL, or grant this user +select"],
   [
     /self.signed certificate|unable to (verify the first|get (local )?issuer) certificate/,
-    "No known authority signed the server's certificate: set NODE_EXTRA_CA_CERTS to a file with the signer's certificate. If the host offers none, NODE_TLS_REJECT_UNAUTHORIZED=0 skips the check, also in COMMAND",
+    "The server's certificate is not signed by a trusted CA. Set NODE_EXTRA_CA_CERTS to the CA certificate file. If your provider has none, NODE_TLS_REJECT_UNAUTHORIZED=0 disables verification, including in COMMAND",
   ],
-  [/does not match certificate/, "Use the host name that the server's certificate has"],
-  [/certificate (has expired|is not yet valid)/, "Renew the server's certificate, or set this machine's clock"],
+  [/does not match certificate/, "Use the hostname in the server's certificate"],
+  [/certificate (has expired|is not yet valid)/, "Renew the server's certificate, or correct this machine's clock"],
   [
     /alert certificate required/,
-    "The server wants a client certificate, which this command cannot send: use the library",
+    "The server requires a client certificate, which the CLI does not support. Use the library instead",
   ],
-  [/connect ENOENT/, "There is no socket at this path: check that Redis is running, and its setting unixsocket"],
-  [/connect EACCES \//, "This user may not open the socket: check its folder, and Redis' setting unixsocketperm"],
+  [/connect ENOENT/, "There is no socket at this path. Check that Redis is running, and check its unixsocket setting"],
+  [
+    /connect EACCES \//,
+    "This user does not have permission to open the socket. Check its directory and the Redis unixsocketperm setting",
+  ],
 ];
 
 const POSTGRES_DENIED =
@@ -28,23 +31,20 @@ const POSTGRES_DATABASE = /database ".*" does not exist|permission denied for da
 const POSTGRES_CAUSES: typeof CAUSES = [
   [
     /pg_hba|connection is insecure/,
-    "If the server wants TLS, add ?sslmode=verify-full to the address. Otherwise check its pg_hba.conf",
+    "If the server requires TLS, add ?sslmode=verify-full to the URL. Otherwise, check its pg_hba.conf",
   ],
-  [POSTGRES_DENIED, "Check the user and the password"],
-  [POSTGRES_DATABASE, "Check the name of the database, and this user's right to CONNECT"],
-  [
-    /certificate|SSL|TLS/,
-    "Check sslmode in the address. NODE_EXTRA_CA_CERTS names a certificate authority of your own",
-  ],
-  [/too many (clients|connections)|connection slots/, "Close connections, or allow more"],
-  [/$/, "Check that it is running there, and the address (--database)"],
+  [POSTGRES_DENIED, "Check the username and password"],
+  [POSTGRES_DATABASE, "Check the database name, and that this user has the CONNECT privilege"],
+  [/certificate|SSL|TLS/, "Check sslmode in the URL. To trust a custom CA, set NODE_EXTRA_CA_CERTS"],
+  [/too many (clients|connections)|connection slots/, "Close unused connections, or raise the connection limit"],
+  [/$/, "Check that the server is running and the URL is correct (--database)"],
 ];
 
 /** Summarizes a connection failure. `reason` is the error message. */
 export function failureOf(reason: string, { kind }: Server): string {
   const [login, database] = kind === "postgres" ? [POSTGRES_DENIED, POSTGRES_DATABASE] : [DENIED, DATABASE];
-  if (login.test(reason)) return "refuses the login";
-  return database.test(reason) ? "refuses the database" : "cannot be reached";
+  if (login.test(reason)) return "rejected the login";
+  return database.test(reason) ? "denied access to the database" : "is unreachable";
 }
 
 /**
@@ -52,16 +52,17 @@ export function failureOf(reason: string, { kind }: Server): string {
  * look the same.
  */
 const NO_HANDSHAKE =
-  /ECONNRESET|EPIPE|ETIMEDOUT|Connection is closed|no answer within|timed out|Protocol error|wrong version number|packet length too long|before secure TLS/;
+  /ECONNRESET|EPIPE|ETIMEDOUT|Connection is closed|no response within|timed out|Protocol error|wrong version number|packet length too long|before secure TLS/;
 
 /** Suggests a fix for a connection failure. `reason` is the error message. */
 export function adviceFor(reason: string, { kind, label, from }: Server): string {
   const known = (kind === "postgres" ? POSTGRES_CAUSES : CAUSES).find(([pattern]) => pattern.test(reason));
   if (known) return known[1];
   if (!NO_HANDSHAKE.test(reason)) {
-    return from === "the default" ? `${RUNNING}. For locks in PostgreSQL add --database DATABASE_URL` : RUNNING;
+    return from === "the default" ? `${RUNNING}. To use PostgreSQL, add --database DATABASE_URL` : RUNNING;
   }
-  if (label.startsWith("redis:")) return `If this port expects TLS, write rediss:// for redis://. ${RUNNING}`;
-  if (label.startsWith("rediss:")) return `If this port has no TLS, write redis:// for rediss://. ${RUNNING}`;
+  if (label.startsWith("redis:")) return `If this port expects TLS, use rediss:// instead of redis://. ${RUNNING}`;
+  if (label.startsWith("rediss:"))
+    return `If this port does not use TLS, use redis:// instead of rediss://. ${RUNNING}`;
   return RUNNING;
 }

@@ -21,11 +21,12 @@ const HOST = /^(\[[^\]]+\]|[^:=\s]*)(:\d+)?$/;
 export function databaseOf({ redis, database = [], table }: ServerFlags, env: NodeJS.ProcessEnv): Server | undefined {
   const [given] = database;
   if (given === undefined) {
-    if (table !== undefined) throw usage("--table needs --database.");
+    if (table !== undefined) throw usage("--table requires --database.");
     return undefined;
   }
-  if (redis.length > 0) throw usage("--database and --redis have different locks: leave out one of the two.");
-  if (database.length > 1) throw usage("give --database once: this command makes no quorum of databases.");
+  if (redis.length > 0) throw usage("--database and --redis cannot be used together, because they do not share locks.");
+  if (database.length > 1)
+    throw usage("--database can only be given once, because the CLI does not support a quorum of databases.");
   return { ...(VARIABLE.test(given) ? read(env[given], given) : read(given, "--database")), table };
 }
 
@@ -34,17 +35,17 @@ export function databaseOf({ redis, database = [], table }: ServerFlags, env: No
  * password.
  */
 function read(url: string | undefined, from: string): Server {
-  if (!url) throw usage(`${from} is empty or not set. This command reads no .env file: export the variable.`);
+  if (!url) throw usage(`${from} is empty or not set. The CLI does not load .env files, so export the variable.`);
   if (QUOTED.test(url)) throw usage(`${from} ${UNQUOTE}.`);
   if (!POSTGRES.test(url)) {
     throw usage(
-      `${from} has no address of PostgreSQL: --database takes postgres://…, postgresql://…, or the name of a variable with one, such as DATABASE_URL. For SQLite and D1 use the library.`,
+      `${from} is not a PostgreSQL URL. --database accepts postgres://…, postgresql://… or the name of an environment variable, such as DATABASE_URL. For SQLite and D1, use the library.`,
     );
   }
   const [, scheme, login = "", hosts = "", path = "", query = ""] = ADDRESS.exec(url) ?? [];
   // An unescaped /, # or ? would split the password, and its first part would be printed as the port.
   if (!scheme || /^[^=]*@/.test(query) || !hosts.split(",").every((host) => HOST.test(host))) {
-    throw usage(`${from} cannot be read. ${ENCODED}.`);
+    throw usage(`${from} is not a valid URL. ${ENCODED}.`);
   }
   // Include the delimiters, because the password is often "postgres", and redacting that word everywhere would reveal
   // it.

@@ -65,12 +65,12 @@ export async function loadDriver(): Promise<(url: string, timeout: number) => Po
       const file = resolve(name, from);
       if (!file) continue;
       const driver = await import(pathToFileURL(file).href).catch(({ message }: Error) => {
-        throw usage(`the package ${name} cannot be loaded: ${message.split("\n")[0]}. Install it again.`);
+        throw usage(`could not load the "${name}" package: ${message.split("\n")[0]}. Try reinstalling it.`);
       });
       return (url, timeout) => poolOf(driver.default, url, timeout);
     }
   }
   throw usage(
-    `--database needs the package pg or postgres, and ${process.cwd()} has neither. Run holdfast in the folder of your program, or: npm install pg`,
+    `--database requires the "pg" or "postgres" package, but neither was found from ${process.cwd()}. Run holdfast in your project directory, or run: npm install pg`,
   );
 }

@@ -11,16 +11,21 @@ export async function connectPostgres(server: Server, timeout: number): Promise<
   const poolOf = await loadDriver();
   const pool = orUsage(
     () => poolOf(url, timeout),
-    (reason) => `the driver refuses the address in ${from}: ${reason}.`,
+    (reason) => `the driver rejected the URL in ${from}: ${reason}.`,
   );
   const transport = orUsage(
     () => database(pool.client, { table, wakeups: false }),
-    (reason) => reason.replace("database(): table", "--table"),
+    (reason) =>
+      table === undefined ? reason : `invalid --table ${JSON.stringify(table)}: expected "schema.table" in lowercase.`,
   );
   return {
     server,
     // This process acquires a single lock, so there is no local waiter to hand it off to.
-    transport: { ...transport, sharesProcess: false, advice: "Check that the database is up, and its address" },
+    transport: {
+      ...transport,
+      sharesProcess: false,
+      advice: "Check that the database is running and the URL is correct",
+    },
     ready: async () => withTimeout(timeout, pool.query("SELECT 1")),
     close: () => void pool.end().catch(() => {}),
   };

@@ -21,7 +21,7 @@ export function connectRest(server: Server, timeout: number): RedisConnection {
       body = Object(JSON.parse(answer));
     } catch {}
     if (response.ok && "result" in body) return body.result;
-    const text = `${body.error ?? `HTTP ${response.status}, which is no answer of Upstash's`}`;
+    const text = `${body.error ?? `HTTP ${response.status} (not an Upstash response)`}`;
     throw Object.assign(new Error(text), { definitive: true });
   }
 

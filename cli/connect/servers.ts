@@ -23,7 +23,7 @@ const DEFAULT_URL = "redis://127.0.0.1:6379";
 export function serversOf(given: readonly string[], env: NodeJS.ProcessEnv): Server[] {
   const servers = chosen(given, env);
   const duplicate = servers.find(({ label }, index) => servers.findIndex((other) => other.label === label) !== index);
-  if (duplicate) throw usage(`${duplicate.label} is there twice: in a quorum it would have two votes.`);
+  if (duplicate) throw usage(`${duplicate.label} is listed twice, which would give it two votes in the quorum.`);
   return servers;
 }
 
@@ -36,12 +36,13 @@ function chosen(given: readonly string[], env: NodeJS.ProcessEnv): Server[] {
   return [read(DEFAULT_URL, "the default", env)];
 }
 
-export const ENCODED = "In a password write %40 for @, %2F for /, %23 for #, %3F for ?";
+export const ENCODED = "Percent-encode special characters in the password: %40 for @, %2F for /, %23 for #, %3F for ?";
 
 export const POSTGRES: RegExp = /^postgres(ql)?:\/\//;
 
 export const QUOTED: RegExp = /^\s*["']/;
-export const UNQUOTE = "begins with a quotation mark: remove the quotes, which docker run --env-file keeps in a value";
+export const UNQUOTE =
+  "starts with a quotation mark. Remove the quotes (docker run --env-file keeps them in the value)";
 
 const SOCKET = "unix:///path/to/redis.sock";
 
@@ -52,16 +53,16 @@ const SOCKET = "unix:///path/to/redis.sock";
 function socketAsUrl(address: string, from: string): string | undefined {
   if (!/^((redis\+)?unix:|\/[^/])/i.test(address)) return undefined;
   const [, login = "", path] = /^(?:[a-z+]+:(?:\/\/([^/?#]*@)?)?)?(\/[^/].*)$/i.exec(address) ?? [];
-  if (!path) throw usage(`${from} needs the absolute path of a socket: ${SOCKET}. ${ENCODED}.`);
+  if (!path) throw usage(`${from} must use an absolute path for a socket: ${SOCKET}. ${ENCODED}.`);
   return `redis://${login}localhost${path}`;
 }
 
 /** Parses a URL. Errors never include an invalid URL, because any part of it may be a password. */
 function read(address: string, from: string, env: NodeJS.ProcessEnv): Server {
   if (QUOTED.test(address)) throw usage(`${from} ${UNQUOTE}.`);
-  if (POSTGRES.test(address)) throw usage(`${from} has an address of PostgreSQL: give it to --database instead.`);
+  if (POSTGRES.test(address)) throw usage(`${from} is a PostgreSQL URL. Pass it to --database instead.`);
   if (/^(redis|valkey)-cli(\s|$)/.test(address)) {
-    throw usage(`${from} is a command line: keep only its address, with rediss:// in the place of --tls.`);
+    throw usage(`${from} is a command line, not a URL. Use only the URL, with rediss:// instead of --tls.`);
   }
   const socket = socketAsUrl(address, from);
   let url: URL;
@@ -69,20 +70,20 @@ function read(address: string, from: string, env: NodeJS.ProcessEnv): Server {
     url = new URL(socket ?? address);
   } catch {
     throw usage(
-      `${from} has no address in it that can be read: redis://host:port, rediss://…, unix:///… or https://… (Upstash). ${ENCODED}.`,
+      `${from} is not a valid URL. Expected redis://host:port, rediss://…, unix:///… or https://… (Upstash). ${ENCODED}.`,
     );
   }
   const { protocol, host, pathname, search, hash } = url;
   // An unescaped /, # or ? split the password, so part of it would be printed as the host. Query values may contain an
   // @.
-  if (/@/.test(pathname + hash + search.replace(/=.*/, ""))) throw usage(`${from} cannot be read. ${ENCODED}.`);
+  if (/@/.test(pathname + hash + search.replace(/=.*/, ""))) throw usage(`${from} is not a valid URL. ${ENCODED}.`);
   const given = url.password;
   escapeBarePercent(url);
   const secrets = [given, url.password, decode(url.password), url.username && !url.password ? url.username : ""];
   secrets.push(...url.searchParams.getAll("password"));
   if (socket) {
     const db = url.searchParams.get("db");
-    if (db && !/^\d+$/.test(db)) throw usage(`${from} has a database that is not a number: ${SOCKET}?db=2.`);
+    if (db && !/^\d+$/.test(db)) throw usage(`${from} has an invalid database number. Example: ${SOCKET}?db=2.`);
     // ioredis reads options from the query string, and prefers `path` to the host.
     url.searchParams.set("path", decode(pathname));
     url.pathname = "";
@@ -91,21 +92,25 @@ function read(address: string, from: string, env: NodeJS.ProcessEnv): Server {
   }
   // ioredis would ignore the path and connect to localhost. A numeric path is allowed, because it selects a database.
   if (/^rediss?:\/\/\//.test(url.href) && !/^\/\d*\/?$/.test(pathname) && !url.searchParams.has("path")) {
-    throw usage(`${from} has a path and no host: write ${protocol}//host:port with two slashes, or ${SOCKET}.`);
+    throw usage(`${from} has a path but no host. Use ${protocol}//host:port with two slashes, or ${SOCKET}.`);
   }
   const label = `${protocol}//${host}${pathname === "/" ? "" : pathname}`;
   if (protocol === "redis:" || protocol === "rediss:") {
     return { kind: "tcp", url: url.href, label, from, secrets: secrets.filter(Boolean) };
   }
   if (protocol !== "https:" && protocol !== "http:") {
-    throw usage(`${from} has an address of ${protocol} in it: expected redis:, rediss:, unix:, or https: (Upstash).`);
+    throw usage(
+      `${from} has the unsupported scheme "${protocol}". Expected redis:, rediss:, unix: or https: (Upstash).`,
+    );
   }
   if (protocol === "http:" && !/^(localhost|127\.[\d.]+|\[::1\])$/.test(url.hostname)) {
-    throw usage(`${label} would show the token to the network: use https:.`);
+    throw usage(`${label} would send the token unencrypted. Use https:// instead.`);
   }
   const token = decode(url.password || url.username) || env.UPSTASH_REDIS_REST_TOKEN || env.KV_REST_API_TOKEN;
   if (!token)
-    throw usage(`${label} needs a token: https://:TOKEN@host, or UPSTASH_REDIS_REST_TOKEN, or KV_REST_API_TOKEN.`);
+    throw usage(
+      `${label} requires a token. Use https://:TOKEN@host, or set UPSTASH_REDIS_REST_TOKEN or KV_REST_API_TOKEN.`,
+    );
   if (QUOTED.test(token)) throw usage(`the token for ${label} ${UNQUOTE}.`);
   url.username = url.password = "";
   return {

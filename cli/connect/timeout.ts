@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 export async function withTimeout(ms: number, work: Promise<unknown>): Promise<void> {
   const controller = new AbortController();
   const timeout = sleep(ms, undefined, { signal: controller.signal }).then(() => {
-    throw new Error(`no answer within ${ms} ms`);
+    throw new Error(`no response within ${ms} ms`);
   });
   try {
     await Promise.race([work, timeout]);

@@ -19,20 +19,20 @@ function together(examined: readonly Examination[]): Finding[] {
   const reached = examined.filter(({ reachable }) => reachable).length;
   const ids = examined.flatMap(({ runId }) => runId ?? []);
   const findings: Finding[] = [];
-  const found = `${reached} of ${size} servers are reached, ${majority} are needed`;
-  const advice = "Bring the others back";
+  const found = `${reached} of ${size} servers are reachable (${majority} required)`;
+  const advice = "Restore the unreachable servers";
   findings.push(
     reached < majority
       ? { check: "majority", status: "fail", found, advice }
       : { check: "majority", status: reached < size ? "warn" : "ok", found, ...(reached < size && { advice }) },
   );
   if (new Set(ids).size < ids.length) {
-    const same = "two addresses lead to the same server, which then has two votes";
-    findings.push({ check: "independence", status: "fail", found: same, advice: "Give each server once" });
+    const same = "two URLs point to the same server, which gives it two votes";
+    findings.push({ check: "independence", status: "fail", found: same, advice: "List each server only once" });
   }
   if (size % 2 === 0) {
-    const even = `${size} servers survive no more failures than ${size - 1}`;
-    findings.push({ check: "number", status: "note", found: even, advice: "Three or five are best" });
+    const even = `${size} servers tolerate no more failures than ${size - 1}`;
+    findings.push({ check: "number", status: "note", found: even, advice: "Use three or five servers" });
   }
   return findings;
 }
@@ -65,7 +65,9 @@ async function examineAll(
 
 export async function doctor(common: GlobalOptions, options: { ttl: string }): Promise<Exit> {
   if (common.database) {
-    throw usage("doctor checks no database. To try a lock there, give the same options to: holdfast lock trial 1s");
+    throw usage(
+      "doctor does not support --database. To test a lock, run this with the same options: holdfast lock trial 1s",
+    );
   }
   return inSession(common, async (session) => {
     const { output, servers } = session;
@@ -85,7 +87,7 @@ export async function doctor(common: GlobalOptions, options: { ttl: string }): P
     const parts = servers.map(({ label, from }, index) =>
       section(`${label} (from ${from})`, (examined[index]?.findings ?? []).map(downgrade)),
     );
-    if (quorum.length > 0) parts.push(section("all of them", quorum));
+    if (quorum.length > 0) parts.push(section("quorum", quorum));
     const data = servers.map(({ label, from }, index) => ({
       redis: label,
       from,

@@ -20,7 +20,7 @@ export interface Examination {
 const TRIPS = 5;
 const DAY = 86_400_000;
 /** The consequence when pub/sub does not work. */
-const POLLING = "no messages come, so waiting callers poll";
+const POLLING = "pub/sub is unavailable, so waiters fall back to polling";
 /** The minimum TTL of the test locks, in milliseconds. */
 const TRIAL_TTL = 10_000;
 
@@ -58,7 +58,7 @@ export async function examine(
   for (const check of [time, scripts, trial, settings]) {
     const found = await check(work);
     const outage = work.outage();
-    if (outage) return unreachable(`it stopped answering in the middle: ${outage}`, RUNNING);
+    if (outage) return unreachable(`the server stopped responding during the checks: ${outage}`, RUNNING);
     findings.push(...found);
   }
   return { reachable: true, runId: work.info.get("run_id"), findings };
@@ -87,8 +87,8 @@ async function time({ command, ttl }: Work): Promise<Finding[]> {
 async function scripts({ command, prefix, outage }: Work): Promise<Finding[]> {
   try {
     const { reply, needsKeys } = await tryScript({ command, isServerError: () => !outage() }, prefix);
-    if (Number(reply) !== 1) throw new Error(`the answer was ${reply}`);
-    const runs: Finding = { check: "EVAL", status: "ok", found: "Redis runs scripts" };
+    if (Number(reply) !== 1) throw new Error(`unexpected response: ${reply}`);
+    const runs: Finding = { check: "EVAL", status: "ok", found: "Lua scripts are supported" };
     if (!needsKeys) return [runs];
     return [runs, { check: "list", status: "warn", found: `the server ${NEEDS_KEYS}: ${PARTIAL}`, advice: BY_NAME }];
   } catch (error) {
@@ -131,8 +131,8 @@ async function trial(work: Work): Promise<Finding[]> {
       const { held } = await locks.query(name);
       const freed = await lease.release();
       if (!held || !freed)
-        throw new Error("a lock that was just taken was not there; does another program delete keys?");
-      const found = "a lock was taken, seen, extended and released";
+        throw new Error("the test lock disappeared right after it was acquired; is another process deleting keys?");
+      const found = "acquired, extended, queried and released a test lock";
       return [{ check: "locks", status: "ok", found }, ...(await waitQueue(work))];
     } catch (error) {
       if (!isLockError(error, "BACKEND")) return [refused("locks", error)];
@@ -153,11 +153,16 @@ async function waitQueue(work: Work): Promise<Finding[]> {
       const second = await locks.acquire(name, { wait: "1m" }).catch((error) => error);
       await lease.release();
       if (isLockError(second, "BACKEND")) throw second;
-      return [{ check: "line", status: "ok", found: "a waiting caller joins the line" }, ...(await pubSub(work))];
+      return [{ check: "line", status: "ok", found: "waiters can join the wait queue" }, ...(await pubSub(work))];
     } catch (error) {
       const [found, advice] = causeAndAdvice(error as Error);
       return [
-        { check: "line", status: "note", found: `a waiting caller polls, and fair: true is refused: ${found}`, advice },
+        {
+          check: "line",
+          status: "note",
+          found: `the wait queue is unavailable, so waiters poll and "fair: true" fails: ${found}`,
+          advice,
+        },
       ];
     } finally {
       await locks.close();
@@ -175,16 +180,19 @@ async function pubSub({ command, wakeups, timeout }: Work): Promise<Finding[]> {
     stop = await wakeups.listen(channel, () => arrival.abort());
     await command("PUBLISH", channel, "");
     await sleep(timeout, undefined, { signal: arrival.signal }).catch(() => {});
-    if (arrival.signal.aborted) return [{ check, status: "ok", found: "a message wakes a waiting caller" }];
-    const found = `a message was published, and did not arrive within ${timeout} ms: ${POLLING}`;
-    const advice = "Look for a proxy that passes on no messages, or an address that leads to several servers";
+    if (arrival.signal.aborted) return [{ check, status: "ok", found: "waiters are notified through pub/sub" }];
+    const found = `a published message did not arrive within ${timeout} ms: ${POLLING}`;
+    const advice =
+      "Check for a proxy that does not forward pub/sub messages, or a URL that is load-balanced across servers";
     return [{ check, status: "note", found, advice }];
   } catch (error) {
     const why = errorText(error as Error);
-    const found = why.endsWith(POLLING) ? why : `${why}: ${POLLING}`;
-    const permissions = "Allow this user +publish +subscribe +unsubscribe &holdfast:*";
-    const { hint = /NOPERM/.test(why) ? permissions : "Look at what Redis says here" } = error as { hint?: string };
-    return [{ check, status: "note", found, advice: hint }];
+    // An adapter's subscription error has a hint, and its message already states the consequence.
+    const { hint } = error as { hint?: string };
+    const found = hint ? why : `${why}: ${POLLING}`;
+    const permissions = "Grant this user +publish +subscribe +unsubscribe &holdfast:*";
+    const advice = hint ?? (/NOPERM/.test(why) ? permissions : "See the Redis error above");
+    return [{ check, status: "note", found, advice }];
   } finally {
     stop();
   }
@@ -196,8 +204,8 @@ async function pubSub({ command, wakeups, timeout }: Work): Promise<Finding[]> {
  */
 function causeAndAdvice({ message, cause }: Error): [found: string, advice: string] {
   const reason = cause instanceof Error ? message.indexOf(cause.message) : 0;
-  const [found = "", advice = ""] = message.slice(Math.max(reason, 0)).split(/\. (?=[A-Z])/);
-  return [found, advice.replace(/\.$/, "")];
+  const [found = "", ...advice] = message.slice(Math.max(reason, 0)).split(/\. (?=[A-Z])/);
+  return [found, advice.join(". ").replace(/\.$/, "")];
 }
 
 async function settings(work: Work): Promise<Finding[]> {
@@ -210,8 +218,9 @@ async function settings(work: Work): Promise<Finding[]> {
     const rest = [judge.replication(info), judge.cluster(info), judge.age(info, ttl)];
     return [...basics, ...rest].filter((finding) => finding !== undefined);
   } catch (error) {
-    const found = `INFO is refused: ${errorText(error as Error)}`;
-    const advice = "Allow this user INFO, or check version, eviction, persistence and replicas yourself";
+    const found = `INFO failed: ${errorText(error as Error)}`;
+    const advice =
+      "Allow this user to run INFO, or check the version, eviction policy, persistence and replicas manually";
     return [{ check: "settings", status: "note", found, advice }];
   }
 }
@@ -228,7 +237,7 @@ async function configuration({ command }: Work): Promise<Info> {
 function refused(check: string, error: unknown): Finding {
   const found = errorText(error as Error);
   const advice = /NOPERM/.test(found)
-    ? "Allow this user the commands eval evalsha set get del pttl pexpire time scan @sortedset, on the keys of the prefix, fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*"
-    : "Look at what Redis says here";
+    ? "Allow this user to run eval evalsha set get del pttl pexpire time scan @sortedset on keys under the prefix and on fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*"
+    : "See the Redis error above";
   return { check, status: "fail", found, advice };
 }

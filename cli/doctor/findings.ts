@@ -18,13 +18,13 @@ export function parseInfo(text: unknown): Info {
 }
 
 const MIN_VERSION = [6, 2] as const;
-const FENCE = "Check fences at the resource, or use a quorum of independent servers";
+const FENCE = "Check fencing tokens at the resource, or use a quorum of independent servers";
 
 export function version(info: Info): Finding {
   const check = "version";
   const name = info.has("valkey_version") ? "Valkey" : "Redis";
   const reported = info.get("valkey_version") ?? info.get("redis_version");
-  if (!reported) return { check, status: "note", found: "the server does not tell its version" };
+  if (!reported) return { check, status: "note", found: "the server does not report its version" };
   const [major = 0, minor = 0] = reported.split(".").map(Number);
   const enough = name === "Valkey" || major > MIN_VERSION[0] || (major === MIN_VERSION[0] && minor >= MIN_VERSION[1]);
   if (enough) return { check, status: "ok", found: `${name} ${reported}` };
@@ -40,21 +40,30 @@ export function eviction(info: Info): Finding {
   const check = "eviction";
   const policy = info.get("maxmemory_policy");
   const limit = Number(info.get("maxmemory") ?? 0);
-  if (!policy) return { check, status: "note", found: "the server does not tell its eviction policy" };
+  if (!policy) return { check, status: "note", found: "the server does not report its eviction policy" };
   if (policy === "noeviction") {
-    return { check, status: "ok", found: "noeviction: when memory is full, Redis refuses new locks and forgets none" };
+    return {
+      check,
+      status: "ok",
+      found: "noeviction: when memory is full, Redis rejects new locks and keeps existing ones",
+    };
   }
-  const when = limit > 0 ? `at ${Math.round(limit / 1e6)} MB` : "if maxmemory is ever set (it is not now)";
-  const found = `${policy}: ${when} Redis deletes keys, locks among them, and a second caller gets the lock`;
-  return { check, status: "warn", found, advice: "CONFIG SET maxmemory-policy noeviction, or a Redis for locks alone" };
+  const when = limit > 0 ? `at ${Math.round(limit / 1e6)} MB` : "if maxmemory is set (currently it is not)";
+  const found = `${policy}: ${when}, Redis evicts keys, including locks, so a second process can acquire a held lock`;
+  return {
+    check,
+    status: "warn",
+    found,
+    advice: "Run CONFIG SET maxmemory-policy noeviction, or use a dedicated Redis for locks",
+  };
 }
 
 export function memory(info: Info): Finding | undefined {
   const limit = Number(info.get("maxmemory") ?? 0);
   const used = Number(info.get("used_memory") ?? 0);
   if (limit === 0 || used < limit * 0.9) return undefined;
-  const found = `${Math.round((used / limit) * 100)} % of maxmemory is used`;
-  return { check: "memory", status: "warn", found, advice: "Free some memory, or raise maxmemory" };
+  const found = `${Math.round((used / limit) * 100)}% of maxmemory is in use`;
+  return { check: "memory", status: "warn", found, advice: "Free up memory, or increase maxmemory" };
 }
 
 /** `settings` holds the CONFIG GET results, if the user has permission to run it. */
@@ -65,29 +74,30 @@ export function persistence(info: Info, settings: Info): Finding {
     return {
       check,
       status: "fail",
-      found: "the last write to disk failed; Redis may refuse to write",
-      advice: "Look at the server's log and disk",
+      found: "the last write to disk failed, so Redis may reject writes",
+      advice: "Check the server's log and disk",
     };
   }
-  const advice = "After a restart wait one ttl before you start what takes locks; a quorum does that by itself";
+  const advice = "After a restart, wait one TTL before acquiring locks (a quorum does this automatically)";
   if (info.get("aof_enabled") === "1") {
     const fsync = settings.get("appendfsync");
-    if (fsync === "always") return { check, status: "ok", found: "every write is on disk before it is answered" };
-    const lost = fsync === "no" ? "what the system has not written yet" : "up to a second of locks";
+    if (fsync === "always")
+      return { check, status: "ok", found: "every write is synced to disk before it is acknowledged" };
+    const lost = fsync === "no" ? "locks that the OS has not flushed to disk" : "up to a second of locks";
     return {
       check,
       status: "note",
-      found: `append-only file, ${fsync ?? "fsync unknown"}: a crash may forget ${lost}`,
+      found: `append-only file, ${fsync ?? "fsync unknown"}: a crash may lose ${lost}`,
       advice,
     };
   }
   if (!info.has("aof_enabled"))
-    return { check, status: "note", found: "the server does not tell what it keeps on disk" };
+    return { check, status: "note", found: "the server does not report its persistence settings" };
   const save = settings.get("save");
   const found =
     save === ""
-      ? "none: a restart forgets every lock, even those that are held"
-      : `${save === undefined ? "no append-only file" : "snapshots only"}: a restart forgets every lock since the last one`;
+      ? "none: a restart loses all locks, even those that are still held"
+      : `${save === undefined ? "no append-only file" : "snapshots only"}: a restart loses all locks acquired since the last snapshot`;
   return { check, status: "warn", found, advice };
 }
 
@@ -95,31 +105,31 @@ export function replication(info: Info): Finding {
   const check = "replicas";
   if (info.get("role") === "slave") {
     const primary = `${info.get("master_host")}:${info.get("master_port")}`;
-    return { check, status: "fail", found: `this is a replica of ${primary}`, advice: "Connect to the master" };
+    return { check, status: "fail", found: `this is a replica of ${primary}`, advice: "Connect to the primary" };
   }
   const count = Number(info.get("connected_slaves") ?? Number.NaN);
-  if (Number.isNaN(count)) return { check, status: "note", found: "the server does not tell of replicas" };
-  if (count === 0) return { check, status: "ok", found: "none, so no failover can lose a lock" };
-  const found = `${count}: they lag behind, so a failover may lose a lock, and a second caller gets it`;
+  if (Number.isNaN(count)) return { check, status: "note", found: "the server does not report its replicas" };
+  if (count === 0) return { check, status: "ok", found: "none, so a lock cannot be lost in a failover" };
+  const found = `${count}: replication is asynchronous, so a failover can lose a lock and let a second process acquire it`;
   return { check, status: "warn", found, advice: FENCE };
 }
 
 export function cluster(info: Info): Finding | undefined {
   if (info.get("cluster_enabled") !== "1") return undefined;
-  const found = "this is one node of a Cluster, which has only a part of the names";
+  const found = "this is a Redis Cluster node, which holds only some of the locks";
   return {
     check: "cluster",
     status: "warn",
     found,
-    advice: "Programs need a Cluster client; this command needs another Redis",
+    advice: "Use a Cluster client in your application. The CLI does not support Redis Cluster",
   };
 }
 
 export function age(info: Info, ttl: number): Finding | undefined {
   const uptime = Number(info.get("uptime_in_seconds") ?? Number.NaN) * 1000;
   if (!(uptime < ttl)) return undefined;
-  const found = `it was started ${formatDuration(uptime)} ago, less than one ttl: it may have forgotten locks that are still held`;
-  return { check: "uptime", status: "note", found, advice: "Wait one ttl; a quorum ignores the server for that time" };
+  const found = `the server started ${formatDuration(uptime)} ago (less than one TTL), so it may have lost locks that are still held`;
+  return { check: "uptime", status: "note", found, advice: "Wait one TTL (a quorum ignores the server until then)" };
 }
 
 /** `ahead` is how many milliseconds the server's clock is ahead of the local one, accurate to half a round trip. */
@@ -127,21 +137,22 @@ export function clock(ahead: number, trip: number): Finding {
   const check = "clock";
   const size = Math.abs(ahead);
   const direction = ahead > 0 ? "ahead of" : "behind";
-  const found = `the server's clock is ${formatDuration(size)} ${direction} ours, give or take ${formatDuration(Math.max(1, trip / 2))}`;
+  const found = `the server's clock is ${formatDuration(size)} ${direction} the local clock (±${formatDuration(Math.max(1, trip / 2))})`;
   if (size < 1000 + trip) return { check, status: "ok", found };
-  const advice = "No lease depends on it, but after a move to another server fences might: let NTP set both clocks";
+  const advice =
+    "Sync both clocks with NTP. Leases are not affected, but fencing tokens can be after a move to another server";
   return { check, status: "warn", found, advice };
 }
 
 export function roundTrip(trips: readonly number[], ttl: number): Finding {
   const sorted = [...trips].sort((a, b) => a - b);
   const [middle = 0, slowest = 0] = [sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
-  const found = `${middle.toFixed(1)} ms, the slowest of ${sorted.length} ${slowest.toFixed(1)} ms`;
+  const found = `median ${middle.toFixed(1)} ms, max ${slowest.toFixed(1)} ms (${sorted.length} samples)`;
   if (slowest < ttl / 10) return { check: "round trip", status: "ok", found };
   return {
     check: "round trip",
     status: "warn",
     found,
-    advice: `Too slow for a ttl of ${formatDuration(ttl)}: take a longer one`,
+    advice: `Latency is too high for a TTL of ${formatDuration(ttl)}. Use a longer TTL`,
   };
 }

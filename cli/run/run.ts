@@ -24,7 +24,8 @@ export interface RunOptions extends SharingFlags {
 const DAY = 86_400_000;
 
 export async function run(common: GlobalOptions, name: string, command: string[], options: RunOptions): Promise<Exit> {
-  if (process.platform === "win32") throw usage("run needs process groups and signals, which Windows does not have.");
+  if (process.platform === "win32")
+    throw usage("run is not supported on Windows, because it needs process groups and signals.");
   return inSession(common, (session) => runIn(session, name, command, options));
 }
 
@@ -32,7 +33,7 @@ function graceOf({ grace }: RunOptions, ttl: number): number {
   if (grace === undefined) return Math.min(5000, ttl / 4);
   const ms = parseMilliseconds("--grace", grace, 0, DAY);
   if (ms > ttl / 2)
-    throw usage(`--grace is more than half of the ttl of ${ttl} ms: no time would be left for renewals.`);
+    throw usage(`--grace must be at most half the TTL (${formatDuration(ttl)}), to leave time for renewals.`);
   return ms;
 }
 
@@ -41,15 +42,15 @@ async function runIn(session: Session, name: string, command: string[], options:
   const minHold = parseMilliseconds("--min-hold", options.minHold, 0, DAY);
   const ttl = Math.max(parseMilliseconds("--ttl", options.ttl, 20, DAY), minHold);
   const grace = graceOf(options, ttl);
-  const title = escapeControls(name);
+  const title = `lock "${escapeControls(name)}"`;
   for (const text of [options.minHold, options.grace ?? ""]) warnIfShort(output, text);
   let renewed = () => {};
 
   function onEvent({ type }: LockEvent): void {
     if (type === "renewed") renewed();
     if (type !== "waiting") return;
-    if (Number.parseFloat(options.wait) === 0) output.event(`${title} is held by another`, { event: "held", name });
-    else output.event(`${title} is held by another; waiting (--wait ${options.wait})`, { event: "waiting", name });
+    if (Number.parseFloat(options.wait) === 0) output.event(`${title} is already held`, { event: "held", name });
+    else output.event(`${title} is already held; waiting (--wait ${options.wait})`, { event: "waiting", name });
   }
   const locks = await session.open(
     {
@@ -77,7 +78,7 @@ async function runIn(session: Session, name: string, command: string[], options:
   } catch (error) {
     interrupted.ignore();
     if (!(error instanceof Interrupted)) throw error;
-    output.event(`no longer waiting for ${title}: ${error.message}`, {
+    output.event(`stopped waiting for ${title}: ${error.message}`, {
       event: "interrupted",
       name,
       signal: error.signal,
@@ -107,20 +108,17 @@ async function runIn(session: Session, name: string, command: string[], options:
       renewed = listener;
     },
     onLost: (reason) => {
-      const limit = `${formatDuration(grace)}, and before the ttl is over`;
-      output.error(
-        `the lock ${title} is lost: ${whyLost(reason, session)}; ending the command within ${limit}`,
-        EXIT.lost,
-      );
+      const limit = `${formatDuration(grace)}, before the TTL expires`;
+      output.error(`lost ${title}: ${whyLost(reason, session)}. Terminating the command within ${limit}`, EXIT.lost);
     },
-    onLeftBehind: () => output.note(`ending what the command has left behind, within ${formatDuration(grace)}`),
+    onLeftBehind: () => output.note(`terminating the command's leftover processes within ${formatDuration(grace)}`),
     onUnreleased: () => session.reportUnreleased(name),
-    onWatchdogLost: () => output.note("the guardian has ended: if this process is killed, the command will go on"),
+    onWatchdogLost: () => output.note("the watchdog exited. If holdfast is killed, the command will keep running."),
   }).catch(async (error: NodeJS.ErrnoException) => {
     if ((await tryRelease(lease, session.timeout)) === undefined) session.reportUnreleased(name);
     if (error.syscall?.startsWith("spawn") !== true) throw error;
     const missing = error.code === "ENOENT";
-    const text = missing ? "there is no such command" : `cannot be executed (${error.code})`;
+    const text = missing ? "command not found" : `cannot be executed (${error.code})`;
     throw new CliError(missing ? EXIT.notFound : EXIT.notExecutable, `${escapeControls(command[0] ?? "")}: ${text}`);
   });
 
@@ -129,10 +127,7 @@ async function runIn(session: Session, name: string, command: string[], options:
   if (lost !== undefined) {
     const how = signal ?? `code ${code}`;
     if (late) {
-      output.error(
-        `the command ended (${how}), but the lock ${title} was lost before: its work was unprotected`,
-        EXIT.lost,
-      );
+      output.error(`lost ${title} before the command exited (${how}), so its work was unprotected`, EXIT.lost);
     }
     return { code: EXIT.lost };
   }
@@ -141,11 +136,11 @@ async function runIn(session: Session, name: string, command: string[], options:
 
 function whyLost(reason: string, { backend }: Session): string {
   if (reason !== "expired" && reason !== "unreachable") return WHY[reason] ?? reason;
-  return `it was not renewed in time: ${backend} did not answer, or this machine was busy or asleep`;
+  return `it was not renewed in time, because ${backend} did not respond or this machine was overloaded or asleep`;
 }
 
 const WHY: Readonly<Record<string, string>> = {
   deleted: "its key was deleted",
-  taken: "it was taken away, by another caller or by holdfast reset",
-  "max-hold": "it was held for as long as --max-hold allows",
+  taken: "it was taken over by another client or by holdfast reset",
+  "max-hold": "it reached the --max-hold limit",
 };

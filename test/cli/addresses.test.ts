@@ -35,14 +35,14 @@ beforeAll(async () => {
 });
 
 test.for([
-  [{ REDIS_URL: `"redis://:${SECRET}@host"` }, "REDIS_URL begins with a quotation mark"],
-  [{ KV_REST_API_URL: "'https://host'" }, "KV_REST_API_URL begins with a quotation mark"],
-  [{ KV_REST_API_URL: "https://host", KV_REST_API_TOKEN: `"${SECRET}"` }, "token for https://host begins with a quot"],
+  [{ REDIS_URL: `"redis://:${SECRET}@host"` }, "REDIS_URL starts with a quotation mark"],
+  [{ KV_REST_API_URL: "'https://host'" }, "KV_REST_API_URL starts with a quotation mark"],
+  [{ KV_REST_API_URL: "https://host", KV_REST_API_TOKEN: `"${SECRET}"` }, "token for https://host starts with a quot"],
   [{ REDIS_URL: `redis-cli --tls -u redis://:${SECRET}@host` }, "is a command line"],
-  [{ REDIS_URL: `redis:///run/${SECRET}.sock` }, "has a path and no host"],
-  [{ REDIS_URL: "rediss:///10.0.0.1:6380" }, "has a path and no host"],
+  [{ REDIS_URL: `redis:///run/${SECRET}.sock` }, "has a path but no host"],
+  [{ REDIS_URL: "rediss:///10.0.0.1:6380" }, "has a path but no host"],
   [{ REDIS_URL: "unix://run/redis.sock" }, "absolute path"],
-  [{ REDIS_URL: "unix:///redis.sock?db=two" }, "not a number"],
+  [{ REDIS_URL: "unix:///redis.sock?db=two" }, "invalid database number"],
   [{ REDIS_URL: `unix://:a/${SECRET}@/redis.sock` }, "%2F for /"],
   [{ REDIS_URL: `unix://:a@/${SECRET}@/redis.sock` }, "%2F for /"],
 ] as const)("the error for %j states the cause without leaking secrets", ([env, cause]) => {
@@ -73,8 +73,8 @@ test("a Unix socket reaches the same locks as TCP and supports pub/sub", async (
 
 test("a connection error states the cause without leaking secrets", async () => {
   for (const [REDIS_URL, timeout, advice] of [
-    [`redis://${secure}`, "5s", "write rediss:// for redis://"],
-    [`rediss://${plain}`, "200ms", "write redis:// for rediss://"],
+    [`redis://${secure}`, "5s", "use rediss:// instead of redis://"],
+    [`rediss://${plain}`, "200ms", "use redis:// instead of rediss://"],
     [`rediss://${secure}`, "5s", "NODE_EXTRA_CA_CERTS"],
     [`https://${secure}`, "5s", "NODE_EXTRA_CA_CERTS"],
     [`${socket}.missing?password=${SECRET}`, "5s", "no socket at this path"],

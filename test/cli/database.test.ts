@@ -60,7 +60,7 @@ describe.each(["pg", "postgres"])("in a project with %s", (driver) => {
     await using locks = createLocks(database(pool, { wakeups: false }));
     const lease = await locks.acquire(name);
     const run = inProject(driver, ["run", name, "--wait", "1m", "--", "sh", "-c", "echo began; read _; exit 7"]);
-    await run.says("is held by another");
+    await run.says("is already held");
     expect(run.out()).toBe("");
     await lease.release();
     await run.says("began");
@@ -81,12 +81,12 @@ describe.each(["pg", "postgres"])("in a project with %s", (driver) => {
     const run = inProject(driver, args, address({ host: new URL(way.url).host }));
     await run.says("began");
     way.blackhole(true);
-    expectFailure(await run.finished, 114, "not renewed in time: the database did not answer");
+    expectFailure(await run.finished, 114, "not renewed in time, because the database did not respond");
   });
 
   test("an unknown user is reported as an authentication failure", async () => {
     const refused = await inProject(driver, ["status"], address({ user: "unknown" })).finished;
-    expectFailure(refused, 3, /\(from DATABASE_URL\) refuses the login: .* Check the user/);
+    expectFailure(refused, 3, /\(from DATABASE_URL\) rejected the login: .* Check the user/);
   });
 });
 
@@ -101,7 +101,7 @@ test("the CLI falls back to the driver next to it, unless the project has a brok
   const status = () => launch([process.execPath, COMMAND, "status", "--database", server.url], {}, "", folder).finished;
   expect(await status()).toMatchObject({ code: 0, stderr: "" });
   writeFileSync(join(folder, "node_modules/pg.js"), 'require("./missing");');
-  expectFailure(await status(), 2, "pg cannot be loaded");
+  expectFailure(await status(), 2, 'could not load the "pg" package');
 });
 
 test("status and reset create no table, and lock, extend, unlock and reset use --table", async () => {
@@ -123,14 +123,14 @@ test("status and reset create no table, and lock, extend, unlock and reset use -
 });
 
 test("errors and timeouts come with PostgreSQL-specific advice", async () => {
-  expectFailure(await there(["status"], address({ name: "none" })), 3, "refuses the database");
+  expectFailure(await there(["status"], address({ name: "none" })), 3, "denied access to the database");
   expectFailure(await there(["status"], `${address()}?sslmode=verify-full`), 3, "Check sslmode");
   await pool.query("CREATE USER guest");
   expectFailure(await there(["lock", "a", "--table", "new.locks"], address({ user: "guest" })), 3, "\nCREATE TABLE");
   const way = await wayTo(server.url);
   way.blackhole(true);
   const silent = await there(["status", "--timeout", "100"], address({ host: new URL(way.url).host }));
-  expectFailure(silent, 3, /cannot be reached: .*\(--database\)/);
+  expectFailure(silent, 3, /is unreachable: .*\(--database\)/);
 });
 
 test("usage errors say how to fix the command line", async () => {
@@ -138,14 +138,14 @@ test("usage errors say how to fix the command line", async () => {
   for (const [text, ...args] of [
     ["holdfast lock trial", "doctor", "--database", url],
     ["in the table", "reset", "--all", "--prefix", "", "--database", url],
-    ['--table is "locks": expected "schema.table"', "status", "--database", url, "--table", "locks"],
-    ["--table needs --database", "status", "--table", "a.b", "--redis", url],
-    ["give it to --database", "status", "--redis", url],
-    ["leave out one", "status", "--redis", url, "--database", url],
+    ['invalid --table "locks": expected "schema.table"', "status", "--database", url, "--table", "locks"],
+    ["--table requires --database", "status", "--table", "a.b", "--redis", url],
+    ["Pass it to --database", "status", "--redis", url],
+    ["cannot be used together", "status", "--redis", url, "--database", url],
     ["once", "status", "--database", url, "--database", url],
     ["HOLDFAST_UNSET is empty", "status", "--database", "HOLDFAST_UNSET"],
     ["--database is empty", "status", "--database", ""],
-    ["remove the quotes", "status", "--database", `"${url}"`],
+    ["Remove the quotes", "status", "--database", `"${url}"`],
     ["For SQLite", "status", "--database", "file:locks.db"],
     ["unknown option", "status", `--databse=${url}?password=${SECRET}`],
   ] as const) {

@@ -63,7 +63,7 @@ test("reports every check for a healthy server and leaves no keys behind", async
 
 test("reports an eviction policy that can delete locks, and full memory", async () => {
   const { url, client } = await ownRedis("--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru");
-  const found = has("allkeys-lru: at 105 MB Redis deletes keys");
+  const found = has("allkeys-lru: at 105 MB, Redis evicts keys");
   const evicts = { status: "warn", found, advice: has("noeviction") };
   expect(await diagnose(url)).toMatchObject({ code: 0, findings: { eviction: evicts } });
   await client.send("CONFIG", "SET", "maxmemory-policy", "noeviction");
@@ -92,10 +92,15 @@ test("reports missing permissions for scripts and for fencing token keys", async
 
 test("reports missing wait queue or pub/sub permissions as a note, because locks still work", async () => {
   const { url, client } = await ownRedis();
-  const line = { status: "note", found: has("polls"), advice: expect.stringMatching(/@sortedset.* queue\.b0v5/) };
+  const line = {
+    status: "note",
+    found: has("waiters poll"),
+    advice: expect.stringMatching(/@sortedset.* queue\.b0v5/),
+  };
   const messages = {
     status: "note",
-    found: expect.stringMatching(/^NOPERM [^:]*: no messages come, so waiting callers poll$/),
+    // The consequence appears once, whether the adapter or doctor states it.
+    found: expect.stringMatching(/^NOPERM [^:]*: [^:]*\bpoll(ing)?$/),
     advice: has("&holdfast:*"),
   };
   for (const [name, rules, missing] of [
@@ -126,8 +131,8 @@ test("detects lost pub/sub messages behind a load balancer", async () => {
   expect(JSON.parse(stdout).servers[0].findings).toContainEqual({
     check: "messages",
     status: "note",
-    found: "a message was published, and did not arrive within 1000 ms: no messages come, so waiting callers poll",
-    advice: has("an address that leads to several servers"),
+    found: expect.stringMatching(/message did not arrive within 1000 ms: .* polling$/),
+    advice: has("load-balanced"),
   });
 });
 
@@ -140,7 +145,7 @@ test("a server that rejects scripts without keys passes, and listing its locks p
   expect(JSON.parse(stdout).servers[0].findings).not.toContainEqual(expect.objectContaining({ status: "fail" }));
   expect(code).toBe(0);
   await ask(["lock", "held", "60000", ...here]);
-  const stderr = has("one shard only");
+  const stderr = has("only one shard");
   expect(JSON.parse(stdout).servers[0].findings).toContainEqual(
     expect.objectContaining({ check: "list", found: stderr }),
   );
@@ -150,7 +155,7 @@ test("a server that rejects scripts without keys passes, and listing its locks p
     stderr,
   });
   expect(await ask(["status", "held", ...here])).toMatchObject({ code: 0, stderr: "" });
-  expect((await ask(["reset", "--all", ...here])).stderr).toMatch(/one shard only.*Free this lock/s);
+  expect((await ask(["reset", "--all", ...here])).stderr).toMatch(/only one shard.*Force-release this lock/s);
   const reset = await ask(["reset", "--all", "--yes", "--json", ...here]);
   expect(reset.code).toBe(0);
   expect(JSON.parse(reset.stdout)).toEqual({ prefix: here[3], freed: ["held"] });
@@ -163,16 +168,16 @@ test("fails on a replica, and warns on its primary that a failover can lose lock
   const online = async () => String(await client.send("INFO", "replication")).includes("state=online");
   await until(online, "no replica", 30_000);
   const found = `this is a replica of 127.0.0.1:${port}`;
-  const replicas = { status: "fail", found, advice: "Connect to the master" };
+  const replicas = { status: "fail", found, advice: "Connect to the primary" };
   expect(await diagnose(replica.url)).toMatchObject({ code: 1, findings: { replicas, locks: { status: "fail" } } });
-  const lagging = { status: "warn", found: has("1: they lag") };
+  const lagging = { status: "warn", found: has("1: replication is asynchronous") };
   expect(await diagnose(url)).toMatchObject({ code: 0, findings: { replicas: lagging } });
 });
 
 test("reports each persistence mode", async () => {
   const { url, client } = await ownRedis();
   for (const [setting, value, status, found] of [
-    ["save", "", "warn", /^none: a restart forgets every lock/],
+    ["save", "", "warn", /^none: a restart loses all locks/],
     ["save", "3600 1", "warn", /^snapshots only/],
     ["appendonly", "yes", "note", /a second/],
     ["appendfsync", "always", "ok", /./],
@@ -187,7 +192,7 @@ test("warns that a Cluster node holds only some of the locks", async () => {
   const [node] = inject("clusterNodes");
   expect((await diagnose(`redis://${node?.host}:${node?.port}`)).findings.cluster?.status).toBe("warn");
   const listed = await ask(["status", "--redis", `redis://${node?.host}:${node?.port}`, "--prefix", PREFIX]);
-  expect(listed).toMatchObject({ code: 0, stderr: has("is in cluster mode: a list may have") });
+  expect(listed).toMatchObject({ code: 0, stderr: has("is in cluster mode: listings may include") });
 });
 
 test("detects a recent restart, and two URLs for the same server", async () => {
@@ -210,11 +215,13 @@ test.concurrent("checks Upstash over REST, continuing after a gateway error but 
   const ok = { status: "ok" };
   expect(await diagnose(address)).toMatchObject({ code: 0, findings: { locks: ok, version: ok } });
   const answered = await meets("badGateway", "INFO");
-  expect(answered).toMatchObject({ code: 0, stdout: has("HTTP 502, which is no answer") });
+  expect(answered).toMatchObject({ code: 0, stdout: has("HTTP 502 (not an Upstash response)") });
   for (const name of ["TIME", "EVAL", "INFO"]) {
     const { code, stdout } = await meets("stall", name);
     expect({ name, code }).toEqual({ name, code: 3 });
-    expect(JSON.parse(stdout).servers[0].findings.at(-1).found).toMatch(/^it stopped answering in the middle: /);
+    expect(JSON.parse(stdout).servers[0].findings.at(-1).found).toMatch(
+      /^the server stopped responding during the checks: /,
+    );
   }
 });
 
@@ -226,7 +233,9 @@ test.concurrent("stops sending when the server hangs while the test lock is held
   const [{ reachable, findings }] = JSON.parse(stdout).servers;
   expect(reachable).toBe(false);
   const failed = findings.filter(({ status }: Found) => status === "fail");
-  expect(failed).toMatchObject([{ found: expect.stringMatching(/^it stopped answering in the middle: /) }]);
+  expect(failed).toMatchObject([
+    { found: expect.stringMatching(/^the server stopped responding during the checks: /) },
+  ]);
   // Only the request that timed out and the lock cleanup, not one request per check.
   expect(unanswered()).toBe(2);
   const keys = ((await redis.client.send("KEYS", "*")) as Buffer[]).map(String).sort();
@@ -255,7 +264,10 @@ test("reports old versions, clock skew, high latency, disk errors and missing IN
   expect(version(info("redis_version:7.2.4 server_name:valkey valkey_version:8.1.0"))).toMatchObject({
     found: "Valkey 8.1.0",
   });
-  expect(clock(-61_000, 2)).toMatchObject({ status: "warn", found: expect.stringContaining("61.0 s behind ours") });
+  expect(clock(-61_000, 2)).toMatchObject({
+    status: "warn",
+    found: expect.stringContaining("61.0 s behind the local clock"),
+  });
   expect(clock(3, 2)).toMatchObject({ status: "ok" });
   expect(roundTrip([1, 2, 400], 3000)).toMatchObject({ status: "warn" });
   expect(persistence(info("aof_enabled:1 aof_last_write_status:err"), new Map())).toMatchObject({ status: "fail" });

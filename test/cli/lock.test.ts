@@ -13,7 +13,7 @@ test("lock NAME MS prints the token and unlock NAME TOKEN releases the lock, as 
   const locked = await ask(["--redis", HERE[1] as string, "--prefix", PREFIX, "lock", name, "60000"]);
   const key = locked.stdout.trim();
   expect(locked).toMatchObject({ code: 0, stdout: `${key}\n` });
-  expect(locked.stderr).toMatch(new RegExp(`^holdfast: ${name} is locked until 20`));
+  expect(locked.stderr).toMatch(new RegExp(`^holdfast: acquired lock "${name}" until 20`));
   expect(await holderOf(name)).toBe(key);
   expect(await left(name)).toBeLessThanOrEqual(60_000);
 
@@ -32,11 +32,11 @@ test("--quiet prints only the token, and a TTL below one second is accepted", as
   const { code, stdout, stderr } = await ask(["lock", name, "300", "--quiet", ...HERE]);
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
   expect(stdout).toMatch(/^t[\w-]{22}\n$/);
-  await until(async () => (await holderOf(name)) === null, "the ttl did not free it");
+  await until(async () => (await holderOf(name)) === null, "the lock did not expire");
 });
 
 test("a small bare number prints a hint that it means milliseconds", async () => {
-  const [name, hint] = [fresh(), expect.stringContaining("900 is 900 ms: for seconds write 900s\n")];
+  const [name, hint] = [fresh(), expect.stringContaining("900 means 900 ms. For seconds, use 900s.\n")];
   expect(await ask(["lock", name, "900", ...HERE])).toMatchObject({ code: 0, stderr: hint });
   const key = (await ask(["lock", name, ...HERE])).stdout.trim();
   expect(await ask(["extend", name, key, "900", ...HERE])).toMatchObject({ code: 0, stderr: hint });

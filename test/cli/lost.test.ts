@@ -114,8 +114,8 @@ test.concurrent("after --max-hold, the lock is not released until the last grand
   const { code, stderr } = await running.finished;
   expect(code).toBe(114);
   expect(stderr).toBe(
-    `holdfast: the lock ${name} is lost: it was held for as long as --max-hold allows; ` +
-      "ending the command within 300 ms, and before the ttl is over\n",
+    `holdfast: lost lock "${name}": it reached the --max-hold limit. ` +
+      "Terminating the command within 300 ms, before the TTL expires\n",
   );
   expect(linesOf(`${file}.term`)).toHaveLength(1);
 });
@@ -154,8 +154,8 @@ test.concurrent("deleting the lock sends SIGTERM to the command and its children
   await shared().send("DEL", PREFIX + name);
   const { code, stderr } = await running.finished;
   expect(code).toBe(114);
-  expect(stderr).toContain(`holdfast: the lock ${name} is lost: its key was deleted; ending the command`);
-  await until(async () => linesOf(file).length === 2, "not both of them heard TERM");
+  expect(stderr).toContain(`holdfast: lost lock "${name}": its key was deleted. Terminating the command`);
+  await until(async () => linesOf(file).length === 2, "SIGTERM did not reach both processes");
   expect(linesOf(file).sort()).toEqual(["inner", "outer"]);
   await expectFree(name);
 });
@@ -168,7 +168,7 @@ test.concurrent("when another client takes the lock, run leaves it alone and kil
   await shared().send("SET", PREFIX + name, "somebody else's", "PX", "60000");
   const { code, stderr } = await running.finished;
   expect(code).toBe(114);
-  expect(stderr).toContain("taken away, by another caller");
+  expect(stderr).toContain("taken over by another client");
   expect(linesOf(`${file}.term`)).toHaveLength(2);
   await untilGone(pids);
   expect(await holderOf(name)).toBe("somebody else's");

@@ -85,7 +85,7 @@ test.concurrent("run and an application exclude each other, and run reports that
     const lease = await locks.acquire(name, { ttl: "10m" });
     const words = ["run", name, ...HERE, "--wait", "60s", "--", "sh", "-c", 'echo "fence $HOLDFAST_FENCE"; read -r _'];
     const running = start(words);
-    await running.says(`holdfast: ${name} is held by another; waiting`);
+    await running.says(`holdfast: lock "${name}" is already held; waiting`);
     expect(running.out()).toBe("");
     await lease.release();
     await running.says("fence 1");
@@ -137,7 +137,7 @@ test.concurrent("a missing command exits with 127 and a non-executable one with 
   writeFileSync(file, "no program");
   chmodSync(file, 0o644);
   const missing = await holdfast(["run", name, ...HERE, "--", "no such command; true"]);
-  expect(missing).toMatchObject({ code: 127, stderr: "holdfast: no such command; true: there is no such command\n" });
+  expect(missing).toMatchObject({ code: 127, stderr: "holdfast: no such command; true: command not found\n" });
   expect((await holdfast(["run", name, ...HERE, "--", file])).code).toBe(126);
   await expectFree(name);
 });
@@ -159,7 +159,7 @@ test.concurrent("leftover processes are terminated before the lock is released",
   const finished = await holdfast(["run", name, ...HERE, "--", "sh", "-c", script]);
   expect(finished).toMatchObject({
     code: 0,
-    stderr: expect.stringContaining("holdfast: ending what the command has left behind, within 5.0 s\n"),
+    stderr: expect.stringContaining("holdfast: terminating the command's leftover processes within 5.0 s\n"),
   });
   expect(readFileSync(file, "utf8")).toBe("there\nended\n");
 });
@@ -168,7 +168,7 @@ test.concurrent("on Windows, run fails with a usage error before connecting or s
   const file = freshFile();
   const windows = 'data:text/javascript,Object.defineProperty(process, "platform", { value: "win32" })';
   const words = ["run", fresh(), ...HERE, "--", "touch", file];
-  const stderr = "holdfast: run needs process groups and signals, which Windows does not have.\n";
+  const stderr = "holdfast: run is not supported on Windows, because it needs process groups and signals.\n";
   const finished = await launch([process.execPath, "--import", windows, COMMAND, ...words], {}, "").finished;
   expect(finished).toEqual({ code: 2, signal: null, stdout: "", stderr });
   expect(existsSync(file)).toBe(false);

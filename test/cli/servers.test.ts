@@ -103,7 +103,7 @@ test("the output never contains the password", async () => {
   const finished = [await holdfast(to([right], ["lock", fresh(), "--json"]), { DEBUG: "*" })];
   expect(finished[0]?.code).toBe(0);
   for (const address of wrong) {
-    const advice = address.includes("wr0ng") ? "Check the password or token" : "Check that it is running there";
+    const advice = address.includes("wr0ng") ? "Check the password or token" : "Check that the server is running";
     for (const command of commands) {
       const refused = await ask(to([address], command));
       expect(refused, command.join(" ")).toMatchObject({ code: 3 });
@@ -185,7 +185,7 @@ test("an invalid URL is not echoed in the error", async () => {
     const { code, stderr } = await ask(to([address], ["status"]));
     expect({ code, address }).toEqual({ code: 2, address });
     expect(stderr).not.toContain(SECRET);
-    if (address.startsWith("redis:")) expect(stderr).toContain("write %40 for @");
+    if (address.startsWith("redis:")) expect(stderr).toContain("%40 for @");
   }
   expect((await ask(to([rest.url], ["status"]))).stderr).toContain("UPSTASH_REDIS_REST_TOKEN");
   expect((await ask(to([rest.url, rest.url], ["status"]), { UPSTASH_REDIS_REST_TOKEN: "x" })).code).toBe(2);
@@ -210,7 +210,7 @@ test("a forbidden or nonexistent database exits with 3 instead of locking in ano
     for (const command of [["lock", "it"], ["doctor"]]) {
       const { code, stdout, stderr } = await ask(to([`redis://${place}`], command));
       expect({ place, command, code }).toEqual({ place, command, code: 3 });
-      expect(stdout + stderr).toContain("Leave the database out of the address, or allow this user +select");
+      expect(stdout + stderr).toContain("Remove the database number from the URL, or grant this user +select");
     }
   }
   expect(await client.send("DBSIZE")).toBe(0);

@@ -180,13 +180,13 @@ test.concurrent("status --watch redraws its table until Ctrl-C", async () => {
   const running = onTerminal(process.execPath, COMMAND, ...words);
   const screen = () => running.out().split(CLEAR).at(-1) ?? "";
   const shows = (text: RegExp) => until(async () => text.test(screen()), `the screen did not show ${text}`);
-  await shows(/^No lock is held/);
+  await shows(/^No locks are held/);
   await shared().send("SET", `${prefix}new`, "x", "PX", "60000");
   await shows(
     /^NAME +STATE +LEFT +SINCE +OWNER\r\nnew +held +\d+\.\d s +- +-\r\n\r\nTo see an OWNER.*\r\n.*--owner.*\r\n$/,
   );
   await shared().send("DEL", `${prefix}new`);
-  await shows(/^No lock is held[^\n]*\n$/);
+  await shows(/^No locks are held[^\n]*\n$/);
   type(running, CTRL_C);
   expect((await running.finished).code).toBe(0);
   // The output consists of complete frames, each on a cleared screen.

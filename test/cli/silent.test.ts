@@ -22,7 +22,9 @@ startsProcesses();
 const TTL = "10m";
 /** Enough to connect on a busy machine. */
 const TIMEOUT = ["--timeout", "3s"];
-const left = (name: string) => `${name} could not be given back (Redis did not answer, or refused): it is free when`;
+const NOT_RELEASED = "could not be released: Redis did not respond or returned an error. It will expire";
+const left = (name: string) => `lock "${name}" ${NOT_RELEASED}`;
+const MAYBE_LEFT = `holdfast: lock "it" may have been acquired and ${NOT_RELEASED}`;
 
 test.concurrent("exits with 3 after --timeout if Redis accepts the connection but does not respond", async () => {
   const silent = await wayTo();
@@ -38,11 +40,11 @@ test.concurrent("exits with 3 after --timeout if Redis accepts the connection bu
   for (const words of commands) {
     const { code, stdout, stderr } = await ask(words);
     expect({ words, code, stdout }).toEqual({ words, code: 3, stdout: "" });
-    expect(stderr).toContain(`${silent.url} (from --redis) cannot be reached: no answer within 500 ms.`);
+    expect(stderr).toContain(`${silent.url} (from --redis) is unreachable: no response within 500 ms.`);
   }
   const { code, stdout } = await ask(["doctor", ...here, "--json"]);
   expect(code).toBe(3);
-  const findings = [{ check: "reachable", status: "fail", found: "no answer within 500 ms" }];
+  const findings = [{ check: "reachable", status: "fail", found: "no response within 500 ms" }];
   expect(JSON.parse(stdout).servers[0]).toMatchObject({ reachable: false, findings });
 });
 
@@ -95,7 +97,7 @@ test.concurrent("lock warns and exits with 3 if it can neither print the token n
   const { code, stderr } = await running.finished;
   expect(code).toBe(3);
   expect(stderr).toContain(`holdfast: ${left(name)}`);
-  expect(stderr).toContain("holdfast: nobody reads the key (");
+  expect(stderr).toContain("holdfast: could not write the token to stdout (");
   expect(await holderOf(name)).toMatch(/^t/);
 });
 
@@ -107,7 +109,7 @@ test.concurrent("an acquisition that gets no response fails after --wait and war
   expect(code).toBe(3);
   // The client and the library have the same timeout, so either may fire first.
   expect(stderr).toMatch(/^holdfast: Redis did not grant "it": (no answer within \d+ ms|Command timed out)\. /m);
-  expect(stderr).toContain(`holdfast: what may have been granted of ${left("it")}`);
+  expect(stderr).toContain(MAYBE_LEFT);
 });
 
 /** Pauses Redis while the CLI is waiting for a held lock, then interrupts the wait. */
@@ -117,7 +119,7 @@ async function interrupted(command: string, ...options: string[]) {
   const run = command === "run" ? ["--", "sleep", "60"] : [];
   const running = start([command, "it", ...options, "--redis", url, "--wait", "forever", ...run]);
   const asked = async () => /cmdstat_evalsha?:calls=/.test(String(await client.send("INFO", "commandstats")));
-  await until(asked, "nobody asked for it");
+  await until(asked, "the CLI did not request the lock");
   // The lock expires while Redis is paused.
   await client.send("PEXPIRE", "lock:it", "500");
   await kill("SIGSTOP");
@@ -140,7 +142,7 @@ test.concurrent.for([["run"], ["lock", TTL]])(
 
 test.concurrent("cleanup after an interrupted wait gives up after --timeout with a warning", async () => {
   const { finished } = await interrupted("run", ...TIMEOUT);
-  const stderr = expect.stringContaining(`holdfast: what may have been granted of ${left("it")}`);
+  const stderr = expect.stringContaining(MAYBE_LEFT);
   expect(await finished).toMatchObject({ signal: "SIGINT", stderr });
 });
 

@@ -13,7 +13,7 @@ function apart(): { prefix: string; here: string[] } {
 test("status lists locks with their owner and remaining time, and escapes control characters", async () => {
   const { here, prefix } = apart();
   const none = await ask(["status", ...here]);
-  expect(none).toMatchObject({ code: 0, stdout: `No lock is held under the prefix ${JSON.stringify(prefix)}.\n` });
+  expect(none).toMatchObject({ code: 0, stdout: `No locks are held under the prefix ${JSON.stringify(prefix)}.\n` });
   await ask(["lock", "b", "60000", "--owner", "the owner", ...here]);
   await shared().send("SET", `${prefix}a\u001b[2J\n`, "tAAAAAAAAAAAAAAAAAAAAAA \u001b]0;title\u0007");
   const { code, stdout } = await ask(["status", ...here]);
@@ -114,13 +114,17 @@ test("reset asks for confirmation and does nothing without it", async () => {
   for (const answer of ["", "\n", "yesterday\n"]) {
     const refused = await ask(["reset", "it", ...here], {}, answer);
     expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining("the owner") });
-    expect(refused.stderr).toContain("Free this lock? [y/N]");
+    expect(refused.stderr).toContain("Force-release this lock? [y/N]");
     expect(await shared().send("EXISTS", `${prefix}it`)).toBe(1);
   }
   const freed = await ask(["reset", "it", ...here], {}, "y\n");
-  expect(freed).toMatchObject({ code: 0, stdout: "", stderr: expect.stringContaining("holdfast: it is freed") });
+  expect(freed).toMatchObject({
+    code: 0,
+    stdout: "",
+    stderr: expect.stringContaining('holdfast: force-released lock "it"'),
+  });
   expect(await shared().send("EXISTS", `${prefix}it`)).toBe(0);
-  const nothing = "holdfast: there was nothing to free\n";
+  const nothing = "holdfast: no locks to release\n";
   expect(await ask(["reset", "it", ...here])).toMatchObject({ code: 0, stderr: nothing });
 });
 
@@ -146,9 +150,9 @@ test("reset warns about keys that may be application data, and --yes deletes the
   await client.send("SET", "session:1", "Ann", "PX", "60000");
   await ask(["lock", "job", "60000", ...here]);
   const { stderr } = await ask(["reset", "user:42", "session:1", "job", ...here], {}, "n\n");
-  expect(stderr.match(/^.*(?=: perhaps data of your application)/gm)).toEqual([
-    "user:42 has no expiry",
-    "session:1 has no prefix and no fence",
+  expect(stderr.match(/^.*(?=, so it may be application data)/gm)).toEqual([
+    '"user:42" has no expiry',
+    '"session:1" has no prefix and no fencing token',
   ]);
   expect(await client.send("EXISTS", "user:42")).toBe(1);
   expect((await ask(["reset", "user:42", "--yes", ...here])).code).toBe(0);
@@ -160,8 +164,8 @@ test("without a terminal, reset suggests --yes before the prompt and when it get
   await ask(["lock", "it", "60000", "--no-fence", ...here]);
   const { code, stderr } = await ask(["reset", "it", ...here]);
   expect(code).toBe(1);
-  expect(stderr).toMatch(/--yes.*\nFree this lock.*\nholdfast: nothing was freed.*add --yes\n$/);
-  expect(stderr).not.toContain("perhaps data");
+  expect(stderr).toMatch(/--yes.*\nForce-release this lock.*\nholdfast: no locks released.*Use --yes.*\n$/);
+  expect(stderr).not.toContain("application data");
 });
 
 test("piped output contains only the table, even if a lock has no owner", async () => {

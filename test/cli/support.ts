@@ -12,7 +12,7 @@ import { startTcpProxy, type TcpProxy, type Watch } from "../support/tcp-proxy.t
 import type { Line } from "./many.ts";
 
 export const COMMAND: string = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url));
-if (!existsSync(COMMAND)) throw new Error("There is no dist: run npm run build, or npm test, which does.");
+if (!existsSync(COMMAND)) throw new Error("dist is missing. Run npm run build, or npm test, which builds first.");
 
 export const PREFIX: string = `${inject("redisPrefix")}cli:`;
 
@@ -207,7 +207,7 @@ export function runs(pid: number): boolean {
 }
 
 export async function untilGone(pids: readonly number[]): Promise<void> {
-  await until(async () => !pids.some(runs), `of ${pids} some were still running`, PROCESS_TIMEOUT);
+  await until(async () => !pids.some(runs), `some of the processes ${pids} are still running`, PROCESS_TIMEOUT);
 }
 
 export function linesOf(file: string): string[] {

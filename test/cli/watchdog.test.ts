@@ -86,10 +86,10 @@ test.concurrent.for(["SIGPROF", "SIGKILL"] as const)(
 test.concurrent("holdfast warns when the watchdog is killed, and the command then outlives holdfast", async () => {
   const { running, name, file, command, watchdog } = await held();
   process.kill(watchdog, "SIGKILL");
-  await running.says("holdfast: the guardian has ended: if this process is killed, the command will go on\n");
+  await running.says("holdfast: the watchdog exited. If holdfast is killed, the command will keep running.\n");
   process.kill(running.pid, "SIGKILL");
   const before = linesOf(file).length;
-  await until(async () => linesOf(file).length > before + 50, "it did not go on");
+  await until(async () => linesOf(file).length > before + 50, "the command did not keep running");
   expect(linesOf(`${file}.term`)).toEqual([]);
   process.kill(command, "SIGKILL");
   await running.finished;
