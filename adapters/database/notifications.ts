@@ -26,7 +26,7 @@ const ECHO = "holdfast:echo";
 
 /** The timeout for the echo, and how long waiters poll if it does not arrive, in milliseconds. */
 const ECHO_LIMIT = 1500;
-const DEAF_FOR = 600_000;
+const POLL_FOR = 600_000;
 
 const HINT = "Behind a transaction pooler, pass { wakeups: false } or connect the locks directly to PostgreSQL";
 
@@ -83,26 +83,26 @@ export function overPostgresJs(sql: Listening, send: Send): Wakeups {
  * echo first.
  */
 function withEcho(client: object, send: Send, connect: (events: SubscriberEvents) => Subscriber): Wakeups {
-  let deafUntil = 0;
-  const deaf = () => new Error("LISTEN receives no notifications on this connection");
+  let pollUntil = 0;
+  const noEcho = () => new Error("LISTEN receives no notifications on this connection");
   const { listen } = subscriptionsOf(client, ({ message, ended }) => {
-    if (Date.now() < deafUntil) throw deaf();
-    let hear = () => {};
-    const heard = new Promise<void>((resolve) => {
-      hear = resolve;
+    if (Date.now() < pollUntil) throw noEcho();
+    let onEcho = () => {};
+    const echoed = new Promise<void>((resolve) => {
+      onEcho = resolve;
     });
     const subscriber = connect({
       ended,
-      message: (channel, text) => (channel === ECHO ? text && hear() : message(channel, text)),
+      message: (channel, text) => (channel === ECHO ? text && onEcho() : message(channel, text)),
     });
     async function test(): Promise<void> {
       await subscriber.opened;
       await subscriber.subscribe(ECHO);
       // Sent over another connection, because even behind a pooler this one may receive its own notifications.
       await send(`NOTIFY "${ECHO}", 'echo'`, []);
-      await within(heard, ECHO_LIMIT).catch(() => {
-        deafUntil = Date.now() + DEAF_FOR;
-        throw deaf();
+      await within(echoed, ECHO_LIMIT).catch(() => {
+        pollUntil = Date.now() + POLL_FOR;
+        throw noEcho();
       });
     }
     return {
@@ -110,7 +110,7 @@ function withEcho(client: object, send: Send, connect: (events: SubscriberEvents
       opened: test(),
       close() {
         // A connection that was closed before its echo came says nothing about the pooler.
-        hear();
+        onEcho();
         subscriber.close();
       },
     };
@@ -118,7 +118,7 @@ function withEcho(client: object, send: Send, connect: (events: SubscriberEvents
   return {
     listen: (...args) =>
       listen(...args).catch((error) => {
-        const hint = Date.now() < deafUntil ? HINT : "Check that PostgreSQL accepts another connection from this host";
+        const hint = Date.now() < pollUntil ? HINT : "Check that PostgreSQL accepts another connection from this host";
         throw Object.assign(error, { hint });
       }),
   };

@@ -29,8 +29,8 @@ export function isRefusal(error: unknown): boolean {
  * @param failure The connection's last error, which explains a timeout.
  */
 export function subscriptionError(error: unknown, failure?: unknown): Error {
-  const told = isRefusal(error) ? [error] : [error, failure];
-  const text = told.map(textOf).filter(Boolean).join(", ").replace(/\.$/, "");
+  const causes = isRefusal(error) ? [error] : [error, failure];
+  const text = causes.map(textOf).filter(Boolean).join(", ").replace(/\.$/, "");
   const hint = ADVICE.find(([pattern]) => pattern.test(text))?.[1];
   return Object.assign(new Error(`${text}: pub/sub is unavailable, so waiters fall back to polling`), { hint });
 }

@@ -15,7 +15,7 @@ import { requestsTo, withRedis } from "./redis.ts";
 
 const HOLD = 5;
 /** The maximum length of a measurement window in ms, even if it has too few handovers. */
-const PATIENCE = 15_000;
+const TIME_LIMIT = 15_000;
 
 interface Extent {
   sizes: number[];
@@ -47,7 +47,7 @@ async function span(crowd: Crowd, { window, least }: Extent): Promise<{ grants: 
     await sleep(window);
     const to = machineTime();
     const grants = grantsWithin(await crowd.report(), from, to);
-    if (grants >= least || to > from + PATIENCE) return { grants, ms: to - from };
+    if (grants >= least || to > from + TIME_LIMIT) return { grants, ms: to - from };
   }
 }
 

@@ -23,7 +23,7 @@ async function releaseUntil(
   );
   const work: Work = {
     until: until + commandTimeout,
-    over: () => released,
+    settled: () => released,
     end: () => cancellation.cancel({ definitive: true, message: "cancelled" }),
   };
   cleanUps.add(work, clock.monotonic());

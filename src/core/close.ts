@@ -7,7 +7,7 @@ import type { PendingWork } from "./pending-work.ts";
 async function settle(work: PendingWork, clock: Clock, ms: number): Promise<void> {
   const until = clock.monotonic() + ms;
   for (let left = ms; work.size && left > 0; left = until - clock.monotonic()) {
-    const over = () => Promise.allSettled([...work].map((each) => each.over()));
+    const over = () => Promise.allSettled([...work].map((each) => each.settled()));
     await withTimeout(clock, left, over).catch(() => {});
   }
 }

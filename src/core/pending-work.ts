@@ -3,7 +3,7 @@ export interface Work {
   /** After this time on the monotonic clock, `close` can ignore the work. */
   readonly until: number;
   /** Settles when the work has ended. */
-  over(): Promise<unknown>;
+  settled(): Promise<unknown>;
   end(): unknown;
   /** The list that contains the work, and its neighbors in that list. */
   list?: PendingWork | undefined;

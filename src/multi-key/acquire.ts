@@ -89,7 +89,7 @@ async function join(context: Context, holds: readonly Hold[], settings: Settings
   const end = () => {
     for (const cancellation of cancellations) cancellation.cancel("cancelled");
   };
-  const work: Work = { until, over: () => replies, end };
+  const work: Work = { until, settled: () => replies, end };
   context.waits.add(work, now);
   const answers = await replies
     .catch((error) => {

@@ -17,7 +17,7 @@ export class QueueEntry {
   /** Before this time on the monotonic clock, the entry cannot get the lock without a message being published. */
   needsMessageUntil: number = -Infinity;
   /** Set once Redis has queued the entry. */
-  pace: PollingSchedule | undefined;
+  schedule: PollingSchedule | undefined;
 
   constructor(caller: Caller) {
     this.caller = caller;

@@ -122,7 +122,7 @@ export class Waiter implements Wait {
   #queue(send: Send): Promise<Attempt> {
     const entry = this.#entry?.token === this.#caller.token ? this.#entry : this.#newEntry();
     if (entry.grant) return Promise.resolve(this.#onGranted(entry, entry.grant));
-    const ttl = this.#local ? ENTRY_TTL : Math.min(ENTRY_TTL + (entry.pace?.next ?? 0), MAX_ENTRY_TTL);
+    const ttl = this.#local ? ENTRY_TTL : Math.min(ENTRY_TTL + (entry.schedule?.next ?? 0), MAX_ENTRY_TTL);
     return this.#request(entry, `${ttl}`, send);
   }
 
@@ -171,8 +171,8 @@ export class Waiter implements Wait {
     // `watch` means that the holder is a polling client or another library, so its release may publish nothing.
     const awaitsMessage = local?.channel.isSubscribed && outcome !== "watch";
     entry.needsMessageUntil = awaitsMessage ? now + expiresIn - 1 : -Infinity;
-    entry.pace ??= new PollingSchedule(this.#caller);
-    if (watches && !awaitsMessage) return Math.min(entry.pace.after(ahead, now), expiresIn);
+    entry.schedule ??= new PollingSchedule(this.#caller);
+    if (watches && !awaitsMessage) return Math.min(entry.schedule.after(ahead, now), expiresIn);
     return Math.min(Math.max(LONGEST_PAUSE, local?.channel.heartbeat ?? 0), expiresIn);
   }
 

@@ -94,7 +94,7 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
 }
 
 /** Returns the responses that have one of these outcomes. */
-export function answersOf(votes: readonly Vote[], ...outcomes: string[]): Reply[] {
+export function repliesWith(votes: readonly Vote[], ...outcomes: string[]): Reply[] {
   return votes.flatMap(({ answer }) => (answer && outcomes.includes(answer.outcome) ? [answer] : []));
 }
 

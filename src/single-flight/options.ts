@@ -63,7 +63,7 @@ export interface FlightSettings<Value, Result> {
   decode(text: string): unknown;
   accept(stored: Result): boolean | Promise<boolean>;
   /** How long to store this value, in milliseconds. */
-  lifeOf(value: Value): number;
+  ttlOf(value: Value): number;
   readonly fresh: boolean;
   readonly share: boolean | undefined;
   /** Whether another caller's failure ends the wait. */
@@ -111,12 +111,12 @@ export function readFlight<Value, Result>(options: SingleFlightOptions<Value, Re
   const steady = typeof keep === "function" ? undefined : readKeep(keep);
   // A waiter must wake up before the stored result expires.
   const pause = Math.min(steady === undefined ? PAUSE : (steady || MONTH) / 2, failing ? PAUSE : MONTH);
-  const lifeOf = (value: Value) => steady ?? readLife((keep as (value: Value) => Duration)(value));
-  return { encode, decode, accept, fresh, share, failing, lifeOf, pause };
+  const ttlOf = (value: Value) => steady ?? readResultTtl((keep as (value: Value) => Duration)(value));
+  return { encode, decode, accept, fresh, share, failing, ttlOf, pause };
 }
 
 /** Lenient on purpose, because the value is already computed and may be irreplaceable, such as a single-use token. */
-function readLife(life: Duration): number {
+function readResultTtl(life: Duration): number {
   return Math.min(MONTH, readDuration("keep", typeof life === "number" ? Math.floor(life) : life, 0, Infinity));
 }
 

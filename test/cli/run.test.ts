@@ -106,8 +106,8 @@ test("with --wait 0, run prints the holder and exits with 1, or 111 with --disti
   const run = (...options: string[]) => ask(["run", name, ...HERE, "--wait", "0", ...options, "--", "touch", file]);
   const people = await run();
   expect(people).toMatchObject({ code: 1, stdout: "" });
-  expect(people.stderr).toContain(`"${name}" was held by "the first"`);
-  expect(people.stderr).not.toContain("waiting");
+  expect(people.stderr).toContain(`"${name}" (held by "the first")`);
+  expect(people.stderr).not.toMatch(/already held.*waiting/);
   expect(await run("--quiet")).toEqual({ code: 1, signal: null, stdout: "", stderr: "" });
   const [held, error] = (await run("--json")).stderr.trim().split("\n");
   expect(JSON.parse(held as string)).toEqual({ event: "held", name });

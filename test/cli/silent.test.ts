@@ -108,7 +108,9 @@ test.concurrent("an acquisition that gets no response fails after --wait and war
   const { code, stderr } = await ask(["lock", "it", TTL, "--redis", way.url, ...TIMEOUT, "--wait", "3s"]);
   expect(code).toBe(3);
   // The client and the library have the same timeout, so either may fire first.
-  expect(stderr).toMatch(/^holdfast: Redis did not grant "it": (no answer within \d+ ms|Command timed out)\. /m);
+  expect(stderr).toMatch(
+    /^holdfast: Could not acquire lock "it"(: Redis did not respond within \d+ ms| on Redis: Command timed out)\. /m,
+  );
   expect(stderr).toContain(MAYBE_LEFT);
 });
 

@@ -102,7 +102,7 @@ test.concurrent("--watch exits with 3 when Redis is unavailable, and exits immed
   const [waits, fails] = [start([...watch, "10m"]), start([...watch, "500ms"])];
   await Promise.all([waits.says("No lock"), fails.says("No lock")]);
   await kill("SIGSTOP");
-  const stderr = expect.stringMatching(/^holdfast: Redis did not list /);
+  const stderr = expect.stringMatching(/^holdfast: Could not list /);
   expect(await fails.finished).toMatchObject({ code: 3, stderr });
   waits.child.kill("SIGTERM");
   expect((await waits.finished).code).toBe(0);

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { line } from "../support/queue.ts";
+import { queueWorld } from "../support/queue.ts";
 import { headingsOf, pages, read, root, tableUnder } from "./markdown.ts";
 
 const headings = new Map<string, ReturnType<typeof headingsOf>>();
@@ -51,7 +51,7 @@ test.each(["a free lock", "a lock acquired from the wait queue"])(
     const [, seconds] = /answers within 50 ms, that is ([\d.]+) s, whenever/.exec(read("docs/long-jobs.md")) ?? [];
     expect(Number(seconds)).toBeGreaterThan(19);
     for (const begin of [0, 5000, 9999, 10_000, 14_000, 19_999]) {
-      const { clock, process } = await line("listening together", { fair: undefined, ttl: "30s" });
+      const { clock, process } = await queueWorld("listening together", { fair: undefined, ttl: "30s" });
       const holder = lock === "a free lock" ? undefined : await process().locks.acquire("job");
       const { locks, network } = process();
       const call = locks.acquire("job", { renew: true });

@@ -5,7 +5,7 @@ import { rawCommands } from "./raw-commands.ts";
 
 interface Runs {
   /** Run the suite a second time with `fair: true`. One client per connection type is enough. */
-  inLine?: boolean;
+  withFair?: boolean;
   /** Run only the tests whose names match. */
   only?: RegExp;
 }
@@ -22,7 +22,11 @@ export function conformsOnCluster(connect: ConnectCluster, runs?: Runs): void {
   run(() => connect(nodes), urls, runs);
 }
 
-function run(connect: () => Promise<Connected>, urls: string[], { inLine = false, only = /^/ }: Runs = {}): void {
+function run(
+  connect: () => Promise<Connected>,
+  urls: string[],
+  { withFair: inLine = false, only = /^/ }: Runs = {},
+): void {
   // The tests mostly wait, so they run concurrently. The limit avoids a stampede at the start.
   vi.setConfig({ maxConcurrency: 40, testTimeout: 60_000 });
   const open: Connected[] = [];

@@ -4,8 +4,8 @@ import { type VirtualClock, virtualClock } from "./virtual-clock.ts";
 import { BLACK_HOLE, type Wire, wire } from "./wire.ts";
 
 /** How waiters learn of a release: they poll, each call subscribes, or the calls of a process share a subscription. */
-export const WAYS = ["polling", "listening", "listening together"] as const;
-export type Way = (typeof WAYS)[number];
+export const MODES = ["polling", "listening", "listening together"] as const;
+export type Mode = (typeof MODES)[number];
 
 /** A simulated process: its locks, and the network between them and the shared store. */
 export interface Process {
@@ -14,22 +14,22 @@ export interface Process {
   /** Every message that was published to this process. */
   messages: string[];
   /** Delivers, modifies or drops a message. By default it is delivered immediately. */
-  hear: (message: string, deliver: (message?: string) => void) => void;
+  receive: (message: string, deliver: (message?: string) => void) => void;
   /** Sends this message to every subscriber in this process. */
-  say(message: string): void;
+  publish(message: string): void;
   /** Simulates a crash: from now on the process sends and receives nothing. */
   die(): void;
 }
 
 /** Processes that compete for the same lock, on one virtual clock. */
-export interface Line {
+export interface QueueWorld {
   clock: VirtualClock;
   store: MemoryTransport;
-  process(options?: LocksOptions, way?: Way): Process;
+  process(options?: LocksOptions, mode?: Mode): Process;
   /** The value of the lock "x", and its remaining TTL in milliseconds. */
   lock(): { value: string; pttl: number } | undefined;
   /** The tokens in the wait queue of "x", in order. */
-  standing(): string[];
+  queued(): string[];
   /** The `who` argument of each `turn` call, in the order in which they acquired the lock. */
   served: string[];
   /** Acquires "x", holds it for `hold` ms, and releases it. */
@@ -39,16 +39,16 @@ export interface Line {
   /** Deletes every key, like FLUSHALL. Subscriptions are kept. */
   flush(): void;
   /** Advances the clock by a minute, then asserts that only record keys remain: no lock and no queue entry. */
-  nothingLeft(): Promise<void>;
+  expectNoKeys(): Promise<void>;
 }
 
-export async function line(way: Way = "polling", defaults: LocksOptions = {}): Promise<Line> {
+export async function queueWorld(mode: Mode = "polling", defaults: LocksOptions = {}): Promise<QueueWorld> {
   const clock = virtualClock();
   let ahead = 0;
   const store = memory({ clock: { now: () => clock.now() + ahead } });
   const entry = (key: string) => store.entries().find((each) => each.key === key);
 
-  function process(options: LocksOptions = {}, its: Way = way): Process {
+  function process(options: LocksOptions = {}, its: Mode = mode): Process {
     const network = wire(store, clock);
     const listeners = new Set<(message: string) => void>();
     let dead = false;
@@ -56,8 +56,8 @@ export async function line(way: Way = "polling", defaults: LocksOptions = {}): P
       locks: createLocks(network, { fair: true, wait: "10m", clock, ...defaults, ...options }),
       network,
       messages: [],
-      hear: (message, deliver) => deliver(message),
-      say: (message) => {
+      receive: (message, deliver) => deliver(message),
+      publish: (message) => {
         for (const onMessage of listeners) onMessage(message);
       },
       die() {
@@ -71,7 +71,7 @@ export async function line(way: Way = "polling", defaults: LocksOptions = {}): P
         async listen(channel, onMessage) {
           const end = await store.wakeups?.listen(channel, (message) => {
             one.messages.push(message);
-            one.hear(message, (changed = message) => !dead && onMessage(changed));
+            one.receive(message, (changed = message) => !dead && onMessage(changed));
           });
           listeners.add(onMessage);
           return () => {
@@ -83,12 +83,12 @@ export async function line(way: Way = "polling", defaults: LocksOptions = {}): P
     return one;
   }
 
-  const all: Line = {
+  const all: QueueWorld = {
     clock,
     store,
     process,
     lock: () => entry("lock:x"),
-    standing: () =>
+    queued: () =>
       (JSON.parse(entry("queue.b0v5:lock:x")?.value ?? "[]") as [string, number][])
         .filter(([, score]) => score < 1e12)
         .map(([member]) => member.slice(member.indexOf(" ") + 1)),
@@ -108,7 +108,7 @@ export async function line(way: Way = "polling", defaults: LocksOptions = {}): P
       store.entries();
       all.jump(-1e12);
     },
-    async nothingLeft() {
+    async expectNoKeys() {
       await clock.advance(60_001);
       const keys = store.entries().map(({ key }) => key);
       const left = keys.filter((key) => !key.startsWith("fence."));
@@ -131,7 +131,7 @@ export async function inOrder<T>(clock: VirtualClock, begin: (() => Promise<T>)[
 }
 
 /** True if the key lives at least until the lease's own deadline. */
-export function covered({ clock, lock }: Line, lease: Lease): boolean {
+export function covered({ clock, lock }: QueueWorld, lease: Lease): boolean {
   const { value, pttl } = lock() ?? { value: "", pttl: 0 };
   return value.replace(/^\?/, "") === lease.token && pttl >= lease.expiresAt - clock.now();
 }

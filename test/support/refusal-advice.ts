@@ -1,10 +1,10 @@
 /** The advice that the error message must give for a server error. `passes` means that a retry may help. */
 interface Advice {
   advice: string;
-  passes?: boolean;
+  isRetryable?: boolean;
 }
 
-const RIGHTS =
+const PERMISSIONS =
   "Grant this user ACL permissions for eval evalsha set get del pttl pexpire time scan @sortedset, on this key and on fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*";
 const MEMORY = "Free some memory or raise maxmemory";
 const PASSWORD = "Check the password or token";
@@ -12,9 +12,9 @@ const VERSION = "Use Redis 6.2 or later";
 const LATER = "Try again later";
 
 export const ADVICE: Record<string, Advice> = {
-  "no right to scripts": { advice: RIGHTS },
-  "no right to the key": { advice: RIGHTS },
-  "no right inside a script": { advice: RIGHTS },
+  "no right to scripts": { advice: PERMISSIONS },
+  "no right to the key": { advice: PERMISSIONS },
+  "no right inside a script": { advice: PERMISSIONS },
   "memory is full": { advice: MEMORY },
   "memory is full, as a value": { advice: MEMORY },
   "another type": { advice: 'This key holds other data. Use a different lock name or "prefix"' },
@@ -28,12 +28,12 @@ export const ADVICE: Record<string, Advice> = {
   "a request is too large": { advice: "Use a shorter lock name or a smaller result" },
   "a database is full": { advice: "Delete some keys or upgrade your plan" },
   "a quota is used up": { advice: "Raise the request quota or poll less often" },
-  "too few replicas": { advice: "Check that the replicas are connected", passes: true },
-  "a disk that takes nothing": { advice: "Check the server's disk", passes: true },
-  "a replica": { advice: "Connect to the primary", passes: true },
-  "a replica without its master": { advice: LATER, passes: true },
-  "a busy script": { advice: LATER, passes: true },
-  "a Cluster without its slot": { advice: LATER, passes: true },
-  "a server that is not ready": { advice: LATER, passes: true },
-  "too many clients": { advice: "Close some connections or raise the connection limit", passes: true },
+  "too few replicas": { advice: "Check that the replicas are connected", isRetryable: true },
+  "a disk that takes nothing": { advice: "Check the server's disk", isRetryable: true },
+  "a replica": { advice: "Connect to the primary", isRetryable: true },
+  "a replica without its master": { advice: LATER, isRetryable: true },
+  "a busy script": { advice: LATER, isRetryable: true },
+  "a Cluster without its slot": { advice: LATER, isRetryable: true },
+  "a server that is not ready": { advice: LATER, isRetryable: true },
+  "too many clients": { advice: "Close some connections or raise the connection limit", isRetryable: true },
 };

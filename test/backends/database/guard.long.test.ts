@@ -9,7 +9,7 @@ import { startPgBouncer } from "../../support/pgbouncer.ts";
 import { startPostgres } from "../../support/postgres.ts";
 import { until } from "../../support/redis-process.ts";
 import { LEVELS, poolAt } from "./guard-bench.ts";
-import { lateHolders } from "./stale-holders.ts";
+import { staleHolders } from "./stale-holders.ts";
 
 const server = await startPostgres();
 const pooler = await startPgBouncer(server);
@@ -21,7 +21,7 @@ describe.each([
 ])("stale holders for 20 s, %s", (way, url) => {
   test.concurrent.each(LEVELS)("lose updates only without the guard: %s", async (level) => {
     const end = performance.now() + 20_000;
-    const run = (isGuarded: boolean) => lateHolders(url, level, isGuarded, () => performance.now() > end);
+    const run = (isGuarded: boolean) => staleHolders(url, level, isGuarded, () => performance.now() > end);
     const [guarded, unguarded] = await Promise.all([run(true), run(false)]);
     console.log(way, level, JSON.stringify({ guarded, unguarded }));
     expect(guarded).toMatchObject({ lost: 0, conflicts: 0 });

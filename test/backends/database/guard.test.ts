@@ -17,7 +17,7 @@ import { failsWith } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
 import { until } from "../../support/redis-process.ts";
 import { guardBench, LEVELS, type Level } from "./guard-bench.ts";
-import { lateHolders } from "./stale-holders.ts";
+import { staleHolders } from "./stale-holders.ts";
 
 const server = await startPostgres();
 const { pool, store, locks, expire, close } = guardBench(server.url);
@@ -146,7 +146,7 @@ describe.each(LEVELS)("%s", (level) => {
   });
 
   test("stale holders cause no lost updates", async () => {
-    const counts = await lateHolders(server.url, level, true, ({ late, refused }) => late > 0 && refused > 0);
+    const counts = await staleHolders(server.url, level, true, ({ late, refused }) => late > 0 && refused > 0);
     expect(counts).toMatchObject({ lost: 0, conflicts: 0 });
   });
 });
@@ -363,7 +363,7 @@ describe("leases", () => {
       expect(() => store.guard(lease)).toThrow(/no fencing token/),
     );
     await locks.request(name, { limit: 2 }, (lease) => expect(() => store.guard(lease)).toThrow(/limit/));
-    expect(() => store.guard(null as never)).toThrow(/lease is null/);
+    expect(() => store.guard(null as never)).toThrow(/"lease" must be .* got null/);
     const serialized = (await locks.acquire(name)).handOver();
     expect(() => store.guard(serialized as never)).toThrow(/restore/);
   });

@@ -23,7 +23,7 @@ export interface Counts {
 const TTL = 100;
 
 /** Four callers increment one counter, and often outlast their TTL before or during the transaction. */
-export async function lateHolders(
+export async function staleHolders(
   url: string,
   isolation: Level,
   isGuarded: boolean,

@@ -10,4 +10,4 @@ const { Bun, ...clients } = CLIENTS;
 for (const [name, connect] of Object.entries(clients)) describe(name, () => conforms(connect));
 for (const [name, connect] of Object.entries(CLUSTERS)) describe(`${name}, Cluster`, () => conformsOnCluster(connect));
 for (const [name, speak] of Object.entries(REST))
-  describe(name, () => conforms(overRest(speak), { inLine: name === "REST" }));
+  describe(name, () => conforms(overRest(speak), { withFair: name === "REST" }));

@@ -5,7 +5,7 @@ import { createLocks } from "../../../src/index.ts";
 import { CLIENTS } from "../../support/clients.ts";
 import { conforms } from "../../support/conformance.ts";
 
-conforms(CLIENTS["ioredis 6"], { inLine: true });
+conforms(CLIENTS["ioredis 6"], { withFair: true });
 
 test("concurrent requests are batched into two socket writes", async () => {
   const client = new Redis(inject("redisUrl"));

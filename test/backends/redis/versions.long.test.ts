@@ -21,7 +21,7 @@ for (const name of Object.keys(VERSIONS)) {
       return;
     }
     const { server, binary } = started;
-    describe("over TCP", () => conforms(CLIENTS["ioredis 6"], { inLine: true }, server.url));
+    describe("over TCP", () => conforms(CLIENTS["ioredis 6"], { withFair: true }, server.url));
     describe("over REST", () => conforms(overRest(REST.REST, { delex: false, keyLocking: "refuse" }), {}, server.url));
     // Provoking the errors needs the server binary, so this is skipped for a server in a container.
     if (binary) test("its error messages are recognized", () => understands(binary));

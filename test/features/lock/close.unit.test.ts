@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { createLocks, type Lease, LockClosedError } from "../../../src/index.ts";
 import { bench, lockKeys, rejection } from "../../support/bench.ts";
-import { inOrder, line, WAYS } from "../../support/queue.ts";
+import { inOrder, MODES, queueWorld } from "../../support/queue.ts";
 import { DOWN, sleep } from "../../support/unit.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
@@ -167,10 +167,10 @@ describe("close with many active leases", () => {
   });
 });
 
-describe.each(WAYS)("%s: closing at any moment and then disconnecting the client", (way) => {
+describe.each(MODES)("%s: closing at any moment and then disconnecting the client", (way) => {
   test("never leaves the lock held by a waiter that was just handed it", async () => {
     for (let closes = 0; closes <= 60; closes += 3) {
-      const all = await line(way, { fair: undefined, renew: true });
+      const all = await queueWorld(way, { fair: undefined, renew: true });
       const one = all.process();
       one.network.treat = () => ({ arrives: 5, answers: 5 });
       const calls = await inOrder(

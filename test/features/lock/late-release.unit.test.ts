@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { bench, lockKeys } from "../../support/bench.ts";
-import { line } from "../../support/queue.ts";
+import { queueWorld } from "../../support/queue.ts";
 import { DOWN } from "../../support/unit.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
@@ -18,7 +18,7 @@ test("the lock is released even if Redis refuses to store the result", async () 
 });
 
 test("with pub/sub and fence: false, a release that is retried after a lost response returns true", async () => {
-  const { clock, process } = await line("listening together", { fair: undefined, fence: false });
+  const { clock, process } = await queueWorld("listening together", { fair: undefined, fence: false });
   const { locks, network } = process();
   const lease = await locks.acquire("x");
   network.treat = ({ command, nth }) => (command === "line-release" && nth === 1 ? LOST_REPLY : undefined);

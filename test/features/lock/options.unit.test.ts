@@ -21,20 +21,37 @@ function refusal(options: object): string {
   throw new Error(`accepted: ${Object.keys(options)} = ${Object.values(options).map(String)}`);
 }
 
-test.each(DURATIONS)("an invalid duration for %s is rejected with the option name, the value and the allowed range", (name) => {
-  const texts = ["", "s", "30 sec", "-5s", "1e3ms", " 30s", "30s ", "30  s", "30S", "0x10ms", "NaN", "Infinity", "1d"];
-  const numbers = [-1, -0.5, 1500.5, Number.NaN, -INFINITE, 1e18, Number.MAX_VALUE, true, 30n];
-  for (const value of [...texts, ...numbers, {}, []]) {
-    const message = refusal({ [name]: value });
-    expect(message).toMatch(
-      new RegExp(`^"${name}" must be a duration .*"250ms".* (from|at least) \\d+[a-z]+.*, but got `),
-    );
-    if (typeof value !== "object")
-      expect(message).toContain(typeof value === "string" ? JSON.stringify(value) : String(value));
-  }
-  for (const value of [1_800_000, "1800000ms", "1800s", "1800 s", "30m", "0.5h", "32.1s", "20.35m"])
-    accepted({ ttl: "20ms", [name]: value });
-});
+test.each(DURATIONS)(
+  "an invalid duration for %s is rejected with the option name, the value and the allowed range",
+  (name) => {
+    const texts = [
+      "",
+      "s",
+      "30 sec",
+      "-5s",
+      "1e3ms",
+      " 30s",
+      "30s ",
+      "30  s",
+      "30S",
+      "0x10ms",
+      "NaN",
+      "Infinity",
+      "1d",
+    ];
+    const numbers = [-1, -0.5, 1500.5, Number.NaN, -INFINITE, 1e18, Number.MAX_VALUE, true, 30n];
+    for (const value of [...texts, ...numbers, {}, []]) {
+      const message = refusal({ [name]: value });
+      expect(message).toMatch(
+        new RegExp(`^"${name}" must be a duration .*"250ms".* (from|at least) \\d+[a-z]+.*, but got `),
+      );
+      if (typeof value !== "object")
+        expect(message).toContain(typeof value === "string" ? JSON.stringify(value) : String(value));
+    }
+    for (const value of [1_800_000, "1800000ms", "1800s", "1800 s", "30m", "0.5h", "32.1s", "20.35m"])
+      accepted({ ttl: "20ms", [name]: value });
+  },
+);
 
 test.each([
   ["ttl", [0, "19ms", "0s", "24.1h", 86_400_001, INFINITE], ["20ms", 1000, "24h", 86_400_000]],

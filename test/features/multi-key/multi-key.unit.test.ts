@@ -5,7 +5,7 @@ import { createLocks, type Transport } from "../../../src/index.ts";
 import { JOIN } from "../../../src/protocol/lock-scripts.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { bench, lockKeys, rejection } from "../../support/bench.ts";
-import { line } from "../../support/queue.ts";
+import { queueWorld } from "../../support/queue.ts";
 import { sleep } from "../../support/unit.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
@@ -181,7 +181,7 @@ test("a lock that is lost while waiting for another is reacquired within the sam
 });
 
 test("a lock acquired after a notification counts immediately, without being released and queued for again", async () => {
-  const all = await line("listening together", { fair: undefined });
+  const all = await queueWorld("listening together", { fair: undefined });
   const [holder, caller] = [all.process(), all.process()];
   const held = await holder.locks.acquire("x");
   const both = caller.locks.acquire(["a", "x"]);
@@ -190,7 +190,7 @@ test("a lock acquired after a notification counts immediately, without being rel
   const lease = await all.clock.runUntilSettled(both);
   expect([caller.network.sent("join"), caller.network.sent("line-release")]).toEqual([2, 0]);
   expect(await lease.release()).toBe(true);
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });
 
 test("a lost lease keeps its other locks for at most one TTL", async () => {

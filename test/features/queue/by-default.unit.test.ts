@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
 import type { LocksOptions } from "../../../src/index.ts";
-import { inOrder, line, type Way } from "../../support/queue.ts";
+import { inOrder, type Mode, queueWorld } from "../../support/queue.ts";
 
 /** Options for callers that do not set `fair`. */
 const DEFAULT = { fair: undefined };
 const NOPERM = new Error("NOPERM User app has no permissions to access one of the keys used as arguments");
 
 /** Sets up a holder and a waiter that has already waited for `ms` milliseconds. */
-async function waited(ms: number, way: Way, its: Way = way, options: LocksOptions = {}) {
-  const all = await line(way, DEFAULT);
+async function waited(ms: number, way: Mode, its: Mode = way, options: LocksOptions = {}) {
+  const all = await queueWorld(way, DEFAULT);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process(options, its);
   const wait = waiter.locks.acquire("x");
@@ -20,7 +20,7 @@ async function waited(ms: number, way: Way, its: Way = way, options: LocksOption
     const lease = await all.clock.runUntilSettled(wait);
     const took = all.clock.monotonic() - began;
     await lease.release();
-    await all.nothingLeft();
+    await all.expectNoKeys();
     return took;
   }
   return { all, waiter, served };
@@ -29,12 +29,12 @@ async function waited(ms: number, way: Way, its: Way = way, options: LocksOption
 describe("with pub/sub, a caller that finds the lock held", () => {
   test("acquires it as soon as it is released", async () => {
     const { all, served } = await waited(500, "listening together");
-    expect(all.standing()).toHaveLength(1);
+    expect(all.queued()).toHaveLength(1);
     expect(await served()).toBe(0);
   });
 
   test("resumes before a releasing caller in the same process, whose next steps could delay it", async () => {
-    const all = await line("listening together", DEFAULT);
+    const all = await queueWorld("listening together", DEFAULT);
     const { locks } = all.process({ renew: true });
     const first = await locks.acquire("x");
     const order: string[] = [];
@@ -47,13 +47,13 @@ describe("with pub/sub, a caller that finds the lock held", () => {
 
   test("polls if it sets fair: false", async () => {
     const { all, waiter, served } = await waited(500, "listening together", undefined, { fair: false });
-    expect(all.standing()).toEqual([]);
+    expect(all.queued()).toEqual([]);
     await served();
     expect(waiter.network.sent("line-acquire")).toBe(0);
   });
 
   test("retries immediately if it is notified before the response that says it is queued", async () => {
-    const all = await line("listening together", DEFAULT);
+    const all = await queueWorld("listening together", DEFAULT);
     const waiter = all.process({ renew: true });
     const others = all.process();
     // The process stays subscribed for a while after its first wait.
@@ -72,12 +72,12 @@ describe("with pub/sub, a caller that finds the lock held", () => {
     // Two responses: one says that it is queued, and one grants the lock.
     expect(all.clock.monotonic() - began).toBe(2 * 200);
     await lease.release();
-    await all.nothingLeft();
+    await all.expectNoKeys();
   });
 });
 
 test("a waiter subscribed on another cluster node keeps its turn, although PUBLISH does not count it", async () => {
-  const all = await line("listening together", DEFAULT);
+  const all = await queueWorld("listening together", DEFAULT);
   const holder = await all.process().locks.acquire("x");
   const far = all.process();
   far.network.nodes = () => [far.network];
@@ -94,18 +94,18 @@ describe("a polling caller", () => {
     const { all, waiter, served } = await waited(950, "listening together", "polling");
     expect(waiter.network.sent("line-acquire")).toBe(0);
     await all.clock.advance(2000);
-    expect(all.standing()).toHaveLength(1);
+    expect(all.queued()).toHaveLength(1);
     await served();
   });
 
   test.each([5, 50])(
     "in a queue of %i is served in order, within one polling interval plus 25 ms per waiter",
     async (count) => {
-      const all = await line("polling", { ...DEFAULT, wait: "10s" });
+      const all = await queueWorld("polling", { ...DEFAULT, wait: "10s" });
       const holder = await all.process({}, "listening together").locks.acquire("x");
       const turns = Array.from({ length: count }, (_, at) => all.turn(all.process(), `${at}`, 1));
       await all.clock.advance(3000);
-      const standing = all.standing().map((token) => token.split(" ")[1]);
+      const standing = all.queued().map((token) => token.split(" ")[1]);
       const began = all.clock.monotonic();
       await holder.release();
       await all.clock.runUntilSettled(Promise.all(turns));
@@ -124,7 +124,7 @@ describe("a polling caller", () => {
   });
 
   test("with fair: true sends fewer than six requests per acquisition among ten contenders", async () => {
-    const all = await line("polling");
+    const all = await queueWorld("polling");
     const processes = Array.from({ length: 10 }, () => all.process());
     const loops = processes.map(async (process) => {
       process.network.treat = () => ({ arrives: 10, answers: 10 });
@@ -135,7 +135,7 @@ describe("a polling caller", () => {
   });
 
   test("is not starved by callers that acquire the lock whenever it is free", async () => {
-    const all = await line("listening together", DEFAULT);
+    const all = await queueWorld("listening together", DEFAULT);
     const busy = all.process();
     let over = false;
     const pause = (ms: number) => new Promise<void>((resolve) => all.clock.timer(ms, resolve));
@@ -150,7 +150,7 @@ describe("a polling caller", () => {
     await all.clock.runUntilSettled(Promise.all(polling));
     over = true;
     await all.clock.runUntilSettled(Promise.all(others));
-    await all.nothingLeft();
+    await all.expectNoKeys();
   });
 
   test("does not join the queue if all other callers poll", async () => {
@@ -161,7 +161,7 @@ describe("a polling caller", () => {
 });
 
 test("a process without permission to use the queue polls, and tries the queue only once a second", async () => {
-  const all = await line("listening together", DEFAULT);
+  const all = await queueWorld("listening together", DEFAULT);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process();
   waiter.network.treat = ({ command }) => (/^line-/.test(command) ? { refuses: NOPERM } : undefined);
@@ -173,14 +173,14 @@ test("a process without permission to use the queue polls, and tries the queue o
   expect(waiter.network.sent("line-acquire") + waiter.network.sent("line-release")).toBe(1);
   await holder.release();
   await all.clock.runUntilSettled(Promise.all(waits));
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });
 
 test.each([
   [true, ["line-acquire", "acquire"]],
   [false, ["set", "line-acquire", "acquire"]],
 ])("with fence: %s, a caller that is denied access to the queue sends one extra request", async (fence, sent) => {
-  const all = await line("listening together", DEFAULT);
+  const all = await queueWorld("listening together", DEFAULT);
   await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process();
   waiter.network.treat = ({ command }) => (command === "line-acquire" ? { refuses: NOPERM } : undefined);

@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
 import type { Lease } from "../../../src/index.ts";
-import { inOrder, line, WAYS, type Way } from "../../support/queue.ts";
+import { inOrder, MODES, type Mode, queueWorld } from "../../support/queue.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
 /** The longest time that a crashed waiter may delay the others, in milliseconds. */
-const LONGEST: Record<Way, number> = { polling: 11_000, listening: 3000, "listening together": 3000 };
+const LONGEST: Record<Mode, number> = { polling: 11_000, listening: 3000, "listening together": 3000 };
 /** The longest polling interval of a waiter further back in the queue. */
-const POLL: Record<Way, number> = { polling: 5000, listening: 1000, "listening together": 1000 };
+const POLL: Record<Mode, number> = { polling: 5000, listening: 1000, "listening together": 1000 };
 
-describe.each(WAYS)("%s: crashed waiters cost one queue entry expiry, plus one poll if there are many", (way) => {
+describe.each(MODES)("%s: crashed waiters cost one queue entry expiry, plus one poll if there are many", (way) => {
   test.each([
     [1, 0],
     [1, 500],
@@ -16,7 +16,7 @@ describe.each(WAYS)("%s: crashed waiters cost one queue entry expiry, plus one p
     [1, 40_000],
     [20, 30_000],
   ])("%i crashed after waiting for %i ms", async (count, waited) => {
-    const all = await line(way, { renew: true });
+    const all = await queueWorld(way, { renew: true });
     const holder = await all.process().locks.acquire("x", { ttl: "10s" });
     const processes = Array.from({ length: count + 1 }, () => all.process());
     const calls = processes.map((each) => () => each.locks.acquire("x"));
@@ -33,7 +33,7 @@ describe.each(WAYS)("%s: crashed waiters cost one queue entry expiry, plus one p
 test.each([0, 1000, 2500, 4000])(
   "a waiter that crashed %i ms before the release delays the next one only for the rest of its 3 s",
   async (ago) => {
-    const all = await line("listening together", { fair: undefined });
+    const all = await queueWorld("listening together", { fair: undefined });
     const holder = await all.process().locks.acquire("x", { ttl: "1m" });
     const dies = all.process();
     const [, next] = await inOrder(all.clock, [() => dies.locks.acquire("x"), () => all.process().locks.acquire("x")]);
@@ -46,8 +46,8 @@ test.each([0, 1000, 2500, 4000])(
   },
 );
 
-test.each(WAYS)("%s: a waiter that stalls during a handoff is next once it resumes", async (way) => {
-  const all = await line(way);
+test.each(MODES)("%s: a waiter that stalls during a handoff is next once it resumes", async (way) => {
+  const all = await queueWorld(way);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const still = all.process({ commandTimeout: "500ms" });
   const turns = await inOrder(all.clock, [
@@ -62,5 +62,5 @@ test.each(WAYS)("%s: a waiter that stalls during a handoff is next once it resum
   still.network.treat = () => undefined;
   await all.clock.runUntilSettled(Promise.all(turns));
   expect(all.served).toEqual(["second", "stood still", "third"]);
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import type { AcquireOptions, Lease } from "../../../src/index.ts";
-import { inOrder, type Line, line, type Process, WAYS } from "../../support/queue.ts";
+import { inOrder, MODES, type Process, type QueueWorld, queueWorld } from "../../support/queue.ts";
 
 const ENOUGH = new Error("not wanted any more");
 
 /** Queues three waiters behind a holder. The middle one will give up. */
-async function three(all: Line, middle: AcquireOptions) {
+async function three(all: QueueWorld, middle: AcquireOptions) {
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const leaver = all.process();
   const calls = [
@@ -25,15 +25,15 @@ const REASONS: [string, AcquireOptions, object, ((leaver: Process) => Promise<vo
   ["when its locks are closed", {}, { code: "CLOSED" }, ({ locks }) => locks.close()],
 ];
 
-describe.each(WAYS)("%s: a waiter leaves the queue", (way) => {
+describe.each(MODES)("%s: a waiter leaves the queue", (way) => {
   test.each(REASONS)("%s", async (_, options, reason, happens) => {
-    const all = await line(way);
+    const all = await queueWorld(way);
     const { holder, leaver, waits } = await three(all, options);
     const happened = happens?.(leaver);
     await expect(all.clock.runUntilSettled(waits[1])).rejects.toMatchObject(reason);
     await all.clock.runUntilSettled(Promise.resolve(happened));
     await all.clock.advance(100);
-    const standing = all.standing();
+    const standing = all.queued();
     await holder.release();
     for (const wait of [waits[0], waits[2]]) {
       const lease = await all.clock.runUntilSettled(wait);
@@ -41,29 +41,29 @@ describe.each(WAYS)("%s: a waiter leaves the queue", (way) => {
       await lease.release();
     }
     expect(standing).toEqual([]);
-    await all.nothingLeft();
+    await all.expectNoKeys();
     expect(all.clock.pending.count).toBe(0);
   });
 
   test("when its retry function throws", async () => {
-    const all = await line(way);
+    const all = await queueWorld(way);
     await all.process().locks.acquire("x", { ttl: "1h" });
     const mistake = () => {
       throw ENOUGH;
     };
     await expect(all.clock.runUntilSettled(all.process().locks.acquire("x", { retry: mistake }))).rejects.toBe(ENOUGH);
     await all.clock.advance(100);
-    expect(all.standing()).toEqual([]);
+    expect(all.queued()).toEqual([]);
   });
 
   test("when it is aborted, and passes on a lock that was handed to it in the meantime", async () => {
-    const all = await line(way, { renew: true });
+    const all = await queueWorld(way, { renew: true });
     const controller = new AbortController();
     const { holder, leaver, waits } = await three(all, { signal: controller.signal });
     await holder.release();
     const first = await all.clock.runUntilSettled(waits[0]);
     // The waiter receives no notifications, and its requests are delayed.
-    leaver.hear = () => {};
+    leaver.receive = () => {};
     leaver.network.treat = ({ command }) => (command === "line-acquire" ? { arrives: 5000 } : undefined);
     await first.release();
     controller.abort(ENOUGH);
@@ -74,6 +74,6 @@ describe.each(WAYS)("%s: a waiter leaves the queue", (way) => {
     await all.clock.advance(10_000);
     expect(third.held).toBe(true);
     await third.release();
-    await all.nothingLeft();
+    await all.expectNoKeys();
   });
 });

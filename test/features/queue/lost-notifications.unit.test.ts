@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { LockEvent, Wakeups } from "../../../src/index.ts";
-import { inOrder, line, type Process } from "../../support/queue.ts";
+import { inOrder, type Process, queueWorld } from "../../support/queue.ts";
 
 const NOPERM = new Error("NOPERM User app has no permissions to access one of the keys used as arguments");
 
@@ -50,7 +50,7 @@ test.each<[string, "at first" | "later", Fault]>([
     },
   ],
 ])("a process keeps acquiring the lock, and is soon notified again, when %s", async (_, when, fault) => {
-  const all = await line("listening together", { fair: undefined });
+  const all = await queueWorld("listening together", { fair: undefined });
   const processes = [all.process(), all.process(), all.process()] as const;
   const [deaf] = processes;
   const its = subscriptionsOf(deaf);
@@ -78,11 +78,11 @@ test.each<[string, "at first" | "later", Fault]>([
   expect(deaf.messages.length).toBeGreaterThan(0);
   over = true;
   await all.clock.runUntilSettled(Promise.all(loops));
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });
 
 test("a waiter that misses its notification loses at most a second, and its process resubscribes", async () => {
-  const all = await line("listening together", { fair: undefined });
+  const all = await queueWorld("listening together", { fair: undefined });
   const waiter = all.process();
   const its = subscriptionsOf(waiter);
   const delays: number[] = [];
@@ -97,11 +97,11 @@ test("a waiter that misses its notification loses at most a second, and its proc
     delays.push(all.clock.monotonic() - began);
   }
   expect(delays).toEqual([900, 0]);
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });
 
 test("a process whose subscription Redis does not count still hands the lock to its own earlier waiter first", async () => {
-  const all = await line("listening together", { fair: undefined });
+  const all = await queueWorld("listening together", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const uncounted = all.process();
   let say = (_: string) => {};
@@ -116,16 +116,16 @@ test("a process whose subscription Redis does not count still hands the lock to 
     () => all.turn(uncounted, "second"),
   ]);
   await holder.release();
-  say(`${all.standing()[0]?.slice(0, 23)} 1`);
+  say(`${all.queued()[0]?.slice(0, 23)} 1`);
   await all.clock.advance(100);
   turns.push(all.turn(all.process(), "another's"));
   await all.clock.runUntilSettled(Promise.all(turns));
   expect(all.served).toEqual(["first", "second", "another's"]);
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });
 
 test("being denied access to the queue once delays a caller by at most a few seconds", async () => {
-  const all = await line("listening together", { fair: undefined });
+  const all = await queueWorld("listening together", { fair: undefined });
   const others = [all.process(), all.process()];
   const refused = all.process();
   let over = false;
@@ -142,11 +142,11 @@ test("being denied access to the queue once delays a caller by at most a few sec
   expect(all.served).toContain("refused");
   over = true;
   await all.clock.runUntilSettled(Promise.all(loops));
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });
 
 test("a failure to subscribe is reported to onEvent once, during acquire, with relevant advice", async () => {
-  const all = await line("listening together", { fair: undefined });
+  const all = await queueWorld("listening together", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const failed: LockEvent[] = [];
   const deaf = all.process({ onEvent: (event) => event.type === "failed" && failed.push(event) });
@@ -165,9 +165,9 @@ test("a failure to subscribe is reported to onEvent once, during acquire, with r
 });
 
 test("a reader with a delayed response and a lost notification delays a writer by 3 s and acquires within 5 s", async () => {
-  const all = await line("listening together");
+  const all = await queueWorld("listening together");
   const [holder, deaf] = [all.process(), all.process()];
-  deaf.hear = () => {};
+  deaf.receive = () => {};
   // The writer gets its reply before the reader, so the writer sends the heartbeats.
   deaf.network.treat = ({ command, nth }) => (command === "shared-acquire" && nth === 1 ? { answers: 10 } : undefined);
   await inOrder(all.clock, [
@@ -180,5 +180,5 @@ test("a reader with a delayed response and a lost notification delays a writer b
   expect(all.served).toContain("writer");
   await all.clock.advance(2000);
   expect(all.served).toContain("reader");
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { Lease } from "../../../src/index.ts";
-import { covered, inOrder, type Line, line, type Process } from "../../support/queue.ts";
+import { covered, inOrder, type Process, type QueueWorld, queueWorld } from "../../support/queue.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
 const LISTENING = ["listening", "listening together"] as const;
 
 interface Pair {
-  all: Line;
+  all: QueueWorld;
   holder: Lease;
   waiter: Process;
   wait: Promise<Lease>;
@@ -14,7 +14,7 @@ interface Pair {
 
 /** Sets up a holder and a waiter that will be notified 600 ms after its last poll. */
 async function pair(way: (typeof LISTENING)[number], options: object = {}): Promise<Pair> {
-  const all = await line(way, { renew: true, ...options });
+  const all = await queueWorld(way, { renew: true, ...options });
   const holder = await all.process().locks.acquire("x", { ttl: "1m", renew: false });
   const waiter = all.process();
   const [wait] = await inOrder(all.clock, [() => waiter.locks.acquire("x")]);
@@ -53,12 +53,12 @@ describe.each(LISTENING)("%s", (way) => {
     expect(covered(all, lease)).toBe(true);
     await lease.release();
     await all.clock.runUntilSettled(next);
-    await all.nothingLeft();
+    await all.expectNoKeys();
   });
 
   test("duplicate, misdirected, stale and malformed notifications never grant the lock", async () => {
     const { all, holder, waiter, wait } = await pair(way);
-    const [token = ""] = all.standing();
+    const [token = ""] = all.queued();
     const sent = waiter.network.sent("line-acquire");
     let granted = false;
     void wait.then(() => {
@@ -67,32 +67,32 @@ describe.each(LISTENING)("%s", (way) => {
     const others = ["", " ", "1", "{}", "null", ` ${token} 5`, `t${"a".repeat(22)} 9007199254740991`];
     const fences = ["", "0", "-1", "1e30", "0x7fffffffffffff", "NaN", "5 5", holder.fence, holder.fence - 1];
     for (const message of [...others, token, ...fences.map((fence) => `${token} ${fence}`)]) {
-      waiter.say(message);
+      waiter.publish(message);
       await all.clock.advance(1);
     }
-    expect(all.standing()).toEqual([token]);
+    expect(all.queued()).toEqual([token]);
     await all.clock.advance(300);
     expect(granted).toBe(false);
     expect(holder.held).toBe(true);
     // The stale notifications only made the waiter send a request.
     expect(waiter.network.sent("line-acquire") - sent).toBeLessThanOrEqual(3);
 
-    waiter.hear = (message, deliver) => {
+    waiter.receive = (message, deliver) => {
       deliver(message);
       deliver(message);
     };
     await holder.release();
     const lease = await wait;
     expect(lease.token).toBe(token);
-    waiter.say(`${token} ${lease.fence}`);
-    waiter.say(`${token} ${lease.fence + 1}`);
+    waiter.publish(`${token} ${lease.fence}`);
+    waiter.publish(`${token} ${lease.fence + 1}`);
     expect(await lease.release()).toBe(true);
-    await all.nothingLeft();
+    await all.expectNoKeys();
     expect(all.clock.pending.count).toBe(0);
   });
 
   test("a waiter retries once subscribed, so it does not miss a release that happened before then", async () => {
-    const all = await line(way, { renew: true });
+    const all = await queueWorld(way, { renew: true });
     const holder = await all.process().locks.acquire("x", { ttl: "1m" });
     const waiter = all.process();
     const { wakeups } = waiter.network;
@@ -118,7 +118,7 @@ describe.each(LISTENING)("%s", (way) => {
 describe("several waiters in one process", () => {
   test("if a notification is lost, the response to the next request wakes the waiter that was handed the lock", async () => {
     const { all, holder, waiter, wait } = await pair("listening together");
-    waiter.hear = () => {};
+    waiter.receive = () => {};
     const other = all.turn(all.process(), "of another process");
     await all.clock.advance(1);
     await holder.release();
@@ -128,11 +128,11 @@ describe("several waiters in one process", () => {
     expect(all.clock.monotonic() - began).toBeLessThanOrEqual(10);
     await lease.release();
     await all.clock.runUntilSettled(Promise.all([other, next]));
-    await all.nothingLeft();
+    await all.expectNoKeys();
   });
 
   test("stay subscribed for 30 s after the last wait, or until close()", async () => {
-    const all = await line("listening together", { renew: true });
+    const all = await queueWorld("listening together", { renew: true });
     let refused = 1;
     const listening = new Set<string>();
     function ear(): Process {
@@ -198,13 +198,13 @@ describe("several waiters in one process", () => {
  * and the next waiter in the queue.
  */
 async function handedOver() {
-  const all = await line("listening", { renew: true });
+  const all = await queueWorld("listening", { renew: true });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const dies = all.process();
   await inOrder(all.clock, [() => dies.locks.acquire("x", { owner: "second" })]);
   const next = all.process().locks.acquire("x");
   await all.clock.advance(500);
-  const [handed = "", token] = all.standing();
+  const [handed = "", token] = all.queued();
   dies.die();
   await holder.release();
   expect(all.lock()?.value).toBe(`?${handed}`);

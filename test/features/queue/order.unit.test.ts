@@ -1,33 +1,33 @@
 import { describe, expect, test } from "vitest";
 import type { LocksOptions } from "../../../src/index.ts";
-import { inOrder, type Line, line, type Process, WAYS, type Way } from "../../support/queue.ts";
+import { inOrder, MODES, type Mode, type Process, type QueueWorld, queueWorld } from "../../support/queue.ts";
 
 const NAMES = [..."abcdefgh"];
 
 /** Queues all callers in order, round-robin across `count` processes. Resolves when each has held the lock. */
-async function everyone(all: Line, count: number, hold?: number): Promise<Process[]> {
+async function everyone(all: QueueWorld, count: number, hold?: number): Promise<Process[]> {
   const processes = Array.from({ length: count }, () => all.process());
   const turn = (who: string, index: number) => () => all.turn(processes[index % count] as Process, who, hold);
   await all.clock.runUntilSettled(Promise.all(await inOrder(all.clock, NAMES.map(turn))));
   return processes;
 }
 
-describe.each(WAYS)("%s", (way) => {
+describe.each(MODES)("%s", (way) => {
   test.each<[LocksOptions, number]>([
     [{ renew: false }, 20],
     [{ fence: false }, 20],
     [{ ttl: "2s" }, 1500],
     [{ ttl: "100ms" }, 250],
   ])("waiters are served in FIFO order, within and across processes: %o, held for %i ms", async (options, hold) => {
-    const all = await line(way, { renew: true, ...options });
+    const all = await queueWorld(way, { renew: true, ...options });
     await everyone(all, 3, hold);
     expect(all.served).toEqual(NAMES);
-    await all.nothingLeft();
+    await all.expectNoKeys();
     expect(all.clock.pending.count).toBe(0);
   });
 
   test("a release within minHold does not hand off the lock, and the order is preserved", async () => {
-    const all = await line(way, { minHold: "2s", ttl: "3s" });
+    const all = await queueWorld(way, { minHold: "2s", ttl: "3s" });
     const began = all.clock.monotonic();
     const turns = await inOrder(
       all.clock,
@@ -41,7 +41,7 @@ describe.each(WAYS)("%s", (way) => {
   });
 
   test("the first waiter acquires the lock within one poll after its key is deleted", async () => {
-    const all = await line(way);
+    const all = await queueWorld(way);
     const holder = await all.process().locks.acquire("x", { ttl: "1h" });
     const turns = await inOrder(
       all.clock,
@@ -57,12 +57,12 @@ describe.each(WAYS)("%s", (way) => {
   });
 });
 
-test.each<[Way, number]>([
+test.each<[Mode, number]>([
   ["listening", 100],
   ["listening together", 100],
   ["listening together", 700],
 ])("%s: a lock with a minHold of %i ms is granted as soon as it is free", async (way, minHold) => {
-  const all = await line(way, { minHold });
+  const all = await queueWorld(way, { minHold });
   const began = all.clock.monotonic();
   await everyone(all, 3, 5);
   // Seven holders each keep the lock for minHold before the last one acquires it.
@@ -72,14 +72,14 @@ test.each<[Way, number]>([
 
 // A waiter with its own subscription sends one extra request once it is subscribed. Waiters that share a subscription
 // send only one between them.
-test.each<[Way, number, number]>([
+test.each<[Mode, number, number]>([
   ["listening", 2, 4 * 8],
   ["listening together", 2, 3 * 8 + 3],
   ["listening together", 1, 2 * 8 + 1],
 ])(
   "%s: a handoff is immediate and takes one request, or none within a process: %i processes",
   async (way, count, most) => {
-    const all = await line(way, { renew: true });
+    const all = await queueWorld(way, { renew: true });
     const began = all.clock.monotonic();
     const processes = await everyone(all, count, 5);
     // Eight consecutive holds, starting one millisecond after the first call.
@@ -90,14 +90,14 @@ test.each<[Way, number, number]>([
 );
 
 test("nothing is published when no waiter is subscribed", async () => {
-  const all = await line("polling");
+  const all = await queueWorld("polling");
   const bystander = all.process({}, "listening together");
   await everyone(all, 8);
   expect(bystander.messages).toEqual([]);
 });
 
 test("query() reports the number of waiters without an extra request", async () => {
-  const all = await line("polling");
+  const all = await queueWorld("polling");
   const { locks, network } = all.process();
   expect(await locks.query("x")).toMatchObject({ held: false, waiting: 0 });
   await all.process().locks.acquire("x", { ttl: "1h" });

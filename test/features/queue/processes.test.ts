@@ -12,7 +12,7 @@ import { type RestServer, startRestServer } from "../../support/rest-server.ts";
 import type { Order, Said } from "./waiter.ts";
 
 /** Longer than any step here takes, even on a busy machine. */
-const PATIENCE = 45_000;
+const TIME_LIMIT = 45_000;
 const KINDS = ["ioredis 6", "node-redis 6", "REST"];
 const script = fileURLToPath(new URL("./waiter.ts", import.meta.url));
 const prefix = `${inject("redisPrefix")}fair:`;
@@ -54,7 +54,7 @@ async function start(kind: string): Promise<Waiter> {
   const exited = once(child, "exit");
   const said: Said[] = [];
   createInterface({ input: child.stdout }).on("line", (line) => said.push(JSON.parse(line)));
-  await until(async () => said.length > 0, "a process did not start", PATIENCE);
+  await until(async () => said.length > 0, "a process did not start", TIME_LIMIT);
   return {
     said,
     send: (order) => void child.stdin.write(`${JSON.stringify(order)}\n`),
@@ -72,13 +72,13 @@ const standing = async (name: string) => Number(await redis.send("ZCOUNT", `queu
 async function stands(waiter: Waiter, order: Order): Promise<void> {
   const before = await standing(order.name);
   waiter.send(order);
-  await until(async () => (await standing(order.name)) > before, `${order.id} does not stand in line`, PATIENCE);
+  await until(async () => (await standing(order.name)) > before, `${order.id} does not stand in line`, TIME_LIMIT);
 }
 
 async function heard(from: Waiter[], id: string, event: Said["event"]): Promise<Said> {
   const all = () => from.flatMap(({ said }) => said);
   const found = () => all().find((each) => each.id === id && each.event === event);
-  await until(async () => !!found(), `${id} was not ${event}`, PATIENCE);
+  await until(async () => !!found(), `${id} was not ${event}`, TIME_LIMIT);
   expect(all().filter((each) => each.event === "failed")).toEqual([]);
   return found() as Said;
 }
@@ -95,7 +95,7 @@ function turns(from: Waiter[], name: string): string[] {
   return granted.map(({ id }) => id);
 }
 
-describe.concurrent("across processes and clients", { timeout: 3 * PATIENCE }, () => {
+describe.concurrent("across processes and clients", { timeout: 3 * TIME_LIMIT }, () => {
   test("waiters are served one at a time in FIFO order", async () => {
     const name = "order";
     const holder = await locks.acquire(name);

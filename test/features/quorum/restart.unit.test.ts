@@ -26,7 +26,7 @@ describe("a server that restarted empty", () => {
     const error = (await rejection(all.locks.tryAcquire("x"))) as LockBackendError;
     const message = "it started 0 s ago and may have lost a lock";
     expect(error.errors).toMatchObject([0, 1].map((position) => ({ position, message })));
-    expect(error.message).toMatch(new RegExp(`It counts after ${after} ms, the maxTtl\\.$`));
+    expect(error.message).toMatch(new RegExp(`running for "maxTtl" \\(${after} ms\\)\\.$`));
     expect(holdersOf(all)).toEqual(["", "", ""]);
     await all.clock.advance(after + 999);
     expect(await rejection(all.locks.tryAcquire("x"))).toMatchObject({ code: "BACKEND" });

@@ -1,24 +1,24 @@
 import { expect, test } from "vitest";
 import type { AcquireOptions, LocksOptions } from "../../../src/index.ts";
 import { rejection } from "../../support/bench.ts";
-import { inOrder, line } from "../../support/queue.ts";
+import { inOrder, queueWorld } from "../../support/queue.ts";
 
 /** Options for callers that do not set `fair`. */
 const DEFAULT: LocksOptions = { fair: undefined };
 
 test("minHold reserves the permit of a holder that has released", async () => {
-  const all = await line("polling", DEFAULT);
+  const all = await queueWorld("polling", DEFAULT);
   const { locks } = all.process();
   await (await locks.acquire("x", { limit: 2, minHold: "10s" })).release();
   expect(await locks.query("x")).toMatchObject({ held: false, kept: true, holders: [] });
   const second = await locks.acquire("x", { limit: 2 });
   expect(await locks.tryAcquire("x", { limit: 2 })).toBe(null);
   await second.release();
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });
 
 test("steal acquires the lock immediately, and all previous holders learn that they lost it", async () => {
-  const all = await line("listening together", DEFAULT);
+  const all = await queueWorld("listening together", DEFAULT);
   const [old, thief, waiting] = [all.process(), all.process(), all.process()];
   const leases = [
     await old.locks.acquire("x", { mode: "shared", renew: true, owner: "first" }),
@@ -37,11 +37,11 @@ test("steal acquires the lock immediately, and all previous holders learn that t
   expect(await leases[1]?.verify()).toBe(false);
   await stolen.release();
   await (await turn).release();
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });
 
 test("a queued polling caller is admitted as a shared holder, not an exclusive one", async () => {
-  const all = await line("polling", DEFAULT);
+  const all = await queueWorld("polling", DEFAULT);
   const { locks } = all.process();
   for (const held of [3000, 3250, 3500, 3750]) {
     const writer = await locks.acquire("x");
@@ -54,7 +54,7 @@ test("a queued polling caller is admitted as a shared holder, not an exclusive o
     expect(await first.verify()).toBe(true);
     await Promise.all([first.release(), second?.release()]);
   }
-  await all.nothingLeft();
+  await all.expectNoKeys();
 });
 
 test.each<[string, AcquireOptions, number]>([
@@ -62,7 +62,7 @@ test.each<[string, AcquireOptions, number]>([
   ["dies", {}, 3000],
 ])("a queued writer that %s delays readers only briefly: %o, at most %i ms", async (how, options, longest) => {
   for (const later of [100, 250, 400]) {
-    const all = await line("listening together", DEFAULT);
+    const all = await queueWorld("listening together", DEFAULT);
     await all.process().locks.acquire("x", { mode: "shared", ttl: "1m" });
     const writer = all.process();
     const gaveUp = writer.locks.acquire("x", options).catch(() => {});
@@ -77,7 +77,7 @@ test.each<[string, AcquireOptions, number]>([
 });
 
 test("a waiter that is first in Redis but not in its process acquires within 5 s if it misses its notification", async () => {
-  const all = await line("listening together", DEFAULT);
+  const all = await queueWorld("listening together", DEFAULT);
   const [holder, writer, process] = [all.process(), all.process(), all.process()];
   await holder.locks.acquire("x", { limit: 2, ttl: "10m" });
   const controller = new AbortController();
@@ -89,7 +89,7 @@ test("a waiter that is first in Redis but not in its process acquires within 5 s
   process.network.treat = ({ nth, command }) =>
     command === "shared-acquire" && nth === 1 ? { answers: 500 } : undefined;
   // The process receives no notifications.
-  process.hear = () => {};
+  process.receive = () => {};
   const [left, first] = await inOrder<unknown>(all.clock, calls);
   await all.clock.advance(1000);
   controller.abort("enough");
@@ -100,11 +100,11 @@ test("a waiter that is first in Redis but not in its process acquires within 5 s
 });
 
 test("the first waiter in a process sends a request every second, and the others every 5 s", async () => {
-  const all = await line("listening together");
+  const all = await queueWorld("listening together");
   const { locks, network } = all.process();
   await locks.acquire("x", { ttl: "10m" });
   await inOrder(all.clock, [() => locks.acquire("x"), () => locks.acquire("x")]);
   network.calls.length = 0;
   await all.clock.advance(10_000);
-  expect(all.standing().map((each) => network.calls.filter(({ token }) => token === each).length)).toEqual([10, 2]);
+  expect(all.queued().map((each) => network.calls.filter(({ token }) => token === each).length)).toEqual([10, 2]);
 });

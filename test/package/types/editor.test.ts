@@ -33,7 +33,7 @@ test("hover documentation describes the common case first, despite the overloads
     "locks.tryAcquire",
     'locks.request("x", { ifAvailable',
   ]);
-  expect(acquire).toMatch(/^Waits for the lock, up to `wait`/);
-  expect(tryAcquire).toMatch(/^Tries once to take the lock\./);
-  expect(ifAvailable).toMatch(/^Do not wait: .*May also be `true`/s);
+  expect(acquire).toMatch(/^Acquires a lock, waiting up to `wait`/);
+  expect(tryAcquire).toMatch(/^Makes a single attempt to acquire a lock\./);
+  expect(ifAvailable).toMatch(/^Makes a single attempt instead of waiting\..*To pass `true`/s);
 });

@@ -12,7 +12,7 @@ const HEARTBEAT = 1000;
 const RAREST = 5000;
 
 /** How long a polling caller waits before it joins the queue, in ms, if the lock passes directly between holders. */
-const PATIENCE = 1000;
+const QUEUE_AFTER = 1000;
 
 /** A call that is waiting for a lock. Times are in simulation time, and `Infinity` means never. */
 interface Wait {
@@ -119,7 +119,7 @@ export class Waits {
     const starves = reply[0] === (kind === "shared-acquire" ? "busy" : "relayed");
     const waited = client.clock.face.monotonic() - wait.began;
     if (starves && !this.#witness.requests.thieves.has(wait.label))
-      wait.mustQueue ||= waited > PATIENCE + this.#slack(client);
+      wait.mustQueue ||= waited > QUEUE_AFTER + this.#slack(client);
   }
 
   executed({ message, server, reply, companyAfter }: Execution): void {

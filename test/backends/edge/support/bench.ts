@@ -20,7 +20,7 @@ export interface EdgeBench {
 }
 
 /** Long enough for a TTL to expire on a busy machine. */
-const PATIENCE = 45_000;
+const TIME_LIMIT = 45_000;
 
 /** Call this at the top of a test file. The result is populated before the tests run. */
 export function edgeBench(): EdgeBench {
@@ -32,8 +32,8 @@ export function edgeBench(): EdgeBench {
     bench.address = { url, token, prefix };
     bench.isolate = await startIsolate(bench.address);
     const isFree = async (lock: Subject) => (await bench.rest.holder(lock)) === null;
-    bench.held = (lock) => until(async () => !(await isFree(lock)), "nobody has the lock", PATIENCE);
-    bench.free = (lock) => until(() => isFree(lock), "the lock is not free", PATIENCE);
+    bench.held = (lock) => until(async () => !(await isFree(lock)), "nobody has the lock", TIME_LIMIT);
+    bench.free = (lock) => until(() => isFree(lock), "the lock is not free", TIME_LIMIT);
     bench.sent = ({ about }) => bench.rest.server.requests.filter(({ command }) => about(command));
   });
   afterAll(async () => {

@@ -37,7 +37,7 @@ const OTHERS: Record<string, string[]> = {
 
 const troubleshooting = tableUnder(read("docs/troubleshooting.md"), "BACKEND").map(([, advice]) => advice);
 
-describe.each(Object.entries(ADVICE))("%s", (cause, { advice, passes }) => {
+describe.each(Object.entries(ADVICE))("%s", (cause, { advice, isRetryable: passes }) => {
   const words = [...Object.keys(RECORDED[cause] ?? {}), ...(OTHERS[cause] ?? [])];
 
   test(`${passes ? "is retried" : "fails immediately"} with the right advice, for every version's wording`, async () => {

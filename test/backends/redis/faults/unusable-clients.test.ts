@@ -16,7 +16,7 @@ const { hostname: host, port } = new URL(url);
 const rootNodes = [{ url }];
 const sentinel = { name: "it", sentinelRootNodes: [{ host, port: Number(port) }] };
 const NOT_CONNECTED = [/not connected/, /Call connect\(\)/] as const;
-const SUBSCRIBED = [/subscriber mode/, /with a client of its own/] as const;
+const SUBSCRIBED = [/subscriber mode/, /separate client/] as const;
 
 Logger.init("off");
 

@@ -36,7 +36,7 @@ test("rejects an invalid token or timeout, without showing the token", () => {
     if (wrong) expect(make).not.toThrow(wrong);
   }
   for (const wrong of [0, -1, Number.NaN, "5s"])
-    expect(() => upstash({ url, token, timeout: wrong as number }), `${wrong}`).toThrow(/timeout .*milliseconds/);
+    expect(() => upstash({ url, token, timeout: wrong as number }), `${wrong}`).toThrow(/"timeout" .*milliseconds/);
 });
 
 test("does not send the token to a remote host over plain HTTP unless allowHttp is set", () => {

@@ -69,7 +69,7 @@ const copy = (world: World): World => ({
   writes: [...world.writes],
   grants: [...world.grants],
   released: [...world.released],
-  seats: world.seats.map((seat) => ({ ...seat })),
+  queue: world.queue.map((queueEntry) => ({ ...queueEntry })),
   lapses: { ...world.lapses },
 });
 

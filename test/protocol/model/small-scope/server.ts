@@ -52,7 +52,7 @@ function judge(world: World, request: Request, before: Stored | undefined, { out
     if (after.expires > before.expires && before.value === after.value && kind !== "extend")
       throw new Broken(`${kind} prolonged a life`);
   }
-  for (const seat of world.seats) seat.lapsed ||= (world.lapses[seat.who] ?? 0) <= world.now;
+  for (const queueEntry of world.queue) queueEntry.lapsed ||= (world.lapses[queueEntry.who] ?? 0) <= world.now;
   if (has && has !== had && !has.startsWith(".")) {
     const minted =
       outcome === "granted" && has === token ? fence : Number.parseInt(world.stored[RECORD]?.value ?? "", 10);
@@ -65,30 +65,30 @@ function judge(world: World, request: Request, before: Stored | undefined, { out
 }
 
 function grant(world: World, { kind, token, args }: Request, holder: string, fence: number): void {
-  const { grants, released, seats } = world;
+  const { grants, released, queue } = world;
   if (released.includes(holder)) throw new Broken(`${kind} took the lock with a token that was given back`);
   if (grants.some((each) => each.token === holder)) throw new Broken(`${kind} brought a lease back`);
   if (grants.some((each) => each.fence >= fence)) throw new Broken("a later grant has no larger fence");
   // A new caller may skip the queue when the lock is free, unless it is `fair`.
   const comes = kind === "line-acquire" && !args[5] && !args[6] && holder === token;
-  const first = seats.find((seat) => seat.token === holder || !seat.lapsed);
+  const first = queue.find((queueEntry) => queueEntry.token === holder || !queueEntry.lapsed);
   if (!comes && first && first.token !== holder) throw new Broken("one was granted before another who came first");
-  world.seats = seats.filter((seat) => seat.token !== holder);
+  world.queue = queue.filter((queueEntry) => queueEntry.token !== holder);
   grants.push({ token: holder, fence });
 }
 
 function leave(world: World, token: string): void {
   if (!world.released.includes(token)) world.released.push(token);
-  world.seats = world.seats.filter((seat) => seat.token !== token);
+  world.queue = world.queue.filter((queueEntry) => queueEntry.token !== token);
   if (world.stored[QUEUE]?.value.includes(token)) throw new Broken("who left stands in line");
 }
 
 function stand(world: World, { token, args }: Request, outcome: string): void {
   const [, , , who = "", life] = args;
-  const seat = world.seats.find((each) => each.token === token);
-  if (outcome === "spent" && seat && !seat.lapsed) throw new Broken("a place was lost");
-  if (outcome === "spent") world.seats = world.seats.filter((each) => each !== seat);
+  const queueEntry = world.queue.find((each) => each.token === token);
+  if (outcome === "spent" && queueEntry && !queueEntry.lapsed) throw new Broken("a place was lost");
+  if (outcome === "spent") world.queue = world.queue.filter((each) => each !== queueEntry);
   if (!["handed", "watch", "waiting"].includes(outcome)) return;
   world.lapses[who] = Math.max(world.lapses[who] ?? 0, world.now + Number(life));
-  if (!seat) world.seats.push({ token, who, lapsed: false });
+  if (!queueEntry) world.queue.push({ token, who, lapsed: false });
 }

@@ -32,7 +32,7 @@ export interface World {
   grants: Grant[];
   released: string[];
   /** The expected queue order, based on the server's replies. `lapses` has the expiry of each process's entries. */
-  seats: { token: string; who: string; lapsed: boolean }[];
+  queue: { token: string; who: string; lapsed: boolean }[];
   lapses: Record<string, number>;
 }
 
@@ -168,7 +168,7 @@ export function start(scope: Scope): World {
     resource: { token: "", fence: 0 },
     grants: [],
     released: [],
-    seats: [],
+    queue: [],
     lapses: {},
   };
   for (const index of world.clients.keys()) ask(world, index, scope);
