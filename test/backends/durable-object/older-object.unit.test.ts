@@ -10,7 +10,7 @@ const GRANT = ["granted", 30_000, "7", "="];
  * A Worker whose mock object sends `reply` for version 1 and rejects version 2. test/protocol/compat/workers.test.ts
  * uses real objects.
  */
-function worker(reply: unknown, error = "the object does not know line-acquire/2") {
+function worker(reply: unknown, error = "the object does not know line-acquire/2", kind?: string) {
   const versions: string[] = [];
   const sent: string[][] = [];
   const transport = durableObject({
@@ -19,7 +19,7 @@ function worker(reply: unknown, error = "the object does not know line-acquire/2
       async fetch(url, init) {
         versions.push(url.slice(-1));
         sent.push(JSON.parse(init?.body ?? "")[1]);
-        return url.endsWith("/1") ? Response.json(reply) : Response.json({ error }, { status: 400 });
+        return url.endsWith("/1") ? Response.json(reply) : Response.json({ error, kind }, { status: 400 });
       },
     }),
   });
@@ -34,6 +34,10 @@ test("a Worker falls back to version 1 and keeps using it", async () => {
   const { versions, request } = worker(GRANT);
   expect([await request(), await request()]).toEqual([GRANT, GRANT]);
   expect(versions).toEqual(["2", "1", "1"]);
+});
+
+test("a Worker falls back on the kind of an error, whatever its wording", async () => {
+  expect(await worker(GRANT, "reworded", "unknown-operation").request()).toEqual(GRANT);
 });
 
 test("a Worker does not fall back after an unrelated error", async () => {

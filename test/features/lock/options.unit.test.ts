@@ -152,3 +152,7 @@ test("a call's options are validated together with the createLocks defaults", as
   // A TTL above 15 minutes raises the default maxHold.
   accepted({ ttl: "20m" });
 });
+
+test("an error shows only the start of a long value", () => {
+  expect(refusal({ owner: "x".repeat(100_000) }).length).toBeLessThan(200);
+});
