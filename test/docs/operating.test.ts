@@ -34,7 +34,7 @@ test("every key is documented and expires, and a restart from an old snapshot be
   const first = await startRedis({ dir: folder });
   const redis = respClient(first.url);
   const [locks, other] = [await locksAt(first.url), await locksAt(first.url)];
-  const old = await locks.acquire("given back");
+  const old = await locks.acquire("released");
   await singleFlight(locks, "NAME", { keep: "10m" }, () => "the result");
   const held = await locks.acquire("NAME");
   const waiting = other.acquire("NAME", { fair: true });
@@ -50,17 +50,17 @@ test("every key is documented and expires, and a restart from an old snapshot be
 
   expect(text(await redis.send("SAVE"))).toBe("OK");
   await old.release();
-  const later = await locks.acquire("given back");
+  const later = await locks.acquire("released");
   const newer = await locks.acquire("newer");
   redis.close();
   await first.kill("SIGKILL");
   const second = await startRedis({ dir: folder, port: first.port });
   const after = await locksAt(second.url);
   expect((await after.tryAcquire("newer"))?.fence).toBeGreaterThan(newer.fence);
-  expect(await after.tryAcquire("given back")).toBeNull();
+  expect(await after.tryAcquire("released")).toBeNull();
   expect(await later.verify()).toBe(false);
-  await after.forceRelease("given back");
-  expect((await after.acquire("given back")).fence).toBeGreaterThan(later.fence);
+  await after.forceRelease("released");
+  expect((await after.acquire("released")).fence).toBeGreaterThan(later.fence);
   await second.stop();
 });
 

@@ -15,9 +15,9 @@ import { read, tableUnder } from "./markdown.ts";
 const page = read("docs/operating.md");
 /** The ACL rules that follow the user name. */
 const RULES = (/^ACL SETUSER .*$/m.exec(page)?.[0] ?? "").replace("PASSWORD", "secret").split(" ").slice(3);
-const rights = RULES.filter((each) => /^[+~&]/.test(each));
+const permissions = RULES.filter((each) => /^[+~&]/.test(each));
 /** The pub/sub permissions. Without them, waiters only fall back to polling. */
-const isMessage = (right: string) => /^\+(publish|(un)?subscribe)$|^&/.test(right);
+const isMessage = (permission: string) => /^\+(publish|(un)?subscribe)$|^&/.test(permission);
 
 let server: RedisServer;
 let redis: RespClient;
@@ -77,7 +77,7 @@ async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<
   await attempt("query", (locks) => locks.query("held"));
   await attempt("wait", async (locks) => {
     // Only a caller with permission to queue subscribes, and the subscription can take longer than two requests.
-    if (!RULES.every((right) => isMessage(right) || rules.includes(right))) return locks.acquire("held");
+    if (!RULES.every((permission) => isMessage(permission) || rules.includes(permission))) return locks.acquire("held");
     const over = new AbortController();
     const wait = outcome(locks.acquire("held", { wait: "1m", maxAttempts: 10_000, signal: over.signal }));
     const subscribed = async () => ((await redis.send("PUBSUB", "CHANNELS")) as unknown[]).length > 0;
@@ -118,25 +118,25 @@ const LOST: Record<string, string[]> = {
   "~shared.nla:lock:*": ["shared"],
 };
 
-test.each(rights)("without %s, an error names the missing permission or waiters poll", async (right) => {
-  const failed = await failures(RULES.filter((each) => each !== right));
+test.each(permissions)("without %s, an error names the missing permission or waiters poll", async (permission) => {
+  const failed = await failures(RULES.filter((each) => each !== permission));
   const cells = tableUnder(page, "Rights").map(([cell]) => cell);
-  expect(cells.some((cell) => cell?.includes(`\`${right.replace("+", "")}\``))).toBe(true);
-  if (isMessage(right)) {
+  expect(cells.some((cell) => cell?.includes(`\`${permission.replace("+", "")}\``))).toBe(true);
+  if (isMessage(permission)) {
     const polls = `waiters fall back to polling. Grant this user the ACL permissions +publish +subscribe +unsubscribe &holdfast:*.`;
     for (const message of Object.values(failed)) expect(message).toContain(polls);
-    return expect("wait" in failed).toBe(/^(\+subscribe|&)/.test(right));
+    return expect("wait" in failed).toBe(/^(\+subscribe|&)/.test(permission));
   }
-  const lost = LOST[right] ?? (right.startsWith("+z") ? ["fair", "shared"] : undefined);
+  const lost = LOST[permission] ?? (permission.startsWith("+z") ? ["fair", "shared"] : undefined);
   if (lost) expect(lost).toEqual(expect.arrayContaining(Object.keys(failed)));
   const refused = Object.values(failed).filter((message) => /NOPERM|can't run this command/.test(message));
   expect(refused).not.toEqual([]);
-  const named = right.replace(/^\+z.*/, "@sortedset").replace(/^\+|lock:\*$|^~/g, "");
+  const named = permission.replace(/^\+z.*/, "@sortedset").replace(/^\+|lock:\*$|^~/g, "");
   for (const message of refused) expect(message.split("ACL permissions for ")[1]).toContain(named);
 });
 
 test("a user without queue or pub/sub permissions waits by polling, and query() works", async () => {
-  const rules = RULES.filter((right) => !isMessage(right) && !/^\+z|^~(queue|shared)/.test(right));
+  const rules = RULES.filter((permission) => !isMessage(permission) && !/^\+z|^~(queue|shared)/.test(permission));
   expect(Object.keys(await failures(rules))).toEqual(["fair", "shared"]);
   const user = `redis://user-${clients.length - 1}:secret@${server.host}:${server.port}`;
   let inside = 0;
@@ -189,7 +189,7 @@ async function atCluster(kind: ClientKind, ...more: string[]): Promise<unknown> 
 }
 
 test("Cluster clients need the additional documented permissions", async () => {
-  for (const right of ["+cluster|slots", "+cluster|info"]) expect(page).toContain(`\`${right}\``);
+  for (const permission of ["+cluster|slots", "+cluster|info"]) expect(page).toContain(`\`${permission}\``);
   expect(await atCluster("node-redis")).toBeDefined();
   expect(await atCluster("node-redis", "+cluster|slots")).toBeUndefined();
   expect(await atCluster("ioredis", "+cluster|slots")).toBeDefined();

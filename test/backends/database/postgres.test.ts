@@ -56,9 +56,9 @@ function locksOver(store: Transport, options?: LocksOptions): Locks {
 let users = 0;
 
 /** Creates a user, and returns a table name in a schema that is named after the user and does not exist yet. */
-async function newUser(rights = "SUPERUSER", setting?: string) {
+async function newUser(privileges = "SUPERUSER", setting?: string) {
   const user = `user${users++}`;
-  await admin.query(`CREATE USER ${user} ${rights}; ${setting ? `ALTER USER ${user} SET ${setting}` : ""}`);
+  await admin.query(`CREATE USER ${user} ${privileges}; ${setting ? `ALTER USER ${user} SET ${setting}` : ""}`);
   return { user, url: server.url.replace("postgres@", `${user}:sesame@`), table: `${user}.locks` };
 }
 
@@ -244,8 +244,8 @@ describe.each(POSTGRES)("errors, over %s", (kind) => {
 test.each([
   ["a replica", "SUPERUSER", "default_transaction_read_only = on", /read-only/, /Connect to the primary/],
   ["too many connections", "CONNECTION LIMIT 0", undefined, /too many/, /Close some connections/],
-])("%s: the error has advice, and callers may retry", async (_, rights, setting, says, hint) => {
-  const { url, table } = await newUser(rights, setting);
+])("%s: the error has advice, and callers may retry", async (_, privileges, setting, says, hint) => {
+  const { url, table } = await newUser(privileges, setting);
   await expect(storeOver("pg", url, { table }).set("a", "x", SET)).rejects.toMatchObject({
     message: expect.stringMatching(says),
     hint: expect.stringMatching(hint),

@@ -47,8 +47,8 @@ const SENTINELS = { "redis 5": createSentinel5 as unknown as typeof createSentin
 test.each(Object.entries(SENTINELS))(
   "works with a Sentinel client of %s, including pub/sub notifications",
   async (_, create) => {
-    const master = await startRedis();
-    const sentinel = await startSentinel(master);
+    const primary = await startRedis();
+    const sentinel = await startSentinel(primary);
     const sentinelRootNodes = [{ host: sentinel.host, port: sentinel.port }];
     const client = await create({ name: "it", sentinelRootNodes })
       .on("error", () => {})
@@ -70,7 +70,7 @@ test.each(Object.entries(SENTINELS))(
       expect(heard).toEqual(["first", "again"]);
     } finally {
       await client.close();
-      await Promise.all([master.stop(), sentinel.stop()]);
+      await Promise.all([primary.stop(), sentinel.stop()]);
     }
   },
 );

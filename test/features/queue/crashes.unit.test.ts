@@ -49,18 +49,18 @@ test.each([0, 1000, 2500, 4000])(
 test.each(MODES)("%s: a waiter that stalls during a handoff is next once it resumes", async (way) => {
   const all = await queueWorld(way);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
-  const still = all.process({ commandTimeout: "500ms" });
+  const stalled = all.process({ commandTimeout: "500ms" });
   const turns = await inOrder(all.clock, [
-    () => all.turn(still, "stood still"),
+    () => all.turn(stalled, "stalled"),
     () => all.turn(all.process(), "second", 8000),
     () => all.turn(all.process(), "third"),
   ]);
   await all.clock.advance(500);
-  still.network.treat = () => BLACK_HOLE;
+  stalled.network.treat = () => BLACK_HOLE;
   await holder.release();
   while (!all.served.length) await all.clock.advance(100);
-  still.network.treat = () => undefined;
+  stalled.network.treat = () => undefined;
   await all.clock.runUntilSettled(Promise.all(turns));
-  expect(all.served).toEqual(["second", "stood still", "third"]);
+  expect(all.served).toEqual(["second", "stalled", "third"]);
   await all.expectNoKeys();
 });

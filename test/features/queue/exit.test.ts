@@ -39,9 +39,9 @@ test.each(["ioredis5", "ioredis", "redis4", "redis5", "redis"])(
 test.each(["ioredis5", "ioredis"])(
   "an idle subscription does not keep the process alive with %s and Sentinel failover detection",
   async (client) => {
-    const master = await startRedis();
-    const sentinel = await startSentinel(master);
+    const primary = await startRedis();
+    const sentinel = await startSentinel(primary);
     expect(await run(client, `${sentinel.port}`)).toEqual({ printed: "done", ended: 0 });
-    await Promise.all([sentinel.stop(), master.stop()]);
+    await Promise.all([sentinel.stop(), primary.stop()]);
   },
 );

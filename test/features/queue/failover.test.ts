@@ -55,9 +55,9 @@ describe.concurrent("the lock stays exclusive and no caller starves when PUBLISH
   test("after a planned failover behind one address leaves the subscriptions on the old primary", async ({ task }) => {
     const old = await startRedis({ args: ["--repl-diskless-sync-delay", "0"] });
     cleanUps.push(() => old.stop());
-    const master = await startRedis({ args: ["--replicaof", old.host, `${old.port}`] });
-    cleanUps.push(() => master.stop());
-    const says = (line: string) => async () => (await askOnce(master.url, "INFO", "replication")).includes(line);
+    const replica = await startRedis({ args: ["--replicaof", old.host, `${old.port}`] });
+    cleanUps.push(() => replica.stop());
+    const says = (line: string) => async () => (await askOnce(replica.url, "INFO", "replication")).includes(line);
     await until(says("master_link_status:up"), "the replica is not ready");
     const address = await startTcpProxy(old.port);
     cleanUps.push(() => address.close());
@@ -69,8 +69,8 @@ describe.concurrent("the lock stays exclusive and no caller starves when PUBLISH
     });
     expect(await takeTurns(task.id, all)).toBe(1);
 
-    address.point(master.port);
-    await askOnce(old.url, "FAILOVER", "TO", master.host, `${master.port}`);
+    address.point(replica.port);
+    await askOnce(old.url, "FAILOVER", "TO", replica.host, `${replica.port}`);
     await until(says("role:master"), "the replica was not promoted");
     expect(await takeTurns(task.id, all)).toBe(1);
   });

@@ -72,7 +72,7 @@ const standing = async (name: string) => Number(await redis.send("ZCOUNT", `queu
 async function stands(waiter: Waiter, order: Order): Promise<void> {
   const before = await standing(order.name);
   waiter.send(order);
-  await until(async () => (await standing(order.name)) > before, `${order.id} does not stand in line`, TIME_LIMIT);
+  await until(async () => (await standing(order.name)) > before, `${order.id} is not queued`, TIME_LIMIT);
 }
 
 async function heard(from: Waiter[], id: string, event: Said["event"]): Promise<Said> {

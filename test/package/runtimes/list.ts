@@ -21,7 +21,7 @@ export interface Runtime {
   /** The adapter for which `npm test` runs the full suite. */
   whole?: Wire;
   /** Whether the long run repeats the suite with `fair: true`. */
-  line?: boolean;
+  fair?: boolean;
   lacks: Feature[];
 }
 
@@ -35,9 +35,9 @@ export function wiresOf({ lacks }: Runtime): Wire[] {
 
 /** The groups of tests that the runtime runs. */
 export function groupsOf(runtime: Runtime): Group[] {
-  const line = LONG && runtime.line ? (["memory, in line", "REST, in line"] as const) : [];
+  const fair = LONG && runtime.fair ? (["memory, fair", "REST, fair"] as const) : [];
   const wires = LONG ? wiresOf(runtime) : runtime.over;
-  return [...wires, ...line, "REST faults", "single flight", "features"];
+  return [...wires, ...fair, "REST faults", "single flight", "features"];
 }
 
 /** The adapters for which this run uses only the short form of the suite. */
@@ -95,7 +95,7 @@ export const RUNTIMES: Runtime[] = [
     version: "1.2026",
     over: ["REST"],
     whole: "REST",
-    line: true,
+    fair: true,
     lacks: ["TCP", "Node's globals", "eval"],
   }),
   started("workerd", "workerd", {
@@ -126,7 +126,7 @@ export const RUNTIMES: Runtime[] = [
     file: { compiled: "process.mjs" },
     over: ["REST", "node-redis"],
     whole: "node-redis",
-    line: true,
+    fair: true,
     lacks: [],
   },
   // The oldest and newest Node.js test both formats, the clients and `fetch`. The others use only the memory adapter.

@@ -187,7 +187,7 @@ test.concurrent("a polling caller of ab04b0e joins the queue and is handed the l
   const locks = ab04b0e.createLocks(ab04b0e.ioredis(redis, { wakeups: false }), options);
   const waiter = working((work) => locks.request(name, work));
   // It joins the queue only because the current version's token contains a colon.
-  await until(async () => (await now.query(name)).waiting === 1, "nobody in line");
+  await until(async () => (await now.query(name)).waiting === 1, "no waiter is queued");
   const later = now.request(name, ({ fence }) => fence);
   await until(async () => (await now.query(name)).waiting === 2, "nobody behind");
   await prolongPlaces(name);

@@ -122,7 +122,7 @@ test.concurrent.each(PAIRS.slice(2))(
 
     // Queue an exclusive waiter, then a shared waiter behind it.
     const untilWaiting = (count: number) =>
-      until(async () => (await first.query(name)).waiting === count, `not ${count} in line`);
+      until(async () => (await first.query(name)).waiting === count, `the queue does not have ${count} waiters`);
     const alone = second.request(name, { fair: true }, ({ fence }) => fence);
     await untilWaiting(1);
     const third = first.request(name, { limit: 2, fair: true }, ({ fence }) => fence);

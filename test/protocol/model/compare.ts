@@ -113,7 +113,7 @@ function difference(
   return undefined;
 }
 
-type Twins = (run: Run) => Promise<State[]>;
+type PortRunner = (run: Run) => Promise<State[]>;
 
 /** Runs the steps in memory. */
 function inMemory(run: Run): Promise<State[]> {
@@ -148,32 +148,32 @@ async function inAnObject(run: Run): Promise<State[]> {
 let runs = 0;
 
 /** Tries three times, because a real difference shows up every time and one caused by a server stall does not. */
-export async function compare(twins: Twins, steps: Step[]): Promise<void> {
+export async function compare(runPorts: PortRunner, steps: Step[]): Promise<void> {
   for (let attempts = 1; ; attempts++) {
     try {
-      return await compareOnce(twins, steps);
+      return await compareOnce(runPorts, steps);
     } catch (error) {
       if (attempts === 3) throw error;
     }
   }
 }
 
-async function compareOnce(twins: Twins, steps: Step[]): Promise<void> {
+async function compareOnce(runPorts: PortRunner, steps: Step[]): Promise<void> {
   const prefix = `${inject("redisPrefix")}model:${runs++}:`;
   const keys = [`${prefix}{a}b`, `${prefix}c`];
   const fences = new Map(keys.map((key) => [key, new Fences()]));
   let passed = 0;
   try {
     const { states, ...run } = await runOnRedis(client, steps, keys);
-    if ((run.times.at(-1) ?? 0) - (run.times[0] ?? 0) > TOO_LONG) return await compareOnce(twins, steps);
-    const answered = await twins(run);
+    if ((run.times.at(-1) ?? 0) - (run.times[0] ?? 0) > TOO_LONG) return await compareOnce(runPorts, steps);
+    const answered = await runPorts(run);
     for (const [index, each] of steps.entries()) {
       if (each.do === "pass") passed += each.seconds * 1000;
       const [said, other] = [states[index], answered[index]] as [State, State];
       const lock = "lock" in each ? (keys[each.lock] as string) : "";
       const differs = difference((key) => fences.get(key) as Fences, lock, said, other, passed);
       if (!differs) continue;
-      const history = JSON.stringify({ steps: steps.slice(0, index + 1), redis: said, twins: other }, null, 1);
+      const history = JSON.stringify({ steps: steps.slice(0, index + 1), redis: said, ports: other }, null, 1);
       expect(differs, history).toBe(undefined);
     }
   } finally {
@@ -188,7 +188,7 @@ const short = { minLength: 5, maxLength: 25 };
 const meetings = fc.array(meeting, { minLength: 10, maxLength: 40 });
 const SHARING = "with shared locks and waiters";
 
-type Comparison = [title: string, twins: Twins, runs: fc.Arbitrary<Step[]>];
+type Comparison = [title: string, runPorts: PortRunner, runs: fc.Arbitrary<Step[]>];
 
 export const OF_MEMORY: Comparison[] = [
   ["give the same results in memory and in Redis", inMemory, fc.array(step, short)],

@@ -4,7 +4,7 @@ import { close, compare, OF_AN_OBJECT, OF_MEMORY } from "./compare.ts";
 
 afterAll(close);
 
-test.each([...OF_MEMORY, ...OF_AN_OBJECT])("500 random runs %s", { timeout: 900_000 }, async (_, twins, runs) => {
-  const property = fc.asyncProperty(runs, (run) => compare(twins, run));
+test.each([...OF_MEMORY, ...OF_AN_OBJECT])("500 random runs %s", { timeout: 900_000 }, async (_, runPorts, runs) => {
+  const property = fc.asyncProperty(runs, (run) => compare(runPorts, run));
   await fc.assert(property, { numRuns: 500, seed: 1 });
 });

@@ -80,9 +80,9 @@ export function argsOf(step: Step & { do: "eval" }, current: string, record: str
 }
 
 /** Runs the steps on the ports, at the times when Redis ran them plus the time skipped by "pass" steps. */
-export async function runTwins(twins: Twins, { steps, keys, times }: Run): Promise<State[]> {
+export async function runTwins(backend: Twins, { steps, keys, times }: Run): Promise<State[]> {
   let passed = 0;
-  const stored = (key: string) => twins.entries().find((entry) => entry.key === key)?.value;
+  const stored = (key: string) => backend.entries().find((entry) => entry.key === key)?.value;
 
   async function reply(step: Step): Promise<unknown> {
     if (step.do === "pass") {
@@ -92,16 +92,16 @@ export async function runTwins(twins: Twins, { steps, keys, times }: Run): Promi
     const key = keys[step.lock] as string;
     switch (step.do) {
       case "set":
-        return twins.set(keyOf(step, key), step.value, { nx: true, px: step.ttl });
+        return backend.set(keyOf(step, key), step.value, { nx: true, px: step.ttl });
       case "delete": {
         const gone = keyOf(step, key);
         const value = stored(gone);
         // The ports have no DEL, but releasing the current value has the same effect.
-        if (value !== undefined) await twins.eval(SCRIPTS.release, [gone, "none"], [value, "0", ""]);
+        if (value !== undefined) await backend.eval(SCRIPTS.release, [gone, "none"], [value, "0", ""]);
         return value === undefined ? 0 : 1;
       }
       case "eval":
-        return twins
+        return backend
           .eval(
             SCRIPTS[step.script],
             keysOf(step.script, key),
@@ -114,10 +114,10 @@ export async function runTwins(twins: Twins, { steps, keys, times }: Run): Promi
   const states: State[] = [];
   for (const [index, step] of steps.entries()) {
     const now = times[index] as number;
-    twins.setTime(now + passed);
+    backend.setTime(now + passed);
     const answer = await reply(step);
-    twins.setTime(now + passed);
-    const entries = twins
+    backend.setTime(now + passed);
+    const entries = backend
       .entries()
       .map((entry) => (isSet(entry.key) ? { ...entry, value: lineOf(JSON.parse(entry.value), now + passed) } : entry));
     states.push({ reply: answer, keys: entries });

@@ -47,7 +47,7 @@ describe("every interleaving preserves the invariants for callers", { timeout: 3
 });
 
 /** Variants of the scripts that each omit one rule. */
-const withoutLine: Twin = (data, keys, args) => {
+const withoutQueueCheck: Twin = (data, keys, args) => {
   if (data.get(keys[0]) === undefined) data.delete(keys[2]);
   return lineAcquire(data, keys, args);
 };
@@ -60,7 +60,7 @@ const withoutComparison: Twin = (data, keys, args) => {
   data.delete(keys[0]);
   return lineRelease(data, keys, args);
 };
-const withoutEndOfPlace: Twin = (data, keys, args) => {
+const withoutEntryRemoval: Twin = (data, keys, args) => {
   const [line, lock] = [data.get(keys[2]), data.get(keys[0])];
   const answer = lineRelease(data, keys, args);
   if (line !== undefined && data.get(keys[0]) === lock) data.set(keys[2], line, 60_000);
@@ -70,20 +70,25 @@ const withoutEndOfPlace: Twin = (data, keys, args) => {
 describe("the model checker finds a counterexample without", { timeout: 300_000 }, () => {
   const fair: Scope = { clients: 3, steps: 4, fair: true, line: apart, after: overdue };
   test.each<[string, Scope, Partial<Rules>, string]>([
-    ["the request that a waiter sends when notified", afterLate, { asksWhenWoken: false }, "two believe"],
-    ["the queue check when the lock is free", fair, { scripts: { "line-acquire": withoutLine } }, "who came first"],
-    ["the record of spent tokens", two, { scripts: { "line-acquire": withoutSpentTokens } }, "given back"],
+    ["the request that a waiter sends when notified", afterLate, { asksWhenWoken: false }, "two clients believe"],
+    [
+      "the queue check when the lock is free",
+      fair,
+      { scripts: { "line-acquire": withoutQueueCheck } },
+      "overtook an earlier waiter",
+    ],
+    ["the record of spent tokens", two, { scripts: { "line-acquire": withoutSpentTokens } }, "a released token"],
     [
       "the comparison in a release",
       two,
       { scripts: { "line-release": withoutComparison } },
-      "changed the key of another",
+      "changed another holder's key",
     ],
     [
       "the removal of a queue entry on release",
       two,
-      { scripts: { "line-release": withoutEndOfPlace } },
-      "who left stands in line",
+      { scripts: { "line-release": withoutEntryRemoval } },
+      "a waiter that left is still queued",
     ],
   ])("%s", (_, scope, rules, property) => {
     const { broken } = explore(scope, rules);

@@ -30,7 +30,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
       data.delete(keys[0]);
       return release(data, keys, args);
     },
-    "changed the key of another",
+    "changed another holder's key",
   ],
   [
     "the comparison in extend",
@@ -40,7 +40,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
       if (value) data.prolong(keys[0], Number(args[1]));
       return value ? ["held", Number(args[1]), "", "="] : extend(data, keys, args);
     },
-    "changed the key of another",
+    "changed another holder's key",
     { extends: 1 },
   ],
   [
@@ -53,8 +53,8 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
     "brought a lease back",
     { extends: 1 },
   ],
-  ["the rule that an extend only lengthens", "extend", refreshing(extend), "shortened a life", { extends: 2 }],
-  ["the rule that a replay does not refresh the TTL", "acquire", refreshing(acquire), "prolonged a life"],
+  ["the rule that an extend only lengthens", "extend", refreshing(extend), "shortened a TTL", { extends: 2 }],
+  ["the rule that a replay does not refresh the TTL", "acquire", refreshing(acquire), "extended a TTL"],
   [
     "the record of spent tokens",
     "release",
@@ -65,7 +65,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
       else data.set(keys[1], was, 3_600_000);
       return answer;
     },
-    "a token that was given back",
+    "a released token",
   ],
   [
     "the record of granted tokens",
@@ -76,7 +76,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
       if (fence) data.set(keys[1], fence, 3_600_000);
       return answer;
     },
-    "a replay changed the fence",
+    "a replay changed the fencing token",
   ],
   [
     "the previous fencing token",
@@ -85,7 +85,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
       data.delete(keys[1]);
       return acquire(data, keys, args);
     },
-    "a replay changed the fence",
+    "a replay changed the fencing token",
   ],
   [
     "the comparison in force",
@@ -94,7 +94,7 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
       data.set(lock, token, Number(ttl));
       return ["granted", Number(ttl), String(data.time() + 1e9), "="];
     },
-    "force prolonged a life",
+    "force extended a TTL",
     { operator: true },
   ],
   [
@@ -104,15 +104,24 @@ const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?
       if (data.get(keys[0]) === `.${args[0]}`) data.set(keys[0], `.${args[0]}`, Number(args[1]));
       return release(data, keys, args);
     },
-    "prolonged a life",
+    "extended a TTL",
     { minHold: 2500 },
   ],
 ];
 
 describe("the model checker finds a counterexample without", { timeout: 300_000 }, () => {
   test.each<[string, Partial<Rules>, string, Partial<Scope>?]>([
-    ["deadlines that are counted from before the request", { deadlineFrom: "reply" }, "two believe that they hold"],
-    ["a new token after a cleanup", { freshTokens: false }, "two believe that they hold", { tries: 2 }],
+    [
+      "deadlines that are counted from before the request",
+      { deadlineFrom: "reply" },
+      "two clients believe that they hold the lock",
+    ],
+    [
+      "a new token after a cleanup",
+      { freshTokens: false },
+      "two clients believe that they hold the lock",
+      { tries: 2 },
+    ],
     ...WITHOUT.map(([rule, kind, script, property, scope]): [string, Partial<Rules>, string, Partial<Scope>?] => [
       rule,
       { scripts: { [kind]: script } },

@@ -35,7 +35,7 @@ function overlap(witness: Witness, one: Holding, other: Holding): void {
   const stale = one.client.clock.stale || other.client.clock.stale;
   const text = `${one.token.label} and ${other.token.label} both hold ${one.token.lock}`;
   if (evicted) witness.count(`exclusion fails: ${evicted}`);
-  else if (stale) witness.count("exclusion fails: a clock that stands still, without verify()");
+  else if (stale) witness.count("exclusion fails: a clock that does not advance, without verify()");
   else if (witness.world.plan.regime === "kept") witness.fail(1, text);
   else witness.count(`exclusion fails: ${witness.world.broken.join(" and ")}`);
   witness.world.history.add(() => `two holders: ${text}`);

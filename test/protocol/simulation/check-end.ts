@@ -56,13 +56,13 @@ function checkGivenBack({ witness }: World): void {
     const over = spent || ranOut || foundFree || taken;
     if (grantedAt !== undefined && !leased && !releaseSent && !over && !client.dead) {
       // The reply that the caller got was true at the time, or the Redis client's own retry made it false.
-      if (byCopy || denied) witness.count("late copy: of a call that had its answer, it holds the name, idle");
+      if (byCopy || denied) witness.count("late copy: of a call that had its answer, it holds the lock, idle");
       // Nothing is sent after close, so a lock that is force-acquired then stays held until its TTL expires.
-      else if (byForce && client.closed) witness.count("force: answered after close, it holds the name, idle");
+      else if (byForce && client.closed) witness.count("force: answered after close, it holds the lock, idle");
       else
         witness.fail(
           9,
-          `${label} (${id.slice(0, 5)}…) was granted to a call that did not get it, and nobody gave it back`,
+          `${label} (${id.slice(0, 5)}…) was granted to a call that did not get it, and it was never released`,
         );
     }
   }

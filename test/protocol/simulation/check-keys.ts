@@ -29,21 +29,21 @@ function wrongOf(
 ): string | undefined {
   const handed = before?.value === `?${token}`;
   if (handed && (kind === "verify" || kind === "extend") && after?.value === token)
-    return after.expires < before.expires ? "shortened a life" : undefined;
+    return after.expires < before.expires ? "shortened a TTL" : undefined;
   if (READING.includes(kind)) return "changed a key";
   if (kind === "join" && before && (handed || before.value === token))
-    return after && after.value === token && after.expires >= before.expires ? undefined : "shortened a life";
+    return after && after.value === token && after.expires >= before.expires ? undefined : "shortened a TTL";
   if (!before) return MAKING.includes(kind) ? undefined : "made a key";
   if (kind === "force") {
     if (before.value !== more[2]) return `took ${before.value.slice(0, 6)}…, which it had not read`;
     return;
   }
-  if (before.value === `.${token}`) return "changed a name that is kept";
+  if (before.value === `.${token}`) return "changed a lock that minHold keeps";
   if (handed && MAKING.includes(kind)) return after?.value === token ? undefined : "lost what it was handed";
   if (before.value !== token && !handed) return `changed the key of ${labelOf(before.value)}`;
   if (MAKING.includes(kind)) return "changed its own key when it was repeated";
   if ((kind === "extend" || kind === "quorum-extend") && (after?.expires ?? 0) < before.expires)
-    return "shortened a life";
+    return "shortened a TTL";
 }
 
 /**
@@ -62,7 +62,7 @@ export function checkLateCopies(
   const { kind, more } = message;
   if (releasedAt === undefined || kind === "force") return;
   if (kind === "set" || more[1] === "" || witness.unfenced.has(facts.label)) {
-    witness.count("late copy: an acquire without a fence holds the name, idle");
+    witness.count("late copy: an acquire without a fence holds the lock, idle");
     return;
   }
   const since = entries - releasedAt;
@@ -73,6 +73,6 @@ export function checkLateCopies(
   if (known || !(since >= remembered || lost)) {
     witness.fail(7, `${facts.label} is granted after its own release, ${since} entries later`);
   } else {
-    witness.count("late copy: its token was forgotten, it holds the name, idle");
+    witness.count("late copy: its token was forgotten, it holds the lock, idle");
   }
 }

@@ -25,7 +25,10 @@ export function checkLine(witness: Witness, execution: Execution): void {
   for (const place of waiting) {
     const now = after.line.find(({ token, address }) => token === place.token && address === place.address);
     if (now?.since !== place.since || (now.lapses !== place.lapses && place.address !== message.more[2]))
-      witness.fail(12, `${message.kind} of ${labelOf(message.token)} changed the place of ${labelOf(place.token)}`);
+      witness.fail(
+        12,
+        `${message.kind} of ${labelOf(message.token)} changed the queue entry of ${labelOf(place.token)}`,
+      );
   }
   for (const token of after.places.keys())
     if (token[0] !== "." && !before.places.has(token)) checkTurn(witness, execution, token, waiting[0]);
@@ -49,8 +52,8 @@ function checkTurn(witness: Witness, execution: Execution, token: string, first:
   const place = before.line.find((each) => each.token === token);
   if (after.handed.has(token)) {
     const longer = Math.floor(after.places.get(token) as number) - (place?.lapses ?? 0);
-    if (longer) witness.fail(14, `the lock is handed to ${label} for ${longer} ms more than its place lasts`);
-    if (witness.tokens.get(idOf(token))?.client.dead) witness.count("line: handed to a waiter that had crashed");
+    if (longer) witness.fail(14, `the lock is handed to ${label} for ${longer} ms longer than its queue entry lasts`);
+    if (witness.tokens.get(idOf(token))?.client.dead) witness.count("queue: handed to a waiter that had crashed");
   }
   if (!first || (place && before.line.indexOf(place) < before.line.indexOf(first))) return;
   if (token === message.token) {
@@ -59,7 +62,7 @@ function checkTurn(witness: Witness, execution: Execution, token: string, first:
     const [, , , , waited] = message.more;
     if (before.value === undefined && !waited && !witness.waits.get(label)?.fair) return;
   }
-  witness.fail(12, `${label} is granted before ${labelOf(first.token)}, which stood in line before it`);
+  witness.fail(12, `${label} is granted before ${labelOf(first.token)}, which was ahead of it in the queue`);
 }
 
 /** Invariant 13: a release hands the lock over atomically. Invariant 14: a waiter that gives up delays no other. */
@@ -72,7 +75,7 @@ function checkRelease(witness: Witness, execution: Execution, first: Place | und
   const isSpent =
     after.listed.has(message.token) || execution.server.peek(message.record)?.value.includes(idOf(message.token));
   if (after.line.some(({ token, address }) => token === message.token && (!isSpent || address === message.more[2])))
-    witness.fail(14, `${label} has left the line, and stands in it`);
+    witness.fail(14, `${label} has left the queue but still has an entry`);
 }
 
 /** Invariant 12: a new waiter goes last, and a lost entry is restored to its position. Invariant 14: entries expire. */
@@ -83,11 +86,11 @@ function checkPlace(witness: Witness, { message, companyBefore, companyAfter, cl
   const place = companyAfter.line.find(isOwn);
   const life = place ? place.lapses - Math.floor(clock) : 0;
   if (life < PLACE_TTL || life > (address === idOf(message.token) ? LONGEST_PLACE_TTL : PLACE_TTL))
-    witness.fail(14, `${label} has a place for ${life} ms`);
+    witness.fail(14, `${label} has a queue entry with a TTL of ${life} ms`);
   if (!place) return;
   const old = companyBefore.line.find(isOwn);
   if (old?.since === place.since) return;
-  if (waited) witness.count("place: restored");
+  if (waited) witness.count("queue entry: restored");
   if (waited ? place.since !== Math.floor(clock) - Number(waited) : place !== companyAfter.line.at(-1))
-    witness.fail(12, `${label} gets a wrong place in line`);
+    witness.fail(12, `${label} gets the wrong position in the queue`);
 }

@@ -31,6 +31,6 @@ function checkLateGrant(witness: Witness, { token }: Message, value: unknown): v
   const facts = witness.tokens.get(token.slice(0, 23));
   if (!facts || facts.leased || facts.releaseSent) return;
   witness.world.timeline.after(0, () => {
-    if (!facts.leased && facts.releaseSent) witness.count("call: a grant with nothing left was given back");
+    if (!facts.leased && facts.releaseSent) witness.count("call: a grant with no time left was released");
   });
 }

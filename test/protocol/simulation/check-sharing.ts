@@ -116,7 +116,7 @@ export class Companies {
     const lost = server.losses > 0 || server.jumps > 0 || this.deleted.has(facts.lock);
     if (!plain && !lost && (recordBefore.includes(facts.id) || remembered))
       this.#witness.fail(7, `${facts.label} is granted ${facts.releasedAt ? "after its own release" : "again"}`);
-    else this.#witness.count("late copy: its token was forgotten, it holds the name, idle");
+    else this.#witness.count("late copy: its token was forgotten, it holds the lock, idle");
   }
 
   /** Invariant 3: concurrent holders have the same fencing token, and later holders have a larger one. */

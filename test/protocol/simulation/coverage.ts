@@ -83,7 +83,7 @@ const OF_ONE_SERVER = names(`
   release: freed | freed, and kept | freed, already kept | gone | gone, no record | gone, record full | forced | unrecorded
   delete-if: 1 | 0
   query: held | kept | free
-  call: a grant with nothing left was given back
+  call: a grant with no time left was released
   lease: more than 64 of one client at once
 `);
 
@@ -95,8 +95,8 @@ const OF_A_LINE = names(`
   join: held | gone
   message: heard | nobody listened
   server: NOPERM | OOM | TRYAGAIN
-  place: lapsed | restored
-  line: handed to a waiter that had crashed
+  queue entry: expired | restored
+  queue: handed to a waiter that had crashed
 `);
 
 const OF_A_COMPANY = names(`
@@ -133,7 +133,7 @@ const OF_A_QUORUM = names(`
   quorum-release: freed | freed, and kept | freed, already kept | gone | gone, no record | forced | unrecorded
   quorum-query: held | free
   quorum: granted by all | granted by a bare majority
-  call: a partial grant was given back
+  call: a partial grant was released
 `);
 
 /** These need at least three servers, because a majority of two leaves no server to repair. */
@@ -147,15 +147,22 @@ const OF_A_MINORITY = names(`
 /** Failures that no lock can prevent. If they never occur, the simulated faults are too mild. */
 const SEEN = [
   ...names(`
-  exclusion fails: force | delete | a shared lease | a clock that stands still, without verify()
-  late copy: an acquire without a fence holds the name, idle | its token was forgotten, it holds the name, idle
+  exclusion fails: force | delete | a shared lease | a clock that does not advance, without verify()
+  late copy: an acquire without a fence holds the lock, idle | its token was forgotten, it holds the lock, idle
   resource without fences: accepted a stale write | lost an update
   resource with fences: refused a stale request
 `),
   ...BREAKING.map((kind) => `exclusion fails: ${kind}`),
 ];
 
-const FAULTS = [...MESSAGE_FAULTS, ...ALLOWED, ...BREAKING, "late timers", "clocks apart", "clock that stands still"];
+const FAULTS = [
+  ...MESSAGE_FAULTS,
+  ...ALLOWED,
+  ...BREAKING,
+  "late timers",
+  "clocks apart",
+  "clock that does not advance",
+];
 const QUORUM_FAULTS = [...QUORUM_ALLOWED, "server that was just started", "server that does not tell its uptime"];
 const faults = (...kinds: readonly string[]) => kinds.map((kind) => `fault: ${kind}`);
 
@@ -183,7 +190,7 @@ export function expectedWith(
     seen: [
       ...SEEN,
       "fence went back: servers lost the record and their clocks are behind",
-      "more servers away than tolerated: no lock",
+      "more servers down than tolerated: no lock",
     ],
   };
 }

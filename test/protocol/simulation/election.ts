@@ -170,7 +170,7 @@ export class Election {
   given({ store }: Message, facts: TokenFacts): void {
     const ballot = this.#ballot(facts, store);
     if (ballot.granted && !facts.leased && !ballot.releaseSent)
-      this.#witness.count("call: a partial grant was given back");
+      this.#witness.count("call: a partial grant was released");
     ballot.releaseSent = true;
   }
 
@@ -236,15 +236,15 @@ export class Election {
       for (const [store, ballot] of ballots.entries()) {
         if (!ballot?.granted || ballot.releaseSent || ballot.over) continue;
         if (ballot.byCopy || ballot.denied)
-          witness.count("late copy: of a call that had its answer, it holds the name, idle");
+          witness.count("late copy: of a call that had its answer, it holds the lock, idle");
         // Nothing is sent after close.
-        else if (byForce && client.closed) witness.count("force: answered after close, it holds the name, idle");
+        else if (byForce && client.closed) witness.count("force: answered after close, it holds the lock, idle");
         else if (this.crowd.excuses(facts, store))
-          witness.count("close: a server was not told of one token too many, which holds the name, idle");
+          witness.count("close: a server was not told of one token too many, which holds the lock, idle");
         else
           witness.fail(
             9,
-            `server ${store} granted ${label} (${id.slice(0, 5)}…) to a call that did not get it, and nobody gave it back`,
+            `server ${store} granted ${label} (${id.slice(0, 5)}…) to a call that did not get it, and it was never released`,
           );
       }
     }

@@ -166,7 +166,7 @@ export async function simulateFlights(seed: number, tamper: Tamper = (args) => a
   } catch (error) {
     world.fail(`${error}`);
   }
-  for (const name of open) world.fail(`${name} waits for ever`);
+  for (const name of open) world.fail(`${name} waits forever`);
   const late = world.runs.filter(({ began }) => began > world.lastTrigger).length;
   // A second computation is allowed for callers that arrived between the first one's grant and its start.
   if (!world.faulty && !world.tally.has("fault: crash") && late > 2) world.fail(`${late} runs after the last trigger`);

@@ -7,30 +7,30 @@ export interface Invariant {
 }
 
 export const INVARIANTS: readonly Invariant[] = [
-  { number: 1, always: false, text: "two clients never believe at the same moment that they hold a name" },
-  { number: 2, always: false, text: "the signal fires before the ttl lets anyone else in" },
-  { number: 3, always: true, text: "later fences are larger, unique, the same on replay" },
-  { number: 4, always: true, text: "a resource that checks fences accepts no stale write, loses no update" },
-  { number: 5, always: true, text: "no token changes another's key; nothing but release shortens a life" },
+  { number: 1, always: false, text: "two clients never believe that they hold a lock at the same time" },
+  { number: 2, always: false, text: "the signal fires before the lock expires and another client acquires it" },
+  { number: 3, always: true, text: "fencing tokens increase, are unique, and do not change on replay" },
+  { number: 4, always: true, text: "a resource that checks fencing tokens accepts no stale write and loses no update" },
+  { number: 5, always: true, text: "no token changes another's key, and only a release shortens a TTL" },
   { number: 6, always: true, text: "a lost lease never comes back" },
   { number: 7, always: true, text: "no repeated or late request admits a second holder" },
   { number: 8, always: true, text: "every call ends, and none sleeps for longer than a pause while it waits" },
   {
     number: 9,
     always: true,
-    text: "in the end nothing is left but fences with a ttl: no lock, timer, listener or token that was not given back",
+    text: "only fencing records with a TTL remain at the end: no lock, timer, listener or unreleased token",
   },
-  { number: 10, always: true, text: "every call ends as granted, refused or unknown, and what it says is true" },
-  { number: 11, always: true, text: "no call outlasts its limits, no wait its budget of requests" },
-  { number: 12, always: true, text: "in line: first come, first served among the living" },
+  { number: 10, always: true, text: "every call ends as granted, refused or unknown, and its result is accurate" },
+  { number: 11, always: true, text: "no call exceeds its time limits, and no wait exceeds its request budget" },
+  { number: 12, always: true, text: "live waiters in the queue are served first come, first served" },
   {
     number: 13,
     always: false,
-    text: "whoever is handed the lock learns of it; no lock stands free beside one in line",
+    text: "a waiter finds out when it is handed the lock, and no lock stays free while a waiter is queued",
   },
-  { number: 14, always: true, text: "one in line that dies delays the others for a bounded time" },
-  { number: 15, always: true, text: "a waiter joins the line, and gets a lost place back within 5 s" },
-  { number: 16, always: false, text: "whoever begins to work has the lock for its whole ttl, however it was granted" },
+  { number: 14, always: true, text: "a queued waiter that dies delays the others for a bounded time" },
+  { number: 15, always: true, text: "a waiter joins the queue, and restores a lost queue entry within 5 s" },
+  { number: 16, always: false, text: "a new holder has the lock for its full TTL, however it was granted" },
   { number: 17, always: false, text: "a holder that runs, renews and reaches Redis keeps its lock" },
 ];
 

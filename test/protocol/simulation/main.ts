@@ -19,8 +19,8 @@ const HELP = `npm run simulate -- [options]
   --regime NAME    "kept" or "broken"; by default even seeds keep the assumptions, odd ones break them
   --stores N       servers, 1 by default, up to 9: clients are over a quorum of them; "3,5" takes turns
   --report FILE    write the counts as JSON to this file
-  --contended      only worlds in which callers contend for one name, in line
-  --sharing        only worlds in which several may hold a name at once
+  --contended      only runs in which callers queue for one lock
+  --sharing        only runs with shared locks and semaphores
   --quiet          only the checks, not how often everything occurred`;
 
 const { values } = parseArgs({

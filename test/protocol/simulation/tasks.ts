@@ -110,7 +110,7 @@ function refused(world: World, client: Client, what: string, label: string, thro
   const { witness } = world;
   const code = codeOf(world, what, thrown, "TIMEOUT BACKEND CLOSED LOST", reason);
   witness.count(`call: ${code === "known" ? "aborted" : code}`);
-  if (code === "BACKEND" && world.away) witness.count("more servers away than tolerated: no lock");
+  if (code === "BACKEND" && world.away) witness.count("more servers down than tolerated: no lock");
   if (code === "TIMEOUT" && !witness.busy.has(label)) witness.fail(10, `${what} timed out, and Redis never said busy`);
   if (code === "CLOSED" && !client.closed) witness.fail(10, `${what} is told that the locks were closed`);
 }

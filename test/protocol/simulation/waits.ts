@@ -99,7 +99,7 @@ export class Waits {
     wait.token = token;
     if (!placeTtl) {
       if ((wait.mustQueue || wait.knows) && client.clock.face.monotonic() > client.pollsUntil)
-        this.#witness.fail(15, `${label} polls beside the line`);
+        this.#witness.fail(15, `${label} polls instead of joining the queue`);
       return;
     }
     // A polling caller's entry lasts longer, by the amount that its next delay may exceed the heartbeat interval.
@@ -141,7 +141,7 @@ export class Waits {
     const clock = server.clock();
     const at = (moment: number) => now + (moment - clock) / server.rate;
     const place = company.line.find(({ token, lapses }) => token === wait.token && lapses > clock);
-    if (wait.lapses <= now) this.#witness.count("place: lapsed");
+    if (wait.lapses <= now) this.#witness.count("queue entry: expired");
     wait.lapses = place ? at(place.lapses) : Infinity;
     wait.lostAt = place || company.places.has(wait.token) ? Infinity : Math.min(wait.lostAt, now);
     const isHanded = company.handed.has(wait.token) && !this.#isOverlooked(wait, company);
@@ -167,8 +167,10 @@ export class Waits {
       to - Math.max(from, settled) > ms / client.plan.clock.rate + this.#slack(client);
     if (exceeds(turnAt, now, pause))
       witness.failIfKept(13, `the lock waits for ${label} for ${(now - turnAt).toFixed(0)} ms`);
-    if (lapses <= now && exceeds(0, lapses, pause)) witness.failIfKept(13, `the place of ${label} lapses, which lives`);
-    if (exceeds(lostAt, now, RAREST)) witness.fail(15, `${label} has had no place for ${(now - lostAt).toFixed(0)} ms`);
+    if (lapses <= now && exceeds(0, lapses, pause))
+      witness.failIfKept(13, `the queue entry of ${label} expires although the waiter is alive`);
+    if (exceeds(lostAt, now, RAREST))
+      witness.fail(15, `${label} has had no queue entry for ${(now - lostAt).toFixed(0)} ms`);
   }
 
   /** An allowance for network latency and late timers, including an extra round trip after NOSCRIPT. */

@@ -37,14 +37,14 @@ export function suite(place: Place, { using, tcp }: Given, lane = 0): Test[] {
       other: () => two.transport,
       prefix: `${place.prefix}${group}:`,
       commands,
-      fair: group.endsWith("in line"),
+      fair: group.endsWith(", fair"),
     });
   }
 
   // The timeout is long enough for a busy machine.
   const rest = { url: station.url, token: station.token, timeout: 20_000 };
-  for (const group of ["memory", "memory, in line"] as const) conforms(group, [memory()]);
-  for (const group of ["REST", "REST, in line"] as const) {
+  for (const group of ["memory", "memory, fair"] as const) conforms(group, [memory()]);
+  for (const group of ["REST", "REST, fair"] as const) {
     conforms(group, [upstash(rest), upstash(rest)], redis);
   }
   if (tcp) for (const group of ["ioredis", "node-redis"] as const) conforms(group, tcp[group], redis);

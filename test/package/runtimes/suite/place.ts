@@ -29,8 +29,8 @@ export type Feature =
   | "Node's globals"
   | "eval";
 
-/** The adapters that the conformance suite runs on. "in line" means `fair: true`. */
-export type Wire = "memory" | "REST" | "ioredis" | "node-redis" | "memory, in line" | "REST, in line";
+/** The adapters that the conformance suite runs on. The suffix ", fair" means `fair: true`. */
+export type Wire = "memory" | "REST" | "ioredis" | "node-redis" | "memory, fair" | "REST, fair";
 
 export type Group = Wire | "REST faults" | "single flight" | "features";
 

@@ -56,7 +56,7 @@ function brokenBy({ take }: Step, world: World): string | undefined {
     throw error;
   }
   const holders = world.clients.filter((client) => believes(world, client));
-  return holders.length > 1 ? "two believe that they hold" : undefined;
+  return holders.length > 1 ? "two clients believe that they hold the lock" : undefined;
 }
 
 /** Steps replace in-flight items and stored keys instead of mutating them, so copies can share them. */

@@ -46,11 +46,11 @@ function judge(world: World, request: Request, before: Stored | undefined, { out
   const [had, has] = [holderOf(before), holderOf(after)];
   const changed = before?.value !== after?.value || before?.expires !== after?.expires;
   if (changed && before && had !== token && had !== `.${token}` && kind !== "force")
-    throw new Broken(`${kind} of ${token} changed the key of another`);
+    throw new Broken(`${kind} of ${token} changed another holder's key`);
   if (before && after && had === has) {
-    if (after.expires < before.expires) throw new Broken(`${kind} shortened a life`);
+    if (after.expires < before.expires) throw new Broken(`${kind} shortened a TTL`);
     if (after.expires > before.expires && before.value === after.value && kind !== "extend")
-      throw new Broken(`${kind} prolonged a life`);
+      throw new Broken(`${kind} extended a TTL`);
   }
   for (const queueEntry of world.queue) queueEntry.lapsed ||= (world.lapses[queueEntry.who] ?? 0) <= world.now;
   if (has && has !== had && !has.startsWith(".")) {
@@ -59,20 +59,20 @@ function judge(world: World, request: Request, before: Stored | undefined, { out
     grant(world, request, has, minted);
   }
   if (outcome === "granted" && world.grants.find((each) => each.token === token)?.fence !== fence)
-    throw new Broken("a replay changed the fence");
+    throw new Broken("a replay changed the fencing token");
   if (kind === "release" || kind === "line-release") leave(world, token);
   if (kind === "line-acquire") stand(world, request, outcome);
 }
 
 function grant(world: World, { kind, token, args }: Request, holder: string, fence: number): void {
   const { grants, released, queue } = world;
-  if (released.includes(holder)) throw new Broken(`${kind} took the lock with a token that was given back`);
+  if (released.includes(holder)) throw new Broken(`${kind} acquired the lock with a released token`);
   if (grants.some((each) => each.token === holder)) throw new Broken(`${kind} brought a lease back`);
-  if (grants.some((each) => each.fence >= fence)) throw new Broken("a later grant has no larger fence");
+  if (grants.some((each) => each.fence >= fence)) throw new Broken("the fencing token did not increase");
   // A new caller may skip the queue when the lock is free, unless it is `fair`.
   const comes = kind === "line-acquire" && !args[5] && !args[6] && holder === token;
   const first = queue.find((queueEntry) => queueEntry.token === holder || !queueEntry.lapsed);
-  if (!comes && first && first.token !== holder) throw new Broken("one was granted before another who came first");
+  if (!comes && first && first.token !== holder) throw new Broken("a caller overtook an earlier waiter");
   world.queue = queue.filter((queueEntry) => queueEntry.token !== holder);
   grants.push({ token: holder, fence });
 }
@@ -80,13 +80,13 @@ function grant(world: World, { kind, token, args }: Request, holder: string, fen
 function leave(world: World, token: string): void {
   if (!world.released.includes(token)) world.released.push(token);
   world.queue = world.queue.filter((queueEntry) => queueEntry.token !== token);
-  if (world.stored[QUEUE]?.value.includes(token)) throw new Broken("who left stands in line");
+  if (world.stored[QUEUE]?.value.includes(token)) throw new Broken("a waiter that left is still queued");
 }
 
 function stand(world: World, { token, args }: Request, outcome: string): void {
   const [, , , who = "", life] = args;
   const queueEntry = world.queue.find((each) => each.token === token);
-  if (outcome === "spent" && queueEntry && !queueEntry.lapsed) throw new Broken("a place was lost");
+  if (outcome === "spent" && queueEntry && !queueEntry.lapsed) throw new Broken("a queue entry was lost");
   if (outcome === "spent") world.queue = world.queue.filter((each) => each !== queueEntry);
   if (!["handed", "watch", "waiting"].includes(outcome)) return;
   world.lapses[who] = Math.max(world.lapses[who] ?? 0, world.now + Number(life));
