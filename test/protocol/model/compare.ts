@@ -7,7 +7,7 @@ import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { startWorker, storageFolder } from "../../backends/durable-object/support/site.ts";
 import { respClient } from "../../support/resp.ts";
 import { meeting, type Step, step } from "./commands.ts";
-import { allOf, type Run, runTwins, SMALL, type State } from "./ports.ts";
+import { allOf, type Run, runPorts, SMALL, type State } from "./ports.ts";
 import { runOnRedis } from "./redis.ts";
 
 /** How far TTLs may differ, in ms, because the server rounds and the ports' clock advances with each command. */
@@ -121,7 +121,7 @@ function inMemory(run: Run): Promise<State[]> {
   const setTime = (time: number) => {
     now = time;
   };
-  return runTwins({ ...memory({ clock: { now: () => now } }), setTime }, run);
+  return runPorts({ ...memory({ clock: { now: () => now } }), setTime }, run);
 }
 
 let storage: ReturnType<typeof storageFolder> | undefined;

@@ -17,7 +17,7 @@ export interface Run {
 }
 
 /** A backend that runs the JavaScript ports of the scripts. */
-export interface Twins extends Pick<Transport, "set" | "eval"> {
+export interface Ports extends Pick<Transport, "set" | "eval"> {
   entries(): MemoryEntry[];
   /** Sets its clock. */
   setTime(now: number): void;
@@ -80,7 +80,7 @@ export function argsOf(step: Step & { do: "eval" }, current: string, record: str
 }
 
 /** Runs the steps on the ports, at the times when Redis ran them plus the time skipped by "pass" steps. */
-export async function runTwins(backend: Twins, { steps, keys, times }: Run): Promise<State[]> {
+export async function runPorts(backend: Ports, { steps, keys, times }: Run): Promise<State[]> {
   let passed = 0;
   const stored = (key: string) => backend.entries().find((entry) => entry.key === key)?.value;
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { type Twin, twinOf } from "../simulation/scripts.ts";
+import { type Port, portFor } from "../simulation/scripts.ts";
 import { explore } from "./small-scope/explore.ts";
 import type { Rules, Scope } from "./small-scope/world.ts";
 
-const [lineAcquire, lineRelease] = [twinOf("line-acquire"), twinOf("line-release")];
+const [lineAcquire, lineRelease] = [portFor("line-acquire"), portFor("line-release")];
 
 /** The first client holds the lock, and the second is queued. */
 const held = [
@@ -47,20 +47,20 @@ describe("every interleaving preserves the invariants for callers", { timeout: 3
 });
 
 /** Variants of the scripts that each omit one rule. */
-const withoutQueueCheck: Twin = (data, keys, args) => {
+const withoutQueueCheck: Port = (data, keys, args) => {
   if (data.get(keys[0]) === undefined) data.delete(keys[2]);
   return lineAcquire(data, keys, args);
 };
-const withoutSpentTokens: Twin = (data, keys, args) => {
+const withoutSpentTokens: Port = (data, keys, args) => {
   const was = data.get(keys[1]) ?? "";
   data.set(keys[1], was.replace(/[.](.{23})/g, ""), 3_600_000);
   return lineAcquire(data, keys, args);
 };
-const withoutComparison: Twin = (data, keys, args) => {
+const withoutComparison: Port = (data, keys, args) => {
   data.delete(keys[0]);
   return lineRelease(data, keys, args);
 };
-const withoutEntryRemoval: Twin = (data, keys, args) => {
+const withoutEntryRemoval: Port = (data, keys, args) => {
   const [line, lock] = [data.get(keys[2]), data.get(keys[0])];
   const answer = lineRelease(data, keys, args);
   if (line !== undefined && data.get(keys[0]) === lock) data.set(keys[2], line, 60_000);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { type Twin, twinOf } from "../simulation/scripts.ts";
+import { type Port, portFor } from "../simulation/scripts.ts";
 import { explore } from "./small-scope/explore.ts";
 import { type Kind, type Rules, SCOPES, type Scope } from "./small-scope/world.ts";
 
-const [acquire, extend, release] = [twinOf("acquire"), twinOf("extend"), twinOf("release")];
+const [acquire, extend, release] = [portFor("acquire"), portFor("extend"), portFor("release")];
 
 describe("every interleaving preserves the invariants with", { timeout: 300_000 }, () => {
   test.each(Object.entries(SCOPES))("%s", (_, scope) => {
@@ -14,7 +14,7 @@ describe("every interleaving preserves the invariants with", { timeout: 300_000 
 });
 
 /** Wraps a script so that it first resets the full TTL if the token holds the lock. */
-function refreshing(script: Twin): Twin {
+function refreshing(script: Port): Port {
   return (data, keys, args) => {
     if (data.get(keys[0]) === args[0]) data.set(keys[0], args[0] as string, Number(args[1]));
     return script(data, keys, args);
@@ -22,7 +22,7 @@ function refreshing(script: Twin): Twin {
 }
 
 /** Variants of the scripts that each omit one rule, with the invariant that breaks and the scope that shows it. */
-const WITHOUT: [rule: string, kind: Kind, script: Twin, property: string, scope?: Partial<Scope>][] = [
+const WITHOUT: [rule: string, kind: Kind, script: Port, property: string, scope?: Partial<Scope>][] = [
   [
     "the comparison in release",
     "release",

@@ -6,7 +6,7 @@ import { SCRIPTS, type ScriptName } from "../../../src/protocol/all.ts";
 
 export { MemoryData, type ScriptName };
 
-export type Twin = (data: MemoryData, keys: [string, string, string], args: string[]) => unknown;
+export type Port = (data: MemoryData, keys: [string, string, string], args: string[]) => unknown;
 
 const names = new Map<string, ScriptName>();
 for (const [name, script] of Object.entries(SCRIPTS) as [ScriptName, string][]) {
@@ -15,6 +15,6 @@ for (const [name, script] of Object.entries(SCRIPTS) as [ScriptName, string][]) 
 }
 
 export const TEXTS: readonly string[] = Object.values(SCRIPTS);
-export const twinOf = (name: ScriptName): Twin => PORTS[name];
+export const portFor = (name: ScriptName): Port => PORTS[name];
 /** Looks up a script by its source or its SHA-1 hash. */
 export const nameOf = (script: string): ScriptName | undefined => names.get(script);

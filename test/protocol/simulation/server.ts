@@ -1,5 +1,5 @@
 import type { ServerPlan } from "./plan.ts";
-import { MemoryData, nameOf, type ScriptName, twinOf } from "./scripts.ts";
+import { MemoryData, nameOf, portFor, type ScriptName } from "./scripts.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** A stored key. `expires` is on the server's clock. */
@@ -104,7 +104,7 @@ export class Server {
     if (!this.#known.has(script)) throw new Error("NOSCRIPT No matching script. Please use EVAL.");
     const keys = args.slice(2, 2 + Number(second));
     const rest = args.slice(2 + Number(second));
-    const answer = twinOf(script)(data, keys as [string, string, string], rest);
+    const answer = portFor(script)(data, keys as [string, string, string], rest);
     // Add the run id and the uptime, which the port omits because the memory adapter never restarts.
     if (script === "quorum-acquire" && rest[4] === "1" && Array.isArray(answer) && answer[0] === "granted")
       answer[3] = this.#plan.mute ? "= " : `=${this.#runId()} ${this.uptime()}`;

@@ -1,4 +1,4 @@
-import { MemoryData, twinOf } from "../../simulation/scripts.ts";
+import { MemoryData, portFor } from "../../simulation/scripts.ts";
 import { Broken, type Reply, type Request, type Rules, type Stored, type World } from "./world.ts";
 
 const LOCK = "lock:x";
@@ -22,7 +22,7 @@ export function execute(world: World, request: Request, { scripts }: Rules): Rep
     return 1;
   };
   const before = world.stored[LOCK];
-  const script = scripts[kind] ?? twinOf(kind);
+  const script = scripts[kind] ?? portFor(kind);
   const answer = script(data, [LOCK, RECORD, QUEUE], args) as [string, number, string, string];
   world.stored = {};
   for (const key of [LOCK, RECORD, QUEUE]) {

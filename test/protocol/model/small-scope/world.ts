@@ -1,4 +1,4 @@
-import type { Twin } from "../../simulation/scripts.ts";
+import type { Port } from "../../simulation/scripts.ts";
 
 /** The scripts sent by polling callers, queued callers, holders and operators. */
 export type Kind = "acquire" | "release" | "line-acquire" | "line-release" | "extend" | "query" | "force";
@@ -12,7 +12,7 @@ export interface Rules {
   /** A notification only makes the waiter send a request, and never grants the lock. */
   asksWhenWoken: boolean;
   /** Scripts that replace the real ones. */
-  scripts: Partial<Record<Kind, Twin>>;
+  scripts: Partial<Record<Kind, Port>>;
 }
 
 /** One lock on one server, its clients and everything in flight. It is plain data, so its JSON identifies the state. */

@@ -1,7 +1,7 @@
 import { NamedObject } from "../../../../adapters/durable-object/object.ts";
 import { OPERATIONS } from "../../../../adapters/durable-object/operations.ts";
 import type { LocksNamespace } from "../../../../adapters/durable-object.ts";
-import { type Run, runTwins } from "../ports.ts";
+import { type Run, runPorts } from "../ports.ts";
 
 interface State {
   storage: { kv: { list(): Iterable<[key: string, entry: [value: string, expires: number]]> } };
@@ -26,7 +26,7 @@ export class LocksObject extends NamedObject {
   override async fetch(request: Request): Promise<Response> {
     let now = 0;
     Date.now = () => Math.floor(now);
-    const states = await runTwins(
+    const states = await runPorts(
       {
         set: (key, value, { px }) => this.#ask("set/1", [key], [value, `${px}`]),
         eval: (script, keys, args) => this.#ask(OPERATIONS.get(script), keys, args),
