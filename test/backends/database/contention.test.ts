@@ -110,8 +110,8 @@ describe.each([
     await lease.extend("10m");
     spy.reset();
 
-    await setRevision(-Date.now());
     const began = Date.now();
+    await setRevision(-began);
     await other.extend("10m");
     expect(Date.now() - began).toBeGreaterThan(500);
   });
