@@ -37,15 +37,21 @@ const lint = {
   name: "lint",
   run: ["@biomejs/biome/bin/biome", "check", "--error-on-warnings", "--max-diagnostics=none", "."],
 };
+const imports = {
+  name: "imports",
+  run: ["dependency-cruiser/bin/dependency-cruiser.mjs", "src", "adapters", "cli", "test", "demo", "bench", "scripts"],
+};
 const CHECK = [
   { ...vitest, run: [...vitest.run, "--config=vitest.unit.config.ts"], needs: undefined, shown: false },
   { name: "types", run: ["typescript7/bin/tsc", "--noEmit", "--project", "tsconfig.check.json"] },
   lint,
+  imports,
 ];
 // The CPU-bound steps run alongside vitest's first files, which mostly wait.
 const SHORT = [
   build,
   lint,
+  imports,
   vitest,
   { name: "types", run: ["typescript7/bin/tsc", "--noEmit", "--singleThreaded"] },
   { name: "package, publint", run: ["publint/src/cli.js", "--strict"], needs: "build" },

@@ -1,4 +1,3 @@
-// biome-ignore-all lint/style/noRestrictedImports: this file tests the suite, and is not published with it
 import { expect, test } from "vitest";
 import type { MemoryTransport } from "../../../adapters/memory.ts";
 import { memory } from "../../../adapters/memory.ts";
