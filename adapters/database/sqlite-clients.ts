@@ -1,5 +1,4 @@
 import { unusable } from "../support/unusable.ts";
-import { hexOf } from "./dialect.ts";
 import { isBusy } from "./errors.ts";
 import {
   type Client,
@@ -10,6 +9,7 @@ import {
   type Query,
   yielding,
 } from "./query.ts";
+import { literal } from "./sqlite.ts";
 
 interface SyncDatabase extends Connection {
   prepare(text: string): { all(...values: string[]): unknown; run(): unknown };
@@ -37,7 +37,6 @@ interface D1 {
 type Exec = (script: string) => Promise<unknown>;
 
 const isRead = (text: string): boolean => text.startsWith("SELECT");
-const literal = (text: string): string => `CAST(x'${hexOf(text)}' AS text)`;
 const embedded = (query: Query): Client => ({ dialect: "sqlite", query: yielding(query), sharesProcess: true });
 
 /** These drivers take no fetch options, so only a unique request body keeps Next.js from serving a cached response. */

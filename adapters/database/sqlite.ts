@@ -3,6 +3,9 @@ import { RESERVATION_TTL } from "./row.ts";
 
 const NOW = "CAST((julianday('now') - 2440587.5) * 86400000 + 0.5 AS integer)";
 
+/** A string literal that no driver can mistake for a parameter or for the end of a statement. */
+export const literal = (text: string): string => `CAST(x'${hexOf(text)}' AS text)`;
+
 /** Drivers disagree on what `?1` is, so each statement takes its values in order. */
 export function sqlite(name = "holdfast_locks"): Dialect {
   if (!/^[a-z_][a-z\d_]*$/.test(name))
@@ -51,6 +54,6 @@ WHERE key = ? AND (abs(${NOW} - abs(revision)) >= ${RESERVATION_TTL} ${orOrdinar
       keys,
       fence,
     }) => `INSERT INTO ${table} (key, ${columns}) SELECT '', 0, 0, 0, 0, 0, '' WHERE ${keys.length} >
-(SELECT count(*) FROM ${table} WHERE key IN (${keys.map((key) => `CAST(x'${hexOf(key)}' AS text)`).join(", ")}) AND fence = ${fence})`,
+(SELECT count(*) FROM ${table} WHERE key IN (${keys.map(literal).join(", ")}) AND fence = ${fence})`,
   };
 }
