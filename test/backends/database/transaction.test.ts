@@ -242,6 +242,18 @@ describe.each(["postgres.js", "postgres.js 3"])("%s, at the end of the transacti
     expect([...(await db`SELECT FROM notes`)]).toEqual([]);
   });
 
+  test("a statement is rejected while the rollback is in flight", async () => {
+    let late: Promise<unknown> | undefined;
+    const call = store.transaction(db, lease, (tx) => {
+      // Runs after the rollback is queued, and before the event loop can read its reply.
+      late = new Promise((resolve) => setImmediate(resolve)).then(() => tx.unsafe(WRITE)).catch((error) => error);
+      throw new Error("of the callback");
+    });
+    await expect(call).rejects.toThrow("of the callback");
+    expect(await late).toMatchObject({ message: expect.stringMatching(/transaction has ended/) });
+    expect(await written()).toBe(0);
+  });
+
   test.each(Object.entries(WAYS))("%s is rejected, even while another transaction is open", async (_, write) => {
     const [late, inner] = await store.transaction(db, lease, async (tx) => {
       await write(tx);
