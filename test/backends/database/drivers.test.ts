@@ -47,7 +47,9 @@ test.each<[string, () => object]>([
   const lease = await locks.acquire("a");
   expect(await locks.tryAcquire("a")).toBeNull();
   await lease.extend("10m");
-  for await (const listed of locks.list()) expect(listed.name).toBe("a");
+  const listed: string[] = [];
+  for await (const each of locks.list()) listed.push(each.name);
+  expect(listed).toEqual(["a"]);
   expect(await lease.release()).toBe(true);
 });
 
@@ -88,6 +90,7 @@ test("Neon's HTTP driver is told not to cache, and works in array mode", async (
   const requests: RequestInit[] = [];
   neonConfig.fetchFunction = (url: string, init: RequestInit) => requests.push(init) && fetchFunction(url, init);
   expect(await patientLocks(database(sql)).request("neon", (lease) => lease.verify())).toBe(true);
+  expect(requests).not.toEqual([]);
   for (const request of requests) expect(request).toMatchObject({ cache: "no-store", priority: "high" });
 });
 

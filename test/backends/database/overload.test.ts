@@ -3,6 +3,7 @@ import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { RECORD } from "../../../src/protocol/keys.ts";
+import { latch } from "../../support/fault-plan.ts";
 import { noUnhandledRejections, outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
 import { poolAt } from "./guard-bench.ts";
@@ -22,10 +23,7 @@ const tokenOf = (name: string) => `t${name.padStart(22, "x")}`;
 function stalled(kind: "a pool" | "any other client") {
   const prefix = crypto.randomUUID();
   const sent: string[] = [];
-  let resume = () => {};
-  const resumed = new Promise<void>((resolve) => {
-    resume = resolve;
-  });
+  const { opened: resumed, open: resume } = latch();
   async function query(text: string, values: string[]) {
     if (values[0]) sent.push(values[0].slice(prefix.length));
     await resumed;

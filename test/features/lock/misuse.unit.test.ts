@@ -69,7 +69,7 @@ test("a timeout points out a possible nested call if this process holds the lock
   await rival.acquire("x");
   await locks.acquire("y");
   const other = await clock.runUntilSettled(rejection(locks.acquire("x")));
-  expect(other).toMatchObject({ code: "TIMEOUT", message: expect.not.stringMatching(/itself/) });
+  expect(other).toMatchObject({ code: "TIMEOUT", message: expect.not.stringMatching(/already holds/) });
 });
 
 test("a nested wait rejects with the signal's reason unchanged", async () => {

@@ -160,7 +160,7 @@ test("a failure to subscribe is reported to onEvent once, during acquire, with r
   expect(failed).toMatchObject([{ during: "acquire", name: "x" }]);
   const message = failed[0]?.error?.message;
   expect(message?.match(/NOPERM/g)).toHaveLength(1);
-  expect(message).not.toMatch(/address/);
+  expect(message).not.toMatch(/URL/);
   expect(message).toMatch(/^Could not subscribe .* on the server of this test/);
 });
 

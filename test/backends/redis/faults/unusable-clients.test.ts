@@ -28,7 +28,7 @@ async function refuses(transport: Transport, [says, hint]: readonly [RegExp, Reg
     says,
     hint,
   );
-  expect(error.message).not.toMatch(/Redis is up/);
+  expect(error.message).not.toMatch(/Redis is running/);
   await outage(locks.query("it"), says, hint);
 }
 
