@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "../api/clock.ts";
 import { responseTimer } from "../core/limits.ts";
 import type { Failure } from "../redis/failures.ts";
-import { classify } from "../redis/failures.ts";
+import { classify, ResponseTimeout } from "../redis/failures.ts";
 import type { Reply } from "../redis/reply.ts";
 
 /** A server's response, or the reason why there is none. An outstanding vote has neither. */
@@ -66,7 +66,7 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
           };
           const room = Math.max(0, Math.min(limit, until - clock.monotonic()));
           timer = responseTimer(clock, room, () => {
-            const late = classify(`did not respond within ${Math.round(room)} ms`);
+            const late = classify(new ResponseTimeout(room));
             for (const [index, each] of seen.entries())
               if (!each.answer && !each.failure) seen[index] = { failure: late };
             open = 0;
