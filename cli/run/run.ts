@@ -33,7 +33,7 @@ function graceOf({ grace }: RunOptions, ttl: number): number {
   if (grace === undefined) return Math.min(5000, ttl / 4);
   const ms = parseMilliseconds("--grace", grace, 0, DAY);
   if (ms > ttl / 2)
-    throw usage(`--grace must be at most half the TTL (${formatDuration(ttl)}), to leave time for renewals.`);
+    throw usage(`--grace must be at most ${Math.floor(ttl / 2)} ms (half the TTL), to leave time for renewals.`);
   return ms;
 }
 
