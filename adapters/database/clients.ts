@@ -1,4 +1,4 @@
-// No driver is imported, so clients are recognized by their methods. Each check names methods that only that client has.
+// No driver is imported, so clients are recognized by their methods. The order matters: later checks are more general.
 import * as postgres from "./postgres-clients.ts";
 import { type Client, methodCheck } from "./query.ts";
 import * as sqlite from "./sqlite-clients.ts";
