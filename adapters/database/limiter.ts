@@ -8,6 +8,9 @@ export type Priority = (typeof Priority)[keyof typeof Priority];
 /** How long a task may wait for a slot, in milliseconds: just under the default `commandTimeout` of its caller. */
 const MAX_WAIT = 4000;
 
+/** How many requests may wait for a slot. Timing out and retrying a longer queue would block the event loop. */
+const MAX_QUEUED = 10_000;
+
 export interface Limits {
   /** How many tasks may run at the same time. */
   slots: number;
@@ -31,6 +34,9 @@ export class Limiter {
   readonly #queues = Object.values(Priority).map(() => new Map<object, Waiter>());
   /** When each running task started, oldest first. */
   readonly #running = new Map<object, number>();
+  /** Created once, because a stack trace for every rejected task would add to the overload. */
+  readonly #late = overloaded(100);
+  readonly #full = overloaded(MAX_WAIT);
 
   constructor(limits: Limits) {
     this.#limits = limits;
@@ -39,6 +45,7 @@ export class Limiter {
   /** Runs `work` once a slot is free. Rejects without running it if that takes too long. `task` identifies it. */
   async run<T>(task: object, priority: Priority, work: () => Promise<T>): Promise<T> {
     if (this.#running.size < this.#limits.slots) this.#running.set(task, performance.now());
+    else if (this.#isFull(priority)) throw this.#full;
     else await this.#waitForSlot(task, priority);
     try {
       return await work();
@@ -54,6 +61,10 @@ export class Limiter {
     if (waiter) this.#queues[priority]?.set(task, waiter);
   }
 
+  #isFull(priority: Priority): boolean {
+    return priority >= Priority.request && (this.#queues[priority]?.size ?? 0) >= MAX_QUEUED;
+  }
+
   async #waitForSlot(task: object, priority: Priority): Promise<void> {
     const timer = setTimeout(() => this.#dequeue(task)?.settle(false), MAX_WAIT);
     const isAdmitted = await new Promise<boolean>((settle) => {
@@ -61,7 +72,7 @@ export class Limiter {
       this.#admit();
     });
     clearTimeout(timer);
-    if (!isAdmitted) throw overloaded();
+    if (!isAdmitted) throw this.#late;
   }
 
   #dequeue(task: object): Waiter | undefined {
@@ -90,10 +101,10 @@ export class Limiter {
   }
 }
 
-function overloaded(): Error {
+function overloaded(retryAfter: number): Error {
   return Object.assign(new Error("earlier statements from this process are still waiting for a response"), {
     hint: "Check that the database is responding, then use fewer locks at a time or give them more connections",
     definitive: true,
-    platform: { retryAfter: 100 },
+    platform: { retryAfter },
   });
 }

@@ -1,10 +1,11 @@
 import { setImmediate } from "node:timers/promises";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { database } from "../../../adapters/database.ts";
+import { createLocks } from "../../../src/index.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { RECORD } from "../../../src/protocol/keys.ts";
 import { latch } from "../../support/fault-plan.ts";
-import { noUnhandledRejections, outcome } from "../../support/outcome.ts";
+import { failsWith, noUnhandledRejections, outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
 import { poolAt } from "./guard-bench.ts";
 
@@ -39,6 +40,7 @@ function stalled(kind: "a pool" | "any other client") {
   const send = (script: keyof typeof ARGS, name: string) =>
     outcome(store.eval(SCRIPTS[script], [prefix + name, RECORD + prefix + name], [tokenOf(name), ...ARGS[script]]));
   return {
+    store,
     sent,
     send,
     burst: (size: number) => Array.from({ length: size }, (_, index) => send("acquire", `${index}`)),
@@ -71,6 +73,22 @@ describe.each([
     expect((await Promise.all(calls)).filter(({ error }) => error)).toEqual([]);
     expect(sent.slice(slots, slots + 3)).toEqual(["renewed", "released", `${slots}`]);
   });
+});
+
+test("requests beyond 10,000 are rejected immediately and send no cleanup, but a renewal is still queued", async () => {
+  const { store, send, burst, resume } = stalled("a pool");
+  const calls = burst(16 + 10_000);
+  const scripts = vi.spyOn(store, "eval");
+  const locks = createLocks(store, { fair: true });
+  await failsWith("BACKEND", locks.acquire("one too many", { wait: "3s" }));
+  await locks.close();
+  expect(scripts).toHaveBeenCalledOnce();
+  await vi.advanceTimersByTimeAsync(3999);
+  const renewal = send("extend", "renewed");
+  await vi.advanceTimersByTimeAsync(1);
+  resume();
+  expect((await renewal).error).toBeUndefined();
+  await Promise.all(calls);
 });
 
 test("a renewal does not wait behind a burst with the request that shares its row", async () => {
