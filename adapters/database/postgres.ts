@@ -22,11 +22,7 @@ export function postgres(name = "holdfast.locks"): Dialect {
     throw new TypeError(`database(): table must be "schema.table" in lowercase, but got ${JSON.stringify(name)}.`);
   const table = `"${schema}"."${bare}"`;
 
-  // IF NOT EXISTS is no substitute: it needs the permission to create, and for the index it blocks writes until the commit.
-  const createUnlessExists = (check = "") => `DO $holdfast$ BEGIN
-IF to_regclass('${table}') IS NOT NULL THEN RETURN; END IF;
-IF to_regnamespace('"${schema}"') IS NULL THEN CREATE SCHEMA "${schema}"; END IF;
-CREATE TABLE ${table} (
+  const definition = `${table} (
   key text PRIMARY KEY,
   version bigint NOT NULL,
   revision bigint NOT NULL,
@@ -34,17 +30,30 @@ CREATE TABLE ${table} (
   expires bigint NOT NULL,
   lives bigint NOT NULL,
   state text NOT NULL
-) WITH (fillfactor = 50);
-CREATE INDEX ON ${table} (lives);
-${check}END $holdfast$`;
+) WITH (fillfactor = 50)`;
+  const createIndex = `CREATE INDEX ON ${table} (lives)`;
 
   return {
-    schema: `${createUnlessExists()};\n`,
+    // CREATE INDEX IF NOT EXISTS would block renewals until the migration commits. The DO block escapes its semicolons,
+    // because users of single-statement clients split this script at each one.
+    schema: `CREATE SCHEMA IF NOT EXISTS "${schema}";
+CREATE TABLE IF NOT EXISTS ${definition};
+DO E'BEGIN
+  IF (SELECT count(*) FROM pg_index WHERE indrelid = ''${table}''::regclass) < 2
+  THEN ${createIndex}\\x3b END IF\\x3b
+END';
+`,
+    // IF NOT EXISTS would need the permission to create a schema even if it exists.
     create: [
-      createUnlessExists(`IF EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = '${schema}' AND tablename = '${bare}') THEN
+      `DO $holdfast$ BEGIN
+IF to_regclass('${table}') IS NOT NULL THEN RETURN; END IF;
+IF to_regnamespace('"${schema}"') IS NULL THEN CREATE SCHEMA "${schema}"; END IF;
+CREATE TABLE ${definition};
+${createIndex};
+IF EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = '${schema}' AND tablename = '${bare}') THEN
   RAISE USING ERRCODE = 'HF003', MESSAGE = 'a publication would include the lock table, which stops replication to subscribers that lack it';
 END IF;
-`),
+END $holdfast$`,
     ],
     read: `SELECT ${rowColumns(TIME)} FROM (SELECT) AS one LEFT JOIN ${table} ON key = $1::text`,
     list: `SELECT key FROM ${table} WHERE starts_with(key, $1::text) AND expires >= ${NOW}`,
