@@ -7,6 +7,9 @@ import { inSession } from "./session.ts";
 import { shardsWarning } from "./shards.ts";
 import { snapshots, tableOf } from "./status.ts";
 
+/** When to explain why a forced release is slow, in milliseconds. */
+const NOTICE_AFTER = 2000;
+
 /** Resolves to the first line of input, or to undefined if stdin ends first. */
 async function prompt(question: string): Promise<string | undefined> {
   process.stderr.write(question);
@@ -70,7 +73,9 @@ export async function reset(
     if (found.length > 0 && !yes) await confirm(found, warnings);
     const freed: string[] = [];
     for (const { name } of found) {
-      if (!(await locks.forceRelease(name))) continue;
+      const waiting = `still waiting for lock "${escapeControls(name)}", whose holder may be in a guarded transaction`;
+      const notice = common.database ? setTimeout(() => output.note(waiting), NOTICE_AFTER) : undefined;
+      if (!(await locks.forceRelease(name).finally(() => clearTimeout(notice)))) continue;
       freed.push(name);
       output.note(`force-released lock "${escapeControls(name)}"`);
     }

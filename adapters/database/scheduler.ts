@@ -167,6 +167,7 @@ function reservationFor(jobs: Job[]): Reservation | undefined {
 function blocked(): Error {
   return Object.assign(new Error("the holder is in a guarded transaction"), {
     hint: "It cannot start another one, so retry once its open transactions have ended, or terminate their connections",
+    platform: { isBlocked: true },
   });
 }
 

@@ -271,6 +271,8 @@ export interface Locks extends AsyncDisposable {
    * previous holder only finds out at its next renewal, `verify` or `extend`, so until then two callers may believe
    * that they hold the lock. With `prefix: ""`, this deletes any application data stored under the same key.
    *
+   * On PostgreSQL, this waits for the holder's open guarded transactions to end, however long they take.
+   *
    * @returns Whether there was a lock to release.
    * @throws {LockTimeoutError} if the lock kept changing holders for the whole of `commandTimeout`.
    * @throws {LockBackendError} if the backend did not respond or rejected the command.

@@ -29,6 +29,8 @@ export interface Failure {
   retryable: boolean;
   /** The minimum delay before a retry, in milliseconds. `Infinity` ends a wait, but releases are still retried. */
   retryAfter?: number | undefined;
+  /** Whether the holder's guarded transaction blocks the request, which will succeed once that has ended. */
+  isBlocked?: boolean | undefined;
   /** Properties of the platform's error, which are copied to the `cause` of our error. */
   marks?: object | undefined;
   /** The backend's name in the error message. Defaults to "Redis". */
@@ -115,13 +117,14 @@ export function classify(thrown: unknown): Failure {
   if (isControlFlow(thrown))
     return { kind: "control-flow", text, hint: "", refused: true, retryable: false, controlFlow: thrown };
   // Read these from `platform`, because a client may put its own `retryAfter` on the error itself.
-  const { retryAfter, marks } = Object(Object(thrown).platform);
+  const { retryAfter, marks, isBlocked } = Object(Object(thrown).platform);
   const definitive = Object(thrown).definitive === true;
   const fallback = thrown instanceof ResponseTimeout ? "timeout" : "unknown";
   const unknown: KnownError = [/$/, fallback, UNREACHABLE, !definitive || retryAfter > 0, !definitive];
   const [, kind, hint, retryable = false, mayHaveWritten] =
     KNOWN_ERRORS.find(([pattern]) => pattern.test(text)) ?? unknown;
-  return { kind, text, hint: adviceOf(thrown) ?? hint, refused: !mayHaveWritten, retryable, retryAfter, marks };
+  const refused = !mayHaveWritten;
+  return { kind, text, hint: adviceOf(thrown) ?? hint, refused, retryable, retryAfter, marks, isBlocked };
 }
 
 /** Returns the hint from the adapter, which knows its client best. */

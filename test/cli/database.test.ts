@@ -122,6 +122,18 @@ test("status and reset create no table, and lock, extend, unlock and reset use -
   expect((await locks.query("a")).held).toBe(false);
 });
 
+test("reset says that it is waiting for a guarded transaction, and succeeds after the commit", async () => {
+  const store = database(pool);
+  await using locks = createLocks(store, { ttl: "5m" });
+  const name = fresh();
+  const reset = await store.transaction(pool, await locks.acquire(name), async () => {
+    const running = inProject("pg", ["reset", name, "--yes"]);
+    await running.says("guarded transaction");
+    return running;
+  });
+  expect(await reset.finished).toMatchObject({ code: 0, stderr: expect.stringContaining("force-released") });
+});
+
 test("errors and timeouts come with PostgreSQL-specific advice", async () => {
   expectFailure(await there(["status"], address({ name: "none" })), 3, "denied access to the database");
   expectFailure(await there(["status"], `${address()}?sslmode=verify-full`), 3, "Check sslmode");

@@ -196,6 +196,12 @@ test("the schema can run again in a guarded migration, without blocking renewals
   expect((await pool.query("SELECT FROM pg_indexes WHERE schemaname = 'holdfast'")).rowCount).toBe(2);
 });
 
+test("the schema can be split at semicolons for a client that runs one statement at a time", async () => {
+  const statements = database(pool, { table: "split.locks" }).schema.split(";");
+  for (const statement of [...statements, ...statements]) await pool.query(statement);
+  expect((await pool.query("SELECT FROM pg_indexes WHERE schemaname = 'split'")).rowCount).toBe(2);
+});
+
 test("a rejected holder blocks no one, even before its rollback", async () => {
   const lease = await expired();
   await locks.request(name, () => {});
@@ -237,14 +243,24 @@ describe("during a guarded transaction", () => {
     expect(await taken).toBeTruthy();
   });
 
-  test("a forceRelease that timed out still stops new transactions, and succeeds when it is retried", async () => {
+  test("forceRelease waits for a transaction that outlasts commandTimeout", async () => {
     const lease = await locks.acquire(name);
     const tx = await guarded(lease);
-    await failsWith("BACKEND", locks.withOptions({ commandTimeout: "2s" }).forceRelease(name));
+    const forced = locks.withOptions({ commandTimeout: "2s" }).forceRelease(name);
+    await tx.query("SELECT pg_sleep(2.5); COMMIT");
+    expect(await forced).toBe(true);
+  });
+
+  test("close ends a waiting forceRelease, whose claim still stops new transactions", async () => {
+    const lease = await locks.acquire(name);
+    await guarded(lease);
+    const other = createLocks(store);
+    const forced = failsWith("CLOSED", other.forceRelease(name));
+    await until(async () => (await verdict(lease)) === "HF001", "new transactions were not refused");
+    await other.close();
+    await forced;
     await lease.extend("10m");
     expect(await verdict(lease)).toBe("HF001");
-    await tx.query("COMMIT");
-    expect(await locks.forceRelease(name)).toBe(true);
   });
 
   test("callers that merely wait do not disturb a holder whose lease is valid", async () => {
