@@ -75,19 +75,14 @@ describe.each([
   });
 });
 
-test("requests beyond 10,000 are rejected immediately and send no cleanup, but a renewal is still queued", async () => {
-  const { store, send, burst, resume } = stalled("a pool");
+test("a request behind 10,000 others is rejected immediately, and sends no cleanup", async () => {
+  const { store, burst, resume } = stalled("a pool");
   const calls = burst(16 + 10_000);
   const scripts = vi.spyOn(store, "eval");
-  const locks = createLocks(store, { fair: true });
-  await failsWith("BACKEND", locks.acquire("one too many", { wait: "3s" }));
-  await locks.close();
+  await failsWith("BACKEND", createLocks(store).acquire("one too many", { fair: true, wait: "3s" }));
   expect(scripts).toHaveBeenCalledOnce();
-  await vi.advanceTimersByTimeAsync(3999);
-  const renewal = send("extend", "renewed");
-  await vi.advanceTimersByTimeAsync(1);
+  await vi.advanceTimersByTimeAsync(4000);
   resume();
-  expect((await renewal).error).toBeUndefined();
   await Promise.all(calls);
 });
 

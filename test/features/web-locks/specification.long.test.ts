@@ -131,7 +131,7 @@ describe("The request() method", () => {
       [["-", { ...options, signal: {} }, unreachable], { name: "TypeError" }],
       [["-", options, "no function"], { name: "TypeError" }],
       [["-", options, unreachable], { message: expect.stringContaining('begin with "-"') }],
-      [["a", options, unreachable], { message: expect.stringContaining("steal and ifAvailable") }],
+      [["a", options, unreachable], { message: expect.stringContaining('"steal" and "ifAvailable"') }],
       [["a", without("ifAvailable"), unreachable], { message: expect.stringContaining("exclusive") }],
       [["a", without("ifAvailable", "mode"), unreachable], { message: expect.stringContaining("signal") }],
       [["a", without("steal"), unreachable], { message: expect.stringContaining("signal") }],
