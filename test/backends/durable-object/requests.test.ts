@@ -8,7 +8,8 @@ test("a one-minute wait costs only a few requests at any queue position", async 
   // At this speed, a minute takes six seconds.
   await bench.ask({ do: "clock", name, speed: 10 });
   const { value: lease } = await bench.ask({ do: "acquire", name, options: { ttl: "30m" } });
-  const options = { ttl: "30m", wait: "1m" } as const;
+  // The default timeout would be half a second at this speed, and a busy machine would cause retries.
+  const options = { ttl: "30m", wait: "1m", commandTimeout: "1m" } as const;
   const waits = await Promise.all([1, 2, 3].map(() => bench.ask({ do: "acquire", name, options })));
   for (const { error, asked } of waits) {
     expect(error?.code).toBe("TIMEOUT");
