@@ -1,0 +1,58 @@
+// Guarded transactions that continue after their lease has ended.
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, expect, test } from "vitest";
+import { latch } from "../../support/fault-plan.ts";
+import { outcome } from "../../support/outcome.ts";
+import { startPostgres } from "../../support/postgres.ts";
+import { guardBench } from "./guard-bench.ts";
+import { Clients } from "./support/open.ts";
+
+const server = await startPostgres();
+const { pool, store, locks, expire, close } = guardBench(server.url);
+const clients = new Clients();
+afterAll(() => Promise.all([close(), clients.close()]).finally(server.stop));
+
+test("maxHold removes a holder whose guarded transactions always overlap", async () => {
+  const lease = await locks.acquire("busy", { renew: true, ttl: "1500ms", maxHold: "1500ms" });
+  let isWaiting = true;
+  const next = outcome(locks.acquire("busy", { wait: "20s" })).finally(() => {
+    isWaiting = false;
+  });
+  let refusal: unknown;
+  let commitPrevious = async (): Promise<unknown> => undefined;
+  while (isWaiting && !refusal) {
+    const [begun, done] = [latch(), latch()];
+    const call = store.transaction(pool, lease, () => {
+      begun.open();
+      return done.opened;
+    });
+    refusal = (await outcome(Promise.race([begun.opened, call]))).error;
+    await commitPrevious();
+    commitPrevious = () => {
+      done.open();
+      return call;
+    };
+  }
+  await outcome(commitPrevious());
+  expect((await next).value?.fence).toBeGreaterThan(lease.fence);
+  expect(refusal).toMatchObject({ code: "LOST" });
+  expect(lease.signal.reason).toMatchObject({ reason: "max-hold" });
+});
+
+test("a cursor that outlasts its lease is left alone while it advances", async () => {
+  const ttl = 1000;
+  const lease = locks.restore({ ...(await locks.acquire("cursor")).handOver(), ttl });
+  await expire("cursor");
+  const isActive = "SELECT FROM pg_stat_activity WHERE pid = $1 AND state = 'active'";
+  const fetched = await store.transaction(clients.open("postgres.js 3", server.url), lease, async (tx) => {
+    let count = 0;
+    for await (const [row] of tx`SELECT pg_backend_pid() AS pid FROM generate_series(1, 3)`.cursor()) {
+      // Like pg-cursor, postgres.js 3 stays in the middle of the statement between fetches, as a stalled client does.
+      expect((await pool.query(isActive, [row?.pid])).rowCount).toBe(1);
+      expect(await locks.tryAcquire("cursor")).toBeNull();
+      if (++count < 3) await sleep(ttl + 50);
+    }
+    return count;
+  });
+  expect(fetched).toBe(3);
+});
