@@ -143,6 +143,14 @@ describe.each(SQLITE)("%s", (kind) => {
     await locks.request("a", () => {});
   });
 
+  test("the schema can run twice, and keeps the locks that are held", async () => {
+    const { store, locks, run } = setUp(kind);
+    await run(store.schema);
+    await using lease = await locks.acquire("a");
+    await run(store.schema);
+    expect(await lease.verify()).toBe(true);
+  });
+
   test("inserts sweep expired rows, and only those", async () => {
     const { store, run, column } = setUp(kind);
     await run(`${store.schema} INSERT INTO holdfast_locks VALUES ('old', 1, 0, 0, 0, 1, '{}')`);
