@@ -15,6 +15,7 @@ export type Take = Opened["take"];
 type Locker = (site: Site, defer: Defer) => Promise<Take>;
 
 export const OVER_PG = "holdfast, pg";
+export const OVER_POSTGRES_JS = "holdfast, postgres.js";
 export const VERROU = "verrou, knex";
 
 export function openPool({ postgresUrl }: Site, defer: Defer): Pool {
@@ -98,7 +99,7 @@ const verrou: Locker = async ({ postgresUrl }, defer) => {
 export function lockersAt({ sqliteFile }: Site, { peers }: Stage): [string, Locker][] {
   return Object.entries({
     [OVER_PG]: overPg,
-    "holdfast, postgres.js": overPostgresJs,
+    [OVER_POSTGRES_JS]: overPostgresJs,
     ...(sqliteFile && { "holdfast, node:sqlite": overSqlite }),
     "holdfast, Redis": overRedis,
     "session advisory lock, pg": advisory,

@@ -5,11 +5,15 @@ import { number } from "../support/table.ts";
 import { cleanup, describeSite, type Site, startSites } from "./site.ts";
 import { DATABASE_WORKS, type Work } from "./works.ts";
 
+function ratioOf(played: Map<string, Played>, measure: string, name: string, against: string): number {
+  return median(ratios(series(played.get(name), measure), series(played.get(against), measure)));
+}
+
 function tableOf(played: Map<string, Played>, [first, ...others]: Work["measures"]): Pick<Section, "head" | "rows"> {
   const [reference = ""] = played.keys();
   const rows = [...played].map(([name, turns]) => {
     const time = summarize(known(series(turns, first)));
-    const ratio = median(ratios(series(turns, first), series(played.get(reference), first)));
+    const ratio = ratioOf(played, first, name, reference);
     const rest = others.map((measure) => number(median(known(series(turns, measure)))));
     return [name, number(time.median), time.quartiles.map(number).join(" to "), number(ratio), ...rest];
   });
@@ -29,7 +33,8 @@ async function measure(stage: Stage, title: string, work: Work, site: Site): Pro
       failures ? [`${name} failed ${failures} times: ${firstFailure}`] : [],
     );
     const notes = [...work.notes, `${rounds} rounds. ${await describeSite(site)}`, ...failed];
-    return { title, notes, ...tableOf(played, work.measures), targets: [] };
+    const targets = work.targets?.((name, against) => ratioOf(played, work.measures[0], name, against)) ?? [];
+    return { title, notes, ...tableOf(played, work.measures), targets };
   } finally {
     await close();
   }
