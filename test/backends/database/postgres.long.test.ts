@@ -116,13 +116,16 @@ test("a handover takes about as many writes with 100 clients as with 10", async 
   const proxy = await startTcpProxy(server.port, server.host);
   onTestFinished(() => proxy.close());
   proxy.delay(1);
+  let reservations = 0;
   async function writesPerHandover(size: number): Promise<number> {
     let [writes, handovers, writesBefore] = [0, 0, 0];
     async function compete(): Promise<void> {
       const pool = clients.open("pg", `postgres://postgres@127.0.0.1:${proxy.port}/postgres`);
       const query = pool.query.bind(pool) as (statement: object) => unknown;
       pool.query = ((statement: { text: string }) => {
-        if (statement.text.includes("AS outcome") && handovers < 400) writes++;
+        const isReservation = statement.text.startsWith("WITH reserved");
+        if (isReservation) reservations++;
+        if ((isReservation || statement.text.includes("AS outcome")) && handovers < 400) writes++;
         return query(statement);
       }) as never;
       await using locks = createLocks(database(pool), { wait: "100s" });
@@ -137,4 +140,5 @@ test("a handover takes about as many writes with 100 clients as with 10", async 
     return (writes - writesBefore) / 300;
   }
   expect(await writesPerHandover(100)).toBeLessThan(2 * (await writesPerHandover(10)));
+  expect(reservations, "reservations are recognized").toBeGreaterThan(0);
 });
