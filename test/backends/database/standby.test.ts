@@ -1,4 +1,4 @@
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { outage } from "../../support/outcome.ts";
@@ -29,10 +29,15 @@ test("the guard rejects a standby", async () => {
 });
 
 test("a standby can be inspected, but does not confirm a lease", async () => {
-  const locks = patientLocks(store);
-  expect(await names(locks)).toEqual(["replicated"]);
-  const impatient = locks.withOptions({ commandTimeout: "1s" });
-  await outage(impatient.restore(serialized).verify(), /read-only|did not respond/, /primary|is running/);
+  expect(await names(patientLocks(store))).toEqual(["replicated"]);
+
+  // The rejection is retried until "commandTimeout", and the last retry could time out. Skip past it instead.
+  vi.useFakeTimers({ toFake: ["performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const query = (text: string, values: string[]) =>
+    standby.query(text, values).finally(() => vi.advanceTimersByTime(30_000));
+  const locks = patientLocks(database({ query }), { commandTimeout: "30s" });
+  await outage(locks.restore(serialized).verify(), /read-only/, /primary/);
 });
 
 test("behind a proxy that sends plain SELECTs to a standby, every read reaches the primary", async () => {
