@@ -1,16 +1,15 @@
 // Guarded transactions that continue after their lease has ended.
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { latch } from "../../support/fault-plan.ts";
 import { outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
 import { guardBench } from "./guard-bench.ts";
-import { Clients } from "./support/open.ts";
+import { OPEN } from "./support/open.ts";
 
 const server = await startPostgres();
 const { pool, store, locks, expire, close } = guardBench(server.url);
-const clients = new Clients();
-afterAll(() => Promise.all([close(), clients.close()]).finally(server.stop));
+afterAll(() => close().finally(server.stop));
 
 test("maxHold removes a holder whose guarded transactions always overlap", async () => {
   const lease = await locks.acquire("busy", { renew: true, ttl: "1500ms", maxHold: "1500ms" });
@@ -43,8 +42,10 @@ test("a cursor that outlasts its lease is left alone while it advances", async (
   const ttl = 1000;
   const lease = locks.restore({ ...(await locks.acquire("cursor")).handOver(), ttl });
   await expire("cursor");
+  const db = OPEN["postgres.js 3"](server.url);
+  onTestFinished(() => db.end({ timeout: 0 }));
   const isActive = "SELECT FROM pg_stat_activity WHERE pid = $1 AND state = 'active'";
-  const fetched = await store.transaction(clients.open("postgres.js 3", server.url), lease, async (tx) => {
+  const fetched = await store.transaction(db, lease, async (tx) => {
     let count = 0;
     for await (const [row] of tx`SELECT pg_backend_pid() AS pid FROM generate_series(1, 3)`.cursor()) {
       // Like pg-cursor, postgres.js 3 stays in the middle of the statement between fetches, as a stalled client does.
