@@ -121,7 +121,7 @@ export class QueueScript {
       const [, address, token] = /^(\S+) (.*)$/s.exec(entry) ?? [];
       if (first || !address || !token) break;
       const [id, left] = [idOf(token), Math.floor((this.queue.score(address) ?? 0) - this.now)];
-      if (left > 0 && left < IMPOSSIBLE_ENTRY_TTL && !this.entries.includes(id))
+      if (left > 0 && left < IMPOSSIBLE_ENTRY_TTL && !this.entries.includes(id) && !gone.includes(address))
         first = { entry, address, token, id, left };
       else gone.push(entry, id);
     }
