@@ -14,7 +14,8 @@ export interface Tcp {
 /** Call this before any test, so that the connections are not reported as a test's leak. */
 export async function connectTcp(url: string): Promise<Tcp> {
   const first = [0, 1].map(() => new Redis(url));
-  const second = [0, 1].map(() => createClient({ url }));
+  // node-redis never cancels the timer of its default command timeout, which Deno reports as a leak.
+  const second = [0, 1].map(() => createClient({ url, commandOptions: { timeout: 0 } }));
   // Ignore error events, because any client failure also fails a test.
   for (const client of [...first, ...second]) client.on("error", () => {});
   await Promise.all([...first.map((client) => client.ping()), ...second.map((client) => client.connect())]);
