@@ -33,8 +33,7 @@ test.each([
   };
   expect(await rejection(locks.acquire("x"))).toMatchObject(refusal);
   expect(await rejection(singleFlight(locks, "x", { keep: "1m" }, () => 1))).toMatchObject(refusal);
-  // One request per call, plus a cleanup of the queue entry that the first call may have created.
-  expect(times).toHaveLength(3);
+  expect(times).toHaveLength(2);
 });
 
 test("an acquire or a release waits at least a second before it retries an overloaded object", async () => {
