@@ -12,7 +12,11 @@ const db = new Pool({ connectionString }).on("error", console.error);
 // The locks get their own pool, so that renewals never wait behind the application's transactions.
 const lockPool = new Pool({ connectionString, max: 2 });
 const store = database(lockPool);
-const locks = createLocks(store, { ttl: process.env.LOCK_TTL ?? "30s" });
+const locks = createLocks(store, {
+  ttl: process.env.LOCK_TTL ?? "30s",
+  // Shows an outage while a replica is still waiting to migrate.
+  onEvent: ({ error }) => error && console.error(error.message),
+});
 
 // The first replica migrates. The others wait, and then find nothing left to do.
 const applied = await locks.request("migrations", { wait: "1h", maxHold: "1h" }, (lease) =>

@@ -31,6 +31,10 @@ export interface LockProgressEvent extends LockEventBase {
   during?: undefined;
   /** Set only on `lost` and `failed` events. */
   error?: undefined;
+  /** Set only on `failed` events. */
+  retrying?: undefined;
+  /** Set only on `failed` events. */
+  repeated?: undefined;
 }
 
 /** Emitted when a lease is lost before it is released. */
@@ -43,6 +47,10 @@ export interface LockLossEvent extends LockEventBase {
   during?: undefined;
   /** The error that the lease's `signal` aborts with. */
   error: LockLostError;
+  /** Set only on `failed` events. */
+  retrying?: undefined;
+  /** Set only on `failed` events. */
+  repeated?: undefined;
 }
 
 /** Emitted when a request to the backend fails. */
@@ -58,6 +66,10 @@ export interface LockFailureEvent extends LockEventBase {
   during: "acquire" | "renew" | "release" | "clean-up";
   /** Why the request failed. */
   error: LockBackendError;
+  /** Whether the call could not reach the backend, but is still waiting and will try again. */
+  retrying?: boolean | undefined;
+  /** Whether the call has already reported this outage. Skip these events to count each outage once per call. */
+  repeated?: boolean | undefined;
 }
 
 /**
@@ -70,7 +82,9 @@ export interface LockFailureEvent extends LockEventBase {
  * - `released`: the lock was released after being held for `ms` milliseconds.
  * - `lost`: the lease was lost after `ms` milliseconds, and `reason` and `error` say why. A `released` event may
  *   follow, because the lock still has to be released after `max-hold` and `closed`.
- * - `failed`: a request to the backend failed. `during` names the operation, and `error` says why.
+ * - `failed`: a request to the backend failed. `during` names the operation, and `error` says why. A call that keeps
+ *   waiting emits it with `retrying` at its first failure and then at most every 30 seconds. It emits one more, without
+ *   `retrying`, if it rejects with a `LockBackendError`.
  *
  * No event is emitted when a wait times out, is aborted or is ended by `close()`, because the caller receives the
  * error.

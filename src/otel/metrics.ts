@@ -58,11 +58,11 @@ export function metricsOf(meter: Meter): Metrics {
       active.add(change, attributes);
       activeHolds.add(change, attributes);
     },
-    event({ type, reason, during }, attributes) {
+    event({ type, reason, during, repeated }, attributes) {
       if (type === "waiting") contentions.add(1, attributes);
       if (type === "renewed") renewals.add(1, attributes);
       if (type === "lost") losses.add(1, { ...attributes, "holdfast.lost.reason": reason });
-      if (type === "failed") failures.add(1, { ...attributes, "holdfast.operation": during });
+      if (type === "failed" && !repeated) failures.add(1, { ...attributes, "holdfast.operation": during });
     },
   };
 }

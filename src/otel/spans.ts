@@ -155,13 +155,14 @@ export function recorder(
     },
 
     reported(event) {
-      const { type, name, attempts, owner, reason, during, error } = event;
+      const { type, name, attempts, owner, reason, during } = event;
       measured().event(event, grouped(name));
       const call = context.active().getValue(CALL) as Call | undefined;
       if (!call?.names.includes(name)) return;
       if (type === "waiting" || type === "acquired" || during === "acquire")
         call.wait?.setAttributes(defined({ [ATTEMPTS]: call.sent + attempts, "holdfast.lock.owner": owner }));
       if (type === "waiting") call.wait?.setAttribute("holdfast.contended", true);
+      if (event.retrying) call.wait?.addEvent("holdfast.failed", failureOf(event));
       if (type === "acquired") call.sent += attempts;
       // There may be no hold yet, because a multi-key call renews and can lose its first names while it waits for the
       // rest.
@@ -173,9 +174,13 @@ export function recorder(
       if (type === "lost") call.ending = { outcome: "lost", reason };
       if (type !== "failed" || during === "acquire") return;
       if (during === "release") call.ending = { outcome: "not released" };
-      hold.addEvent("holdfast.failed", { "holdfast.operation": during, "exception.message": error.message });
+      hold.addEvent("holdfast.failed", failureOf(event));
     },
   };
+}
+
+function failureOf({ during, error }: LockEvent): Attributes {
+  return { "holdfast.operation": during, "exception.message": error?.message };
 }
 
 function mark(span: Span, error: unknown): void {

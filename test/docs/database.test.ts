@@ -20,7 +20,7 @@ const SAMPLES = blocksOf({ path: "", text: read("docs/database.md") })
   .map(({ code }) => code);
 
 /** Starts an empty database, and creates a project whose `main.mjs` consists of these parts. */
-async function setUp(parts: string[]): Promise<{ url: string; folder: string }> {
+async function setUp(parts: string[]): Promise<{ url: string; folder: string; stop(): Promise<void> }> {
   const server = await startPostgres();
   onTestFinished(() => server.stop());
   const folder = mkdtempSync(join(tmpdir(), "holdfast-page-"));
@@ -29,7 +29,7 @@ async function setUp(parts: string[]): Promise<{ url: string; folder: string }> 
   symlinkSync(root, join(folder, "node_modules/holdfast"));
   symlinkSync(join(root, "node_modules/pg"), join(folder, "node_modules/pg"));
   writeFileSync(join(folder, "main.mjs"), parts.join("\n"));
-  return { url: server.url, folder };
+  return { url: server.url, folder, stop: server.stop };
 }
 
 test("three replicas run the documented examples on an empty database: one migrates, and the invoice is paid", async () => {
@@ -51,7 +51,7 @@ const MIGRATE_WITH_PAUSE = `async function migrate(db) {
 }`;
 
 test("the first example applies a migration once, even if a replica pauses past its TTL", async () => {
-  const example = `${SAMPLES[0]}`.replace("createLocks(store", '$&, process.env.PAUSES && { ttl: "1500ms" }');
+  const example = `${SAMPLES[0]}`.replace("createLocks(store, {", '$& ttl: process.env.PAUSES && "1500ms",');
   const { url, folder } = await setUp([example, MIGRATE_WITH_PAUSE, "process.exit();"]);
   const db = new Client(url);
   await db.connect();
@@ -64,4 +64,13 @@ test("the first example applies a migration once, even if a replica pauses past 
   paused.kill("SIGCONT");
   await paused.ended;
   expect((await db.query("SELECT replica FROM applied")).rows).toEqual([{ replica: "healthy" }]);
+});
+
+test("the first example prints the reason while it waits for a database that is down", async () => {
+  const { url, folder, stop } = await setUp([`${SAMPLES[0]}`, MIGRATE]);
+  await stop();
+  const replica = start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url });
+  await replica.prints(/Could not acquire lock "migrations".*ECONNREFUSED/);
+  replica.kill("SIGKILL");
+  expect(await replica.ended).toMatchObject({ signal: "SIGKILL" });
 });

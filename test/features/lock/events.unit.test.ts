@@ -90,7 +90,7 @@ test.each(FAILURES)("a failed event names the operation: %s", async (_, happen, 
   const all = bench({ owner: "me" });
   await happen(all);
   const error = expect.objectContaining({ code: "BACKEND", lockName: "x" });
-  expect(all.events.filter(({ type }) => type === "failed")).toEqual(
+  expect(all.events.filter(({ type, retrying }) => type === "failed" && !retrying)).toMatchObject(
     expected.map(([during, ms, attempts]) => ({ type: "failed", name: "x", ms, attempts, owner: "me", during, error })),
   );
 });

@@ -67,5 +67,5 @@ test.each(["js", "cjs"])("faults, spans, metrics and channels work in the publis
     "holdfast.lost.reason": "taken",
   });
   expect(record).toHaveBeenCalledTimes(2);
-  expect(published).toEqual(["acquired", "failed", "renewed", "lost"].map((type) => `holdfast:${type}`));
+  expect(published).toEqual(["failed", "acquired", "failed", "renewed", "lost"].map((type) => `holdfast:${type}`));
 });

@@ -65,6 +65,20 @@ test("records waits, holds, contention, renewals, losses and failures, in second
   expect(renewals?.value).toBeGreaterThan(1);
 });
 
+test("an outage counts once per call, as soon as it begins, and does not end the wait span", async () => {
+  const { traced, network, clock, points, spans } = watching();
+  network.treat = () => ({ refuses: new Error("LOADING") });
+  const failed = rejection(traced.acquire("x", { wait: "50s" }));
+  const once = [{ attributes: { "holdfast.operation": "acquire" }, value: 1 }];
+  await clock.advance(1000);
+  expect(only(await points(), "holdfast.failures")).toEqual(once);
+  expect(spans()).toEqual([]);
+  await clock.runUntilSettled(failed);
+  expect(only(await points(), "holdfast.failures")).toEqual(once);
+  expect(only(await points(), "holdfast.wait.duration")).toMatchObject([{ count: 1 }]);
+  expect(spans().map(({ events }) => events.length)).toEqual([2]);
+});
+
 test("metrics include a lock name only if nameInMetrics returns one, such as a group name", async () => {
   const { traced, points } = watching({}, { nameInMetrics: (name) => /^(\w+):/.exec(name)?.[1] });
   await traced.request("invoice:42", () => {});

@@ -1,0 +1,69 @@
+import { expect, test } from "vitest";
+import type { LockEvent } from "../../../src/index.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import { type Bench, bench, rejection } from "../../support/bench.ts";
+import { LOADING } from "../../support/unit.ts";
+import { BLACK_HOLE } from "../../support/wire.ts";
+
+const FOREVER = { wait: Infinity, retry: () => 1000 };
+
+const failuresIn = (events: LockEvent[]) =>
+  events
+    .filter(({ during }) => during === "acquire")
+    .map(({ ms, retrying = false, repeated = false }) => ({ seconds: Math.round(ms / 1000), retrying, repeated }));
+
+test.each<[string, (all: Bench) => Promise<unknown>]>([
+  ["a lock", ({ locks }) => locks.request("x", FOREVER, () => "done")],
+  ["a shared lock", ({ locks }) => locks.request("x", { ...FOREVER, mode: "shared" }, () => "done")],
+  ["a multi-key lock", ({ locks }) => locks.request(["x", "y"], FOREVER, () => "done")],
+  ["a single-flight call", ({ locks }) => singleFlight(locks, "x", { ...FOREVER, keep: "1m" }, () => "done")],
+])("an endless wait for %s reports an outage immediately, and then every 30 s", async (_, call) => {
+  const all = bench();
+  all.network.treat = () => LOADING;
+  const result = call(all);
+  await all.clock.advance(70_000);
+  expect(failuresIn(all.events)).toEqual([
+    { seconds: 0, retrying: true, repeated: false },
+    { seconds: 30, retrying: true, repeated: true },
+    { seconds: 60, retrying: true, repeated: true },
+  ]);
+  expect(all.events[0]?.error).toMatchObject({ code: "BACKEND", message: expect.stringContaining("LOADING") });
+  all.network.treat = () => undefined;
+  expect(await all.clock.runUntilSettled(result)).toBe("done");
+});
+
+test("a silent backend is reported after one command timeout, and again when the call rejects", async () => {
+  const { clock, locks, network, events } = bench({ commandTimeout: "5s" });
+  network.treat = () => BLACK_HOLE;
+  const error = await clock.runUntilSettled(rejection(locks.acquire("x", { wait: "20s" })));
+  expect(failuresIn(events)).toEqual([
+    { seconds: 5, retrying: true, repeated: false },
+    { seconds: 20, retrying: false, repeated: true },
+  ]);
+  expect(events[1]?.error).toBe(error);
+});
+
+test("a queued caller reports each outage while it lasts, and a flapping backend at most every 30 s", async () => {
+  const { clock, locks, rival, network, events } = bench();
+  const held = await rival.acquire("x", { ttl: "1h" });
+  const waiting = locks.acquire("x", FOREVER);
+  for (const seconds of [0, 10, 100]) {
+    await clock.advance(seconds * 1000 + 2000);
+    network.treat = () => LOADING;
+    await clock.advance(6000);
+    network.treat = () => undefined;
+  }
+  await clock.advance(100_000);
+  expect(failuresIn(events)).toMatchObject([{ repeated: false }, { repeated: false }]);
+  await held.release();
+  await clock.runUntilSettled(waiting);
+});
+
+test("a TTL that is shorter than a round trip is reported while the call waits", async () => {
+  const { clock, locks, network, events } = bench({ ttl: "100ms" });
+  network.treat = () => ({ answers: 200 });
+  const waiting = rejection(locks.acquire("x", FOREVER));
+  await clock.advance(1000);
+  expect(events).toMatchObject([{ retrying: true, error: { message: expect.stringContaining("expired before") } }]);
+  await clock.runUntilSettled(Promise.all([locks.close(), waiting]));
+});
