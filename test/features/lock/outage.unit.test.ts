@@ -59,9 +59,9 @@ test("a queued caller reports each outage while it lasts, and a flapping backend
   await clock.runUntilSettled(waiting);
 });
 
-test("a TTL that is shorter than a round trip is reported while the call waits", async () => {
+test("a TTL that barely covers a round trip is reported while the call waits", async () => {
   const { clock, locks, network, events } = bench({ ttl: "100ms" });
-  network.treat = () => ({ answers: 200 });
+  network.treat = () => ({ answers: 98 });
   const waiting = rejection(locks.acquire("x", FOREVER));
   await clock.advance(1000);
   expect(events).toMatchObject([{ retrying: true, error: { message: expect.stringContaining("expired before") } }]);
