@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
+import { PendingWork } from "../../../src/core/pending-work.ts";
 import type { Timer } from "../../../src/index.ts";
 import { createLocks } from "../../../src/index.ts";
 import { outcome } from "../../support/outcome.ts";
@@ -59,4 +60,24 @@ test("close waits for a release that starts after it was called", async () => {
   const second = other?.release();
   await clock.runUntilSettled(closed);
   expect(await Promise.all([first, second])).toEqual([true, true]);
+});
+
+test("timeouts do not scan the leases of the process, but still notice a nested call", async () => {
+  const clock = virtualClock();
+  const store = memory({ clock });
+  const [locks, rival] = [createLocks(store, { clock }), createLocks(store, { clock })];
+  const scans = vi.spyOn(PendingWork.prototype, Symbol.iterator);
+  onTestFinished(() => scans.mockRestore());
+  const seemsNested = async (name: string) =>
+    /reentrant/.test(`${(await outcome(locks.acquire(name, { wait: 0 }))).error}`);
+  for (let device = 0; device < 100; device++) {
+    const name = `device:${device}`;
+    const lease = await locks.acquire(name);
+    expect(await seemsNested(name)).toBe(true);
+    if (device % 2) continue;
+    await lease.release();
+    await rival.acquire(name);
+    expect(await seemsNested(name)).toBe(false);
+  }
+  expect(scans).toHaveBeenCalledOnce();
 });
