@@ -187,7 +187,8 @@ class Manager implements LockManager {
   readonly #locks: Locks;
   #clientId: string | undefined;
   readonly #waiting = new Set<Request>();
-  readonly #holding = new Set<Request>();
+  /** The holders of each lock: one exclusive request, or any number of shared ones. */
+  readonly #holding = new Map<string, Set<Request>>();
 
   constructor(locks: Locks, clientId: string | undefined) {
     this.#locks = locks;
@@ -219,7 +220,8 @@ class Manager implements LockManager {
           isDone = true;
           return result;
         } finally {
-          this.#holding.delete(request);
+          const holders = this.#holding.get(name);
+          if (holders?.delete(request) && !holders.size) this.#holding.delete(name);
         }
       };
       if (!ifAvailable) this.#waiting.add(request);
@@ -239,27 +241,27 @@ class Manager implements LockManager {
    * Registers a holder and rejects any that it displaced, which would otherwise not find out until their next renewal.
    */
   #hold(request: Request): void {
-    for (const other of [...this.#holding]) {
-      const isBeside = request.mode === "shared" && other.mode === "shared";
-      if (other.name === request.name && !isBeside) other.steal();
+    const holders = this.#holding.get(request.name) ?? new Set();
+    for (const other of holders) {
+      if (request.mode === "shared" && other.mode === "shared") break;
+      other.steal();
+      holders.delete(other);
     }
-    this.#holding.add(request);
+    this.#holding.set(request.name, holders.add(request));
   }
 
   async query(): Promise<LockManagerSnapshot> {
     const held: LockInfo[] = [];
-    const waiting: { name: string; count: number }[] = [];
+    const waiting = new Map<string, number>();
     for await (const { name: key, holders, waiting: count = 0 } of this.#locks.list()) {
       const name = nameOf(key);
       for (const { owner, mode = "exclusive" } of holders)
         held.push({ name, mode, ...(owner !== undefined && { clientId: owner }) });
-      waiting.push({ name, count });
+      waiting.set(name, count);
     }
     const pending: LockInfo[] = [...this.#waiting].map(({ name, mode }) => ({ name, mode, clientId: this.#id() }));
-    for (const { name, count } of waiting) {
-      const own = pending.filter((each) => each.name === name).length;
-      for (let others = count - own; others > 0; others--) pending.push({ name });
-    }
+    for (const { name } of this.#waiting) waiting.set(name, (waiting.get(name) ?? 0) - 1);
+    for (const [name, count] of waiting) for (let others = count; others > 0; others--) pending.push({ name });
     return { held, pending };
   }
 }
