@@ -3,8 +3,12 @@ import type { LockEvent } from "./events.ts";
 import type { Signal } from "./signal.ts";
 
 /**
- * A whole number of milliseconds, or a string with a unit: `"250ms"`, `"30s"`, `"30 s"`, `"1.5s"`, `"5m"`, `"1h"`. Each
- * option documents its own range, and accepts the number `Infinity` only if it says so.
+ * A whole number of milliseconds, or a string such as `"250ms"`, `"1.5s"`, `"5m"`, `"1h"`, `"30d"` or `"2w"`. Units can
+ * be spelled out, as in `"1 min"` or `"2 hours"`. Months and years are not supported, because their length varies.
+ *
+ * A string of digits is milliseconds and surrounding whitespace is ignored, so you can pass an environment variable as
+ * it is. Strings are validated at run time. Each option documents its own range, and accepts the number `Infinity` only
+ * if it says so.
  */
 export type Duration = number | string;
 
@@ -104,7 +108,7 @@ export interface AcquireOptions {
   /**
    * Keeps the lock unavailable for at least this long after it was acquired, even if it is released earlier. Use it to
    * run a cron job only once across servers whose clocks differ. From 0 to 24 hours. A shorter TTL is raised to this
-   * value.
+   * value. A string of digits below 1000 is rejected, because `"40"` was probably meant as seconds.
    * @default 0
    */
   minHold?: Duration | undefined;

@@ -24,21 +24,7 @@ function refusal(options: object): string {
 test.each(DURATIONS)(
   "an invalid duration for %s is rejected with the option name, the value and the allowed range",
   (name) => {
-    const texts = [
-      "",
-      "s",
-      "30 sec",
-      "-5s",
-      "1e3ms",
-      " 30s",
-      "30s ",
-      "30  s",
-      "30S",
-      "0x10ms",
-      "NaN",
-      "Infinity",
-      "1d",
-    ];
+    const texts = ["", "s", "30 sek", "-5s", "1e3ms", "30M", "0x10ms", "NaN", "Infinity", "1y"];
     const numbers = [-1, -0.5, 1500.5, Number.NaN, -INFINITE, 1e18, Number.MAX_VALUE, true, 30n];
     for (const value of [...texts, ...numbers, {}, []]) {
       const message = refusal({ [name]: value });
