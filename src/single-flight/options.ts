@@ -1,6 +1,6 @@
 import { LockOptionsError } from "../api/errors.ts";
 import type { AcquireOptions, Duration } from "../api/options.ts";
-import { readDuration, rejectOption, unambiguous } from "../core/settings.ts";
+import { readDuration, rejectIfAmbiguous, rejectOption } from "../core/settings.ts";
 
 /**
  * Options for `singleFlight`, in addition to the usual lock options. `fence` and `fair` do not apply, because a
@@ -123,7 +123,6 @@ function readResultTtl(life: Duration): number {
 function readKeep(keep: unknown): number {
   if (keep === undefined)
     throw new LockOptionsError('"keep" is required: how long to cache the result, such as "5m" (at most 30 days).');
-  const bare = Number(typeof keep === "string" ? Number.NaN : keep);
-  if (bare > 0 && bare < 1000) rejectOption("keep", keep, unambiguous(bare));
+  rejectIfAmbiguous("keep", keep);
   return readDuration("keep", keep, 0, MONTH);
 }
