@@ -52,9 +52,9 @@ export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOpt
     // Leave colons unescaped, as Upstash's own client does.
     const path = encodeURIComponent(channel).replaceAll("%3A", ":");
     const send = (own ?? fetch) as (url: string, init: object) => Promise<Streamed>;
-    const response = await send(`${url.replace(/\/$/, "")}/subscribe/${path}`, {
+    const response = await send(`${url.trim().replace(/\/$/, "")}/subscribe/${path}`, {
       method: "POST",
-      headers: { authorization: `Bearer ${token}`, accept: "text/event-stream" },
+      headers: { authorization: `Bearer ${token.trim()}`, accept: "text/event-stream" },
       redirect: "manual",
       signal,
       ...noStore(),

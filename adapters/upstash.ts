@@ -98,7 +98,7 @@ export const upstash: Upstash = /* @__PURE__ */ Object.assign(
         );
       const variables = env as Record<string, string | undefined>;
       const [url, token] = VARIABLES.map(([name, other]) => {
-        const value = variables[name] || variables[other];
+        const value = [variables[name], variables[other]].find((each) => String(each ?? "").trim());
         if (!value) throw new TypeError(`upstash.fromEnv(): neither ${name} nor ${other} is set.`);
         return value;
       }) as [string, string];

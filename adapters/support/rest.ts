@@ -49,8 +49,12 @@ export interface UpstashOptions {
 
 const LOOPBACK = /^http:\/\/(localhost|127\.[\d.]+|\[::1\])([:/]|$)/;
 
-function check(options: UpstashOptions): void {
-  const { url, token, allowHttp, timeout = 1 } = Object(options) as UpstashOptions;
+/** Validates the options. Trims the URL and token, because a secret often ends with the newline of its file. */
+function checked(options: UpstashOptions): UpstashOptions {
+  const given = Object(options) as UpstashOptions;
+  const { allowHttp, timeout = 1 } = given;
+  const url = String(given.url).trim();
+  const token = typeof given.token === "string" ? given.token.trim() : "";
   const demand = (right: unknown, otherwise: string) => {
     if (!right) throw new TypeError(`upstash(): ${otherwise}.`);
   };
@@ -61,18 +65,18 @@ function check(options: UpstashOptions): void {
   );
   const hidden = /^https/.test(url) || allowHttp || LOOPBACK.test(url);
   demand(hidden, 'http: would expose the token. Use https: or set "allowHttp"');
-  const fine = typeof token === "string" && /^[!#-&(-~]+$/.test(token);
   demand(
-    fine,
+    /^[!#-&(-~]+$/.test(token),
     '"token" is empty or contains quotes or spaces. Use UPSTASH_REDIS_REST_TOKEN, or KV_REST_API_TOKEN on Vercel',
   );
   demand(timeout >= 1, '"timeout" must be at least 1 (in milliseconds)');
+  return { url, token };
 }
 
 /** Returns a function that sends a command over REST. Its errors are `definitive` if the server executed nothing. */
 export function rest(options: UpstashOptions): (command: string[]) => Promise<unknown> {
-  check(options);
-  const { url, token, timeout = 5000 } = options;
+  const { url, token } = checked(options);
+  const { timeout = 5000 } = options;
 
   return async (command) => {
     // Frameworks replace the global `fetch`, so look it up on each call. Workers throw if it is called as a method.
