@@ -61,3 +61,12 @@ export function bySignal(signal: NodeJS.Signals): Exit {
   const code = 128 + constants.signals[signal];
   return CORE_DUMP_SIGNALS.has(signal) ? { code, passed: true } : { code, signal, passed: true };
 }
+
+/** Returns the result of `make`, and reports anything that it throws as a usage error. */
+export function orUsage<T>(make: () => T, message: (reason: string) => string): T {
+  try {
+    return make();
+  } catch (error) {
+    throw usage(message((error as Error).message));
+  }
+}

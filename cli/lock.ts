@@ -1,9 +1,10 @@
 import type { Lease } from "holdfast";
+import { durationOption } from "./durations.ts";
 import { bySignal, CliError, EXIT, type Exit } from "./exits.ts";
 import { escapeControls, jsonOf } from "./output.ts";
 import { tryRelease } from "./release.ts";
 import type { GlobalOptions, SharingFlags } from "./session.ts";
-import { durationOption, inSession, sharing, warnIfShort } from "./session.ts";
+import { inSession, sharing, warnIfShort } from "./session.ts";
 import { Interrupted, interruption } from "./signals.ts";
 
 /** The unparsed options of `lock`. */
@@ -15,13 +16,14 @@ export interface LockOptions extends SharingFlags {
 
 /** Parses a TTL the way redlock-py does: a bare number is milliseconds, even below one second. */
 export function ttlOf(text: string): string {
-  return /^\d+$/.test(text) ? `${text}ms` : text;
+  return /^\d+$/.test(text.trim()) ? `${text.trim()}ms` : text;
 }
 
 export async function lock(common: GlobalOptions, name: string, ms: string, options: LockOptions): Promise<Exit> {
   return inSession(common, async ({ output, open, timeout, reportUnreleased }) => {
     const { owner, fence } = options;
     const waiting = { ttl: ttlOf(ms), wait: durationOption(options.wait), ...sharing(options) };
+    warnIfShort(output, options.wait, "--wait");
     const locks = await open({ ...waiting, owner, fence }, [name]);
     const interrupted = interruption();
     let lease: Lease | undefined;

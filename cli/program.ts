@@ -10,7 +10,7 @@ Examples:
   holdfast run cron:report --wait 0 --min-hold 50s -- node report.js
   TOKEN=$(holdfast lock invoice:42 30000) && holdfast unlock invoice:42 "$TOKEN"
   holdfast run migrations --database DATABASE_URL --wait 1h -- npm run migrate
-  holdfast status --watch
+  holdfast status --watch --env-file .env
   holdfast doctor`;
 
 const SERVERS = `
@@ -25,7 +25,7 @@ For PostgreSQL, use --database. It needs pg or postgres in your project.
 Percent-encode passwords: %40 for @, %2F for /, %23 for #, %3F for ?`;
 
 const CODES = `
-Durations: 250ms, 30s, 5m, 1h, forever. A bare number is milliseconds.
+Durations: 250ms, 30s, 5m, 1h, 7d, forever. A bare number is milliseconds.
 
 Exit codes:
 ${EXIT_DESCRIPTIONS.map(([code, meaning]) => `  ${code.padEnd(13)}  ${meaning}`).join("\n")}
@@ -49,10 +49,11 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
     .addOption(new Option("--redis <url>", "Redis URL or Upstash REST URL").argParser(collect).default([], "REDIS_URL"))
     .option("--database <url>", "PostgreSQL URL, or the name of an environment variable that contains it", collect)
     .option("--table <name>", "PostgreSQL lock table (default: holdfast.locks)")
+    .option("--env-file <path>", "load environment variables from a file", collect)
     .option("--prefix <text>", "key prefix", "lock:")
     .option("--timeout <duration>", "connection and request timeout", "5s")
     .option("--json", "print JSON, one object per line")
-    .option("--quiet", "print only tokens and errors")
+    .option("--quiet", "print only tokens, warnings and errors")
     .configureHelp({
       showGlobalOptions: true,
       helpWidth: WIDTH,

@@ -6,13 +6,18 @@ import { adviceFor, failureOf } from "./connect/advice.ts";
 import { connect } from "./connect/connect.ts";
 import type { Connection } from "./connect/connection.ts";
 import { databaseOf, type ServerFlags } from "./connect/database-address.ts";
-import { type Server, scrub, serversOf } from "./connect/servers.ts";
+import { type Server, scrub, serversOf, URL_VARIABLES } from "./connect/servers.ts";
+import { parseMilliseconds } from "./durations.ts";
+import { loadEnvFiles } from "./env-file.ts";
 import { CliError, EXIT, type Exit } from "./exits.ts";
 import type { Output } from "./output.ts";
 import { createOutput, escapeControls } from "./output.ts";
 
+export { parseMilliseconds };
+
 /** The options that every subcommand accepts. */
 export interface GlobalOptions extends ServerFlags {
+  envFile?: string[];
   prefix: string;
   timeout: string;
   json?: boolean;
@@ -50,28 +55,15 @@ const STRAGGLER_TIMEOUT = 200;
 /** A transport that sends nothing, so that `createLocks` can validate options before the CLI connects. */
 export const NOOP_TRANSPORT: Transport = { set: async () => null, eval: async () => null };
 
-const UNITS: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
-/** Converts a CLI duration to a library option. A bare number is milliseconds. */
-export function durationOption(text: string): number | string {
-  if (/^(forever|infinity)$/i.test(text)) return Infinity;
-  return /^\d+$/.test(text) ? Number(text) : text;
+/** Prints a warning to stderr, even with `--quiet`. */
+function warn({ json }: Output, message: string, data: object = { event: "warning" }): void {
+  createOutput({ json }).event(message, { ...data, message });
 }
 
 /** Warns about a small bare number, in case the user meant seconds. */
-export function warnIfShort(output: Output, text: string): void {
-  if (/^[1-9]\d{0,2}$/.test(text)) output.note(`${text} means ${text} ms. For seconds, use ${text}s.`);
-}
-
-/** Parses a duration that the library does not validate into milliseconds. */
-export function parseMilliseconds(what: string, text: string, min: number, max: number): number {
-  const [, digits = "", unit = "ms"] = /^(\d+(?:\.\d+)?) ?(ms|s|m|h)?$/.exec(text) ?? [];
-  const ms = digits ? Math.round(Number(digits) * (UNITS[unit] as number)) : Number.NaN;
-  if (ms >= min && ms <= max) return ms;
-  throw new CliError(
-    EXIT.usage,
-    `invalid ${what} ${JSON.stringify(text)}: expected a duration from ${min}ms to ${max / 3_600_000}h, such as "250ms", "30s" or "5m".`,
-  );
+export function warnIfShort(output: Output, text: string, flag?: string): void {
+  const ms = Number(text);
+  if (ms > 0 && ms < 1000) warn(output, `${flag ? `${flag} ` : ""}${ms} means ${ms} ms. For seconds, use ${ms}s.`);
 }
 
 /** Converts `--limit` and `--shared` to library options. */
@@ -125,8 +117,13 @@ export function errorText(error: Error & { errors?: Error[] }): string {
 
 export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = process.env): Session {
   const output = createOutput(common);
+  const file = loadEnvFiles(common.envFile ?? [], env);
   const database = databaseOf(common, env);
   const servers = database ? [database] : serversOf(common.redis, env);
+  const { from } = servers[0] as Server;
+  const fileHasServer = (database ? [from] : URL_VARIABLES).some((name) => file.has(name));
+  if (fileHasServer && env[from] !== file.get(from))
+    warn(output, `${from} is already set in the environment, which overrides --env-file. Unset it to use the file.`);
   const backend = database ? "the database" : "Redis";
   const timeout = parseMilliseconds("--timeout", common.timeout, 1, 86_400_000);
   const clean = (text: string) => scrub(text, servers);

@@ -19,7 +19,7 @@ const HOST = /^(\[[^\]]+\]|[^:=\s]*)(:\d+)?$/;
  * a DATABASE_URL keep their locks in Redis.
  */
 export function databaseOf({ redis, database = [], table }: ServerFlags, env: NodeJS.ProcessEnv): Server | undefined {
-  const [given] = database;
+  const given = database[0]?.trim();
   if (given === undefined) {
     if (table !== undefined) throw usage("--table requires --database.");
     return undefined;
@@ -27,15 +27,15 @@ export function databaseOf({ redis, database = [], table }: ServerFlags, env: No
   if (redis.length > 0) throw usage("--database and --redis cannot be used together, because they do not share locks.");
   if (database.length > 1)
     throw usage("--database can only be given once, because the CLI does not support a quorum of databases.");
-  return { ...(VARIABLE.test(given) ? read(env[given], given) : read(given, "--database")), table };
+  return { ...(VARIABLE.test(given) ? read(env[given]?.trim(), given) : read(given, "--database")), table };
 }
 
 /**
- * The driver gets the URL unchanged, as it does in the application. Errors never include it, because any part may be a
+ * The driver parses the URL itself, as it does in the application. Errors never include it, because any part may be a
  * password.
  */
 function read(url: string | undefined, from: string): Server {
-  if (!url) throw usage(`${from} is empty or not set. The CLI does not load .env files, so export the variable.`);
+  if (!url) throw usage(`${from} is empty or not set. Export the variable, or load it with --env-file.`);
   if (QUOTED.test(url)) throw usage(`${from} ${UNQUOTE}.`);
   if (!POSTGRES.test(url)) {
     throw usage(

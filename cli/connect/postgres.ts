@@ -1,5 +1,5 @@
 import { database } from "holdfast/database";
-import { usage } from "../exits.ts";
+import { orUsage } from "../exits.ts";
 import type { Connection } from "./connection.ts";
 import { loadDriver } from "./drivers.ts";
 import type { Server } from "./servers.ts";
@@ -29,12 +29,4 @@ export async function connectPostgres(server: Server, timeout: number): Promise<
     ready: async () => withTimeout(timeout, pool.query("SELECT 1")),
     close: () => void pool.end().catch(() => {}),
   };
-}
-
-function orUsage<T>(make: () => T, message: (reason: string) => string): T {
-  try {
-    return make();
-  } catch (error) {
-    throw usage(message((error as Error).message));
-  }
 }

@@ -1,5 +1,6 @@
 import { upstash } from "holdfast/upstash";
 import { subscribe } from "holdfast/upstash-subscribe";
+import { orUsage } from "../exits.ts";
 import type { RedisConnection } from "./connection.ts";
 import type { Server } from "./servers.ts";
 
@@ -27,7 +28,10 @@ export function connectRest(server: Server, timeout: number): RedisConnection {
 
   return {
     server,
-    transport: upstash({ url, token, timeout }),
+    transport: orUsage(
+      () => upstash({ url, token, timeout }),
+      (reason) => `invalid URL or token for ${server.label} (from ${server.from}): ${reason}`,
+    ),
     ready: async () => void (await command("PING")),
     wakeups: subscribe({ url, token, timeout }),
     command,

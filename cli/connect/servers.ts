@@ -17,6 +17,11 @@ export interface Server {
   secrets: string[];
 }
 
+const REST_VARIABLES = ["UPSTASH_REDIS_REST_URL", "KV_REST_API_URL"];
+
+/** The environment variables that can contain a Redis URL. */
+export const URL_VARIABLES: readonly string[] = ["REDIS_URL", ...REST_VARIABLES];
+
 const DEFAULT_URL = "redis://127.0.0.1:6379";
 
 /** Returns the servers from the command line, falling back to the environment and then to localhost. */
@@ -28,11 +33,11 @@ export function serversOf(given: readonly string[], env: NodeJS.ProcessEnv): Ser
 }
 
 function chosen(given: readonly string[], env: NodeJS.ProcessEnv): Server[] {
-  if (given.length > 0) return given.map((url) => read(url, "--redis", env));
+  if (given.length > 0) return given.map((url) => read(url.trim(), "--redis", env));
   const urls = env.REDIS_URL?.split(/\s+/).filter(Boolean) ?? [];
   if (urls.length > 0) return urls.map((url) => read(url, "REDIS_URL", env));
-  const rest = ["UPSTASH_REDIS_REST_URL", "KV_REST_API_URL"].find((name) => env[name]);
-  if (rest) return [read(env[rest] as string, rest, env)];
+  const rest = REST_VARIABLES.find((name) => env[name]?.trim());
+  if (rest) return [read((env[rest] as string).trim(), rest, env)];
   return [read(DEFAULT_URL, "the default", env)];
 }
 
@@ -106,7 +111,9 @@ function read(address: string, from: string, env: NodeJS.ProcessEnv): Server {
   if (protocol === "http:" && !/^(localhost|127\.[\d.]+|\[::1\])$/.test(url.hostname)) {
     throw usage(`${label} would send the token unencrypted. Use https:// instead.`);
   }
-  const token = decode(url.password || url.username) || env.UPSTASH_REDIS_REST_TOKEN || env.KV_REST_API_TOKEN;
+  const token = [decode(url.password || url.username), env.UPSTASH_REDIS_REST_TOKEN, env.KV_REST_API_TOKEN]
+    .map((each) => each?.trim())
+    .find(Boolean);
   if (!token)
     throw usage(
       `${label} requires a token. Use https://:TOKEN@host, or set UPSTASH_REDIS_REST_TOKEN or KV_REST_API_TOKEN.`,

@@ -1,10 +1,11 @@
 import { hostname } from "node:os";
 import type { Lease, LockEvent } from "holdfast";
+import { durationOption, parseMilliseconds } from "../durations.ts";
 import { bySignal, CliError, EXIT, type Exit, usage } from "../exits.ts";
 import { escapeControls, formatDuration } from "../output.ts";
 import { tryRelease } from "../release.ts";
 import type { GlobalOptions, Session, SharingFlags } from "../session.ts";
-import { durationOption, inSession, parseMilliseconds, sharing, warnIfShort } from "../session.ts";
+import { inSession, sharing, warnIfShort } from "../session.ts";
 import { Interrupted, interruption } from "../signals.ts";
 import { runUnder } from "./child.ts";
 import { hasTerminal } from "./processes.ts";
@@ -43,7 +44,9 @@ async function runIn(session: Session, name: string, command: string[], options:
   const ttl = Math.max(parseMilliseconds("--ttl", options.ttl, 20, DAY), minHold);
   const grace = graceOf(options, ttl);
   const title = `lock "${escapeControls(name)}"`;
-  for (const text of [options.minHold, options.grace ?? ""]) warnIfShort(output, text);
+  warnIfShort(output, options.minHold, "--min-hold");
+  warnIfShort(output, options.grace ?? "", "--grace");
+  warnIfShort(output, options.wait, "--wait");
   let renewed = () => {};
 
   function onEvent({ type }: LockEvent): void {

@@ -1,0 +1,67 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { parseMilliseconds } from "../../cli/durations.ts";
+import { readDuration } from "../../src/core/settings.ts";
+import { read } from "../docs/markdown.ts";
+import { durationLike, validDuration } from "../support/durations.ts";
+import { fuzz } from "../support/fuzz.ts";
+import { ask, fresh, freshFile, HERE, holdfast, linesOf, startsProcesses } from "./support.ts";
+
+startsProcesses();
+
+function orNull(parse: typeof parseMilliseconds, text: string): number | null {
+  try {
+    return parse("x", text, 0, Number.MAX_SAFE_INTEGER);
+  } catch {
+    return null;
+  }
+}
+
+test("the CLI and the library parse durations alike", () => {
+  const texts = fc.oneof(
+    durationLike,
+    validDuration.map(({ text }) => text),
+  );
+  return fuzz(16_000, texts, async (text) => {
+    const ms = orNull(readDuration, text);
+    // The CLI rounds a fraction of a millisecond, which the library rejects.
+    if (ms !== null || !text.includes(".")) expect(orNull(parseMilliseconds, text)).toBe(ms);
+  });
+});
+
+test.concurrent("every duration option of run accepts days and spelled-out units", async () => {
+  const options = [
+    "--ttl=1 min",
+    "--wait=2d",
+    "--max-hold=1w",
+    "--min-hold=1 sec",
+    "--grace=2secs",
+    "--timeout=1 hour",
+  ];
+  expect(await holdfast(["run", fresh(), ...options, ...HERE, "--", "true"])).toMatchObject({ code: 0, stderr: "" });
+});
+
+test.concurrent("a small bare number prints a warning even with --quiet", async () => {
+  const options = ["--quiet", "--min-hold", "40", "--grace", "2.5", "--wait", "30"];
+  const { code, stderr } = await holdfast(["run", fresh(), ...options, ...HERE, "--", "true"]);
+  expect(code).toBe(0);
+  for (const part of ["--min-hold 40 means 40 ms", "--grace 2.5 means", "--wait 30 means"])
+    expect(stderr).toContain(part);
+  const locked = await ask(["lock", fresh(), "900", "--quiet", "--json", ...HERE]);
+  expect(JSON.parse(locked.stderr)).toEqual({ event: "warning", message: expect.stringContaining("900s") });
+});
+
+test.concurrent.for(["README.md", "docs/cli.md", "cli/program.ts"])(
+  "the cron line in %s runs the job once, although one machine starts late",
+  async (path) => {
+    const [, options = ""] = /holdfast run cron:report(.*?) -- node report\.js/.exec(read(path)) ?? [];
+    const [name, file] = [fresh(), freshFile()];
+    const job = ["sh", "-c", 'echo ran >> "$0"', file];
+    const machine = () => holdfast(["run", name, ...options.split(" ").filter(Boolean), ...HERE, "--", ...job]);
+    await machine();
+    const late = await machine();
+    expect(linesOf(file)).toEqual(["ran"]);
+    expect(late.code).toBe(1);
+    expect(late.stderr).not.toContain("; waiting");
+  },
+);

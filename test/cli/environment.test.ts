@@ -1,0 +1,76 @@
+import { writeFileSync } from "node:fs";
+import { expect, inject, test } from "vitest";
+import { databaseOf } from "../../cli/connect/database-address.ts";
+import { parseEnv } from "../../cli/env-file.ts";
+import { BUN, DENO } from "../docs/examples/support/run.ts";
+import { node } from "../package/npm/support/nodes.ts";
+import { startRestServer } from "../support/rest-server.ts";
+import { ask, COMMAND, closedLater, fresh, freshFile, launch, ownRedis, PREFIX, startsProcesses } from "./support.ts";
+
+startsProcesses();
+
+function envFile(content: string | Buffer): string[] {
+  const file = freshFile();
+  writeFileSync(file, content);
+  return ["--env-file", file];
+}
+
+const lock = (args: string[], env: Record<string, string> = {}) =>
+  ask(["lock", fresh(), "--prefix", PREFIX, "--quiet", ...args], env);
+
+test.each([
+  ["\uFEFFA=1\r\nB=2\r\n", { A: "1", B: "2" }],
+  ["# A=1\n\nnonsense\n  export B = two words # comment", { B: "two words" }],
+  ["A=\nB=x=y$A", { A: "", B: "x=y$A" }],
+  [`A="1 # 2" # "3"\nB='\\n'\nC="\\n"\nD=\`'"\``, { A: "1 # 2", B: "\\n", C: "\n", D: `'"` }],
+  ['KEY="first\nA=inside"\nB=1\nB=2', { KEY: "first\nA=inside", B: "2" }],
+  ['A="unclosed\nB="2"', { A: '"unclosed', B: "2" }],
+])("parses the env file %j", (text, variables) => {
+  expect(Object.fromEntries(parseEnv(text))).toEqual(variables);
+});
+
+test.concurrent.for([
+  ["Node 20", node("20")],
+  ["Bun", BUN, "--no-env-file"],
+  ["Deno", DENO, "run", "-A"],
+])("%s: --env-file selects the server, and COMMAND inherits its variables", async ([, ...runtime]) => {
+  const { url, client } = await ownRedis();
+  const files = [...envFile(`REDIS_URL="${url}"\nA=first\nB=file`), ...envFile("A=second")];
+  const command = ["sh", "-c", 'echo "$A $B $*"', "sh", "--env-file", "missing"];
+  const words = [...runtime, COMMAND, "run", "job", "--min-hold", "1m", ...files, "--", ...command];
+  const ended = await launch(words, { B: "environment" }, "").finished;
+  expect(ended).toMatchObject({ code: 0, stdout: "second environment --env-file missing\n", stderr: "" });
+  expect(await client.send("EXISTS", "lock:job")).toBe(1);
+});
+
+test.for(["REDIS_URL", "KV_REST_API_URL"])("warns if the environment overrides the file's %s", async (name) => {
+  const file = envFile(`${name}=redis://:hunter2@127.0.0.1:1`);
+  const { code, stderr } = await lock(file, { REDIS_URL: inject("redisUrl") });
+  expect([code, stderr]).toEqual([0, expect.stringContaining("REDIS_URL is already set")]);
+  expect(stderr).not.toContain("hunter2");
+  expect(await lock([...file, "--redis", inject("redisUrl")])).toMatchObject({ code: 0, stderr: "" });
+});
+
+test("a bad env file is a usage error that does not show its contents", async () => {
+  const bad = [
+    ["--env-file", freshFile()],
+    envFile(Buffer.from("REDIS_URL=redis://:hunter2@127.0.0.1", "utf16le")),
+    envFile('REDIS_URL="redis://:hunter2@127.0.0.1'),
+    envFile("KV_REST_API_URL=http://127.0.0.1:1\nKV_REST_API_TOKEN=hunter2 hunter2"),
+    [...envFile("DATABASE_URL=hunter2"), "--database", "DATABASE_URL"],
+  ];
+  for (const args of bad) {
+    const { code, stderr } = await lock(args);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/^holdfast: .*\n$/)]);
+    expect(stderr).not.toContain("hunter2");
+  }
+});
+
+test("whitespace around URLs and tokens is ignored, and a blank variable counts as unset", async () => {
+  const { url, token } = closedLater(await startRestServer({ redisUrl: inject("redisUrl") }));
+  const blank = { REDIS_URL: "\n", UPSTASH_REDIS_REST_URL: " ", UPSTASH_REDIS_REST_TOKEN: "\r" };
+  const env = { ...blank, KV_REST_API_URL: ` ${url}\r\n`, KV_REST_API_TOKEN: ` ${token}\r\n` };
+  expect(await lock([], env)).toMatchObject({ code: 0, stderr: "" });
+  const database = databaseOf({ redis: [], database: ["DB"] }, { DB: " postgres://db/shop\r\n" });
+  expect(database?.url).toBe("postgres://db/shop");
+});
