@@ -11,7 +11,7 @@ import { parseMilliseconds } from "./durations.ts";
 import { loadEnvFiles } from "./env-file.ts";
 import { CliError, EXIT, type Exit } from "./exits.ts";
 import type { Output } from "./output.ts";
-import { createOutput, escapeControls } from "./output.ts";
+import { createOutput, escapeControls, redactUrls } from "./output.ts";
 
 export { parseMilliseconds };
 
@@ -60,10 +60,16 @@ function warn({ json }: Output, message: string, data: object = { event: "warnin
   createOutput({ json }).event(message, { ...data, message });
 }
 
-/** Warns about a small bare number, in case the user meant seconds. */
+/**
+ * Warns about a small bare number, in case the user meant seconds. Without `flag` it is the MS argument, whose unit is
+ * in its name, so `--quiet` suppresses the warning.
+ */
 export function warnIfShort(output: Output, text: string, flag?: string): void {
   const ms = Number(text);
-  if (ms > 0 && ms < 1000) warn(output, `${flag ? `${flag} ` : ""}${ms} means ${ms} ms. For seconds, use ${ms}s.`);
+  if (!(ms > 0 && ms < 1000)) return;
+  const message = `${ms} means ${ms} ms. For seconds, use ${ms}s.`;
+  if (flag) warn(output, `${flag} ${message}`);
+  else output.note(message);
 }
 
 /** Converts `--limit` and `--shared` to library options. */
@@ -135,7 +141,11 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
   const uncertain = new Set<string>();
 
   const notReleased = `could not be released: ${backend} did not respond or returned an error. It will expire after its TTL.`;
-  function note({ type, during, name }: LockEvent): void {
+  function note({ type, during, name, retrying, error }: LockEvent): void {
+    if (retrying) {
+      const message = redactUrls(escapeControls(clean(error.message)));
+      warn(output, `${message} Retrying until --wait ends.`, { event: "retrying", name });
+    }
     granted ||= type === "acquired";
     // A quorum tolerates a failed cleanup on one server.
     if (during === "clean-up" && servers.length === 1) uncertain.add(name);

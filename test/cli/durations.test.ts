@@ -47,7 +47,7 @@ test.concurrent("a small bare number prints a warning even with --quiet", async 
   expect(code).toBe(0);
   for (const part of ["--min-hold 40 means 40 ms", "--grace 2.5 means", "--wait 30 means"])
     expect(stderr).toContain(part);
-  const locked = await ask(["lock", fresh(), "900", "--quiet", "--json", ...HERE]);
+  const locked = await ask(["lock", fresh(), "--wait", "900", "--quiet", "--json", ...HERE]);
   expect(JSON.parse(locked.stderr)).toEqual({ event: "warning", message: expect.stringContaining("900s") });
 });
 
