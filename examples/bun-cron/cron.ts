@@ -11,17 +11,19 @@ const locks = createLocks(
   command(([name = "", ...args]) => redis.send(name, args)),
   { commandTimeout: "2s", owner: `${Bun.env.HOSTNAME ?? "host"}:${process.pid}` },
 );
-process.once("SIGTERM", () => locks.close());
+// Stop the job instead of closing the locks, which would release the lock while the job is still running.
+const stop = new AbortController();
+process.once("SIGTERM", () => stop.abort());
 
 try {
   // A host whose clock is behind by less than minHold finds the lock still held, and skips this run.
   await locks.request(
     `cron:${job}`,
-    { ifAvailable: true, ttl: "1m", minHold: "50s", maxHold: "10m" },
+    { ifAvailable: true, ttl: "1m", minHold: "50s", maxHold: "10m", signal: stop.signal },
     async (lease) => {
       if (lease === null) return console.log("another host has this tick");
       const visits = Number((await redis.get(`visits:${job}`)) ?? 0);
-      await sendDigest(visits, lease.signal);
+      await sendDigest(visits, AbortSignal.any([stop.signal, lease.signal]));
       await redis.send("DECRBY", [`visits:${job}`, String(visits)]);
       console.log(`sent the digest of ${visits} visits`);
     },

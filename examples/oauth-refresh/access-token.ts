@@ -14,6 +14,7 @@ export function sharedAccessToken(redis: Redis, provider: string): (refused?: st
   const locks = createLocks(ioredis(redis), {
     ttl: process.env.LOCK_TTL ?? "30s",
     owner: `${hostname()}:${process.pid}`,
+    onEvent: ({ error }) => error && console.error(error.message),
   });
 
   async function accessToken(refused?: string): Promise<string> {

@@ -1,7 +1,8 @@
 /** Tests the examples that people copy against slow work, killed processes and Redis outages. */
+import { globSync } from "node:fs";
 import { describe, expect, test, vi } from "vitest";
 import { Fleet, type Instance, sampleOf } from "./fleet.ts";
-import { blocksOf, read } from "./markdown.ts";
+import { blocksOf, read, root } from "./markdown.ts";
 
 describe("the leader election example", () => {
   const sample = sampleOf("docs/recipes.md", "function lead(");
@@ -30,6 +31,23 @@ describe("the leader election example", () => {
     expect(fleet.states).toEqual(Array(3).fill("ended"));
   });
 
+  test("after SIGTERM, the next leader starts only when the previous one has finished its batch", async () => {
+    const fleet = new Fleet();
+    const steps: string[] = [];
+    fleet.start(2, sample, (instance) => ({
+      batches: [[], []],
+      async importBatch() {
+        steps.push("start");
+        instance.terminate();
+        await fleet.sleep(60_000);
+        steps.push("end");
+      },
+    }));
+    await fleet.clock.advance(130_000);
+    expect(steps).toEqual(["start", "end", "start", "end"]);
+    expect(fleet.states).toEqual(["ended", "ended"]);
+  });
+
   test("does not swallow an error that the work throws while it is the leader", async () => {
     const fleet = new Fleet();
     const bug = new TypeError("a bug");
@@ -37,6 +55,35 @@ describe("the leader election example", () => {
     await fleet.clock.advance(1000);
     expect(fleet.states).toEqual([bug]);
   });
+});
+
+test.each([
+  ["README.md", "rebuildCache);"],
+  ["docs/recipes.md", "function lead("],
+  ["docs/crons.md", "cron.schedule("],
+])("%s, %s: an outage is logged while the call is still waiting", async (page, part) => {
+  const fleet = new Fleet();
+  const error = vi.fn();
+  fleet.outage(100_000);
+  fleet.start(1, sampleOf(page, part), () => ({
+    console: { error },
+    rebuildCache() {},
+    cron: { schedule: (_: string, tick: (context: object) => void) => tick({ date: new Date(0) }) },
+  }));
+  await fleet.clock.advance(6000);
+  expect(error.mock.calls).toEqual([[expect.stringContaining("Could not acquire")]]);
+});
+
+test("every example that creates its own locks and waits for a minute or more logs their errors", () => {
+  const blocks = ["README.md", "docs/recipes.md", "docs/crons.md"].flatMap((path) =>
+    blocksOf({ path, text: read(path) }),
+  );
+  const projects = globSync("examples/**/*.ts", { cwd: root, exclude: ["**/node_modules"] }).map(read);
+  const waiting = [...blocks.map(({ code }) => code), ...projects].filter(
+    (code) => code.includes("createLocks(") && /wait: (Infinity|"60s"|"\d+[mhd]")/.test(code),
+  );
+  expect(waiting.length).toBeGreaterThan(5);
+  expect(waiting.filter((code) => !code.includes("onEvent"))).toEqual([]);
 });
 
 test.each([

@@ -1,20 +1,20 @@
 /** Checks that the examples in docs/recipes.md do what they promise, not only that they run. */
 import { expect, test } from "vitest";
 import { memory } from "../../adapters/memory.ts";
-import { createLocks, isLockError, type Locks, type Transport } from "../../src/index.ts";
+import { createLocks, type Transport } from "../../src/index.ts";
 import { virtualClock } from "../support/virtual-clock.ts";
 import { blocksOf, read } from "./markdown.ts";
 import { AsyncFunction, declared } from "./programs.ts";
 
 type Lead = (work: (signal: AbortSignal) => Promise<void>) => Promise<void>;
 
-test("there is one leader at a time, replaced within the TTL after a crash and promptly after close()", async () => {
+test("there is one leader at a time, replaced within the TTL after a crash and promptly after a stop", async () => {
   const clock = virtualClock();
   const store = memory({ clock });
   const leading: { by: number; signal: AbortSignal }[] = [];
   const now = () => leading.filter(({ signal }) => !signal.aborted).map(({ by }) => by);
   const dead = new Set<number>();
-  const candidates: { locks: Locks; ended: Promise<unknown> }[] = [];
+  const candidates: { stop: AbortController; ended: Promise<unknown> }[] = [];
   for (const by of [0, 1, 2]) {
     const live = <T>(answer: () => Promise<T>) => (dead.has(by) ? new Promise<T>(() => {}) : answer());
     const connection: Transport = {
@@ -22,7 +22,8 @@ test("there is one leader at a time, replaced within the TTL after a crash and p
       eval: (...args) => live(() => store.eval(...args)),
     };
     const locks = createLocks(connection, { clock });
-    const lead = await declared<Lead>("docs/recipes.md", "lead", { locks, isLockError });
+    const stop = new AbortController();
+    const lead = await declared<Lead>("docs/recipes.md", "lead", { locks, stop });
     const work = (signal: AbortSignal) => {
       leading.push({ by, signal });
       expect(now()).toEqual([by]);
@@ -30,7 +31,7 @@ test("there is one leader at a time, replaced within the TTL after a crash and p
       const aborted = () => Object.assign(new Error("aborted", { cause: signal.reason }), { name: "AbortError" });
       return new Promise<void>((_, stop) => signal.addEventListener("abort", () => stop(aborted())));
     };
-    candidates.push({ locks, ended: lead(work).catch((error) => error) });
+    candidates.push({ stop, ended: lead(work).catch((error) => error) });
   }
   await clock.advance(3_600_000);
   const [first = 0] = now();
@@ -41,9 +42,8 @@ test("there is one leader at a time, replaced within the TTL after a crash and p
   const [second = 0, ...others] = now();
   expect([second === first, others]).toEqual([false, []]);
 
-  const closing = candidates[second]?.locks.close();
+  candidates[second]?.stop.abort();
   await clock.advance(1100);
-  await closing;
   expect(await candidates[second]?.ended).toBeUndefined();
   expect(now()).toHaveLength(1);
   expect(now()).not.toContain(second);

@@ -44,7 +44,7 @@ export function contend(request: Request, url: URL, env: Env): Response {
       eval: (...command) => online.then(() => run(...command)),
       wakeups: address ? subscribe({ url: address, token }) : wakeups,
     },
-    { owner: "page", ttl, wait: "60s", maxAttempts: 40 },
+    { owner: "page", ttl, wait: "60s", maxAttempts: 40, onEvent: ({ error }) => error && console.error(error.message) },
   );
   const served = locks.request(name, { signal: gone.signal }, async (lease) => {
     holds = lease;

@@ -64,6 +64,25 @@ describe("bun-cron", () => {
       expect(await tick(signal, chat.url).ended).toMatchObject(TAKEN);
     }
   });
+
+  test("after SIGTERM, the lock is held until the job has stopped", async () => {
+    const chat = await outside(() => ({ body: "" }));
+    const slowToStop = `export async function sendDigest(_, signal) {
+      const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve));
+      await fetch(Bun.env.CHAT_WEBHOOK_URL);
+      await stopped;
+      await Bun.sleep(100);
+      console.log("holder:", await Bun.redis.get("lock:cron:slow"));
+    }`;
+    const script = readFileSync(join(app.folder, "cron.ts"), "utf8").replace(/^import { sendDigest.*/m, slowToStop);
+    writeFileSync(join(app.folder, "slow.ts"), script);
+    const env = { REDIS_URL: app.redisUrl, CHAT_WEBHOOK_URL: chat.url, JOB: "slow" };
+    const running = start(app.folder, [BUN, "run", "slow.ts"], env);
+    await chat.called(1);
+    running.kill("SIGTERM");
+    // The value of a released lock starts with a dot until its minHold is over.
+    expect((await running.ended).printed).toMatch(/^holder: t/);
+  });
 });
 
 /** The lock requests that Redis has seen. */

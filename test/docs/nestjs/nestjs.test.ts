@@ -12,7 +12,7 @@ const INSTALLED = {
   holdfast: ".",
 };
 
-test("the example in docs/recipes.md runs with Nest's compiler options and in-memory locks", () => {
+test("the example in docs/recipes.md runs under Nest, and lets a job finish before its database closes", () => {
   const text = read("docs/recipes.md");
   const sample = blocksOf({ path: "docs/recipes.md", text }).find(({ code }) => code.includes("@nestjs/"));
   const { outputText } = ts.transpileModule(sample?.code ?? "", {
@@ -31,7 +31,7 @@ test("the example in docs/recipes.md runs with Nest's compiler options and in-me
     writeFileSync(join(folder, "invoices.mjs"), outputText);
     const program = join(import.meta.dirname, "over-memory.ts");
     const printed = execFileSync(process.execPath, [program, join(folder, "invoices.mjs")], { encoding: "utf8" });
-    expect(printed).toBe("true settled 7\nnull\nsettled 8\nCLOSED\n");
+    expect(printed).toBe("true settled 7\nnull\nsettled 8\njob finished\nCLOSED\n");
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -1,11 +1,21 @@
 // Runs the example's service with in-memory locks and no Redis, as a user's test would.
 import "reflect-metadata";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Module } from "@nestjs/common";
 import { Test } from "@nestjs/testing";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 
 const { Invoices, LOCKS, LocksModule } = await import(process.argv[2] as string);
-const module = await Test.createTestingModule({ imports: [LocksModule], providers: [Invoices] })
+let connected = true;
+class DatabaseModule {
+  onApplicationShutdown(): void {
+    connected = false;
+  }
+}
+Module({})(DatabaseModule);
+
+const module = await Test.createTestingModule({ imports: [DatabaseModule, LocksModule], providers: [Invoices] })
   .overrideProvider(LOCKS)
   .useValue(createLocks(memory()))
   .compile();
@@ -18,5 +28,10 @@ const settling = invoices.settle("8");
 console.log(await locks.tryAcquire("invoice:8"));
 await held.release();
 console.log(await settling);
-await module.close();
+const job = await locks.acquire("report");
+const closed = module.close();
+await sleep(50);
+console.log(connected && job.held ? "job finished" : "job interrupted");
+await job.release();
+await closed;
 console.log(await invoices.settle("9").catch(({ code }: { code: string }) => code));

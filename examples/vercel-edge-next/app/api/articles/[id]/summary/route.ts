@@ -14,6 +14,7 @@ function connect() {
       owner: `${hostname()}:${process.pid}`,
       ttl: "20s",
       wait: "1m",
+      onEvent: ({ error }) => error && console.error(error.message),
       fence: false,
     }),
   };
