@@ -30,7 +30,7 @@ test("rejects an invalid URL", () => {
 });
 
 test("rejects an invalid token or timeout, without showing the token", () => {
-  for (const wrong of [undefined, "", "two words", '"quoted"', "'quoted'", "line\n", "tab\t", "umläut"]) {
+  for (const wrong of [undefined, "", "two words", '"quoted"', "'quoted'", "two\nlines", "a\ttab", "umläut"]) {
     const make = () => upstash({ url, token: wrong as string });
     expect(make, wrong).toThrow(/"token" .*UPSTASH_REDIS_REST_TOKEN/);
     if (wrong) expect(make).not.toThrow(wrong);
