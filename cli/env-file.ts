@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { usage } from "./exits.ts";
 
 /** `NAME=value`, where the value is either quoted and may span lines, or ends at a comment. */
@@ -22,6 +22,11 @@ function read(path: string): string {
     const { code } = error as NodeJS.ErrnoException;
     throw usage(`could not read --env-file ${JSON.stringify(path)} (${code}). Check the path and its permissions.`);
   }
+  // Node reads the option's file before holdfast starts. Carrying on without it would select the default server.
+  if (text === "" && statSync(path).isFIFO())
+    throw usage(
+      `--env-file ${JSON.stringify(path)} is a pipe that is empty or that Node has already read. Use a regular file, or export the variables.`,
+    );
   // Windows PowerShell writes UTF-16. Node would also refuse a value with a null byte, and print it in the error.
   if (text.includes("\0")) throw usage(`--env-file ${JSON.stringify(path)} is not UTF-8 text. Save it as UTF-8.`);
   return text;

@@ -66,6 +66,13 @@ test("a bad env file is a usage error that does not show its contents", async ()
   }
 });
 
+test("a pipe that Node has drained is a usage error, instead of being ignored", async () => {
+  const script = 'echo A=1 | "$0" "$1" status --env-file /dev/stdin';
+  const ended = await launch(["sh", "-c", script, process.execPath, COMMAND], { REDIS_URL: inject("redisUrl") })
+    .finished;
+  expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining("is a pipe") });
+});
+
 test("whitespace around URLs and tokens is ignored, and a blank variable counts as unset", async () => {
   const { url, token } = closedLater(await startRestServer({ redisUrl: inject("redisUrl") }));
   const blank = { REDIS_URL: "\n", UPSTASH_REDIS_REST_URL: " ", UPSTASH_REDIS_REST_TOKEN: "\r" };
