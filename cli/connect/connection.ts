@@ -20,6 +20,14 @@ export interface RedisConnection extends Connection {
   isServerError(error: unknown): boolean;
 }
 
+/** A connection that also accepts raw SQL. */
+export interface PostgresConnection extends Connection {
+  /** Runs a statement for `doctor`, and resolves to its rows. */
+  query<Row>(text: string, ...values: string[]): Promise<Row[]>;
+  /** Listens the same way a waiter does. */
+  wakeups: Wakeups;
+}
+
 export function isRedis(connection: Connection): connection is RedisConnection {
   return connection.server.kind !== "postgres";
 }

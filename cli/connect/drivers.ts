@@ -8,7 +8,7 @@ import { usage } from "../exits.ts";
 /** A pool from either driver. It connects on the first query. */
 export interface Pool {
   client: object;
-  query(text: string): Promise<unknown>;
+  query(text: string, values?: string[]): Promise<unknown[]>;
   end(): Promise<void>;
 }
 
@@ -26,7 +26,7 @@ function pgPool(driver: typeof pg, url: string, timeout: number): Pool {
     idleTimeoutMillis: 0,
     application_name: "holdfast",
   });
-  return { client, query: (text) => client.query(text), end: () => client.end() };
+  return { client, query: async (text, values) => (await client.query(text, values)).rows, end: () => client.end() };
 }
 
 function postgresJsPool(driver: typeof postgres, url: string, timeout: number): Pool {
@@ -42,7 +42,7 @@ function postgresJsPool(driver: typeof postgres, url: string, timeout: number): 
     onnotice: () => {},
     connection: { application_name: "holdfast" },
   });
-  return { client, query: async (text) => client.unsafe(text), end: () => client.end({ timeout: 0 }) };
+  return { client, query: async (text, values) => client.unsafe(text, values), end: () => client.end({ timeout: 0 }) };
 }
 
 const DRIVERS = { pg: pgPool, postgres: postgresJsPool };

@@ -1,20 +1,21 @@
+import type { Wakeups } from "holdfast";
 import { database } from "holdfast/database";
 import { orUsage } from "../exits.ts";
-import type { Connection } from "./connection.ts";
+import type { PostgresConnection } from "./connection.ts";
 import { loadDriver } from "./drivers.ts";
 import type { Server } from "./servers.ts";
 import { withTimeout } from "./timeout.ts";
 
 /** Connects with the project's own pg or postgres.js. */
-export async function connectPostgres(server: Server, timeout: number): Promise<Connection> {
+export async function connectPostgres(server: Server, timeout: number): Promise<PostgresConnection> {
   const { url, from, table } = server;
   const poolOf = await loadDriver();
   const pool = orUsage(
     () => poolOf(url, timeout),
     (reason) => `the driver rejected the URL in ${from}: ${reason}.`,
   );
-  const transport = orUsage(
-    () => database(pool.client, { table, wakeups: false }),
+  const { wakeups, ...transport } = orUsage(
+    () => database(pool.client, { table }),
     (reason) =>
       table === undefined ? reason : `invalid --table ${JSON.stringify(table)}: expected "schema.table" in lowercase.`,
   );
@@ -27,6 +28,12 @@ export async function connectPostgres(server: Server, timeout: number): Promise<
       advice: "Check that the database is running and the URL is correct",
     },
     ready: async () => withTimeout(timeout, pool.query("SELECT 1")),
+    async query<Row>(text: string, ...values: string[]) {
+      const rows = pool.query(text, values);
+      await withTimeout(timeout, rows);
+      return rows as Promise<Row[]>;
+    },
+    wakeups: wakeups as Wakeups,
     close: () => void pool.end().catch(() => {}),
   };
 }
