@@ -1,11 +1,12 @@
 import { createInterface } from "node:readline";
-import type { LockSnapshot } from "holdfast";
+import type { LockSnapshot, Locks } from "holdfast";
 import { CliError, EXIT, type Exit, usage } from "./exits.ts";
+import { hasWildcard, isInUse, listAll, matches, searched } from "./lookup.ts";
 import { escapeControls } from "./output.ts";
 import type { GlobalOptions } from "./session.ts";
 import { inSession } from "./session.ts";
 import { shardsWarning } from "./shards.ts";
-import { snapshots, tableOf } from "./status.ts";
+import { tableOf } from "./status.ts";
 
 /** When to explain why a forced release is slow, in milliseconds. */
 const NOTICE_AFTER = 2000;
@@ -35,7 +36,7 @@ function dataWarning({ name, remaining, holders }: LockSnapshot, prefix: string)
 /** Shows the locks, and throws unless the user confirms. */
 async function confirm(found: readonly LockSnapshot[], warnings: readonly string[]): Promise<void> {
   const lines = [
-    tableOf(found, process.stderr.columns),
+    tableOf(found, process.stderr),
     "A holder only notices the reset at its next renewal. Until then, two processes may hold the lock.",
     ...warnings,
     // Printed before the prompt, because an open pipe may never answer it.
@@ -46,6 +47,20 @@ async function confirm(found: readonly LockSnapshot[], warnings: readonly string
   if (answer === undefined)
     throw new CliError(EXIT.refused, "no locks released because the prompt was not answered. Use --yes to skip it.");
   if (!/^\s*y(es)?\s*$/i.test(answer)) throw new CliError(EXIT.refused, "canceled, no locks released");
+}
+
+/** Explains why names that look like patterns release nothing. Expanding them could release locks by surprise. */
+async function patternNotes(locks: Locks, names: readonly string[]): Promise<string[]> {
+  // A user who may not list locks can still reset them.
+  const listed = names.some(hasWildcard) ? await listAll(locks).catch(() => []) : [];
+  return names.filter(hasWildcard).flatMap((pattern) => {
+    const [first, ...others] = listed.filter(({ name }) => matches(pattern, name));
+    if (!first) return [];
+    const matching = `"${first.name}"${others.length > 0 ? ` and ${others.length} more` : ""}`;
+    return escapeControls(
+      `"${pattern}" matches ${matching}, but reset does not expand patterns. Pass the exact names.`,
+    );
+  });
 }
 
 export async function reset(
@@ -67,7 +82,10 @@ export async function reset(
     const { output, open } = session;
     const locks = await open({}, names);
     const warning = all ? shardsWarning(session, common.prefix) : undefined;
-    const found = (await snapshots(locks, names)).filter(({ held, kept }) => held || kept);
+    const snapshots = await (all ? listAll(locks) : Promise.all(names.map((name) => locks.query(name))));
+    const found = snapshots.filter(isInUse);
+    const free = snapshots.filter((lock) => !isInUse(lock)).map(({ name }) => name);
+    for (const note of await patternNotes(locks, free)) output.note(note);
     (await warning)?.();
     const warnings = mayBeData ? found.flatMap((snapshot) => dataWarning(snapshot, common.prefix) ?? []) : [];
     if (found.length > 0 && !yes) await confirm(found, warnings);
@@ -79,7 +97,8 @@ export async function reset(
       freed.push(name);
       output.note(`force-released lock "${escapeControls(name)}"`);
     }
-    if (freed.length === 0) output.note("no locks to release");
+    if (freed.length === 0)
+      output.note(`no locks to release ${escapeControls(searched(common.prefix, session.servers))}`);
     output.result("", { prefix: common.prefix, freed });
     return { code: EXIT.done };
   });

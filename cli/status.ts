@@ -1,21 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LockHolder, LockSnapshot, Locks } from "holdfast";
+import type { LockHolder, LockSnapshot } from "holdfast";
 import { EXIT, type Exit } from "./exits.ts";
-import { escapeControls, formatDuration, type Output, table } from "./output.ts";
-import type { GlobalOptions } from "./session.ts";
+import { hasWildcard, isInUse, listAll, lookUp, searched } from "./lookup.ts";
+import { escapeControls, formatDuration, table } from "./output.ts";
+import type { GlobalOptions, Session } from "./session.ts";
 import { inSession, parseMilliseconds } from "./session.ts";
 import { shardsWarning } from "./shards.ts";
 import { interruption } from "./signals.ts";
 
 const CLEAR = "\u001b[H\u001b[2J\u001b[3J";
-
-/** The named locks, or all locks under the prefix, sorted by name. */
-export async function snapshots(locks: Locks, names: readonly string[]): Promise<LockSnapshot[]> {
-  if (names.length > 0) return Promise.all(names.map((name) => locks.query(name)));
-  const found: LockSnapshot[] = [];
-  for await (const snapshot of locks.list()) found.push(snapshot);
-  return found.sort((a, b) => (a.name < b.name ? -1 : 1));
-}
 
 /**
  * When the lock was acquired. The fencing token is that time in microseconds on the server's clock, unless the clock
@@ -25,31 +18,35 @@ function since(fence: number | undefined): string {
   return fence ? new Date(fence / 1000).toISOString().replace(/\.\d+Z$/, "Z") : "-";
 }
 
-/** Formats a table with one row per holder. `columns` is the terminal width. */
-export function tableOf(found: readonly LockSnapshot[], columns?: number): string {
-  const rows = found.flatMap(({ name, held, kept, holders, remaining }) => {
+/** Formats a table with one row per holder. Only a terminal gets WAITING, because scripts parse the piped columns. */
+export function tableOf(found: readonly LockSnapshot[], { isTTY, columns }: NodeJS.WriteStream): string {
+  const onTerminal = (cell: string) => (isTTY ? [cell] : []);
+  const rows = found.flatMap(({ name, held, kept, holders, remaining, waiting }) => {
     const row = (left: number, holder?: LockHolder) => [
       escapeControls(name),
       held ? (holder?.mode ?? "held") : kept ? "kept" : "free",
       held || kept ? formatDuration(left) : "-",
       since(holder?.fence),
+      ...onTerminal(`${waiting || "-"}`),
       escapeControls(holder?.owner ?? "-"),
     ];
     return holders.length > 0 ? holders.map((holder) => row(holder.remaining, holder)) : [row(remaining)];
   });
-  return table([["NAME", "STATE", "LEFT", "SINCE", "OWNER"], ...rows], columns);
+  return table([["NAME", "STATE", "LEFT", "SINCE", ...onTerminal("WAITING"), "OWNER"], ...rows], columns);
 }
 
 const NO_OWNER = `To see an OWNER, set one in your code with createLocks(…, { owner: "web-1" }),
 or pass --owner to holdfast lock.`;
 
-function print(output: Output, prefix: string, found: LockSnapshot[], names: readonly string[]): void {
-  const none = `No locks are held under the prefix ${JSON.stringify(prefix)}.`;
-  const text = found.length > 0 || names.length > 0 ? tableOf(found, process.stdout.columns) : none;
+function print({ output, servers }: Session, prefix: string, found: LockSnapshot[]): void {
+  const where = escapeControls(searched(prefix, servers));
+  const text = found.length > 0 ? tableOf(found, process.stdout) : `No locks are held ${where}.`;
+  const allFree = found.length > 0 && !found.some(isInUse);
   // A key without an expiry is not a holdfast lock, so no option would give it an owner.
   const unowned = found.some(({ holders }) => holders.some(({ owner, remaining }) => !owner && remaining < Infinity));
+  const footer = allFree ? `Looked ${where}.` : unowned && NO_OWNER;
   // Only on a terminal, because scripts parse every piped line as a row.
-  output.result(unowned && process.stdout.isTTY ? `${text}\n\n${NO_OWNER}` : text, {
+  output.result(footer && process.stdout.isTTY ? `${text}\n\n${footer}` : text, {
     prefix,
     at: Date.now(),
     locks: found,
@@ -69,13 +66,15 @@ export async function status(
     const { output, open } = session;
     const pause = watch ? parseMilliseconds("--watch", watch === true ? "1s" : watch, 100, 86_400_000) : 0;
     const locks = await open({}, names);
-    const warning = names.length === 0 ? shardsWarning(session, common.prefix) : undefined;
-    const load = () => Promise.all([snapshots(locks, names), warning]);
+    const all = names.length === 0;
+    const warning = all || names.some(hasWildcard) ? shardsWarning(session, common.prefix) : undefined;
+    const find = async () => (all ? [await listAll(locks)] : lookUp(locks, names));
+    const load = () => Promise.all([find(), warning]);
     if (!watch) {
       const [found, warn] = await load();
-      print(output, common.prefix, found, names);
+      print(session, common.prefix, found.flat());
       warn?.();
-      return { code: names.length === 0 || found.every(({ held }) => held) ? EXIT.done : EXIT.refused };
+      return { code: all || found.every((matching) => matching.some(({ held }) => held)) ? EXIT.done : EXIT.refused };
     }
     // Watch until a signal arrives or the reader closes the pipe.
     const { signal: interrupted, ignore } = interruption();
@@ -90,7 +89,7 @@ export async function status(
         const [found, warn] = (await unlessAborted(load(), signal)) ?? [];
         if (!found) break;
         if (clears) process.stdout.write(CLEAR);
-        print(output, common.prefix, found, names);
+        print(session, common.prefix, found.flat());
         if (first || clears) warn?.();
         await sleep(pause, undefined, { signal }).catch(() => {});
       }

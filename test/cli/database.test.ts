@@ -106,7 +106,8 @@ test("the CLI falls back to the driver next to it, unless the project has a brok
 
 test("status and reset create no table, and lock, extend, unlock and reset use --table", async () => {
   const other = (...args: string[]) => there(["--table", "other.locks", ...args]);
-  expect(await other("status")).toMatchObject({ code: 0, stdout: expect.stringContaining("No lock"), stderr: "" });
+  const none = `No locks are held under the prefix "lock:" in other.locks on postgresql://${server.host}:${server.port}/postgres (from DATABASE_URL).\n`;
+  expect(await other("status")).toMatchObject({ code: 0, stdout: none, stderr: "" });
   expect(await other("status", "a")).toMatchObject({ code: 1, stderr: "" });
   expect(await other("reset", "a", "--yes")).toMatchObject({ code: 0 });
   expect((await pool.query("SELECT to_regnamespace('other') AS made")).rows).toEqual([{ made: null }]);
@@ -148,7 +149,6 @@ test("errors and timeouts come with PostgreSQL-specific advice", async () => {
 test("usage errors say how to fix the command line", async () => {
   const url = address();
   for (const [text, ...args] of [
-    ["holdfast lock trial", "doctor", "--database", url],
     ["in the table", "reset", "--all", "--prefix", "", "--database", url],
     ['invalid --table "locks": expected "schema.table"', "status", "--database", url, "--table", "locks"],
     ["--table requires --database", "status", "--table", "a.b", "--redis", url],

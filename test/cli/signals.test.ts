@@ -1,7 +1,10 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { createLocks } from "holdfast";
+import { ioredis } from "holdfast/ioredis";
+import { Redis } from "ioredis";
+import { expect, onTestFinished, test } from "vitest";
 import { processes } from "../../cli/run/processes.ts";
 import { TERMINATING } from "../../cli/signals.ts";
 import { BUN } from "../support/bun.ts";
@@ -174,6 +177,21 @@ test.concurrent("a job that is suspended for longer than the TTL is terminated",
   expect(linesOf(file).map(Number).some(runs)).toBe(false);
 });
 
+test("on a terminal, status counts the waiters, and names the server if every lock is free", async () => {
+  const name = fresh();
+  const client = new Redis(HERE[1] as string);
+  onTestFinished(() => client.disconnect());
+  await using locks = createLocks(ioredis(client), { prefix: PREFIX, fair: true, wait: "1m" });
+  const status = async () => (await onTerminal(process.execPath, COMMAND, "status", name, ...HERE).finished).stdout;
+  expect(await status()).toContain(` on ${HERE[1]} (from --redis)`);
+  const lease = await locks.acquire(name, { owner: "web-1" });
+  const waiters = [1, 2].map(() => locks.request(name, () => {}));
+  await until(async () => (await locks.query(name)).waiting === 2, "the waiters were not queued");
+  expect(await status()).toMatch(/WAITING +OWNER\r\n.*Z +2 +web-1\r\n$/);
+  await lease.release();
+  await Promise.all(waiters);
+});
+
 test.concurrent("status --watch redraws its table until Ctrl-C", async () => {
   const prefix = `${PREFIX}${fresh("apart")}:`;
   const words = ["status", "--watch", "100ms", "--redis", HERE[1] as string, "--prefix", prefix];
@@ -183,7 +201,7 @@ test.concurrent("status --watch redraws its table until Ctrl-C", async () => {
   await shows(/^No locks are held/);
   await shared().send("SET", `${prefix}new`, "x", "PX", "60000");
   await shows(
-    /^NAME +STATE +LEFT +SINCE +OWNER\r\nnew +held +\d+\.\d s +- +-\r\n\r\nTo see an OWNER.*\r\n.*--owner.*\r\n$/,
+    /^NAME +STATE +LEFT +SINCE +WAITING +OWNER\r\nnew +held +\d+\.\d s +- +- +-\r\n\r\nTo see an OWNER.*\r\n.*--owner.*\r\n$/,
   );
   await shared().send("DEL", `${prefix}new`);
   await shows(/^No locks are held[^\n]*\n$/);

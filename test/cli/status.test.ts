@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { matches } from "../../cli/lookup.ts";
 import { until } from "../support/redis-process.ts";
 import { ask, expectFree, fresh, HERE, holderOf, ownRedis, PREFIX, shared, start, startsProcesses } from "./support.ts";
 
@@ -13,7 +14,8 @@ function apart(): { prefix: string; here: string[] } {
 test("status lists locks with their owner and remaining time, and escapes control characters", async () => {
   const { here, prefix } = apart();
   const none = await ask(["status", ...here]);
-  expect(none).toMatchObject({ code: 0, stdout: `No locks are held under the prefix ${JSON.stringify(prefix)}.\n` });
+  const where = `under the prefix ${JSON.stringify(prefix)} on ${here[1]} (from --redis)`;
+  expect(none).toMatchObject({ code: 0, stdout: `No locks are held ${where}.\n` });
   await ask(["lock", "b", "60000", "--owner", "the owner", ...here]);
   await shared().send("SET", `${prefix}a\u001b[2J\n`, "tAAAAAAAAAAAAAAAAAAAAAA \u001b]0;title\u0007");
   const { code, stdout } = await ask(["status", ...here]);
@@ -44,6 +46,36 @@ test("status with names reports each lock, and exits with 1 unless all are held"
     ],
   });
   expect((await ask(["status", "held", "--quiet", ...here])).code).toBe(0);
+});
+
+test("status expands * unless a lock has exactly that name", async () => {
+  const { here } = apart();
+  async function status(...names: string[]): Promise<unknown[]> {
+    const { code, stdout } = await ask(["status", ...names, "--json", ...here]);
+    return [code, ...JSON.parse(stdout).locks.map(({ name }: { name: string }) => name)];
+  }
+  for (const name of ["import:nightly", "import:hourly", "export:nightly"]) await ask(["lock", name, ...here]);
+  expect(await status("import:*")).toEqual([0, "import:hourly", "import:nightly"]);
+  expect(await status("ex*", "backup:*")).toEqual([1, "export:nightly", "backup:*"]);
+  await ask(["lock", "import:*", ...here]);
+  expect(await status("import:*")).toEqual([0, "import:*"]);
+});
+
+test("only * is special in a pattern, and the pattern must match the whole name", () => {
+  const matching = (pattern: string) => ["a", "aa", "aba", "a.b", "b\na"].filter((name) => matches(pattern, name));
+  expect(matching("a*a")).toEqual(["aa", "aba"]);
+  expect(matching("*b*a")).toEqual(["aba", "b\na"]);
+  expect(matching("a.*")).toEqual(["a.b"]);
+  expect(matching("a")).toEqual(["a"]);
+});
+
+test("reset never expands *, and says which locks it left alone", async () => {
+  const { here } = apart();
+  for (const name of ["import:nightly", "import:*"]) await ask(["lock", name, ...here]);
+  const reset = ["reset", "import:*", "--yes", ...here];
+  expect(JSON.parse((await ask([...reset, "--json"])).stdout).freed).toEqual(["import:*"]);
+  expect(await ask(reset)).toMatchObject({ code: 0, stderr: expect.stringContaining('matches "import:nightly"') });
+  expect((await ask(["status", "import:nightly", ...here])).code).toBe(0);
 });
 
 test("--limit caps the number of holders, and status shows a row for each", async () => {
@@ -124,7 +156,7 @@ test("reset asks for confirmation and does nothing without it", async () => {
     stderr: expect.stringContaining('holdfast: force-released lock "it"'),
   });
   expect(await shared().send("EXISTS", `${prefix}it`)).toBe(0);
-  const nothing = "holdfast: no locks to release\n";
+  const nothing = `holdfast: no locks to release under the prefix "${prefix}" on ${here[1]} (from --redis)\n`;
   expect(await ask(["reset", "it", ...here])).toMatchObject({ code: 0, stderr: nothing });
 });
 
