@@ -1,10 +1,12 @@
-import { isRedis } from "../connect/connection.ts";
-import { EXIT, type Exit, usage } from "../exits.ts";
+import { adviceFor } from "../connect/advice.ts";
+import { type Connection, isRedis, type PostgresConnection } from "../connect/connection.ts";
+import { EXIT, type Exit } from "../exits.ts";
 import { escapeControls, wrapText } from "../output.ts";
 import type { GlobalOptions, Session } from "../session.ts";
-import { inSession, parseMilliseconds } from "../session.ts";
-import { type Examination, examine } from "./examine.ts";
-import type { Finding } from "./findings.ts";
+import { errorText, inSession, parseMilliseconds } from "../session.ts";
+import { type CheckOptions, type Examination, type Finding, unreachable } from "./findings.ts";
+import { examinePostgres } from "./postgres.ts";
+import { examineRedis } from "./redis.ts";
 
 const COLOR: Readonly<Record<Finding["status"], number>> = { ok: 32, note: 36, warn: 33, fail: 31 };
 const WIDTH = 12;
@@ -30,6 +32,14 @@ function together(examined: readonly Examination[]): Finding[] {
     const same = "two URLs point to the same server, which gives it two votes";
     findings.push({ check: "independence", status: "fail", found: same, advice: "List each server only once" });
   }
+  if (ids.length < reached) {
+    findings.push({
+      check: "restarts",
+      status: "note",
+      found: `${reached - ids.length} of ${size} servers report no run_id, so a restart or a duplicate URL goes unnoticed`,
+      advice: "Allow this user to run INFO. Otherwise, keep a server that lost its data offline for one TTL",
+    });
+  }
   if (size % 2 === 0) {
     const even = `${size} servers tolerate no more failures than ${size - 1}`;
     findings.push({ check: "number", status: "note", found: even, advice: "Use three or five servers" });
@@ -49,14 +59,23 @@ function section(title: string, findings: readonly Finding[]): string {
   return [title, ...lines].join("\n");
 }
 
+async function examine(connection: Connection, options: CheckOptions): Promise<Examination> {
+  try {
+    await connection.ready();
+  } catch (error) {
+    const found = errorText(error as Error);
+    return unreachable(found, adviceFor(found, connection.server));
+  }
+  if (isRedis(connection)) return examineRedis(connection, options);
+  return examinePostgres(connection as PostgresConnection, options);
+}
+
 async function examineAll(
   { connections, clean, timeout }: Session,
   prefix: string,
   ttl: number,
 ): Promise<Examination[]> {
-  const examined = await Promise.all(
-    (await connections()).filter(isRedis).map((one) => examine(one, { prefix, ttl, timeout })),
-  );
+  const examined = await Promise.all((await connections()).map((one) => examine(one, { prefix, ttl, timeout })));
   return examined.map((one) => ({
     ...one,
     findings: one.findings.map((finding) => ({ ...finding, found: clean(finding.found) })),
@@ -64,11 +83,6 @@ async function examineAll(
 }
 
 export async function doctor(common: GlobalOptions, options: { ttl: string }): Promise<Exit> {
-  if (common.database) {
-    throw usage(
-      "doctor does not support --database. To test a lock, run this with the same options: holdfast lock trial 1s",
-    );
-  }
   return inSession(common, async (session) => {
     const { output, servers } = session;
     const ttl = parseMilliseconds("--ttl", options.ttl, 20, 86_400_000);
@@ -88,8 +102,8 @@ export async function doctor(common: GlobalOptions, options: { ttl: string }): P
       section(`${label} (from ${from})`, (examined[index]?.findings ?? []).map(downgrade)),
     );
     if (quorum.length > 0) parts.push(section("quorum", quorum));
-    const data = servers.map(({ label, from }, index) => ({
-      redis: label,
+    const data = servers.map(({ kind, label, from }, index) => ({
+      [kind === "postgres" ? "database" : "redis"]: label,
       from,
       reachable: examined[index]?.reachable ?? false,
       findings: examined[index]?.findings ?? [],

@@ -1,15 +1,7 @@
 import { type AddressInfo, connect, createServer } from "node:net";
 import { expect, inject, test } from "vitest";
-import {
-  clock,
-  eviction,
-  memory,
-  parseInfo,
-  persistence,
-  replication,
-  roundTrip,
-  version,
-} from "../../cli/doctor/findings.ts";
+import { eviction, memory, parseInfo, persistence, replication, version } from "../../cli/doctor/redis-info.ts";
+import { clock, roundTrip } from "../../cli/doctor/timing.ts";
 import { until } from "../support/redis-process.ts";
 import { keysLike } from "../support/resp.ts";
 import { type RestServer, startRestServer } from "../support/rest-server.ts";
@@ -55,7 +47,7 @@ test("reports every check for a healthy server and leaves no keys behind", async
   const prefix = `${PREFIX}${fresh("doctor")}:`;
   const { code, stdout } = await ask(["doctor", "--redis", HERE[1] as string, "--prefix", prefix]);
   expect(code).toBe(0);
-  const checks = "round trip,clock,EVAL,locks,line,messages,version,eviction,persistence,replicas";
+  const checks = "round trip,clock,EVAL,locks,line,messages,semaphores,listing,version,eviction,persistence,replicas";
   for (const check of checks.split(",")) expect(stdout).toMatch(new RegExp(`^ {2}(ok|note|warn) {2,4}${check} `, "m"));
   expect(stdout).toContain(`${inject("redisUrl")} (from --redis)`);
   expect(await keysLike(shared(), `*${prefix}*`)).toEqual([]);
@@ -90,7 +82,7 @@ test("reports missing permissions for scripts and for fencing token keys", async
   });
 });
 
-test("reports missing wait queue or pub/sub permissions as a note, because locks still work", async () => {
+test("reports missing permissions for optional features as a note, because locks still work", async () => {
   const { url, client } = await ownRedis();
   const line = {
     status: "note",
@@ -108,11 +100,60 @@ test("reports missing wait queue or pub/sub permissions as a note, because locks
     ["key", ["resetkeys", "~lock:*", "~fence.7t5:*"], { line }],
     ["messages", ["resetchannels"], { messages }],
     ["publish", ["-publish"], { messages }],
+    ["scan", ["-scan"], { listing: { status: "note" } }],
+    ["shared", ["resetkeys", "~lock:*", "~fence.7t5:*", "~queue.b0v5:*"], { semaphores: { status: "note" } }],
   ] as const) {
     await client.send("ACL", "SETUSER", name, "on", ">pw", "~*", "&*", "+@all", ...rules);
     const findings = { locks: { status: "ok" }, ...missing };
     expect(await diagnose(url.replace("//", `//${name}:pw@`))).toMatchObject({ code: 0, findings });
   }
+  expect(await client.send("KEYS", "*")).toEqual([]);
+});
+
+/** A proxy to a real Redis that replaces text in requests and responses. Lengths must not change, because of RESP. */
+async function disguised(url: string, replacements: Record<string, string>): Promise<string> {
+  const rewrite = (text: string) =>
+    Object.entries(replacements).reduce(
+      (result, [from, to]) => result.replace(new RegExp(from, "g"), (old) => to.padEnd(old.length, "\n")),
+      text,
+    );
+  const proxy = createServer((client) => {
+    const server = connect(Number(new URL(url).port));
+    for (const [from, to] of [
+      [client, server],
+      [server, client],
+    ] as const) {
+      from.setEncoding("latin1").on("data", (text: string) => to.write(rewrite(text), "latin1"));
+      from.on("error", () => {}).on("close", () => to.destroy());
+    }
+  });
+  closedLater(proxy);
+  await new Promise<void>((resolve) => proxy.listen(0, "127.0.0.1", resolve));
+  return `redis://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+}
+
+test("judges a compatible server by its test locks, whatever INFO reports", async () => {
+  const { url, client } = await ownRedis();
+  const old = { "redis_version:.*": "redis_version:4.0.0" };
+  // Kvrocks claims to be Redis 4.0.0, and has no run_id, eviction policy or append-only file.
+  const kvrocks = await disguised(url, {
+    ...old,
+    "run_id:.*": "kvrocks_version:2.10.0",
+    "(maxmemory_policy|aof_enabled):.*": "",
+  });
+  expect(await diagnose(kvrocks)).toMatchObject({
+    code: 0,
+    findings: { version: { status: "ok", found: "Kvrocks 2.10.0" }, semaphores: { status: "ok" } },
+  });
+  const quorum = await ask(["doctor", "--json", "--redis", kvrocks, "--redis", url]);
+  expect(JSON.parse(quorum.stdout).together).toContainEqual(expect.objectContaining({ check: "restarts" }));
+
+  // This one also rejects TIME outside scripts.
+  const unknown = await disguised(url, { ...old, "(?<=\n)(TIME|time)(?=\r)": "NOPE" });
+  const note = { status: "note" };
+  expect(await diagnose(unknown)).toMatchObject({ code: 0, findings: { version: note, "round trip": note } });
+  await client.send("ACL", "SETUSER", "default", "-pttl");
+  expect(await diagnose(kvrocks)).toMatchObject({ code: 1, findings: { locks: { status: "fail" } } });
 });
 
 test("detects lost pub/sub messages behind a load balancer", async () => {
@@ -259,7 +300,7 @@ test.concurrent("a paused server runs the cleanup when it resumes, so no keys ar
 
 test("reports old versions, clock skew, high latency, disk errors and missing INFO fields", () => {
   const info = (text: string) => parseInfo(text.replaceAll(" ", "\r\n"));
-  expect(version(info("redis_version:6.0.16"))).toMatchObject({ status: "fail", found: "Redis 6.0.16 is too old" });
+  expect(version(info("redis_version:6.0.16"))).toMatchObject({ status: "note", found: has("Redis 6.0.16") });
   expect(version(info("redis_version:6.2.0"))).toMatchObject({ status: "ok" });
   expect(version(info("redis_version:7.2.4 server_name:valkey valkey_version:8.1.0"))).toMatchObject({
     found: "Valkey 8.1.0",
@@ -270,7 +311,7 @@ test("reports old versions, clock skew, high latency, disk errors and missing IN
   });
   expect(clock(3, 2)).toMatchObject({ status: "ok" });
   expect(roundTrip([1, 2, 400], 3000)).toMatchObject({ status: "warn" });
-  expect(persistence(info("aof_enabled:1 aof_last_write_status:err"), new Map())).toMatchObject({ status: "fail" });
+  expect(persistence(info("aof_enabled:1 aof_last_write_status:err"), new Map())).toMatchObject({ status: "warn" });
   expect(memory(info("maxmemory:100 used_memory:10"))).toBeUndefined();
   for (const judge of [version, eviction, replication]) expect(judge(new Map()).status).toBe("note");
   expect(persistence(new Map(), new Map()).status).toBe("note");

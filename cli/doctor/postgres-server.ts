@@ -1,0 +1,146 @@
+import type { PostgresConnection } from "../connect/connection.ts";
+import { formatDuration } from "../output.ts";
+import type { Finding } from "./findings.ts";
+
+/** The settings and activity of a server, as far as any role may read them. */
+export interface ServerState {
+  version: string;
+  is_standby: boolean;
+  is_read_only: boolean;
+  fsync: boolean;
+  /** The number of connected physical standbys. */
+  standbys: number;
+  /** Whether any standby or logical subscriber is connected. */
+  is_replicating: boolean;
+  /** Whether an acquisition waits for a standby. holdfast overrides `synchronous_commit = off`, but not `local`. */
+  is_synchronous: boolean;
+  isolation: string;
+  connections: number;
+  max_connections: number;
+  /** The process IDs of the open guarded transactions, and the age of the oldest in milliseconds if it is visible. */
+  guarded_pids: string | null;
+  guarded_for: number | null;
+}
+
+// Every guarded transaction holds an advisory lock with this classid.
+const STATE = `SELECT current_setting('server_version') AS version,
+  pg_is_in_recovery() AS is_standby,
+  current_setting('transaction_read_only')::bool AS is_read_only,
+  current_setting('fsync')::bool AS fsync,
+  (SELECT count(*)::int FROM pg_stat_replication AS sender WHERE NOT EXISTS
+    (SELECT FROM pg_replication_slots WHERE active_pid = sender.pid AND slot_type = 'logical')) AS standbys,
+  EXISTS (SELECT FROM pg_stat_replication) AS is_replicating,
+  current_setting('synchronous_standby_names') <> '' AND current_setting('synchronous_commit') <> 'local' AS is_synchronous,
+  current_setting('default_transaction_isolation') AS isolation,
+  (SELECT count(*)::int FROM pg_stat_activity WHERE datid IS NOT NULL AND usesysid IS NOT NULL) AS connections,
+  current_setting('max_connections')::int AS max_connections,
+  string_agg(DISTINCT pid::text, ', ') AS guarded_pids,
+  (extract(epoch FROM clock_timestamp() - min(xact_start)) * 1000)::float8 AS guarded_for
+FROM pg_stat_activity JOIN pg_locks USING (pid)
+WHERE locktype = 'advisory' AND classid = 1752132708 AND objsubid = 2 AND datname = current_database()`;
+
+const MIN_VERSION = 14;
+
+export async function checkServer({ query }: PostgresConnection): Promise<Finding[]> {
+  const [state] = await query<ServerState>(STATE);
+  return judgeServer(state as ServerState);
+}
+
+export function judgeServer(state: ServerState): Finding[] {
+  return [version, primary, persistence, replicas, isolation, connections, guarded].flatMap(
+    (judge) => judge(state) ?? [],
+  );
+}
+
+function version({ version }: ServerState): Finding {
+  const check = "version";
+  const found = `PostgreSQL ${version}`;
+  if (Number.parseInt(version, 10) >= MIN_VERSION) return { check, status: "ok", found };
+  return {
+    check,
+    status: "warn",
+    found: `${found} does not notice a client that dies during a statement, so its guarded transaction can block a lock`,
+    advice: `Upgrade to ${MIN_VERSION} or later`,
+  };
+}
+
+function primary({ is_standby, is_read_only }: ServerState): Finding {
+  const check = "primary";
+  if (is_standby)
+    return {
+      check,
+      status: "fail",
+      found: "this is a standby, which cannot grant locks",
+      advice: "Connect to the primary",
+    };
+  if (!is_read_only) return { check, status: "ok", found: "this is a primary that accepts writes" };
+  return {
+    check,
+    status: "fail",
+    found: "transactions are read-only on this connection",
+    advice: "Turn off default_transaction_read_only. Some providers turn it on when the disk is full",
+  };
+}
+
+function persistence({ fsync }: ServerState): Finding {
+  const check = "persistence";
+  if (fsync) return { check, status: "ok", found: "every acquisition is synced to disk before it is acknowledged" };
+  return {
+    check,
+    status: "warn",
+    found: "fsync is off, so a power failure or an OS crash can lose locks that are still held",
+    advice: "Turn on fsync, unless your provider's storage makes commits durable without it",
+  };
+}
+
+function replicas({ is_standby, standbys, is_replicating, is_synchronous }: ServerState): Finding | undefined {
+  const check = "replicas";
+  if (is_standby) return undefined;
+  if (is_synchronous && !is_replicating) {
+    return {
+      check,
+      status: "fail",
+      found: "commits wait for a synchronous standby, but none is connected, so acquisitions hang",
+      advice: "Restore the standby, or clear synchronous_standby_names",
+    };
+  }
+  if (standbys === 0) return { check, status: "ok", found: "no standby is connected" };
+  if (is_synchronous) return { check, status: "ok", found: `${standbys}: acquisitions wait for a synchronous standby` };
+  return {
+    check,
+    status: "warn",
+    found: `${standbys}: replication is asynchronous, so a failover can lose a lock and let a second process acquire it`,
+    advice: "Use guarded transactions or fencing tokens, or set synchronous_standby_names and synchronous_commit = on",
+  };
+}
+
+function isolation({ isolation }: ServerState): Finding | undefined {
+  if (isolation !== "serializable") return undefined;
+  return {
+    check: "isolation",
+    status: "note",
+    found: "the default isolation level is serializable, so renewals can abort guarded transactions with error 40001",
+    advice: "Set default_transaction_isolation to read committed for the locks' pool or role",
+  };
+}
+
+function connections({ connections, max_connections }: ServerState): Finding | undefined {
+  if (connections < max_connections * 0.9) return undefined;
+  return {
+    check: "connections",
+    status: "warn",
+    found: `${connections} of ${max_connections} are in use, so a holder that reconnects may be unable to renew its lock`,
+    advice: "Close unused connections, or increase max_connections",
+  };
+}
+
+function guarded({ guarded_pids, guarded_for }: ServerState): Finding | undefined {
+  if (guarded_pids === null) return undefined;
+  const age = guarded_for === null ? "" : `, the oldest for ${formatDuration(guarded_for)}`;
+  return {
+    check: "transactions",
+    status: "note",
+    found: `guarded transactions are open (pid ${guarded_pids}${age}), and block their locks even after the TTL`,
+    advice: "If one is stuck, roll it back with SELECT pg_terminate_backend(pid)",
+  };
+}

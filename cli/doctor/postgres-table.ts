@@ -1,0 +1,102 @@
+import type { PostgresConnection } from "../connect/connection.ts";
+import type { Server } from "../connect/servers.ts";
+import { DEFAULT_TABLE } from "../lookup.ts";
+import type { Finding } from "./findings.ts";
+
+interface TableState {
+  /** The current role, quoted for SQL. */
+  role: string;
+  exists: boolean;
+  is_unlogged: boolean;
+  has_row_security: boolean;
+  can_create: boolean;
+  is_published: boolean;
+  lacks_usage: boolean;
+  /** The table privileges that the role lacks, separated by commas. */
+  lacks: string | null;
+  /** The process IDs of the sessions whose table lock blocks writes. */
+  blocking_pids: string | null;
+}
+
+// Reads the catalogs, because to_regclass fails without USAGE on the schema. Autovacuum has no role, and is not counted
+// as blocking because it yields its table lock.
+const STATE = `SELECT quote_ident(current_user) AS role,
+  class.oid IS NOT NULL AS exists,
+  relpersistence = 'u' AS is_unlogged,
+  row_security_active(class.oid) AS has_row_security,
+  coalesce(has_schema_privilege(space.oid, 'CREATE'), has_database_privilege(current_database(), 'CREATE')) AS can_create,
+  EXISTS (SELECT FROM pg_publication WHERE puballtables) AS is_published,
+  NOT has_schema_privilege(space.oid, 'USAGE') AS lacks_usage,
+  (SELECT string_agg(privilege, ', ') FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege
+    WHERE NOT has_table_privilege(class.oid, privilege)) AS lacks,
+  (SELECT string_agg(DISTINCT pid::text, ', ') FROM pg_locks JOIN pg_stat_activity USING (pid)
+    WHERE relation = class.oid AND database = datid AND datname = current_database() AND usesysid IS NOT NULL
+      AND mode IN ('ShareLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock')) AS blocking_pids
+FROM (SELECT) AS one
+  LEFT JOIN pg_namespace AS space ON nspname = $1::text
+  LEFT JOIN pg_class AS class ON relnamespace = space.oid AND relname = $2::text`;
+
+/** The parts of the table's name, which the adapter has already validated. */
+export function tableOf({
+  table: name = DEFAULT_TABLE,
+}: Server): Record<"name" | "schema" | "bare" | "quoted", string> {
+  const [schema = "", bare = ""] = name.split(".");
+  return { name, schema, bare, quoted: `"${schema}"."${bare}"` };
+}
+
+/** Checks the lock table and the role's privileges. `noTrial` says why a test lock would leave something behind. */
+export async function checkTable({
+  server,
+  query,
+}: PostgresConnection): Promise<{ findings: Finding[]; noTrial: string | undefined }> {
+  const { name, schema, bare } = tableOf(server);
+  const [state] = (await query<TableState>(STATE, schema, bare)) as [TableState];
+  if (!state.exists) return { findings: [missing(state, name)], noTrial: "because that would create the table" };
+  const noTrial = state.lacks ? "because its row could not be deleted" : undefined;
+  return { findings: [...table(state, name), permissions(state, name, schema)], noTrial };
+}
+
+function missing({ role, can_create, lacks_usage, is_published }: TableState, name: string): Finding {
+  const check = "table";
+  const create = "If the name is correct (--table), run the SQL in database(client).schema";
+  if (is_published) {
+    const found = `${name} does not exist, and holdfast will not create it because a publication includes all tables`;
+    return { check, status: "fail", found, advice: `${create} on each subscriber first, and then here` };
+  }
+  if (!can_create || lacks_usage) {
+    const found = `${name} does not exist, and role ${role} does not have permission to create it`;
+    return { check, status: "fail", found, advice: `${create} as a role that has permission` };
+  }
+  return {
+    check,
+    status: "note",
+    found: `${name} does not exist yet. The first acquisition creates it`,
+    advice:
+      "If your application already uses locks, check --database and --table, and that no migration dropped the table",
+  };
+}
+
+function table({ is_unlogged, has_row_security, blocking_pids }: TableState, name: string): Finding[] {
+  const findings: Finding[] = [];
+  const add = (status: Finding["status"], problem: string, advice: string) =>
+    findings.push({ check: "table", status, found: `${name} ${problem}`, advice });
+  if (is_unlogged)
+    add("warn", "is UNLOGGED, so a crash or a failover loses all locks", `Run ALTER TABLE ${name} SET LOGGED`);
+  if (has_row_security)
+    add("warn", "has row level security, which can hide locks", `Run ALTER TABLE ${name} DISABLE ROW LEVEL SECURITY`);
+  if (blocking_pids) {
+    const advice = "Wait for that transaction, or roll it back with SELECT pg_terminate_backend(pid)";
+    add("fail", `is locked by pid ${blocking_pids}, which blocks acquisitions and renewals`, advice);
+  }
+  return findings.length > 0 ? findings : [{ check: "table", status: "ok", found: `${name} exists` }];
+}
+
+function permissions({ role, lacks_usage, lacks }: TableState, name: string, schema: string): Finding {
+  const check = "permissions";
+  const needed = [lacks_usage && `USAGE ON SCHEMA ${schema}`, lacks && `${lacks} ON ${name}`].filter(Boolean);
+  if (needed.length === 0) return { check, status: "ok", found: `role ${role} can read and write the table` };
+  const found = `role ${role} lacks ${needed.join(" and ")}`;
+  const advice = `Run ${needed.map((privilege) => `GRANT ${privilege} TO ${role}`).join("; ")}`;
+  if (lacks_usage || lacks !== "DELETE") return { check, status: "fail", found, advice };
+  return { check, status: "warn", found: `${found}, so old rows are never deleted`, advice };
+}

@@ -1,0 +1,129 @@
+import { formatDuration } from "../output.ts";
+import type { Finding } from "./findings.ts";
+
+/** The fields of an INFO response. */
+export type Info = ReadonlyMap<string, string>;
+
+export function parseInfo(text: unknown): Info {
+  return new Map([...String(text).matchAll(/^(\w+):(.*?)\r?$/gm)].map(([, name = "", value = ""]) => [name, value]));
+}
+
+const MIN_VERSION = [6, 2] as const;
+const FENCE = "Check fencing tokens at the resource, or use a quorum of independent servers";
+
+/** Servers that report their own version next to the Redis version that they imitate. */
+const PRODUCTS = ["Valkey", "Kvrocks", "Dragonfly", "Redis"];
+
+/** Never fails, because a compatible server may report any version. The test locks show what it supports. */
+export function version(info: Info): Finding {
+  const check = "version";
+  const versionOf = (product: string) => info.get(`${product.toLowerCase()}_version`);
+  const name = PRODUCTS.find(versionOf);
+  if (!name) return { check, status: "note", found: "the server does not report its version" };
+  const found = `${name} ${versionOf(name)}`;
+  const [major = 0, minor = 0] = `${versionOf(name)}`.split(".").map(Number);
+  const isOld = major < MIN_VERSION[0] || (major === MIN_VERSION[0] && minor < MIN_VERSION[1]);
+  if (name !== "Redis" || !isOld) return { check, status: "ok", found };
+  return {
+    check,
+    status: "note",
+    found: `the server reports ${found}, but holdfast is only tested with ${MIN_VERSION.join(".")} and later`,
+    advice: "Upgrade, unless this is a Redis-compatible server and the other checks pass",
+  };
+}
+
+export function eviction(info: Info): Finding {
+  const check = "eviction";
+  const policy = info.get("maxmemory_policy");
+  const limit = Number(info.get("maxmemory") ?? 0);
+  if (!policy) return { check, status: "note", found: "the server does not report its eviction policy" };
+  if (policy === "noeviction") {
+    return {
+      check,
+      status: "ok",
+      found: "noeviction: when memory is full, Redis rejects new locks and keeps existing ones",
+    };
+  }
+  const when = limit > 0 ? `at ${Math.round(limit / 1e6)} MB` : "if maxmemory is set (currently it is not)";
+  const found = `${policy}: ${when}, Redis evicts keys, including locks, so a second process can acquire a held lock`;
+  return {
+    check,
+    status: "warn",
+    found,
+    advice: "Run CONFIG SET maxmemory-policy noeviction, or use a dedicated Redis for locks",
+  };
+}
+
+export function memory(info: Info): Finding | undefined {
+  const limit = Number(info.get("maxmemory") ?? 0);
+  const used = Number(info.get("used_memory") ?? 0);
+  if (limit === 0 || used < limit * 0.9) return undefined;
+  const found = `${Math.round((used / limit) * 100)}% of maxmemory is in use`;
+  return { check: "memory", status: "warn", found, advice: "Free up memory, or increase maxmemory" };
+}
+
+/** `settings` holds the CONFIG GET results, if the user has permission to run it. */
+export function persistence(info: Info, settings: Info): Finding {
+  const check = "persistence";
+  const failing = info.get("rdb_last_bgsave_status") === "err" || info.get("aof_last_write_status") === "err";
+  if (failing) {
+    return {
+      check,
+      status: "warn",
+      found: "the last write to disk failed, so Redis may reject writes",
+      advice: "Check the server's log and disk",
+    };
+  }
+  const advice = "After a restart, wait one TTL before acquiring locks (a quorum does this automatically)";
+  if (info.get("aof_enabled") === "1") {
+    const fsync = settings.get("appendfsync");
+    if (fsync === "always")
+      return { check, status: "ok", found: "every write is synced to disk before it is acknowledged" };
+    const lost = fsync === "no" ? "locks that the OS has not flushed to disk" : "up to a second of locks";
+    return {
+      check,
+      status: "note",
+      found: `append-only file, ${fsync ?? "fsync unknown"}: a crash may lose ${lost}`,
+      advice,
+    };
+  }
+  if (!info.has("aof_enabled"))
+    return { check, status: "note", found: "the server does not report its persistence settings" };
+  const save = settings.get("save");
+  const found =
+    save === ""
+      ? "none: a restart loses all locks, even those that are still held"
+      : `${save === undefined ? "no append-only file" : "snapshots only"}: a restart loses all locks acquired since the last snapshot`;
+  return { check, status: "warn", found, advice };
+}
+
+export function replication(info: Info): Finding {
+  const check = "replicas";
+  if (info.get("role") === "slave") {
+    const primary = `${info.get("master_host")}:${info.get("master_port")}`;
+    return { check, status: "fail", found: `this is a replica of ${primary}`, advice: "Connect to the primary" };
+  }
+  const count = Number(info.get("connected_slaves") ?? Number.NaN);
+  if (Number.isNaN(count)) return { check, status: "note", found: "the server does not report its replicas" };
+  if (count === 0) return { check, status: "ok", found: "none, so a lock cannot be lost in a failover" };
+  const found = `${count}: replication is asynchronous, so a failover can lose a lock and let a second process acquire it`;
+  return { check, status: "warn", found, advice: FENCE };
+}
+
+export function cluster(info: Info): Finding | undefined {
+  if (info.get("cluster_enabled") !== "1") return undefined;
+  const found = "this is a Redis Cluster node, which holds only some of the locks";
+  return {
+    check: "cluster",
+    status: "warn",
+    found,
+    advice: "Use a Cluster client in your application. The CLI does not support Redis Cluster",
+  };
+}
+
+export function age(info: Info, ttl: number): Finding | undefined {
+  const uptime = Number(info.get("uptime_in_seconds") ?? Number.NaN) * 1000;
+  if (!(uptime < ttl)) return undefined;
+  const found = `the server started ${formatDuration(uptime)} ago (less than one TTL), so it may have lost locks that are still held`;
+  return { check: "uptime", status: "note", found, advice: "Wait one TTL (a quorum ignores the server until then)" };
+}

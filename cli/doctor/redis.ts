@@ -1,0 +1,110 @@
+import { RUNNING } from "../connect/advice.ts";
+import type { RedisConnection } from "../connect/connection.ts";
+import { errorText } from "../session.ts";
+import { BY_NAME, NEEDS_KEYS, PARTIAL, tryScript } from "../shards.ts";
+import { type FailFast, failFast } from "./fail-fast.ts";
+import { type CheckOptions, type Examination, type Finding, unreachable } from "./findings.ts";
+import type { Info } from "./redis-info.ts";
+import * as judge from "./redis-info.ts";
+import { timing } from "./timing.ts";
+import { trial } from "./trial.ts";
+
+/** The connection and options that all checks share. */
+interface Work extends FailFast, CheckOptions {
+  info: Info;
+  wakeups: RedisConnection["wakeups"];
+}
+
+/**
+ * Checks one server by reading its settings and acquiring test locks. The checks stop at the first command that gets no
+ * response.
+ */
+export async function examineRedis(connection: RedisConnection, options: CheckOptions): Promise<Examination> {
+  const findings: Finding[] = [];
+  const work: Work = { ...failFast(connection), ...options, wakeups: connection.wakeups, info: new Map() };
+  for (const check of [time, scripts, testLocks, settings]) {
+    const found = await check(work);
+    const outage = work.outage();
+    if (outage) return unreachable(`the server stopped responding during the checks: ${outage}`, RUNNING, findings);
+    findings.push(...found);
+  }
+  return { reachable: true, runId: work.info.get("run_id"), findings };
+}
+
+async function time({ command, ttl }: Work): Promise<Finding[]> {
+  async function serverTime(): Promise<number> {
+    const [seconds = 0, micros = 0] = ((await command("TIME")) as unknown[]).map(Number);
+    return seconds * 1000 + micros / 1000;
+  }
+  // Locks only call TIME inside scripts, which a proxy may allow although it rejects the command itself.
+  return timing(serverTime, ttl).catch((error) => [{ ...refused("round trip", error), status: "note" }]);
+}
+
+async function scripts({ command, prefix, outage }: Work): Promise<Finding[]> {
+  try {
+    const { reply, needsKeys } = await tryScript({ command, isServerError: () => !outage() }, prefix);
+    if (Number(reply) !== 1) throw new Error(`unexpected response: ${reply}`);
+    const runs: Finding = { check: "EVAL", status: "ok", found: "Lua scripts are supported" };
+    if (!needsKeys) return [runs];
+    return [runs, { check: "list", status: "warn", found: `the server ${NEEDS_KEYS}: ${PARTIAL}`, advice: BY_NAME }];
+  } catch (error) {
+    return [refused("EVAL", error)];
+  }
+}
+
+function testLocks(work: Work): Promise<Finding[]> {
+  const { command, outage, sendAnyway } = work;
+  return trial({
+    ...work,
+    async cleanUp(key) {
+      // Separately, because DEL fails as a whole if the user may not access one of its keys.
+      for (const keys of [[key, `fence.7t5:${key}`], [`shared.nla:${key}`]]) {
+        if (outage()) return sendAnyway("DEL", ...keys);
+        await command("DEL", ...keys).catch(() => {});
+      }
+    },
+    publish: (channel) => command("PUBLISH", channel, ""),
+    notifications: "pub/sub",
+    notificationAdvice(reason) {
+      if (reason === undefined)
+        return "Check for a proxy that does not forward pub/sub messages, or a URL that is load-balanced across servers";
+      return /NOPERM/.test(reason)
+        ? "Grant this user +publish +subscribe +unsubscribe &holdfast:*"
+        : "See the Redis error above";
+    },
+  });
+}
+
+async function settings(work: Work): Promise<Finding[]> {
+  const { command, ttl } = work;
+  try {
+    const info = judge.parseInfo(await command("INFO"));
+    work.info = info;
+    const config = await configuration(work);
+    const basics = [judge.version(info), judge.eviction(info), judge.memory(info), judge.persistence(info, config)];
+    const rest = [judge.replication(info), judge.cluster(info), judge.age(info, ttl)];
+    return [...basics, ...rest].filter((finding) => finding !== undefined);
+  } catch (error) {
+    const found = `INFO failed: ${errorText(error as Error)}`;
+    const advice =
+      "Allow this user to run INFO, or check the version, eviction policy, persistence and replicas manually";
+    return [{ check: "settings", status: "note", found, advice }];
+  }
+}
+
+async function configuration({ command }: Work): Promise<Info> {
+  const settings = new Map<string, string>();
+  for (const name of ["appendfsync", "save"]) {
+    const reply = await command("CONFIG", "GET", name).catch(() => []);
+    if (Array.isArray(reply) && reply.length === 2) settings.set(name, String(reply[1]));
+  }
+  return settings;
+}
+
+function refused(check: string, error: unknown): Finding {
+  const found = errorText(error as Error);
+  const advice = /NOPERM/.test(found)
+    ? "Allow this user to run eval evalsha set get del pttl pexpire time scan @sortedset on keys under the prefix and on fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*"
+    : "See the Redis error above";
+  return { check, status: "fail", found, advice };
+}

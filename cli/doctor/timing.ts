@@ -1,0 +1,43 @@
+import { formatDuration } from "../output.ts";
+import type { Finding } from "./findings.ts";
+
+const TRIPS = 5;
+
+/** Measures the round-trip time, and estimates clock skew from the fastest round trip. Times are in milliseconds. */
+export async function timing(serverTime: () => Promise<number>, ttl: number): Promise<Finding[]> {
+  const trips: number[] = [];
+  let best = { trip: Infinity, ahead: 0 };
+  for (let turn = 0; turn < TRIPS; turn++) {
+    const began = performance.now();
+    const time = await serverTime();
+    const trip = performance.now() - began;
+    trips.push(trip);
+    if (trip < best.trip) best = { trip, ahead: time - (Date.now() - trip / 2) };
+  }
+  return [roundTrip(trips, ttl), clock(best.ahead, best.trip)];
+}
+
+/** `ahead` is how many milliseconds the server's clock is ahead of the local one, accurate to half a round trip. */
+export function clock(ahead: number, trip: number): Finding {
+  const check = "clock";
+  const size = Math.abs(ahead);
+  const direction = ahead > 0 ? "ahead of" : "behind";
+  const found = `the server's clock is ${formatDuration(size)} ${direction} the local clock (±${formatDuration(Math.max(1, trip / 2))})`;
+  if (size < 1000 + trip) return { check, status: "ok", found };
+  const advice =
+    "Sync both clocks with NTP. Leases are not affected, but fencing tokens can be after a move to another server";
+  return { check, status: "warn", found, advice };
+}
+
+export function roundTrip(trips: readonly number[], ttl: number): Finding {
+  const sorted = [...trips].sort((a, b) => a - b);
+  const [middle = 0, slowest = 0] = [sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
+  const found = `median ${middle.toFixed(1)} ms, max ${slowest.toFixed(1)} ms (${sorted.length} samples)`;
+  if (slowest < ttl / 10) return { check: "round trip", status: "ok", found };
+  return {
+    check: "round trip",
+    status: "warn",
+    found,
+    advice: `Latency is too high for a TTL of ${formatDuration(ttl)}. Use a longer TTL`,
+  };
+}

@@ -1,0 +1,144 @@
+import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createLocks, isLockError, type Locks, type Transport, type Wakeups } from "holdfast";
+import { errorText } from "../session.ts";
+import { causeAndAdvice, type Finding } from "./findings.ts";
+
+/** What the test locks need from a backend. */
+export interface Subject {
+  transport: Transport;
+  prefix: string;
+  /** The timeout for each request, in milliseconds. */
+  timeout: number;
+  /** Deletes everything that is stored for this lock key. */
+  cleanUp(key: string): Promise<unknown>;
+  wakeups: Wakeups;
+  /** Sends a notification the way a release does. */
+  publish(channel: string): Promise<unknown>;
+  /** The backend's term for notifications, such as "pub/sub". */
+  notifications: string;
+  /** What to do if a notification fails with this message, or is lost without one. */
+  notificationAdvice(reason?: string): string;
+}
+
+const DAY = 86_400_000;
+/** The minimum TTL of the test locks, in milliseconds. */
+const TRIAL_TTL = 10_000;
+
+const uniqueId = () => randomBytes(8).toString("hex");
+
+/** One feature to try on a test lock, and how to report it. */
+interface Feature {
+  check: string;
+  run(locks: Locks, name: string): Promise<void>;
+  works: string;
+  /** The status and the consequence if it fails. */
+  status: Finding["status"];
+  consequence?: string;
+}
+
+const LOCKS: Feature = {
+  check: "locks",
+  async run(locks, name) {
+    const lease = await locks.acquire(name);
+    await lease.extend();
+    const { held } = await locks.query(name);
+    const freed = await lease.release();
+    if (!held || !freed)
+      throw new Error(
+        "the test lock disappeared right after it was acquired. Check whether another process deletes locks",
+      );
+  },
+  works: "acquired, extended, queried and released a test lock",
+  status: "fail",
+};
+
+const QUEUE: Feature = {
+  check: "line",
+  async run(locks, name) {
+    const queued = { fair: true, maxAttempts: 1 };
+    const lease = await locks.acquire(name, queued);
+    const second = await locks.acquire(name, { ...queued, wait: "1m" }).catch((error) => error);
+    await lease.release();
+    if (isLockError(second, "BACKEND")) throw second;
+  },
+  works: "waiters can join the wait queue",
+  status: "note",
+  consequence: 'the wait queue is unavailable, so waiters poll and "fair: true" fails',
+};
+
+const SEMAPHORES: Feature = {
+  check: "semaphores",
+  async run(locks, name) {
+    const lease = await locks.acquire(name, { limit: 2 });
+    await lease.release();
+  },
+  works: "acquired and released a permit",
+  status: "note",
+  consequence: "semaphores and shared locks are unavailable",
+};
+
+const LISTING: Feature = {
+  check: "listing",
+  async run(locks) {
+    for await (const _ of locks.list()) break;
+  },
+  works: "locks can be listed",
+  status: "note",
+  consequence: "list() fails, and status and reset need exact lock names",
+};
+
+/** Uses the backend the way an application does. Only exclusive locks are essential. */
+export async function trial(subject: Subject): Promise<Finding[]> {
+  const locks = await attempt(subject, LOCKS);
+  if (locks.status !== "ok") return [locks];
+  const queue = await attempt(subject, QUEUE);
+  const messages = queue.status === "ok" ? [await notifications(subject)] : [];
+  return [locks, queue, ...messages, await attempt(subject, SEMAPHORES), await attempt(subject, LISTING)];
+}
+
+async function attempt({ transport, prefix, timeout, cleanUp }: Subject, feature: Feature): Promise<Finding> {
+  const { check, run, works, status, consequence } = feature;
+  // The TTL allows for three requests, the most that run between two extensions.
+  const ttl = `${Math.min(Math.max(TRIAL_TTL, 3 * timeout), DAY)}ms`;
+  // The connection's own timeout must fire first, because it distinguishes no response from an error response.
+  const commandTimeout = `${Math.min(timeout + 1000, DAY)}ms`;
+  const locks = createLocks(transport, { prefix, ttl, maxHold: ttl, wait: 0, commandTimeout });
+  const name = `holdfast-doctor-${uniqueId()}`;
+  try {
+    await run(locks, name);
+    return { check, status: "ok", found: works };
+  } catch (error) {
+    const { found, advice } = causeAndAdvice(error as Error);
+    return { check, status, found: consequence ? `${consequence}: ${found}` : found, advice };
+  } finally {
+    await locks.close();
+    await cleanUp(prefix + name);
+  }
+}
+
+/** Subscribes the way a waiter does, and waits for a notification. */
+async function notifications(subject: Subject): Promise<Finding> {
+  const { wakeups, publish, timeout, notifications, notificationAdvice } = subject;
+  const check = "messages";
+  const polling = `${notifications} is unavailable, so waiters fall back to polling`;
+  const channel = `holdfast:doctor:${uniqueId()}`;
+  const arrival = new AbortController();
+  let stop = () => {};
+  try {
+    stop = await wakeups.listen(channel, () => arrival.abort());
+    await publish(channel);
+    await sleep(timeout, undefined, { signal: arrival.signal }).catch(() => {});
+    if (arrival.signal.aborted) return { check, status: "ok", found: `waiters are notified through ${notifications}` };
+    const found = `a published message did not arrive within ${timeout} ms: ${polling}`;
+    return { check, status: "note", found, advice: notificationAdvice() };
+  } catch (error) {
+    const reason = errorText(error as Error);
+    // An adapter's subscription error has a hint, and its message already states the problem.
+    const { hint } = error as { hint?: string };
+    const found = hint ? reason : `${reason}: ${polling}`;
+    return { check, status: "note", found, advice: hint ?? notificationAdvice(reason) };
+  } finally {
+    stop();
+  }
+}

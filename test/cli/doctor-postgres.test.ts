@@ -1,0 +1,134 @@
+import { createLocks } from "holdfast";
+import { database } from "holdfast/database";
+import { Pool } from "pg";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Finding } from "../../cli/doctor/findings.ts";
+import { judgeServer, type ServerState } from "../../cli/doctor/postgres-server.ts";
+import { type PostgresServer, startPostgres } from "../support/postgres.ts";
+import { ask, startsProcesses, wayTo } from "./support.ts";
+
+startsProcesses();
+
+let server: PostgresServer;
+let pool: Pool;
+
+beforeAll(async () => {
+  server = await startPostgres();
+  pool = new Pool({ connectionString: server.url });
+  await pool.query("CREATE USER guest");
+}, 300_000);
+
+afterAll(async () => {
+  await pool?.end();
+  await server?.stop();
+});
+
+const has = (text: string) => expect.stringContaining(text);
+const [ok, note, warn, fail] = ["ok", "note", "warn", "fail"].map((status) => ({ status }));
+const asGuest = () => server.url.replace("postgres@", "guest:s3cr3t@");
+
+/** The exit code and the findings, keyed by check name. */
+async function diagnose(schema: string, url = server.url, ...args: string[]): Promise<Record<string, unknown>> {
+  const { code, stdout } = await ask(["doctor", "--json", "--database", url, "--table", `${schema}.locks`, ...args]);
+  expect(stdout).not.toContain("s3cr3t");
+  const [{ database, findings }] = JSON.parse(stdout).servers as [{ database: string; findings: Finding[] }];
+  return { code, database, ...Object.fromEntries(findings.map((finding) => [finding.check, finding])) };
+}
+
+async function createTable(schema: string) {
+  const store = database(pool, { table: `${schema}.locks`, wakeups: false });
+  await pool.query(store.schema);
+  return store;
+}
+
+const rowsIn = async (schema: string) => (await pool.query(`SELECT key FROM ${schema}.locks`)).rows;
+
+test("tries every feature on a healthy database, and deletes only its own rows", async () => {
+  await using locks = createLocks(await createTable("healthy"), { prefix: "100%:" });
+  await locks.acquire("job");
+  const checks = ["clock", "version", "primary", "replicas", "table", "permissions"];
+  checks.push("locks", "line", "messages", "semaphores", "listing");
+  expect(await diagnose("healthy", server.url, "--prefix", "100%:")).toMatchObject({
+    code: 0,
+    database: server.url.replace("postgres@", ""),
+    // The test server runs without fsync.
+    persistence: warn,
+    ...Object.fromEntries(checks.map((check) => [check, ok])),
+  });
+  expect(await rowsIn("healthy")).toEqual([{ key: "100%25:job" }]);
+});
+
+test("does not create a missing table, and fails if the first acquisition could not either", async () => {
+  expect(await diagnose("missing")).toMatchObject({ code: 0, table: note, locks: note });
+  expect(await diagnose("missing", asGuest())).toMatchObject({ code: 1, table: { found: has("permission") } });
+  await pool.query("CREATE PUBLICATION everything FOR ALL TABLES");
+  const published = await diagnose("missing").finally(() => pool.query("DROP PUBLICATION everything"));
+  expect(published).toMatchObject({ code: 1, table: { found: has("publication") } });
+  expect((await pool.query("SELECT to_regnamespace('missing') AS made")).rows).toEqual([{ made: null }]);
+});
+
+test("prints the GRANT that a role needs, and acquires no lock that it could not delete", async () => {
+  await createTable("granted");
+  const { code, permissions } = await diagnose("granted", asGuest());
+  expect(code).toBe(1);
+  await pool.query(`${(permissions as Finding).advice}`.replace(/^Run /, ""));
+  expect(await diagnose("granted", asGuest())).toMatchObject({ code: 0, permissions: ok, locks: ok });
+  await pool.query("REVOKE DELETE ON granted.locks FROM guest");
+  expect(await diagnose("granted", asGuest())).toMatchObject({ code: 0, permissions: warn, locks: note });
+  expect(await rowsIn("granted")).toEqual([]);
+});
+
+test("reports a table that is unlogged, has row level security, or belongs to something else", async () => {
+  await createTable("odd");
+  await pool.query("ALTER TABLE odd.locks SET UNLOGGED");
+  expect(await diagnose("odd")).toMatchObject({ code: 0, table: { ...warn, found: has("UNLOGGED") } });
+  await pool.query(`ALTER TABLE odd.locks ENABLE ROW LEVEL SECURITY;
+    GRANT USAGE ON SCHEMA odd TO guest; GRANT ALL ON odd.locks TO guest`);
+  expect(await diagnose("odd", asGuest())).toMatchObject({ code: 1, table: { found: has("row level") }, locks: fail });
+  await pool.query("CREATE TABLE public.locks (id int)");
+  expect(await diagnose("public")).toMatchObject({ code: 1, locks: { ...fail, advice: has('"table"') } });
+});
+
+test("names the sessions that block locks: a guarded transaction, and one that locked the table", async () => {
+  const store = await createTable("blocked");
+  await using locks = createLocks(store, { ttl: "5m" });
+  await store.transaction(pool, await locks.acquire("job"), async (tx) => {
+    const found = has(`pid ${(await tx.query("SELECT pg_backend_pid() AS pid")).rows[0].pid}`);
+    expect(await diagnose("blocked")).toMatchObject({ code: 0, transactions: { found } });
+    await tx.query("LOCK blocked.locks IN SHARE MODE");
+    expect(await diagnose("blocked")).toMatchObject({ code: 1, table: { ...fail, found } });
+  });
+});
+
+test("reads the settings of its own connection", async () => {
+  const options = "-c default_transaction_read_only=on -c default_transaction_isolation=serializable";
+  const url = `${server.url}?options=${encodeURIComponent(options)}`;
+  expect(await diagnose("none", url)).toMatchObject({ code: 1, primary: fail, isolation: note });
+});
+
+test("exits with 3 if the database rejects the login or drops the connection", async () => {
+  const unknown = server.url.replace("postgres@", "unknown:s3cr3t@");
+  expect(await diagnose("none", unknown)).toMatchObject({ code: 3, reachable: { advice: has("username") } });
+  const way = await wayTo(server.url, (bytes) => bytes.includes("pg_class") && way.cut());
+  const dropped = await diagnose("none", server.url.replace(`${server.port}`, `${way.port}`));
+  expect(dropped).toMatchObject({ code: 3, version: ok, reachable: fail });
+});
+
+test.each<[Partial<ServerState>, string, string]>([
+  [{ version: "13.9" }, "version", "warn"],
+  [{ is_standby: true }, "primary", "fail"],
+  [{ standbys: 1, is_replicating: true }, "replicas", "warn"],
+  [{ is_synchronous: true }, "replicas", "fail"],
+  [{ connections: 95 }, "connections", "warn"],
+])("a server with %o gets one finding about %s", (state, check, status) => {
+  const healthy = {
+    version: "14.1",
+    fsync: true,
+    standbys: 0,
+    connections: 5,
+    max_connections: 100,
+    guarded_pids: null,
+  };
+  const findings = judgeServer({ ...healthy, ...state } as ServerState);
+  expect(findings.filter((finding) => finding.status !== "ok")).toMatchObject([{ check, status }]);
+});
