@@ -142,7 +142,7 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
     .description("list locks and their holders")
     .argument(
       "[names...]",
-      "lock names (default: all locks under the prefix);\nexits with 1 unless all named locks are held",
+      "lock names, or patterns such as 'import:*' (default: all locks);\nexits with 1 unless all named locks are held",
     )
     .option("--watch [interval]", "refresh at this interval (1s if omitted)")
     .action(async (names, options) => {
@@ -164,7 +164,7 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
 
   program
     .command("doctor")
-    .description("check that Redis is set up correctly for locking")
+    .description("check that Redis or PostgreSQL is set up correctly for locking")
     .addOption(new Option("--ttl <duration>", "the TTL that your application uses").default("30s"))
     .action(async (options) => {
       const { doctor } = await import("./doctor/doctor.ts");
