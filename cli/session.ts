@@ -13,8 +13,6 @@ import { CliError, EXIT, type Exit } from "./exits.ts";
 import type { Output } from "./output.ts";
 import { createOutput, escapeControls, redactUrls } from "./output.ts";
 
-export { parseMilliseconds };
-
 /** The options that every subcommand accepts. */
 export interface GlobalOptions extends ServerFlags {
   envFile?: string[];

@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LockHolder, LockSnapshot } from "holdfast";
+import { parseMilliseconds } from "./durations.ts";
 import { EXIT, type Exit } from "./exits.ts";
 import { hasWildcard, isInUse, listAll, lookUp, searched } from "./lookup.ts";
 import { escapeControls, formatDuration, table } from "./output.ts";
 import type { GlobalOptions, Session } from "./session.ts";
-import { inSession, parseMilliseconds } from "./session.ts";
+import { inSession } from "./session.ts";
 import { shardsWarning } from "./shards.ts";
 import { interruption } from "./signals.ts";
 

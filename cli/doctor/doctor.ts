@@ -1,9 +1,10 @@
 import { adviceFor } from "../connect/advice.ts";
 import { type Connection, isRedis, type PostgresConnection } from "../connect/connection.ts";
+import { parseMilliseconds } from "../durations.ts";
 import { EXIT, type Exit } from "../exits.ts";
 import { escapeControls, wrapText } from "../output.ts";
 import type { GlobalOptions, Session } from "../session.ts";
-import { errorText, inSession, parseMilliseconds } from "../session.ts";
+import { errorText, inSession } from "../session.ts";
 import { type CheckOptions, type Examination, type Finding, unreachable } from "./findings.ts";
 import { examinePostgres } from "./postgres.ts";
 import { examineRedis } from "./redis.ts";
