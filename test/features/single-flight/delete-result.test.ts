@@ -5,7 +5,7 @@
  * - Callers that share a wait with the deletion mistake it for a computation, and get an empty result.
  */
 import { expect, test, vi } from "vitest";
-import type { Locks } from "../../../src/index.ts";
+import { createLocks, type Locks } from "../../../src/index.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
 import { bench, rejection } from "../../support/bench.ts";
 import { fleet, KEEP, resultOf, sleep } from "./support.ts";
@@ -106,3 +106,20 @@ test("a fresh run whose result is too large deletes the older one", async () => 
   await singleFlight(locks, "x", { ...KEEP, fresh: true }, () => "large");
   expect(await singleFlight(locks, "x", KEEP, () => "new")).toBe("new");
 });
+
+test.each(["release", "handOver"] as const)(
+  "a call after deleteResult does not share a computation that ended its lease with %s()",
+  async (method) => {
+    const { clock, store } = bench();
+    const locks = createLocks({ ...store, sharesProcess: true }, { clock, ttl: "1s" });
+    const old = singleFlight(locks, "x", KEEP, async (lease) => {
+      await lease[method]();
+      await sleep(clock, 5000);
+      return "old";
+    });
+    await clock.advance(100);
+    await clock.runUntilSettled(deleteResult(locks, "x"));
+    expect(await clock.runUntilSettled(singleFlight(locks, "x", KEEP, () => "new"))).toBe("new");
+    expect(await clock.runUntilSettled(old)).toBe("old");
+  },
+);
