@@ -126,6 +126,7 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
     },
     wakeups: {
       interval: INTERVAL,
+      independent: true,
       listen: (channel, onMessage, key = "") =>
         subscription(onMessage, async () => {
           const path = `listen/1?channel=${encodeURIComponent(channel)}`;

@@ -69,7 +69,7 @@ export function memory({ clock }: MemoryOptions = {}): MemoryTransport {
       if (!port) throw new Error("ERR memory() can only run holdfast's own scripts");
       return port(data, keys as [string, string], args);
     },
-    wakeups: { listen: async (channel, onMessage) => data.listen(channel, onMessage) },
+    wakeups: { independent: true, listen: async (channel, onMessage) => data.listen(channel, onMessage) },
     entries: () => data.keys().map((key) => ({ key, value: data.get(key) as string, pttl: data.pttl(key) })),
   };
 }

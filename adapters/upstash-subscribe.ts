@@ -138,5 +138,5 @@ export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOpt
     });
   }
 
-  return { listen };
+  return { listen, independent: true };
 }

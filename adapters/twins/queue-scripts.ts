@@ -10,7 +10,7 @@ import {
   SUBSCRIBER_FRACTION,
 } from "../../src/protocol/formats.ts";
 import { idOf } from "../../src/protocol/token.ts";
-import { grant, mint, notifyFlightEnded, release, reply, type ScriptPort } from "./lock-scripts.ts";
+import { grant, mint, notifyFlight, release, reply, type ScriptPort } from "./lock-scripts.ts";
 import type { Store } from "./store.ts";
 
 /** A record that is empty, or whose last fencing token is a timestamp followed by its grant. */
@@ -195,11 +195,17 @@ export const queueAcquire: ScriptPort = (data, keys, args) => {
 };
 
 export const queueRelease: ScriptPort = (data, keys, args) => {
+  const held = data.get(keys[0]);
+  const answer = releaseOrHandOver(data, keys, args);
+  if (held === args[0] || held === `?${args[0]}`) notifyFlight(data, keys, args, held, data.get(keys[0]));
+  return answer;
+};
+
+const releaseOrHandOver: ScriptPort = (data, keys, args) => {
   const [lock, , queueKey = ""] = keys;
   const [token = "", keepFor, , address, next = "", nextTtl] = args;
   const held = data.get(lock);
   const ours = held === token || held === `?${token}`;
-  if (ours) notifyFlightEnded(data, lock);
   if (data.get(queueKey) === undefined) return release(data, keys, args);
   const script = new QueueScript(data, keys, args);
   const [[first] = []] = script.queue.members;

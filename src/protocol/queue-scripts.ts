@@ -11,7 +11,7 @@ import {
   QUEUE_TTL,
   SUBSCRIBER_FRACTION,
 } from "./formats.ts";
-import { GRANT, HELPERS, IS_TAGGED, NOTIFY_FLIGHT_ENDED, RELEASE, TOKEN_ID } from "./lock-scripts.ts";
+import { GRANT, HELPERS, IS_TAGGED, NOTIFY_FLIGHT, RELEASE, TOKEN_ID } from "./lock-scripts.ts";
 
 /**
  * A lock's wait queue is a sorted set with two kinds of members. The queue entries, `<address> <token>`, come first,
@@ -159,14 +159,18 @@ ${FAST_GRANT}
 local held = redis.call('GET', KEYS[1])
 local ours = held == token or held == '?' .. token
 local frees = ours and keep_for == '0'
-if ours then ${NOTIFY_FLIGHT_ENDED} end
+${NOTIFY_FLIGHT}
 if frees then
   local first, second = unpack(redis.call('ZRANGE', KEYS[3], '0', '1'))
-  if not first then return redis.call('DEL', KEYS[1]) end
+  if not first then
+    notify_flight()
+    return redis.call('DEL', KEYS[1])
+  end
   -- Grant the lock directly to a waiter in this process, which saves a message and a round trip.
   local here = address .. ' '
   local fence = first == here .. (next_token or '') and grant_at_once(next_token, next_ttl, first, here .. token)
   if fence then
+    notify_flight(next_token)
     if not (second or ''):find(' ', 1, true) then redis.call('DEL', KEYS[3]) end
     return fence
   end
@@ -176,6 +180,8 @@ ${HELPERS}${QUEUE_HELPERS}
 -- expires.
 local wakes = not frees and (ours or call('ZRANK', line, place) == 0)
 leave(place, id)
-if frees and hand_on() then return 1 end
+local successor = frees and hand_on()
+if ours then notify_flight(successor) end
+if successor then return 1 end
 if wakes then wake(first(), '') end
 ${RELEASE}`;

@@ -57,8 +57,8 @@ export const ownerOf = (value: string): string | undefined => TOKEN.exec(value)?
 /** Whether releasing this token hands the lock to the first waiter. */
 export const isTagged = (token: string): boolean => token[ID_LENGTH] === ":";
 
-/** Whether releasing this token announces that a single-flight call has ended. */
-export const isFlight = (token = ""): boolean => token.startsWith(":0", ID_LENGTH);
+/** Whether this token, or the token that a lock is reserved for, belongs to a single-flight call with pub/sub. */
+export const isFlight = (value = ""): boolean => /^\??t[\w-]+:0/.test(value);
 
 /** Returns the limit of a shared lock's token, or 1 for any other token. */
 export function limitOf(token: string): number {
