@@ -1,8 +1,10 @@
+import type { Wakeups } from "../index.ts";
 import { deleteResult, singleFlight } from "../single-flight.ts";
 import { equal, ok } from "./assert.ts";
 import type { Commands } from "./raw.ts";
 import type { Paced, Scenario, Stage } from "./stage.ts";
-import { sleep, until } from "./time.ts";
+import { sleep, stopwatch, until } from "./time.ts";
+import { tap } from "./wire.ts";
 
 const KEEP = { keep: "10m" } as const;
 
@@ -16,6 +18,10 @@ function runs(): { run: () => Promise<number>; begun: () => number; end: () => v
     return mine;
   }
   return { run, begun: () => count, end: () => void ended++ };
+}
+
+function withoutHeartbeat(wakeups: Wakeups): Wakeups {
+  return { ...wakeups, listen: (...args) => wakeups.listen(...args), interval: 3_600_000 };
 }
 
 /** One caller computes the result, and the others share it. */
@@ -32,6 +38,33 @@ export function flights(scenario: Scenario, paced: Paced): void {
 
   paced("fresh: callers ignore a run that started earlier, and share the next one", async (stage, ms) => {
     await servesLater(stage, ms(200), async () => {});
+  });
+
+  paced("a caller that stops waiting does not keep the others from being notified", async (stage, ms) => {
+    const { transport, open, others } = stage;
+    const { run, begun, end } = runs();
+    const { wakeups } = transport;
+    // Without heartbeats or an expiring lock, only a notification can end a wait in time.
+    const options = { ...KEEP, ttl: "5m", wait: "5m" } as const;
+    const quiet = Object.assign(tap(transport).transport, wakeups && { wakeups: withoutHeartbeat(wakeups) });
+    const computing = singleFlight(others, "x", options, run);
+    await until(begun, "no computation started");
+    // `fair: false` would turn notifications off.
+    const waiter = () => open(quiet, { fair: undefined });
+    const controller = new AbortController();
+    const leaving = singleFlight(waiter(), "x", { ...options, signal: controller.signal }, run).catch(() => {});
+    const staying = Promise.all([waiter(), waiter()].map((each) => singleFlight(each, "x", options, run)));
+    let results = "";
+    staying.then((all) => (results = all.join())).catch(() => {});
+    await sleep(ms(100));
+    controller.abort();
+    await leaving;
+    await sleep(ms(50));
+    end();
+    await computing;
+    const elapsed = stopwatch();
+    await until(() => results || elapsed() > ms(300), "the clock stopped");
+    equal(results, "1,1", "the results of the callers that kept waiting");
   });
 
   scenario("accept: a rejected result is recomputed once and never returned", async ({ locks, others }) => {

@@ -31,3 +31,11 @@ test("a waiter stays idle until it is notified, then sends one request", async (
   expect(asked.slice(2).every((operation) => operation === "line-acquire/2")).toBe(true);
   expect(asked.length).toBeLessThanOrEqual(4);
 });
+
+test("callers whose computations all fail stay far below the free plan's 50 subrequests", async () => {
+  const order = { do: "fail", name: "origin", options: { wait: "1m", commandTimeout: "1m" } } as const;
+  for (const { error, asked } of await Promise.all(Array.from({ length: 50 }, () => bench.ask(order)))) {
+    expect(error?.message).toBe("the origin is down");
+    expect(asked.length, asked.join()).toBeLessThanOrEqual(20);
+  }
+});

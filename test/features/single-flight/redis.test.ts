@@ -6,7 +6,7 @@ import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks, type Locks, type Transport } from "../../../src/index.ts";
 import { FLIGHT_STORE as LEAVE, FLIGHT_QUERY as PEEK } from "../../../src/protocol/flight-scripts.ts";
 import { channelOf } from "../../../src/protocol/keys.ts";
-import { singleFlight } from "../../../src/single-flight.ts";
+import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
 import { read, tableUnder } from "../../docs/markdown.ts";
 import { rejection } from "../../support/bench.ts";
 import { type RedisServer, startRedis } from "../../support/redis-server.ts";
@@ -144,6 +144,33 @@ test.each(["a release", "forceRelease"])(
     } finally {
       unsubscribe?.();
       redis.disconnect();
+    }
+  },
+);
+
+test.each([true, false])(
+  "Redis notifies all waiters of a stored result, but not of each turn in the queue (sharesProcess: %s)",
+  async (sharesProcess) => {
+    const [redis, subscriber] = [new Redis(inject("redisUrl")), new Redis(inject("redisUrl"))];
+    const locks = createLocks({ ...ioredis(redis), sharesProcess }, { prefix, wait: "1m" });
+    const name = `turns:${sharesProcess}`;
+    const messages: string[] = [];
+    subscriber.on("message", (_, message) => messages.push(message));
+    try {
+      await subscriber.subscribe(channelOf(prefix + name));
+      const compute = () => new Promise((resolve) => setTimeout(resolve, 5));
+      await Promise.all(
+        Array.from({ length: 40 }, () => singleFlight(locks, name, { keep: 0, share: false }, compute)),
+      );
+      await deleteResult(locks, name);
+      await singleFlight(locks, name, { keep: "1s" }, () => 1);
+      await expect.poll(() => messages.at(-1)).toBe("stored");
+      expect(new Set(messages.slice(0, -1))).toEqual(new Set(["ended"]));
+      expect(messages.length).toBeLessThan(30);
+    } finally {
+      await locks.close();
+      redis.disconnect();
+      subscriber.disconnect();
     }
   },
 );

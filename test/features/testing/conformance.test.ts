@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { MemoryTransport } from "../../../adapters/memory.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { conformance } from "../../../src/conformance/index.ts";
-import type { Transport } from "../../../src/index.ts";
+import type { Transport, Wakeups } from "../../../src/index.ts";
 import { createLocks } from "../../../src/index.ts";
 
 /** Runs the suite, or the tests that match `only`, and returns the name and message of each failure. */
@@ -173,6 +173,30 @@ test.concurrent("every test fails with the original error if the transport canno
   const failed = await failures(refused);
   expect(failed.length).toBeGreaterThan(100);
   for (const failure of failed) expect(failure).toMatch(/: no address$/);
+});
+
+/** Unsubscribing ends all listeners of the channel, like `unsubscribe(channel)` in node-redis. */
+function sharingSubscriptions(claims: Partial<Wakeups>): Transport {
+  const inner = memory();
+  const channels = new Map<string, (() => void)[]>();
+  const listen: Wakeups["listen"] = async (channel, onMessage) => {
+    const unsubscribe = await (inner.wakeups as Wakeups).listen(channel, onMessage);
+    channels.set(channel, [...(channels.get(channel) ?? []), unsubscribe]);
+    return () => {
+      for (const each of channels.get(channel)?.splice(0) ?? []) each();
+    };
+  };
+  return { set: inner.set, eval: inner.eval, wakeups: { listen, ...claims } };
+}
+
+test.concurrent("an adapter that unsubscribes whole channels passes the single-flight tests", async () => {
+  const transport = sharingSubscriptions({});
+  expect(await failures(() => transport, /^single flight:/)).toEqual([]);
+});
+
+test.concurrent("the suite catches an adapter that wrongly claims independent listeners", async () => {
+  const transport = sharingSubscriptions({ independent: true });
+  expect((await failures(() => transport, /stops waiting does not keep/)).join()).toMatch(/that kept waiting/);
 });
 
 const ODD: readonly (readonly [what: string, odd: Wrong])[] = [

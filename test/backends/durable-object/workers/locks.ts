@@ -20,6 +20,7 @@ export interface Order {
     | "force"
     | "list"
     | "fly"
+    | "fail"
     | "platform"
     | "stored"
     | "age"
@@ -190,6 +191,11 @@ export default {
         const results = await Promise.all(Array.from({ length: callers }, fly));
         return { computed, lengths: results.map((result) => result.length) };
       },
+      fail: () =>
+        singleFlight(locks, name, { keep: "1m", ...order.options }, async () => {
+          await new Promise((resolve) => setTimeout(resolve, 10));
+          throw new Error("the origin is down");
+        }),
       platform: () => lockManager(locks).request(name, (lock) => lock?.name),
       stored: inspect,
       age: inspect,
