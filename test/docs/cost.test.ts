@@ -258,7 +258,7 @@ async function flightRequests(takes: number, keep: Keep, seed: number, hears?: {
       sent++;
       return send(...args);
     };
-  const wakeups = hears && store.wakeups && { ...hears, listen: counting(store.wakeups.listen) };
+  const wakeups = hears && store.wakeups && { ...store.wakeups, ...hears, listen: counting(store.wakeups.listen) };
   const fly = (transport: Transport) =>
     singleFlight(
       createLocks(transport, { clock }),

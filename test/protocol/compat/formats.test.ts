@@ -29,6 +29,8 @@ test("the stored formats are those that released versions read", () => {
     MAX_ADMITTED: 64,
     MAX_LISTED: 1000,
     FLIGHT_CHANNEL: "holdfast:flight.",
+    FLIGHT_ENDED: "ended",
+    FLIGHT_STORED: "stored",
     HASH_BASE: 257,
     HASH_MODULUS: 2 ** 31 - 1,
   });

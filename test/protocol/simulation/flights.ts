@@ -17,6 +17,7 @@ const HORIZON = 600_000;
 const MANY = 30_000;
 /** The maximum one-way latency between a client and a server, in milliseconds. */
 const FAR = 60;
+const ORIGIN_DOWN = new Error("the origin is down");
 
 export interface FlightsOutcome {
   /** The invariants that were violated. */
@@ -39,6 +40,8 @@ class World {
   readonly violations: string[] = [];
   readonly tally: Map<string, number> = new Map();
   readonly faulty: boolean;
+  /** Whether most computations throw, which makes their waiters join the wait queue. */
+  readonly isOriginDown: boolean;
   /** The version of the source data, which each change increments. */
   version = 0;
   /** The oldest version that a new caller may get. */
@@ -55,6 +58,7 @@ class World {
     this.#random = randomOf(seed, "flights");
     this.#tamper = tamper;
     this.faulty = this.#random.chance(0.5);
+    this.isOriginDown = seed % 3 === 0;
     const offsets = seed % 4 ? [0] : [0, 1, 2].map(() => this.#random.between(-50, 50));
     this.#servers = offsets.map((offset) => memory({ clock: { now: () => EPOCH + offset + this.timeline.now } }));
   }
@@ -126,7 +130,8 @@ class World {
     if (!listens || !wakeups) return line;
     const listen: NonNullable<Transport["wakeups"]>["listen"] = (channel, heard) =>
       wakeups.listen(channel, (message) => void after(trip(), () => clock.whenAwake(() => heard(message))));
-    return { ...line, sharesProcess: true, wakeups: { listen } };
+    const sharesProcess = this.#random.chance(0.5);
+    return { ...line, sharesProcess, wakeups: { listen, independent: this.#random.chance(0.5) } };
   }
 }
 
@@ -169,7 +174,8 @@ export async function simulateFlights(seed: number, tamper: Tamper = (args) => a
   for (const name of open) world.fail(`${name} waits forever`);
   const late = world.runs.filter(({ began }) => began > world.lastTrigger).length;
   // A second computation is allowed for callers that arrived between the first one's grant and its start.
-  if (!world.faulty && !world.tally.has("fault: crash") && late > 2) world.fail(`${late} runs after the last trigger`);
+  if (!world.faulty && !world.isOriginDown && !world.tally.has("fault: crash") && late > 2)
+    world.fail(`${late} runs after the last trigger`);
   return world;
 }
 
@@ -183,6 +189,7 @@ async function program(world: World, client: Client, random: Random, pace: numbe
     world.runs.push({ lease, began: world.timeline.now });
     world.count("run");
     await sleep(random.between(0, pace));
+    if (world.isOriginDown && random.chance(0.8)) throw ORIGIN_DOWN;
     return { version, mine: true };
   }
 
@@ -210,8 +217,8 @@ async function program(world: World, client: Client, random: Random, pace: numbe
       world.count(`${kind}: done`);
     } catch (error) {
       // Lost requests and late timers can cause a lost lease or a backend error, but nothing else.
-      if (!isLockError(error) || error.code === "TIMEOUT" || error.code === "OPTIONS") throw error;
-      world.count(`${kind}: ${error.code}`);
+      if (isLockError(error, "LOST") || isLockError(error, "BACKEND")) world.count(`${kind}: ${error.code}`);
+      else if (error !== ORIGIN_DOWN) throw error;
     }
     world.judgeLock(options.owner, clock);
   }
