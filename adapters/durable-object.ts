@@ -4,12 +4,14 @@
  * @module holdfast/durable-object
  */
 import type { Transport } from "../src/api/transport.ts";
+import { isMisuse } from "../src/redis/permanent.ts";
 import { explain, SETUP } from "./durable-object/advice.ts";
 import { NamedObject } from "./durable-object/object.ts";
 import { OPERATIONS } from "./durable-object/operations.ts";
 import type { Socket } from "./durable-object/platform.ts";
 import { subscription } from "./durable-object/subscription.ts";
 import { sendVersion1 } from "./durable-object/version-1.ts";
+import { permanent } from "./support/unusable.ts";
 
 /** The instance type of the Durable Object class. Use it to type the binding: `DurableObjectNamespace<LocksObject>`. */
 export interface LocksObject {
@@ -63,6 +65,8 @@ export interface DurableObjectOptions {
 /** How often a subscribed waiter sends a request, in milliseconds, in case its WebSocket has dropped unnoticed. */
 const INTERVAL = 30_000;
 
+const WRONG_CLASS = "Check that the binding's class_name is the LocksObject class from holdfast/durable-object";
+
 /**
  * Creates a transport that stores locks in Cloudflare Durable Objects. It supports everything that Redis does except
  * `list()`, because each object only knows its own lock.
@@ -86,7 +90,11 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
 
   async function send(key: string, path: string, init: object): Promise<LocksResponse> {
     const object = binding.get(binding.idFromName(key), locationHint ? { locationHint } : undefined);
-    const response = await object.fetch(`http://holdfast/${path}`, init).catch(explain);
+    const response = await object.fetch(`http://holdfast/${path}`, init).catch((error) => {
+      if (isMisuse(error) || /does not export a fetch/.test(error.message)) throw permanent(error.message, WRONG_CLASS);
+      return explain(error);
+    });
+    if (response.status === 404 || response.status === 405) throw permanent(`HTTP ${response.status}`, WRONG_CLASS);
     if (response.status === 200 || response.status === 101) return response;
     // The object rejects requests with 400. Any other status comes from the platform and has a plain-text body.
     if (response.status !== 400) explain(new Error((await response.text?.()) || `HTTP ${response.status}`));

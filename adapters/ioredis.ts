@@ -4,6 +4,7 @@
  * @module holdfast/ioredis
  */
 import type { Transport } from "../src/api/transport.ts";
+import { failingWithConnection } from "./support/connection-errors.ts";
 import { primaries, scripted, withDeleteIf } from "./support/scripted.ts";
 import { type Subscriber, type SubscriberEvents, subscriptionsOf } from "./support/subscriptions.ts";
 import { closed, NO_MOCK, NO_PREFIX } from "./support/unusable.ts";
@@ -90,7 +91,19 @@ export function ioredis(client: IoredisClient | IoredisCluster, options: Ioredis
 
 /** Exposes the client's socket, if it currently has one. */
 interface Streaming {
-  stream?: { cork(): void; uncork(): void };
+  stream?: { cork(): void; uncork(): void; errored?: unknown };
+}
+
+interface Emitter {
+  on?(event: "close", listener: () => void): unknown;
+  off?(event: "close", listener: () => void): unknown;
+}
+
+/** Reads the error from the socket, because an `error` listener would stop ioredis from logging unhandled errors. */
+function watchConnection(client: Streaming & Emitter, onError: (error: unknown) => void): () => void {
+  const listener = () => onError(client.stream?.errored);
+  client.on?.("close", listener);
+  return () => client.off?.("close", listener);
 }
 
 /** ioredis lowercases every command name to look it up, which is faster if the name is already lowercase. */
@@ -98,14 +111,15 @@ const NAMES: Record<string, string> = { SET: "set", EVAL: "eval", EVALSHA: "eval
 
 function over(client: IoredisClient | IoredisCluster): Transport {
   const gather = gathering(client as Streaming);
+  const orFailure = failingWithConnection((onError) => watchConnection(client as Streaming, onError));
   return scripted((args) => {
     if (client.status === "end") return Promise.reject(closed());
     args[0] = NAMES[args[0] as string] as string;
     gather();
     const command = args as [string];
-    return "nodes" in client && client.options?.enableAutoPipelining
-      ? callAlone(client, command)
-      : client.call(...command);
+    if ("nodes" in client && client.options?.enableAutoPipelining) return callAlone(client, command);
+    const reply = client.call(...command);
+    return client.status && client.status !== "ready" ? orFailure(reply) : reply;
   });
 }
 

@@ -4,6 +4,7 @@
  * @module holdfast/node-redis
  */
 import type { Transport } from "../src/api/transport.ts";
+import { failingWithConnection } from "./support/connection-errors.ts";
 import {
   duplicator,
   type NodeRedisClient,
@@ -15,7 +16,7 @@ import {
 import { primaries, type SendCommand, scripted, withDeleteIf } from "./support/scripted.ts";
 import { routingKey } from "./support/slot.ts";
 import { subscriptionsOf } from "./support/subscriptions.ts";
-import { closed, NO_MOCK, NO_PREFIX } from "./support/unusable.ts";
+import { closed, NO_MOCK, NO_PREFIX, temporary } from "./support/unusable.ts";
 
 export type { NodeRedisClient, NodeRedisCluster, NodeRedisSentinel };
 
@@ -110,12 +111,29 @@ function over(client: NodeRedisClient | NodeRedisCluster | NodeRedisSentinel): T
     "getMasterNode" in client
       ? (args: string[]) => client.sendCommand(false, args, TEXTS)
       : (args: string[]) => client.sendCommand(args, TEXTS);
-  return scripted(whileOpen(client, send));
+  const orFailure = failingWithConnection((onError) => watchErrors(client, onError));
+  const isConnecting = () => "isReady" in client && !client.isReady;
+  return scripted(whileOpen(client, (args) => (isConnecting() ? orFailure(send(args)) : send(args))));
+}
+
+/** Uses `errorMonitor` of the client's `EventEmitter`, which observes errors without marking them as handled. */
+function watchErrors(client: object, onError: (error: unknown) => void): () => void {
+  const emitter = Object(client);
+  const { errorMonitor } = emitter.constructor;
+  if (!errorMonitor) return () => {};
+  emitter.on(errorMonitor, onError);
+  return () => emitter.off(errorMonitor, onError);
 }
 
 function overCluster(cluster: NodeRedisCluster): Transport {
-  const send = (args: string[], key: string | undefined) =>
-    cluster.sendCommand(key === undefined ? undefined : routingKey(key), false, args, TEXTS);
+  const send = async (args: string[], key: string | undefined) => {
+    try {
+      return await cluster.sendCommand(key === undefined ? undefined : routingKey(key), false, args, TEXTS);
+    } catch (error) {
+      // The client throws a `TypeError` while it does not know which node owns the slot.
+      throw temporary(error);
+    }
+  };
   return {
     ...scripted(whileOpen(cluster, send)),
     nodes: () => {

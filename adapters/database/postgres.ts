@@ -1,3 +1,4 @@
+import { truncate } from "../../src/redis/redact.ts";
 import type { Dialect, Statement } from "./dialect.ts";
 import { fastPathOf } from "./postgres-fast-path.ts";
 import { guardOf } from "./postgres-guard.ts";
@@ -19,7 +20,9 @@ import type { Change } from "./row.ts";
 export function postgres(name = "holdfast.locks"): Dialect {
   const [, schema, bare] = /^([a-z_][a-z\d_]{0,62})\.([a-z_][a-z\d_]{0,55})$/.exec(name) ?? [];
   if (!bare)
-    throw new TypeError(`database(): table must be "schema.table" in lowercase, but got ${JSON.stringify(name)}.`);
+    throw new TypeError(
+      `database(): table must be "schema.table" in lowercase, but got ${truncate(JSON.stringify(name))}.`,
+    );
   const table = `"${schema}"."${bare}"`;
 
   const definition = `${table} (

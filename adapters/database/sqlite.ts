@@ -1,3 +1,4 @@
+import { truncate } from "../../src/redis/redact.ts";
 import { type Dialect, hexOf } from "./dialect.ts";
 import { RESERVATION_TTL } from "./row.ts";
 
@@ -10,7 +11,7 @@ export const literal = (text: string): string => `CAST(x'${hexOf(text)}' AS text
 export function sqlite(name = "holdfast_locks"): Dialect {
   if (!/^[a-z_][a-z\d_]*$/.test(name))
     throw new TypeError(
-      `database(): table may only contain lowercase letters, digits and _, but got ${JSON.stringify(name)}.`,
+      `database(): table may only contain lowercase letters, digits and _, but got ${truncate(JSON.stringify(name))}.`,
     );
   const table = `"${name}"`;
   const create = [

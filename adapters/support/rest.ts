@@ -1,5 +1,7 @@
 import type { Wakeups } from "../../src/api/transport.ts";
+import { isMisuse } from "../../src/redis/permanent.ts";
 import { noStore } from "./no-store.ts";
+import { temporary } from "./unusable.ts";
 
 /** The subset of `fetch` that the adapter uses. The global `fetch` satisfies this type. */
 export type Fetch = (
@@ -94,7 +96,9 @@ export function rest(options: UpstashOptions): (command: string[]) => Promise<un
       });
       return read(response.status, await response.text());
     } catch (error) {
-      throw controller.signal.aborted ? new Error(`no response within ${timeout} ms`) : error;
+      if (controller.signal.aborted) throw new Error(`no response within ${timeout} ms`);
+      // `fetch` reports network failures as a `TypeError`, which Safari may even translate.
+      throw isMisuse(error) ? error : temporary(error);
     } finally {
       clearTimeout(timer);
     }

@@ -13,6 +13,17 @@ export function unusable(text: string, hint: string): Error {
   return Object.assign(new Error(text), { definitive: true, hint });
 }
 
+/** An error that waiting is not expected to fix. Unlike with `unusable`, the request may have been executed. */
+export function permanent(text: string, hint: string): Error {
+  return Object.assign(new Error(text), { hint, platform: { isPermanent: true } });
+}
+
+/** Keeps a `TypeError` from being taken for a programming error, where the adapter knows that it is temporary. */
+export function temporary(error: unknown): unknown {
+  const { name, message, code, cause } = Object(error);
+  return name === "TypeError" ? Object.assign(new Error(message, { cause }), { code }) : error;
+}
+
 /** The error for a client that is known to be closed. */
 export function closed(): Error {
   return unusable("the client is not connected", "Call connect(), or create a new client if this one was closed");

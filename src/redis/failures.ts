@@ -1,6 +1,7 @@
 import { LockBackendError } from "../api/errors.ts";
 import type { Transport } from "../api/transport.ts";
-import { describe, redact } from "./redact.ts";
+import { permanentAdvice } from "./permanent.ts";
+import { describe, redact, truncate } from "./redact.ts";
 
 /** Why a request failed. Control flow depends on this, never on the wording of a hint. */
 export type FailureKind =
@@ -13,6 +14,8 @@ export type FailureKind =
   | "configuration"
   | "capacity"
   | "unavailable"
+  // Waiting is not expected to help, but unlike with the errors above, the command may have been executed.
+  | "permanent"
   | "control-flow"
   | "quorum";
 
@@ -55,6 +58,7 @@ const PERMISSIONS =
 
 const TOO_OLD = "Use Redis 6.2 or later";
 const NO_TIME = "This server does not seem to allow TIME in scripts, so only exclusive locks with fence: false work";
+const INCOMPATIBLE = 'Run "npx holdfast doctor" to check that this server is compatible';
 const UNREACHABLE = "Check that Redis is running and the URL is correct";
 
 /** An error pattern, its kind and hint, whether a retry can help, and whether the script may have partly run. */
@@ -65,9 +69,10 @@ type KnownError = readonly [pattern: RegExp, kind: FailureKind, hint: string, re
  * `halfDone` is set. The first match wins.
  */
 const KNOWN_ERRORS: readonly KnownError[] = [
+  [/temporarily rate-limited/, "capacity", "Send fewer requests, or ask Upstash support to lift the limit", true, true],
   // Redis rejects a long command from an unauthenticated client with a protocol error instead of NOAUTH.
   [
-    /^(NOAUTH|WRONGPASS|ERR Protocol.*unauth|Unauthorized|HTTP 40[13])/,
+    /^(NOAUTH|WRONGPASS|ERR Protocol.*unauth|ERR (AUTH|invalid password)|Unauthorized|HTTP 40[13])/,
     "authentication",
     "Check the password or token",
   ],
@@ -91,6 +96,8 @@ const KNOWN_ERRORS: readonly KnownError[] = [
   [/^NOREPLICAS/, "unavailable", "Check that the replicas are connected", true],
   [/^READONLY/, "unavailable", "Connect to the primary", true],
   [/^(LOADING|MASTERDOWN|CLUSTERDOWN|TRYAGAIN|BUSY|NOSCRIPT|HTTP 429)/, "unavailable", "Try again later", true],
+  [/^(ERR )?(syntax error|wrong number of arguments|Error compiling script)/, "permanent", INCOMPATIBLE, false, true],
+  [/^HTTP (30\d|40[457]|410)/, "permanent", "Check the URL", false, true],
 ];
 
 /**
@@ -117,12 +124,14 @@ export function classify(thrown: unknown): Failure {
   if (isControlFlow(thrown))
     return { kind: "control-flow", text, hint: "", refused: true, retryable: false, controlFlow: thrown };
   // Read these from `platform`, because a client may put its own `retryAfter` on the error itself.
-  const { retryAfter, marks, isBlocked } = Object(Object(thrown).platform);
+  const { retryAfter, marks, isBlocked, isPermanent } = Object(Object(thrown).platform);
   const definitive = Object(thrown).definitive === true;
   const fallback = thrown instanceof ResponseTimeout ? "timeout" : "unknown";
   const unknown: KnownError = [/$/, fallback, UNREACHABLE, !definitive || retryAfter > 0, !definitive];
-  const [, kind, hint, retryable = false, mayHaveWritten] =
-    KNOWN_ERRORS.find(([pattern]) => pattern.test(text)) ?? unknown;
+  const advice = isPermanent ? UNREACHABLE : !definitive && permanentAdvice(thrown);
+  const [, kind, hint, retryable = false, mayHaveWritten]: KnownError = advice
+    ? [/$/, "permanent", advice, false, true]
+    : (KNOWN_ERRORS.find(([pattern]) => pattern.test(text)) ?? unknown);
   const refused = !mayHaveWritten;
   return { kind, text, hint: adviceOf(thrown) ?? hint, refused, retryable, retryAfter, marks, isBlocked };
 }
@@ -152,7 +161,9 @@ export function withoutText(thrown: unknown, secret: string): { outage: Failure 
 
 /** Creates the error for a request that failed at the backend. */
 export function backendError(lockName: string, action: string, failure: Failure): LockBackendError {
-  const { kind, text, hint, errors, server = "Redis" } = failure;
+  const { kind, hint, errors, server = "Redis" } = failure;
+  // A quorum has already truncated the text of each server.
+  const text = errors ? failure.text : truncate(failure.text);
   const cause = Object.assign(new Error(text), failure.marks);
   const subject = server.replace(/^The /, "the ");
   const reason = kind === "timeout" ? `: ${subject} ${text}` : ` on ${subject}: ${text}`;
@@ -175,7 +186,7 @@ export function lacksPermission(thrown: unknown): boolean {
  */
 export function isUnrecognized(thrown: unknown): boolean {
   const { kind, text } = classify(thrown);
-  return kind === "unknown" && text.startsWith("ERR ");
+  return (kind === "unknown" || kind === "permanent") && text.startsWith("ERR ");
 }
 
 /** Whether Redis Cluster rejected a script because its slot is migrating and some of its keys are missing. */

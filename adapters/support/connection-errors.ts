@@ -1,0 +1,39 @@
+import { classify } from "../../src/redis/failures.ts";
+import { permanent } from "./unusable.ts";
+
+/** Reports each failed attempt to connect, until the returned function is called. */
+type Watch = (onError: (error: unknown) => void) => () => void;
+
+/**
+ * A client that cannot connect queues its commands and keeps trying, so they never see the reason. The returned function
+ * makes such a command reject if the reason is permanent. All pending commands share one listener on the client.
+ */
+export function failingWithConnection(watch: Watch): (reply: Promise<unknown>) => Promise<unknown> {
+  const pending = new Set<(error: Error) => void>();
+  let stop: (() => void) | undefined;
+
+  function stopIfIdle(): void {
+    if (pending.size) return;
+    stop?.();
+    stop = undefined;
+  }
+
+  function onError(error: unknown): void {
+    const { retryable, text, hint } = classify(error);
+    if (retryable) return;
+    // The commands stay in the client's queue, so they may still be executed.
+    for (const reject of pending) reject(permanent(text, hint));
+    pending.clear();
+    stopIfIdle();
+  }
+
+  return (reply) =>
+    new Promise((resolve, reject) => {
+      pending.add(reject);
+      stop ??= watch(onError);
+      void reply.then(resolve, reject).then(() => {
+        pending.delete(reject);
+        stopIfIdle();
+      });
+    });
+}

@@ -1,0 +1,137 @@
+import { describe, expect, test } from "vitest";
+import { command } from "../../../adapters/command.ts";
+import { database } from "../../../adapters/database.ts";
+import { durableObject } from "../../../adapters/durable-object.ts";
+import { nodeRedis } from "../../../adapters/node-redis.ts";
+import { upstash } from "../../../adapters/upstash.ts";
+import { createLocks, type Transport } from "../../../src/index.ts";
+import { quorum } from "../../../src/quorum.ts";
+import { bench, lockKeys, rejection } from "../../support/bench.ts";
+
+const coded = (code: string, message = code) => Object.assign(new Error(message), { code });
+const fetchFailed = (code: string) => new TypeError("fetch failed", { cause: coded(code) });
+const respond = (reply: Error | Response) => async () => {
+  if (reply instanceof Error) throw reply;
+  return new Response(await reply.text(), reply);
+};
+const status = (status: number, body = "") => ({ status, text: async () => body }) as Response;
+
+const pg = (error: Error) => database({ query: respond(error) });
+const postgres = (code: string, message?: string) => pg(coded(code, message));
+const d1 = (message: string) =>
+  database({ batch() {}, prepare: () => ({ bind: () => ({ all: respond(new Error(`D1_ERROR: ${message}`)) }) }) });
+const rest = (reply: Error | Response) => upstash({ url: "https://x.invalid", token: "t", fetch: respond(reply) });
+const redis = (error: Error) => command(respond(error));
+const object = (reply: Error | Response) =>
+  durableObject({ idFromName: () => ({}), get: () => ({ fetch: respond(reply) }) });
+
+const BUG = new TypeError("Cannot read properties of undefined (reading 'fetch')");
+const SYNTAX = postgres("42601", "syntax error");
+
+const PERMANENT: [string, Transport, advice: string][] = [
+  ["a syntax error", SYNTAX, "supported version"],
+  ["a missing function", postgres("42883"), "supported version"],
+  ["a missing feature", postgres("0A000"), "supported version"],
+  ["a pooler's unknown database", postgres("08P01", "no such database: shop"), "database name"],
+  ["a pooler's unknown user", postgres("XX000", "Tenant or user not found"), "username"],
+  ["a client's TypeError", pg(new TypeError("bad value")), "client rejected"],
+  ["D1's daily quota", d1("Your account has exceeded D1's free tier daily row write limit."), "midnight"],
+  ["a full D1 database", d1("Exceeded maximum DB size."), "storage limit"],
+  ["D1's SQL error", d1("no such function: x: SQLITE_ERROR"), "supported version"],
+  ["an expired certificate", rest(fetchFailed("CERT_HAS_EXPIRED")), "certificate"],
+  ["another host's certificate", rest(fetchFailed("ERR_TLS_CERT_ALTNAME_INVALID")), "certificate"],
+  ["a broken fetch", rest(BUG), "client rejected"],
+  ["a wrong path", rest(status(404)), "Check the URL"],
+  ["a broken send function", redis(BUG), "passed to command()"],
+  ["an incompatible Redis", redis(new Error("ERR syntax error")), "doctor"],
+  ["another Durable Object class", object(new Error("Handler does not export a fetch() function.")), "class_name"],
+  ["another Durable Object's 404", object(status(404)), "class_name"],
+];
+
+const TEMPORARY: [string, Transport, advice?: string][] = [
+  ...["57P01", "57P03", "53300", "08006", "25006", "XX000", "42P05", "ECONNREFUSED", "ENOTFOUND"].map(
+    (code): [string, Transport] => [`PostgreSQL's ${code}`, postgres(code)],
+  ),
+  ["a pooler without its server", postgres("08P01", "server login has been failing, try again later")],
+  ["a full pooler", postgres("08P01", "no more connections allowed (max_client_conn)")],
+  ["a stale prepared statement", postgres("0A000", "cached plan must not change result type")],
+  ["an HTTP driver's network failure", pg(new TypeError("Failed to fetch"))],
+  ["D1's dropped connection", d1("Network connection lost.")],
+  ["a DNS failure", rest(fetchFailed("ENOTFOUND"))],
+  ["a slow TLS handshake", rest(fetchFailed("ERR_TLS_HANDSHAKE_TIMEOUT"))],
+  ["a translated network failure", rest(new TypeError("Abgebrochen"))],
+  ["a bad gateway", rest(status(502))],
+  ["Upstash's throttling", rest(status(200, '{"error":"… temporarily rate-limited"}')), "Send fewer requests"],
+  ["a cluster without its slots", nodeRedis({ masters: [], nodeClient() {}, sendCommand: respond(BUG) })],
+  ["a Durable Object's reset", object(new Error("Durable Object reset because its code was updated."))],
+];
+
+/** Locks whose nth script (from 1) fails as it does on `broken` if `fails(nth)` is true. */
+function failing(broken: Transport, fails: (nth: number) => boolean) {
+  const { clock, store } = bench();
+  let sent = 0;
+  const transport: Transport = { set: store.set, eval: (...args) => (fails(++sent) ? broken : store).eval(...args) };
+  return { clock, store, transport, locks: createLocks(transport, { clock, wait: "1h" }), sent: () => sent };
+}
+
+describe("a wait", () => {
+  test.each(PERMANENT)("ends at the first request after %s", async (_, broken, advice) => {
+    const { clock, locks, sent } = failing(broken, (nth) => nth === 1);
+    const error = await clock.runUntilSettled(rejection(locks.acquire("x")));
+    expect(error).toMatchObject({ code: "BACKEND", message: expect.stringContaining(advice) });
+    await locks.close();
+    // The second request is the cleanup, because the first may have been executed.
+    expect(sent()).toBe(2);
+  });
+
+  test.each(TEMPORARY)("outlasts %s", async (_, broken, advice = "") => {
+    const { clock, locks } = failing(broken, (nth) => nth < 6);
+    const error = await clock.runUntilSettled(rejection(locks.tryAcquire("y")));
+    expect(error).toMatchObject({ message: expect.stringContaining(advice) });
+    await clock.advance(10_000);
+    const again = failing(broken, (nth) => nth < 3);
+    expect((await again.clock.runUntilSettled(again.locks.acquire("x"))).held).toBe(true);
+  });
+
+  test.each([
+    ["a permanent error", SYNTAX],
+    ["an exhausted limit", object(new Error("Too many subrequests"))],
+  ])("ends if a majority of a quorum has %s, but not a minority", async (_, broken) => {
+    const { clock, store } = bench();
+    const bad = () => failing(broken, () => true).transport;
+    const over = (...servers: Transport[]) => createLocks(quorum(servers, { maxTtl: 0 }), { clock, wait: "1m" });
+    const began = clock.monotonic();
+    await clock.runUntilSettled(rejection(over(bad(), bad(), store).acquire("x")));
+    expect(clock.monotonic() - began).toBeLessThan(1000);
+    const restarting = failing(postgres("57P03"), (nth) => nth < 3).transport;
+    expect((await clock.runUntilSettled(over(bad(), restarting, store).acquire("y"))).held).toBe(true);
+  });
+});
+
+test("renewals and releases are retried after a permanent error", async () => {
+  const { clock, locks, store } = failing(SYNTAX, (nth) => nth > 1 && nth < 4);
+  const lease = await locks.acquire("x", { ttl: "6s", renew: true });
+  await clock.advance(7000);
+  expect(lease.held).toBe(true);
+  await lease.release();
+  expect(lockKeys(store)).toEqual([]);
+
+  const other = failing(SYNTAX, (nth) => nth === 2);
+  expect(await other.clock.runUntilSettled((await other.locks.acquire("x")).release())).toBe(true);
+});
+
+test("a query is not retried after a permanent error", async () => {
+  const { clock, locks, sent } = failing(SYNTAX, () => true);
+  await clock.runUntilSettled(rejection(locks.query("x")));
+  expect(sent()).toBe(1);
+});
+
+test("a last retry that runs out of time does not hide the earlier error", async () => {
+  const { clock, store } = bench();
+  let sent = 0;
+  const run = () => (sent++ ? new Promise(() => {}) : Promise.reject(new Error("READONLY replica")));
+  const error = await clock.runUntilSettled(
+    rejection(createLocks({ set: store.set, eval: run }, { clock }).query("x")),
+  );
+  expect(error).toMatchObject({ message: expect.stringContaining("READONLY") });
+});
