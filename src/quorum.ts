@@ -7,6 +7,7 @@ import { LockOptionsError } from "./api/errors.ts";
 import type { Duration } from "./api/options.ts";
 import type { Transport } from "./api/transport.ts";
 import type { Context } from "./core/context.ts";
+import { assertSameRevision, QUORUM_REVISION } from "./core/quorum-revision.ts";
 import { readDuration, readObject, rejectOption, rejectValue } from "./core/settings.ts";
 import { OpenQuorum } from "./quorum/open-quorum.ts";
 import { createQuorumStore } from "./quorum/quorum-store.ts";
@@ -40,13 +41,15 @@ export interface QuorumOptions {
 
 /**
  * A group of independent servers, returned by {@link quorum}. Pass it to `createLocks` in place of a transport. Both
- * functions must come from the same version of holdfast.
+ * functions must come from the same version of holdfast, or `createLocks` may throw a `LockOptionsError`.
  */
 export interface Quorum {
   /** The total number of servers. */
   readonly size: number;
   /** The number of servers that must grant a lock. */
   readonly majority: number;
+  /** @internal Identifies the internals that `open` expects. */
+  readonly revision?: number;
   /** @internal Called by `createLocks` to create the lock store. */
   open(context: object): object;
 }
@@ -99,7 +102,9 @@ export function quorum(stores: readonly Transport[], options?: QuorumOptions): Q
   return {
     size,
     majority,
+    revision: QUORUM_REVISION,
     open: (context) => {
+      assertSameRevision(context);
       const servers = transports.map((transport) => new Server(transport, context as Context, maxTtl));
       return createQuorumStore(new OpenQuorum(context as Context, servers, majority, timeout), maxTtl);
     },
