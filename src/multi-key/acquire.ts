@@ -74,7 +74,7 @@ async function join(context: Context, holds: readonly Hold[], settings: Settings
   // `createLocks` rejects multi-key locks if the store has no `join`.
   const store = context.store as Required<Pick<LockStore, "join">>;
   const { commandTimeout } = settings;
-  const fence = Math.max(...holds.map((hold) => hold.fence as number));
+  const fence = holds.reduce((largest, hold) => Math.max(largest, hold.fence as number), 0);
   const now = clock.monotonic();
   const until = now + commandTimeout;
   const cancellations = holds.map(() => new Cancellation());

@@ -24,7 +24,8 @@ export class MultiKeyHold implements Leased {
     // When one lock ends, stop renewing the others so that they expire within one TTL.
     for (const hold of holds)
       hold.onEnd = () => {
-        this.#ended ??= hold;
+        if (this.#ended) return;
+        this.#ended = hold;
         this.stopRenewing();
         this.onEnd?.();
       };
@@ -44,10 +45,10 @@ export class MultiKeyHold implements Leased {
   }
 
   left(): number {
-    return Math.min(...this.#all.map((hold) => hold.left()));
+    return this.#all.reduce((least, hold) => Math.min(least, hold.left()), Infinity);
   }
   expiresAt(): number {
-    return Math.min(...this.#all.map((hold) => hold.expiresAt()));
+    return this.#all.reduce((least, hold) => Math.min(least, hold.expiresAt()), Infinity);
   }
   stopRenewing(): void {
     for (const hold of this.#all) hold.stopRenewing();

@@ -1,0 +1,20 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Hold } from "../../../src/core/hold.ts";
+import { bench, lockKeys } from "../../support/bench.ts";
+
+const KEYS = 300;
+
+test("a multi-key lock takes three requests per key, and its release visits each key once", async () => {
+  const { locks, store, network } = bench();
+  let requests = 0;
+  network.treat = () => void requests++;
+  const stopRenewing = vi.spyOn(Hold.prototype, "stopRenewing");
+  onTestFinished(() => stopRenewing.mockRestore());
+  await locks.request(
+    Array.from({ length: KEYS }, (_, index) => `key:${index}`),
+    () => {},
+  );
+  expect(lockKeys(store)).toEqual([]);
+  expect(requests).toBe(3 * KEYS);
+  expect(stopRenewing.mock.calls.length).toBe(KEYS);
+});
