@@ -9,6 +9,7 @@ import type { Lease } from "./api/lease.ts";
 import type { Locks } from "./api/locks.ts";
 import type { RequestOptions } from "./api/options.ts";
 import type { Signal } from "./api/signal.ts";
+import { truncate } from "./redis/redact.ts";
 
 /** `"exclusive"` allows a single holder. `"shared"` allows any number of holders, but no exclusive one. */
 export type LockMode = "exclusive" | "shared";
@@ -135,7 +136,7 @@ function readArguments(args: unknown[]): LockRequest {
     callback,
   } as LockRequest;
   if (request.mode !== "exclusive" && request.mode !== "shared")
-    throw new TypeError(`"mode" must be "exclusive" or "shared", but got ${JSON.stringify(request.mode)}.`);
+    throw new TypeError(`"mode" must be "exclusive" or "shared", but got ${truncate(JSON.stringify(request.mode))}.`);
   if (signal !== undefined && typeof Object(signal).aborted !== "boolean")
     throw new TypeError('"signal" must be an AbortSignal.');
   if (typeof callback !== "function") throw new TypeError("The callback must be a function.");

@@ -41,7 +41,7 @@ export function channelOf(lock: string): string {
 
 /** Whether this is a well-formed string (no lone surrogates) of at most `bytes` bytes in UTF-8. */
 export function fits(text: unknown, bytes: number): text is string {
-  if (typeof text !== "string" || /\p{Cs}/u.test(text)) return false;
+  if (typeof text !== "string" || text.length > bytes || /\p{Cs}/u.test(text)) return false;
   return text.length * 3 <= bytes || new TextEncoder().encode(text).length <= bytes;
 }
 
