@@ -28,6 +28,8 @@ export function isMisuse(thrown: unknown): boolean {
 
 function isClientBug(thrown: unknown): boolean {
   const { name, code, cause, message } = Object(thrown);
+  // @upstash/redis throws this when a pipelined request is aborted or a gateway responds to it.
+  if (/\.map is not a function/.test(message)) return false;
   return isMisuse(thrown) || (name === "TypeError" && !code && !cause && !NETWORK.test(message));
 }
 

@@ -80,9 +80,11 @@ test("fetch reports TLS errors immediately", async () => {
 test("ioredis reports a self-signed certificate immediately, and keeps no listener", async () => {
   const client = new Redis(`rediss://${hostOf(selfSigned)}`).on("error", () => {});
   onTestFinished(() => client.disconnect());
+  // Each connection attempt adds a listener with `once`, which wraps it.
+  const listeners = () => client.rawListeners("close").filter((raw) => !("listener" in raw));
+  const before = listeners();
   await expectAdvice(ioredis(client), "TLS certificate");
-  // ioredis adds its own with `once`, which wraps them.
-  expect(client.rawListeners("close").filter((raw) => !("listener" in raw))).toEqual([]);
+  expect(listeners()).toEqual(before);
 });
 
 test("node-redis reports a self-signed certificate immediately", async () => {
