@@ -237,7 +237,7 @@ describe.each(POSTGRES)("errors, over %s", (kind) => {
     const { url, table } = await newUser();
     const store = storeOver(kind, url, { table });
     await admin.query(`${store.schema} ALTER TABLE ${table} ADD CHECK (expires = 0 OR state::int > 0)`);
-    await refused(store, /<token>/, /Check that the database is running/);
+    await refused(store, /<token>/, /lock table is unaltered/);
   });
 });
 
