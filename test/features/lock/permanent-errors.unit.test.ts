@@ -95,7 +95,7 @@ describe("a wait", () => {
 
   test.each([
     ["a permanent error", SYNTAX],
-    ["an exhausted limit", object(new Error("Too many subrequests"))],
+    ["an unreadable result", database({ query: async () => "text" })],
   ])("ends if a majority of a quorum has %s, but not a minority", async (_, broken) => {
     const { clock, store } = bench();
     const bad = () => failing(broken, () => true).transport;
