@@ -1,7 +1,8 @@
+import { SortedSet } from "../twins/sorted-set.ts";
 import { nextTime, type Store } from "../twins/store.ts";
 
 interface Entry {
-  value: string;
+  value: string | SortedSet;
   /** In epoch milliseconds. As in Redis, the key expires once the clock is past this time. */
   expires: number;
 }
@@ -31,10 +32,20 @@ export class MemoryData implements Store {
   }
 
   get(key: string): string | undefined {
-    return this.#live(key)?.value;
+    const value = this.#live(key)?.value;
+    return typeof value === "object" ? JSON.stringify(value) : value;
   }
 
-  set(key: string, value: string, px: number): void {
+  getSorted(key: string): SortedSet {
+    const value = this.#live(key)?.value;
+    return typeof value === "object" ? value : new SortedSet(value);
+  }
+
+  setSorted(key: string, value: SortedSet, px: number): void {
+    this.set(key, value, px);
+  }
+
+  set(key: string, value: string | SortedSet, px: number): void {
     this.#entries.set(key, { value, expires: Math.floor(this.#now()) + px });
     if (this.#entries.size < this.#sweepAt) return;
     for (const each of this.#entries.keys()) this.#live(each);

@@ -11,12 +11,11 @@ import {
 } from "../../src/protocol/formats.ts";
 import { idOf } from "../../src/protocol/token.ts";
 import { grant, mint, notifyFlight, release, reply, type ScriptPort } from "./lock-scripts.ts";
-import type { Store } from "./store.ts";
+import type { SortedSet } from "./sorted-set.ts";
+import { readSorted, type Store, writeSorted } from "./store.ts";
 
 /** A record that is empty, or whose last fencing token is a timestamp followed by its grant. */
 const USUAL_RECORD = new RegExp(`^(\\d{${FENCE_LENGTH}}\\+|$)`);
-
-type Member = [member: string, score: number];
 
 /** An unchanged queue is rewritten once its remaining TTL falls below this many milliseconds. */
 const REFRESH_BELOW = 45_000;
@@ -25,30 +24,29 @@ const REFRESH_BELOW = 45_000;
 export class Queue {
   readonly #data: Store;
   readonly #key: string;
-  members: Member[];
+  readonly members: SortedSet;
 
   constructor(data: Store, key: string) {
     this.#data = data;
     this.#key = key;
-    this.members = JSON.parse(data.get(key) ?? "[]");
+    this.members = readSorted(data, key);
     if (!data.hasSubscriber) return;
     const lapses = Math.floor(data.time() / 1000) + ENTRY_TTL;
-    for (const member of this.members)
-      if (member[1] > MAX_ENTRY_SCORE && data.hasSubscriber(member[0])) member[1] = lapses;
+    for (const [address] of this.members.slice(this.length))
+      if (data.hasSubscriber(address)) this.members.set(address, lapses);
+  }
+
+  /** The number of queue entries. */
+  get length(): number {
+    return this.members.countUpTo(MAX_ENTRY_SCORE);
   }
 
   score(member: string): number | undefined {
-    return this.members.find(([each]) => each === member)?.[1];
-  }
-
-  set(member: string, score: number): void {
-    this.members = this.members.filter(([each]) => each !== member);
-    this.members.push([member, score]);
-    this.members.sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
+    return this.members.score(member);
   }
 
   save(px: number = this.#data.pttl(this.#key)): void {
-    this.#data.set(this.#key, JSON.stringify(this.members), px);
+    writeSorted(this.#data, this.#key, this.members, px);
   }
 
   /** Whether the store keeps this waiter's entry alive, so that its heartbeat need not write anything. */
@@ -58,13 +56,9 @@ export class Queue {
 
   /** Removes members, and deletes the key when no queue entries remain. */
   leave(...gone: string[]): void {
-    if (!gone.some((member) => this.score(member) !== undefined)) return;
-    this.members = this.members.filter(([member]) => !gone.includes(member));
-    if (this.members.some(([, score]) => score <= MAX_ENTRY_SCORE)) this.save();
-    else {
-      this.members = [];
-      this.#data.delete(this.#key);
-    }
+    if (!gone.filter((member) => this.members.delete(member)).length) return;
+    if (!this.length) this.members.deleteRange(-Infinity, Infinity);
+    this.save();
   }
 }
 
@@ -117,9 +111,10 @@ export class QueueScript {
   first(): Waiter | undefined {
     const gone: string[] = [];
     let first: Waiter | undefined;
-    for (const [entry] of this.queue.members.slice(0, MAX_SKIPPED)) {
+    for (let rank = 0; rank < MAX_SKIPPED && !first; rank++) {
+      const [entry = ""] = this.queue.members.at(rank) ?? [];
       const [, address, token] = /^(\S+) (.*)$/s.exec(entry) ?? [];
-      if (first || !address || !token) break;
+      if (!address || !token) break;
       const [id, left] = [idOf(token), Math.floor((this.queue.score(address) ?? 0) - this.now)];
       if (left > 0 && left < IMPOSSIBLE_ENTRY_TTL && !this.entries.includes(id) && !gone.includes(address))
         first = { entry, address, token, id, left };
@@ -155,14 +150,14 @@ export class QueueScript {
     const slack = this.#slack(address, ttl);
     const remaining = (queue.score(address) ?? 0) - now;
     const isFresh = slack > 0 && remaining > ttl && remaining < IMPOSSIBLE_ENTRY_TTL;
-    queue.set(address, now + ttl + slack + (address === idOf(this.token) ? 0 : SUBSCRIBER_FRACTION));
+    queue.members.set(address, now + ttl + slack + (address === idOf(this.token) ? 0 : SUBSCRIBER_FRACTION));
     if (isNew) {
-      queue.members = queue.members.filter(([, score]) => score <= MAX_ENTRY_SCORE || score > now);
-      const back = waited ? 0 : (queue.members.filter(([, score]) => score <= MAX_ENTRY_SCORE).at(-1)?.[1] ?? 0);
-      queue.set(entry, Math.max(back + 1, now - QUEUE_EPOCH - Number(waited)));
+      queue.members.deleteRange(MAX_ENTRY_SCORE + 1, now);
+      const back = waited || !queue.length ? 0 : (queue.members.at(queue.length - 1)?.[1] ?? 0);
+      queue.members.set(entry, Math.max(back + 1, now - QUEUE_EPOCH - Number(waited)));
     }
     if (isNew || !(isFresh || queue.isRefreshed(address))) queue.save(QUEUE_TTL);
-    const ahead = queue.members.findIndex(([member]) => member === entry);
+    const ahead = queue.members.rank(entry);
     if (held[0] === "?") return ["handed", left, "", `=${held}`, ahead];
     return [...reply(ahead || /^(\.|t[\w-]+:)/.test(held) ? "waiting" : "watch", left, "", held), ahead];
   }
@@ -170,7 +165,7 @@ export class QueueScript {
   #slack(address: string, ttl: number): number {
     const { queueSlack } = this.#data;
     if (!queueSlack) return 0;
-    const others = this.queue.members.filter(([member, score]) => score > MAX_ENTRY_SCORE && member !== address).length;
+    const others = this.queue.members.slice(this.queue.length).filter(([member]) => member !== address).length;
     return Math.max(0, Math.min(others * queueSlack, MAX_ENTRY_TTL - ttl));
   }
 }
@@ -206,9 +201,9 @@ const releaseOrHandOver: ScriptPort = (data, keys, args) => {
   const [token = "", keepFor, , address, next = "", nextTtl] = args;
   const held = data.get(lock);
   const ours = held === token || held === `?${token}`;
-  if (data.get(queueKey) === undefined) return release(data, keys, args);
+  if (data.pttl(queueKey) === -2) return release(data, keys, args);
   const script = new QueueScript(data, keys, args);
-  const [[first] = []] = script.queue.members;
+  const [first] = script.queue.members.at(0) ?? [];
   script.leave();
   if (ours && keepFor === "0") {
     // As in the Lua script, the reply grants the lock directly to a waiter in the releasing process.

@@ -1,3 +1,5 @@
+import { SortedSet } from "./sorted-set.ts";
+
 /** The storage for the script ports: the few Redis commands that the protocol needs, with Redis semantics. */
 export interface Store {
   /** Microseconds since 1970. Calls within one millisecond return increasing values, which fencing tokens rely on. */
@@ -25,6 +27,23 @@ export interface Store {
    * other process in the queue. A heartbeat that arrives within that extra time writes nothing.
    */
   readonly queueSlack?: number;
+  /**
+   * For stores that can keep a sorted set as an object, which scripts then change in place. Other stores keep it as
+   * JSON, so every script takes time in proportion to its size.
+   */
+  getSorted?(key: string): SortedSet;
+  setSorted?(key: string, value: SortedSet, px: number): void;
+}
+
+/** Returns the sorted set at a key, or an empty one. */
+export const readSorted = (data: Store, key: string): SortedSet =>
+  data.getSorted?.(key) ?? new SortedSet(data.get(key));
+
+/** Stores a sorted set for `px` milliseconds. As in Redis, an empty set has no key. */
+export function writeSorted(data: Store, key: string, value: SortedSet, px: number): void {
+  if (!value.size) data.delete(key);
+  else if (data.setSorted) data.setSorted(key, value, px);
+  else data.set(key, JSON.stringify(value), px);
 }
 
 /** Returns the store's next time in microseconds, given the `last` one that it returned. `now` is in milliseconds. */
