@@ -8,8 +8,14 @@ import { HEARTBEAT } from "./channel.ts";
 export const LONGEST_PAUSE = 5000;
 
 /** The assumed duration of one holder's turn, in milliseconds: before any turn was observed, and in a fast queue. */
-const DEFAULT_TURN = 50;
+const DEFAULT_TURN = 80;
 const SHORT_TURN = 15;
+
+/**
+ * How much the estimated turn may grow with one observation. One slow holder says little about the next, and waiters
+ * that overestimate sleep through their turns, which makes the queue look even slower to those behind them.
+ */
+const MAX_GROWTH = 1.5;
 
 /**
  * The delays between polls for a queued waiter without a subscription. They shrink as its turn approaches, because the
@@ -19,11 +25,12 @@ export class PollingSchedule {
   /** The most that the next delay can exceed a heartbeat by, in milliseconds. It is added to the entry's TTL. */
   next = 0;
   readonly #caller: Caller;
-  /** The number of waiters ahead when the caller joined the queue, and at its last poll. */
-  #aheadAtFirst: number | undefined;
+  /** The number of waiters ahead at the last poll. */
   #ahead = 0;
   /** When a poll last found that the queue had advanced, on the monotonic clock. */
   #movedAt: number;
+  /** The estimated duration of a turn, in milliseconds. */
+  #turn = DEFAULT_TURN;
 
   constructor(caller: Caller) {
     this.#caller = caller;
@@ -33,32 +40,22 @@ export class PollingSchedule {
   /** Returns the delay before the next poll. `ahead` is the number of waiters in front, excluding the holder. */
   after(ahead: number, now: number): number {
     const { fair } = this.#caller.settings;
+    this.#observe(ahead, now);
+    // A `fair` caller pays for every request while it is queued, so it sleeps until shortly before its estimated turn.
+    // Other callers did not opt in to a queue and must not slow it down, so they assume short turns.
+    const untilTurn = fair ? (0.7 * ahead || 0.25) * this.#turn : SHORT_TURN * (ahead + 1);
+    const backoff = (now - this.#movedAt) / 4;
     const longest = fair && ahead ? LONGEST_PAUSE : this.#caller.pause();
-    const pause = Math.min(
-      fair ? this.#fairDelay(ahead, now) : this.#defaultDelay(ahead, now),
-      longest,
-      this.next + HEARTBEAT,
-    );
+    const pause = Math.min(Math.max(untilTurn, backoff), longest, this.next + HEARTBEAT);
     this.next = Math.max(0, Math.ceil(2 * pause) || 0);
     return pause;
   }
 
-  /**
-   * A `fair` caller pays for every request while it is queued, so it estimates its turn from the queue's progress so
-   * far and sleeps until shortly before then.
-   */
-  #fairDelay(ahead: number, now: number): number {
-    this.#aheadAtFirst ??= ahead;
-    const [turns, waited] = [this.#aheadAtFirst - ahead, now - this.#caller.began];
-    return (0.7 * ahead || 0.25) * (turns > 0 ? waited / turns : Math.max(DEFAULT_TURN, waited));
-  }
-
-  /**
-   * Other callers did not opt in to a queue and must not slow it down, so they assume short turns while it advances.
-   */
-  #defaultDelay(ahead: number, now: number): number {
-    if (ahead < this.#ahead) this.#movedAt = now;
+  #observe(ahead: number, now: number): void {
+    const turns = this.#ahead - ahead;
     this.#ahead = ahead;
-    return Math.max(SHORT_TURN * (ahead + 1), (now - this.#movedAt) / 4);
+    if (turns <= 0) return;
+    this.#turn = Math.max(SHORT_TURN, Math.min((now - this.#movedAt) / turns, MAX_GROWTH * this.#turn));
+    this.#movedAt = now;
   }
 }
