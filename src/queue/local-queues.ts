@@ -1,13 +1,27 @@
 import type { Timer } from "../api/clock.ts";
+import { MAX_SKIPPED } from "../protocol/formats.ts";
+import { HOLDERS } from "../protocol/keys.ts";
 import type { Channel, Channels } from "./channel.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 
-/** The queue entries for one lock at this address, in order. */
+/** The exclusive or the shared queue entries for one lock at this address, in order. */
 interface LocalQueue {
   readonly entries: Set<QueueEntry>;
+  first: QueueEntry;
+  /** Yields the entries after `first`. A new iterator would have to skip every entry that was deleted before it. */
+  readonly rest: Iterator<QueueEntry, undefined>;
+  /** Whether so many expired entries are ahead that a release may give up before it reaches a live one. */
+  isBehindExpired?: boolean;
   /** Wakes the first entry, whose request refreshes all of them. Undefined while that request is due. */
   heartbeat?: Timer | undefined;
 }
+
+/**
+ * Shared and exclusive waiters each need their own heartbeat. Only a shared waiter's request admits others to a shared
+ * lock, and Redis may have it ahead of an exclusive waiter that is first here.
+ */
+const queueKeyOf = ({ caller: { keys, settings } }: QueueEntry): string =>
+  settings.limit > 1 ? HOLDERS + keys.lock : keys.lock;
 
 /**
  * The queue entries that share an address, and therefore a subscription. Normally these are all the entries in a
@@ -40,37 +54,55 @@ export class LocalQueues {
 
   /** Called when Redis responds that the entry is queued. */
   add(entry: QueueEntry): void {
-    const { lock } = entry.caller.keys;
-    const queue = this.#byLock.get(lock) ?? { entries: new Set() };
-    this.#byLock.set(lock, queue);
+    const queue = this.#byLock.get(queueKeyOf(entry)) ?? this.#startQueue(entry);
     queue.entries.add(entry);
     this.#listenFor(entry);
     this.channel.subscribe(entry.caller);
-    if (this.first(lock) !== entry) return;
+    if (queue.first !== entry) return;
     queue.heartbeat?.cancel();
     queue.heartbeat = this.#channels.background.timer(this.channel.heartbeat, () => {
       queue.heartbeat = undefined;
-      this.first(lock)?.caller.wake();
+      queue.first.caller.wake();
     });
   }
 
-  first(lock: string): QueueEntry | undefined {
-    return this.#byLock.get(lock)?.entries.values().next().value;
+  #startQueue(first: QueueEntry): LocalQueue {
+    const entries = new Set([first]);
+    const queue: LocalQueue = { entries, first, rest: entries.values() };
+    queue.rest.next();
+    this.#byLock.set(queueKeyOf(first), queue);
+    return queue;
+  }
+
+  isFirst(entry: QueueEntry): boolean {
+    return this.#byLock.get(queueKeyOf(entry))?.first === entry;
+  }
+
+  firstExclusive(lock: string): QueueEntry | undefined {
+    return this.#byLock.get(lock)?.first;
   }
 
   remove(entry: QueueEntry): void {
     if (!this.#byId.size || !this.#byId.delete(entry.id)) return;
     if (!this.#byId.size) this.channel.delete(this.#onMessage);
-    const { lock } = entry.caller.keys;
-    const queue = this.#byLock.get(lock);
-    const wasFirst = this.first(lock) === entry;
-    if (!queue?.entries.delete(entry) || !wasFirst) return;
-    if (!queue.entries.size) {
+    const queue = this.#byLock.get(queueKeyOf(entry));
+    if (!queue?.entries.delete(entry) || queue.first !== entry) return;
+    const next = queue.rest.next().value;
+    if (!next) {
       queue.heartbeat?.cancel();
-      this.#byLock.delete(lock);
+      this.#byLock.delete(queueKeyOf(entry));
+      return;
     }
+    queue.first = next;
+    queue.isBehindExpired = !entry.wasNotified && entry.ahead >= MAX_SKIPPED;
     // The next waiter takes over an overdue heartbeat, or the polling if there is no subscription.
-    if (!queue.heartbeat || !this.channel.isSubscribed) this.first(lock)?.caller.wake();
+    if (!queue.heartbeat || !this.channel.isSubscribed) next.caller.wake();
+  }
+
+  /** Called after a release in this process. Wakes the next waiter if the release may have notified nobody. */
+  onReleased(lock: string): void {
+    for (const queue of [this.#byLock.get(lock), this.#byLock.get(HOLDERS + lock)])
+      if (queue?.isBehindExpired) queue.first.caller.wake();
   }
 
   /** Makes the waiter with this ID send a request, if it is at this address. */
@@ -84,6 +116,6 @@ export class LocalQueues {
     const entry = this.wake(message.split(" ")[0] as string);
     if (entry) entry.wasNotified = true;
     // Messages may have been lost, so send one request per lock to catch up.
-    if (!message) for (const lock of this.#byLock.keys()) this.first(lock)?.caller.wake();
+    if (!message) for (const { first } of this.#byLock.values()) first.caller.wake();
   };
 }

@@ -51,11 +51,15 @@ export class Queues {
   async release(claim: Claim, send: Send): Promise<ReleaseOutcome> {
     const { keys, token, settings, address = this.#localQueues?.address ?? idOf(token) } = claim;
     const args = [token, `${claim.keepFor?.() ?? 0}`, `${settings.recordTtl}`, address];
-    if (limitOf(token) > 1)
-      return (await this.runner.release(SHARED_RELEASE, claim, sharedKeysOf(keys), args, send)).outcome;
-    const next = this.#localQueues?.first(keys.lock);
-    if (next?.caller.settings.limit === 1) args.push(next.token, `${next.caller.settings.ttl}`);
+    if (limitOf(token) > 1) {
+      const { outcome } = await this.runner.release(SHARED_RELEASE, claim, sharedKeysOf(keys), args, send);
+      if (outcome === "freed") this.#localQueues?.onReleased(keys.lock);
+      return outcome;
+    }
+    const next = this.#localQueues?.firstExclusive(keys.lock);
+    if (next) args.push(next.token, `${next.caller.settings.ttl}`);
     const answer = await this.runner.release(QUEUE_RELEASE, claim, queueKeysOf(keys), args, send);
+    if (answer.outcome === "freed") this.#localQueues?.onReleased(keys.lock);
     if (next && answer.outcome === "granted") {
       next.grant = answer as Attempt;
       next.wasNotified = true;

@@ -2,7 +2,7 @@ import { ENTRY_TTL, MAX_ENTRY_TTL } from "../protocol/formats.ts";
 import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { QUEUE_ACQUIRE } from "../protocol/queue-scripts.ts";
 import { SHARED_ACQUIRE } from "../protocol/shared-scripts.ts";
-import { idOf, ownerOf } from "../protocol/token.ts";
+import { idOf, ownerOf, type Tag } from "../protocol/token.ts";
 import { malformed, type Reply } from "../redis/reply.ts";
 import type { Attempt, Caller, Send, Wait } from "../redis/store.ts";
 import { HEARTBEAT } from "./channel.ts";
@@ -63,6 +63,11 @@ export class Waiter implements Wait {
   constructor(caller: Caller, queues: Queues) {
     this.#caller = caller;
     this.#queues = queues;
+  }
+
+  /** A `fair` caller's release hands the lock over even without pub/sub, so polling callers must know to queue. */
+  get tag(): Tag | undefined {
+    return this.#caller.settings.fair ? ":" : undefined;
   }
 
   /** Once the caller is queued, a failed request must be retried before its entry expires. */
@@ -164,9 +169,10 @@ export class Waiter implements Wait {
   #onQueued(entry: QueueEntry, { outcome, left, waiters: ahead = 0 }: Reply, now: number): number {
     const local = this.#local;
     this.#hasQueued = true;
+    entry.ahead = ahead;
     local?.add(entry);
     // Only the first waiter in each process watches for a crashed holder or an abandoned reservation.
-    const watches = !ahead || !local || local.first(this.#caller.keys.lock) === entry;
+    const watches = !ahead || !local || local.isFirst(entry);
     const expiresIn = watches && left >= 0 && (!ahead || outcome === "handed") ? left + 1 : Infinity;
     // `watch` means that the holder is a polling client or another library, so its release may publish nothing.
     const awaitsMessage = local?.channel.isSubscribed && outcome !== "watch";
