@@ -14,6 +14,7 @@ function remote(all: QueueWorld, latency: number, options?: LocksOptions) {
 test.each<[string, LocksOptions, LocksOptions]>([
   ["exclusive callers", {}, {}],
   ["exclusive callers, if it shares the lock", {}, { limit: 2 }],
+  ["callers with minHold", { minHold: 500 }, {}],
   ["callers of a semaphore", { limit: 2 }, { limit: 2 }],
   ["callers of a semaphore, if it is exclusive", { limit: 2 }, {}],
 ])("a default polling caller is not starved by fair polling %s", async (_, theirs, its) => {
@@ -21,10 +22,10 @@ test.each<[string, LocksOptions, LocksOptions]>([
   let isOver = false;
   const loops = [1, 2, 3, 4].map(async () => {
     const process = remote(all, 1);
-    while (!isOver) await all.turn(process, "fair", 50, theirs);
+    while (!isOver) await all.turn(process, "fair", theirs.minHold ? 1 : 50, theirs);
   });
   await all.clock.advance(500);
-  const turn = all.turn(remote(all, 5, { fair: undefined, wait: "3s" }), "default", 1, its);
+  const turn = all.turn(remote(all, 20, { fair: undefined, wait: "5s" }), "default", 1, its);
   await all.clock.runUntilSettled(turn).finally(() => {
     isOver = true;
   });
