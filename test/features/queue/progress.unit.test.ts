@@ -59,23 +59,28 @@ test("20 fair polling callers that hold the lock for 2 s each send fewer than 30
   expect(processes.flatMap(({ network }) => network.calls).length / 20).toBeLessThan(30);
 });
 
-test.each([1, 2])("behind 2,000 expired entries, waiters with limit %i are delayed by only one heartbeat", async (limit) => {
-  const all = await queueWorld("listening together");
-  const holder = await all.process().locks.acquire("x");
-  const [doomed, living] = [all.process(), all.process()];
-  const abort = new AbortController();
-  const dead = Array.from({ length: 2000 }, () => doomed.locks.acquire("x", { signal: abort.signal }).catch(() => {}));
-  await all.clock.advance(1);
-  const turns = Array.from({ length: 10 }, () => all.turn(living, "living", 1, { limit }));
-  doomed.die();
-  await all.clock.advance(3500);
-  const began = all.clock.monotonic();
-  await holder.release();
-  await all.clock.runUntilSettled(Promise.all(turns));
-  expect(all.clock.monotonic() - began).toBeLessThan(1100);
-  abort.abort();
-  await Promise.all(dead);
-});
+test.each([1, 2])(
+  "behind 2,000 expired entries, waiters with limit %i are delayed by only one heartbeat",
+  async (limit) => {
+    const all = await queueWorld("listening together");
+    const holder = await all.process().locks.acquire("x");
+    const [doomed, living] = [all.process(), all.process()];
+    const abort = new AbortController();
+    const dead = Array.from({ length: 2000 }, () =>
+      doomed.locks.acquire("x", { signal: abort.signal }).catch(() => {}),
+    );
+    await all.clock.advance(1);
+    const turns = Array.from({ length: 10 }, () => all.turn(living, "living", 1, { limit }));
+    doomed.die();
+    await all.clock.advance(3500);
+    const began = all.clock.monotonic();
+    await holder.release();
+    await all.clock.runUntilSettled(Promise.all(turns));
+    expect(all.clock.monotonic() - began).toBeLessThan(1100);
+    abort.abort();
+    await Promise.all(dead);
+  },
+);
 
 test("a shared waiter that is restored ahead of an earlier exclusive one in its process is admitted", async () => {
   const all = await queueWorld("listening together");

@@ -31,6 +31,8 @@ interface Wait {
   knows: boolean;
   /** When the first reply arrived that said this token is queued. */
   queuedAt: number;
+  /** When the first such reply arrived that the caller cannot have discarded after a timeout. */
+  knownAt: number;
   /** Whether a reply has told this polling caller to join the queue. */
   mustQueue: boolean;
   /** When its queue entry expires. */
@@ -73,6 +75,7 @@ export class Waits {
       hasQueued: false,
       knows: false,
       queuedAt: Infinity,
+      knownAt: Infinity,
       mustQueue: false,
       lapses: Infinity,
       lostAt: Infinity,
@@ -95,7 +98,7 @@ export class Waits {
     const { label, client } = wait;
     // A multi-key call waits for one lock after another.
     if (wait.lock !== lock) wait = this.begin(label, client, lock, wait);
-    if (wait.token !== token) wait.queuedAt = Infinity;
+    if (wait.token !== token) wait.queuedAt = wait.knownAt = Infinity;
     wait.token = token;
     if (!placeTtl) {
       if ((wait.mustQueue || wait.knows) && client.clock.face.monotonic() > client.pollsUntil)
@@ -116,6 +119,7 @@ export class Waits {
     if (token === wait.token && isQueued(reply)) wait.queuedAt = Math.min(wait.queuedAt, this.#now);
     if (this.#settled(wait) > askedAt) return;
     wait.knows ||= isQueued(reply);
+    if (token === wait.token && isQueued(reply)) wait.knownAt = Math.min(wait.knownAt, this.#now);
     const starves = reply[0] === (kind === "shared-acquire" ? "busy" : "relayed");
     const waited = client.clock.face.monotonic() - wait.began;
     if (starves && !this.#witness.requests.thieves.has(wait.label))
@@ -151,12 +155,11 @@ export class Waits {
     wait.turnAt = turnAt > now ? turnAt : Math.min(wait.turnAt, now);
   }
 
-  /** Whether it was admitted to a shared lock while its process considers another waiter to be first. */
-  #isOverlooked({ client, lock, queuedAt }: Wait, { fence, places }: Company): boolean {
+  /** Whether it was admitted to a shared lock while its process may consider another waiter to be first. */
+  #isOverlooked({ client, lock, knownAt }: Wait, { fence, places }: Company): boolean {
     if (!fence || !client.plan.shares || !client.plan.listens) return false;
     return [...this.open].some(
-      (other) =>
-        other.client === client && other.lock === lock && other.queuedAt < queuedAt && !places.has(other.token),
+      (other) => other.client === client && other.lock === lock && other.queuedAt < knownAt && !places.has(other.token),
     );
   }
 
