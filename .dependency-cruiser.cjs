@@ -6,6 +6,8 @@ const src = (...folders) => `^src/(${folders.join("|")})/[^/]+$`;
 const ROOT = "^src/[^/]+$";
 const TRANSPORT = "^src/api/transport\\.ts$";
 const SUPPORT = "^adapters/support/";
+/** What a thin adapter may import at run time. Apart from one small script, the core bundles it anyway. */
+const SHARED = "^src/(protocol/delete-if|redis/(failures|permanent))\\.ts$";
 const PORTS = "^adapters/twins/";
 const STATEFUL = "^adapters/(memory|twins|durable-object|database)(/|\\.ts$)";
 
@@ -24,14 +26,14 @@ module.exports = {
     only("new-src-folder", "^src/.+/", "^src/$", src(...LAYERS, "otel", "testing", "conformance")),
 
     only("adapter", "^adapters/[^/]+$", [TRANSPORT, SUPPORT], STATEFUL),
-    only("adapter-support", SUPPORT, [TRANSPORT, SUPPORT, "^src/protocol/delete-if\\.ts$"]),
+    only("adapter-support", SUPPORT, [TRANSPORT, SUPPORT, SHARED]),
     only("memory", "^adapters/memory\\.ts$", [TRANSPORT, PORTS, "^adapters/memory/"]),
-    only("durable-object", "^adapters/durable-object\\.ts$", [TRANSPORT, "^adapters/durable-object/"]),
+    only("durable-object", "^adapters/durable-object\\.ts$", [TRANSPORT, SUPPORT, SHARED, "^adapters/durable-object/"]),
     only("script-ports", "^adapters/(memory|twins|durable-object)/", ["^adapters/$1/", PORTS, src("protocol")]),
     forbid(
       "adapters-import-only-types",
       { path: "^adapters/", pathNot: STATEFUL },
-      { pathNot: ["^adapters/", "^src/protocol/delete-if\\.ts$"], dependencyTypesNot: ["type-only"] },
+      { pathNot: ["^adapters/", SHARED], dependencyTypesNot: ["type-only"] },
     ),
 
     forbid("cli-uses-the-public-api", { path: "^cli/" }, { path: "^(src|adapters)/" }),

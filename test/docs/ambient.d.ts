@@ -39,7 +39,7 @@ declare global {
   const denoRedis: { sendCommand(name: string, args: string[]): Promise<unknown> };
   const subscriber: {
     subscribe(channel: string, onMessage: (message: string) => void): Promise<void>;
-    unsubscribe(channel: string): Promise<void>;
+    unsubscribe(channel: string, onMessage: (message: string) => void): Promise<void>;
   };
   const database: { query(sql: string, values: unknown[]): Promise<{ rowCount: number }> };
   const batches: string[][];
