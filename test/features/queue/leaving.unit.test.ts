@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { AcquireOptions, Lease } from "../../../src/index.ts";
+import { bench, rejection } from "../../support/bench.ts";
 import { inOrder, MODES, type Process, type QueueWorld, queueWorld } from "../../support/queue.ts";
 
 const ENOUGH = new Error("not wanted any more");
@@ -76,4 +77,13 @@ describe.each(MODES)("%s: a waiter leaves the queue", (way) => {
     await third.release();
     await all.expectNoKeys();
   });
+});
+
+test("a caller leaves the queue if its client sent the request twice and Redis rejected the second", async () => {
+  const { clock, store, locks, rival, network } = bench({ fair: true, maxAttempts: 1 });
+  await rival.acquire("x");
+  network.treat = ({ command }) => (command === "line-acquire" ? { throws: new Error("LOADING") } : undefined);
+  await clock.runUntilSettled(rejection(locks.acquire("x")));
+  await clock.advance(100);
+  expect(store.entries().filter(({ key }) => key.startsWith("queue"))).toEqual([]);
 });
