@@ -47,7 +47,6 @@ function checkGivenBack({ witness }: World): void {
     ranOut,
     denied,
     byCopy,
-    queuedByCopy,
     foundFree,
     byForce,
     evicted,
@@ -57,8 +56,7 @@ function checkGivenBack({ witness }: World): void {
     const over = spent || ranOut || foundFree || taken;
     if (grantedAt !== undefined && !leased && !releaseSent && !over && !client.dead) {
       // The reply that the caller got was true at the time, or the Redis client's own retry made it false.
-      if (byCopy || queuedByCopy || denied)
-        witness.count("late copy: of a call that had its answer, it holds the lock, idle");
+      if (byCopy || denied) witness.count("late copy: of a call that had its answer, it holds the lock, idle");
       // Nothing is sent after close, so a lock that is force-acquired then stays held until its TTL expires.
       else if (byForce && client.closed) witness.count("force: answered after close, it holds the lock, idle");
       else

@@ -25,8 +25,6 @@ export interface TokenFacts {
   foundFree: boolean;
   /** Whether only a duplicate request was granted, after the caller had received a different reply. */
   byCopy: boolean;
-  /** Whether only duplicate requests were queued, so that its caller may not know. Undefined if none was queued. */
-  queuedByCopy?: boolean;
   /** How its key was removed, if that was by force or by someone else's deletion. */
   evicted: string | undefined;
   /** The number of entries written to the record up to and including its grant. */

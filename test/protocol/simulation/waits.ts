@@ -129,8 +129,6 @@ export class Waits {
   executed({ message, server, reply, companyAfter }: Execution): void {
     const wait = this.get(labelOf(message.token));
     if (wait && isQueued(reply)) wait.hasQueued = true;
-    const facts = isQueued(reply) && this.#witness.tokens.get(idOf(message.token));
-    if (facts) facts.queuedByCopy = message.executions > 1 && facts.queuedByCopy !== false;
     for (const each of this.open) if (each.lock === message.lock) this.#look(each, server, companyAfter);
   }
 
