@@ -9,7 +9,6 @@ export function parseInfo(text: unknown): Info {
 }
 
 const MIN_VERSION = [6, 2] as const;
-const FENCE = "Check fencing tokens at the resource, or use a quorum of independent servers";
 
 /** Servers that report their own version next to the Redis version that they imitate. */
 const PRODUCTS = ["Valkey", "Kvrocks", "Dragonfly", "Redis"];
@@ -107,7 +106,8 @@ export function replication(info: Info): Finding {
   if (Number.isNaN(count)) return { check, status: "note", found: "the server does not report its replicas" };
   if (count === 0) return { check, status: "ok", found: "none, so a lock cannot be lost in a failover" };
   const found = `${count}: replication is asynchronous, so a failover can lose a lock and let a second process acquire it`;
-  return { check, status: "warn", found, advice: FENCE };
+  const advice = `Pass { replicas: ${count} } to ioredis() or nodeRedis() to wait for them, or check fencing tokens at the resource`;
+  return { check, status: "warn", found, advice };
 }
 
 export function cluster(info: Info): Finding | undefined {

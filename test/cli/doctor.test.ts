@@ -211,7 +211,7 @@ test("fails on a replica, and warns on its primary that a failover can lose lock
   const found = `this is a replica of 127.0.0.1:${port}`;
   const replicas = { status: "fail", found, advice: "Connect to the primary" };
   expect(await diagnose(replica.url)).toMatchObject({ code: 1, findings: { replicas, locks: { status: "fail" } } });
-  const lagging = { status: "warn", found: has("1: replication is asynchronous") };
+  const lagging = { status: "warn", found: has("1: replication is asynchronous"), advice: has("{ replicas: 1 }") };
   expect(await diagnose(url)).toMatchObject({ code: 0, findings: { replicas: lagging } });
 });
 
