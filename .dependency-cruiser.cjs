@@ -7,7 +7,7 @@ const ROOT = "^src/[^/]+$";
 const TRANSPORT = "^src/api/transport\\.ts$";
 const SUPPORT = "^adapters/support/";
 /** What a thin adapter may import at run time. Apart from one small script, the core bundles it anyway. */
-const SHARED = "^src/(protocol/delete-if|redis/(failures|permanent))\\.ts$";
+const SHARED = "^src/(protocol/(delete-if|(lock|queue|shared)-scripts)|redis/(failures|permanent))\\.ts$";
 const PORTS = "^adapters/twins/";
 const STATEFUL = "^adapters/(memory|twins|durable-object|database)(/|\\.ts$)";
 

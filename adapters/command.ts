@@ -5,7 +5,7 @@
  */
 import type { Transport, Wakeups } from "../src/api/transport.ts";
 import { scripted } from "./support/scripted.ts";
-import { permanent } from "./support/unusable.ts";
+import { NO_REPLICAS, permanent } from "./support/unusable.ts";
 
 /** Sends a command and resolves to the response from Redis. `args` is the command name followed by its arguments. */
 export type Send = (args: string[]) => Promise<unknown>;
@@ -55,6 +55,7 @@ export interface CommandOptions {
 export function command(send: Send, options: CommandOptions = {}): Transport {
   if (typeof send !== "function")
     throw new TypeError("command() expects a function that sends a command: (args) => reply.");
+  if (Object(options).replicas) throw new TypeError(`command(): ${NO_REPLICAS}`);
   const transport = scripted(async (args) => {
     try {
       const reply = await send(args);

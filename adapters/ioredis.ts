@@ -5,8 +5,10 @@
  */
 import type { Transport } from "../src/api/transport.ts";
 import { failingWithConnection } from "./support/connection-errors.ts";
+import { dedicated, gathering, type Streaming, subscriber } from "./support/ioredis-connections.ts";
+import { checkReplicas, withReplicas } from "./support/replicas.ts";
 import { primaries, scripted, withDeleteIf } from "./support/scripted.ts";
-import { type Subscriber, type SubscriberEvents, subscriptionsOf } from "./support/subscriptions.ts";
+import { subscriptionsOf } from "./support/subscriptions.ts";
 import { closed, NO_MOCK, NO_PREFIX } from "./support/unusable.ts";
 
 /** The members of an ioredis client that the adapter uses. */
@@ -22,7 +24,7 @@ export interface IoredisClient {
   };
   /** The connection status. `"end"` means that the client is closed and will not reconnect by itself. */
   status?: string;
-  /** Creates another client with the same settings, which the adapter uses for pub/sub. */
+  /** Creates another client with the same settings, which the adapter uses for pub/sub and `replicas`. */
   duplicate?(...options: never[]): unknown;
 }
 
@@ -51,6 +53,15 @@ export interface IoredisOptions {
    * @default true if the client has `duplicate()`
    */
   wakeups?: boolean | undefined;
+  /**
+   * How many replicas must confirm an acquisition or renewal before it counts, so that the lock survives a failover.
+   * Count every replica that can be promoted. While fewer are available, nobody can acquire or renew a lock.
+   *
+   * It works with a single primary and with Sentinel, and uses one extra connection. It is not consensus, and a stalled
+   * holder still needs its fencing token. See `docs/failover.md`.
+   * @default 0
+   */
+  replicas?: number | undefined;
 }
 
 /**
@@ -58,9 +69,10 @@ export interface IoredisOptions {
  * closing the client.
  *
  * @param client The client. It does not have to be connected yet, because ioredis connects automatically.
- * @param options Whether to use pub/sub.
+ * @param options Whether to use pub/sub, and how many replicas to wait for.
  * @throws {TypeError} if `client` is not an ioredis client, or if it has a `keyPrefix`, which would spread a lock's
- *   keys across cluster nodes. Use the `prefix` option of `createLocks` instead.
+ *   keys across cluster nodes. Use the `prefix` option of `createLocks` instead. Also if `replicas` is set for a
+ *   `Cluster`.
  * @example
  * ```ts
  * import { Redis } from "ioredis";
@@ -79,19 +91,28 @@ export function ioredis(client: IoredisClient | IoredisCluster, options?: Ioredi
  */
 export function ioredis(client: IoredisClient | IoredisCluster, index: number): Transport;
 export function ioredis(client: IoredisClient | IoredisCluster, options: IoredisOptions | number = {}): Transport {
-  const { wakeups = true } = options as IoredisOptions;
+  const { wakeups = true, replicas = 0 } = options as IoredisOptions;
   if (typeof client?.call !== "function")
     throw new TypeError(`ioredis() expects an ioredis Redis or Cluster client. ${NO_MOCK}`);
   if (client.options?.keyPrefix) throw new TypeError(`ioredis(): ${NO_PREFIX}`);
-  const transport: Transport = { ...withDeleteIf(over(client)), sharesProcess: true };
+  checkReplicas("ioredis", replicas, ("nodes" in client || !client.duplicate) && "Use a Redis client, not a Cluster");
+  const transport: Transport = {
+    ...withDeleteIf(replicas ? replicated(client, replicas) : over(client)),
+    sharesProcess: true,
+  };
   if ("nodes" in client) transport.nodes = () => primaries(client.nodes("master").map(over));
-  if (wakeups && client.duplicate) transport.wakeups = subscriptionsOf(client, (events) => subscriber(client, events));
+  const nodes = () => ("nodes" in client ? client.nodes("master") : [client]);
+  if (wakeups && client.duplicate) transport.wakeups = subscriptionsOf(client, (events) => subscriber(nodes(), events));
   return transport;
 }
 
-/** Exposes the client's socket, if it currently has one. */
-interface Streaming {
-  stream?: { cork(): void; uncork(): void; errored?: unknown };
+function replicated(client: IoredisClient, replicas: number): Transport {
+  return withReplicas(over(client), replicas, {
+    client,
+    isClosed: () => client.status === "end",
+    send: (args) => client.call(...(args as [string])),
+    connect: (ended) => dedicated(client, ended),
+  });
 }
 
 interface Emitter {
@@ -123,28 +144,6 @@ function over(client: IoredisClient | IoredisCluster): Transport {
   });
 }
 
-/**
- * Sends the first command of a tick immediately and batches the rest into one write, because the socket write is the
- * most expensive part of a command.
- */
-function gathering(client: Streaming): () => void {
-  let sent = 0;
-  let corked: Streaming["stream"];
-  const end = () => {
-    sent = 0;
-    corked?.uncork();
-    corked = undefined;
-  };
-  return () => {
-    // Avoid `queueMicrotask`, because fake timers replace it and the socket would stay corked.
-    if (++sent === 1) void Promise.resolve().then(end);
-    else if (sent === 2) {
-      corked = client.stream;
-      corked?.cork();
-    }
-  };
-}
-
 /** Before ioredis 5.11, auto-pipelining on a cluster mistakes a script's hash for a key and picks the wrong node. */
 async function callAlone(cluster: IoredisCluster, command: [string]): Promise<unknown> {
   const pipeline = cluster.pipeline();
@@ -153,57 +152,4 @@ async function callAlone(cluster: IoredisCluster, command: [string]): Promise<un
   const [error, reply] = answers?.[0] ?? [new Error("the cluster did not respond")];
   if (error) throw error;
   return reply;
-}
-
-/** The members of a duplicated client that the adapter uses. */
-interface Duplicate {
-  connect(): Promise<unknown>;
-  subscribe(channel: string): Promise<unknown>;
-  unsubscribe(channel: string): Promise<unknown>;
-  disconnect(): void;
-  stream?: { unref?(): void };
-  on(event: string, listener: (...args: never[]) => void): unknown;
-}
-
-/** Overrides for the subscriber connection, which some of the user's client options would break. */
-const OPTIONS = {
-  lazyConnect: true,
-  retryStrategy: null,
-  reconnectOnError: null,
-  autoResubscribe: false,
-  enableOfflineQueue: true,
-  enableReadyCheck: false,
-  enableAutoPipelining: false,
-  commandTimeout: undefined,
-  socketTimeout: undefined,
-  readOnly: false,
-  keyPrefix: "",
-  himportFieldsets: undefined,
-  // ioredis 6 would wait for responses to these CLIENT commands and miss a "max number of clients reached" error.
-  disableClientInfo: true,
-  maintNotifications: "disabled",
-  // The failover detector's connections would keep the process alive.
-  failoverDetector: false,
-};
-
-function subscriber(client: IoredisClient | IoredisCluster, { message, ended }: SubscriberEvents): Subscriber {
-  // Messages reach every node of a cluster, so pick one at random.
-  const nodes = "nodes" in client ? client.nodes("master") : [client];
-  const node = nodes[Math.floor(Math.random() * nodes.length)] as { duplicate(options: object): Duplicate } | undefined;
-  if (!node) throw new Error("the cluster client has not discovered any nodes yet");
-  const connection = node.duplicate(OPTIONS);
-  // The socket is created shortly after `connect()`, and ioredis creates another one behind a proxy or Sentinel.
-  const unreference = () => connection.stream?.unref?.();
-  connection.on("connect", unreference);
-  connection.on("message", message);
-  connection.on("error", ended);
-  connection.on("end", () => ended(new Error("the connection was closed")));
-  const opened = connection.connect();
-  setTimeout(unreference);
-  return {
-    opened,
-    subscribe: (channel) => connection.subscribe(channel),
-    unsubscribe: (channel) => connection.unsubscribe(channel),
-    close: () => connection.disconnect(),
-  };
 }

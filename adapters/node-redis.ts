@@ -6,22 +6,22 @@
 import type { Transport } from "../src/api/transport.ts";
 import { failingWithConnection } from "./support/connection-errors.ts";
 import {
+  dedicated,
   duplicator,
   type NodeRedisClient,
   type NodeRedisCluster,
   type NodeRedisSentinel,
   sentinelSubscriber,
   subscriber,
-} from "./support/node-redis-subscriber.ts";
+  TEXTS,
+} from "./support/node-redis-connections.ts";
+import { checkReplicas, withReplicas } from "./support/replicas.ts";
 import { primaries, type SendCommand, scripted, withDeleteIf } from "./support/scripted.ts";
 import { routingKey } from "./support/slot.ts";
 import { subscriptionsOf } from "./support/subscriptions.ts";
 import { closed, NO_MOCK, NO_PREFIX, temporary } from "./support/unusable.ts";
 
 export type { NodeRedisClient, NodeRedisCluster, NodeRedisSentinel };
-
-/** Requests string responses, because the user may have configured the client to return Buffers. */
-const TEXTS = { typeMapping: {} };
 
 /** Options for {@link nodeRedis}. */
 export interface NodeRedisOptions {
@@ -32,6 +32,15 @@ export interface NodeRedisOptions {
    * @default true
    */
   wakeups?: boolean | undefined;
+  /**
+   * How many replicas must confirm an acquisition or renewal before it counts, so that the lock survives a failover.
+   * Count every replica that can be promoted. While fewer are available, nobody can acquire or renew a lock.
+   *
+   * It works with a single primary and with Sentinel, and uses one extra connection. It is not consensus, and a stalled
+   * holder still needs its fencing token. See `docs/failover.md`.
+   * @default 0
+   */
+  replicas?: number | undefined;
 }
 
 /**
@@ -39,10 +48,11 @@ export interface NodeRedisOptions {
  * You are responsible for configuring the client, connecting it before the first lock, and closing it.
  *
  * @param client The result of `createClient`, `createClientPool`, `createCluster` or `createSentinel`.
- * @param options Whether to use pub/sub.
+ * @param options Whether to use pub/sub, and how many replicas to wait for.
  * @throws {TypeError} if `client` is not a node-redis client, uses callbacks (redis 3, `legacyMode` or `legacy()`), or
  *   fails over between independent servers (`createMultiDbClient`). Also if it has a `keyPrefix`, which the client
- *   would not apply to lock keys. Use the `prefix` option of `createLocks` instead.
+ *   would not apply to lock keys. Use the `prefix` option of `createLocks` instead. Also if `replicas` is set for a
+ *   pool or a cluster.
  * @example
  * ```ts
  * import { createClient } from "redis";
@@ -69,9 +79,11 @@ export function nodeRedis(
   client: NodeRedisClient | NodeRedisCluster | NodeRedisSentinel,
   options: NodeRedisOptions | number = {},
 ): Transport {
-  const { wakeups = true } = options as NodeRedisOptions;
+  const { wakeups = true, replicas = 0 } = options as NodeRedisOptions;
   assertUsable(client);
-  const transport: Transport = withDeleteIf(over(client));
+  const isSingle = "getMasterNode" in client ? "_execute" in client : !("masters" in client) && !!client.duplicate;
+  checkReplicas("nodeRedis", replicas, !isSingle && "Use createClient() or createSentinel(), not a pool or a cluster");
+  const transport: Transport = withDeleteIf(replicas ? replicated(client as NodeRedisClient, replicas) : over(client));
   transport.sharesProcess = true;
   if (!wakeups) return transport;
   if ("getMasterNode" in client)
@@ -105,12 +117,24 @@ function assertUsable(client: object): void {
   if (_keyPrefix) throw new TypeError(`nodeRedis(): ${NO_PREFIX}`);
 }
 
+function senderOf(client: NodeRedisClient | NodeRedisSentinel): (args: string[]) => Promise<unknown> {
+  return "getMasterNode" in client
+    ? (args) => client.sendCommand(false, args, TEXTS)
+    : (args) => client.sendCommand(args, TEXTS);
+}
+
+function replicated(client: NodeRedisClient | NodeRedisSentinel, replicas: number): Transport {
+  return withReplicas(over(client), replicas, {
+    client,
+    isClosed: () => client.isOpen === false,
+    send: senderOf(client),
+    connect: (ended) => dedicated(client, ended),
+  });
+}
+
 function over(client: NodeRedisClient | NodeRedisCluster | NodeRedisSentinel): Transport {
   if ("masters" in client) return overCluster(client);
-  const send =
-    "getMasterNode" in client
-      ? (args: string[]) => client.sendCommand(false, args, TEXTS)
-      : (args: string[]) => client.sendCommand(args, TEXTS);
+  const send = senderOf(client);
   const orFailure = failingWithConnection((onError) => watchErrors(client, onError));
   const isConnecting = () => "isReady" in client && !client.isReady;
   return scripted(whileOpen(client, (args) => (isConnecting() ? orFailure(send(args)) : send(args))));

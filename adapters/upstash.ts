@@ -6,6 +6,7 @@
 import type { Transport } from "../src/api/transport.ts";
 import type { Fetch, UpstashOptions } from "./support/rest.ts";
 import { rest } from "./support/rest.ts";
+import { NO_REPLICAS } from "./support/unusable.ts";
 
 export type { Fetch, UpstashOptions };
 
@@ -80,6 +81,7 @@ export interface Upstash {
  */
 export const upstash: Upstash = /* @__PURE__ */ Object.assign(
   (options: UpstashOptions | UpstashClient): Transport => {
+    if (Object(options).replicas) throw new TypeError(`upstash(): ${NO_REPLICAS}`);
     const client = options as Partial<UpstashClient>;
     if (typeof client?.eval === "function" && typeof client.set === "function") {
       // Other clients have these methods with different signatures. node-redis would ignore `nx` and grant the lock to

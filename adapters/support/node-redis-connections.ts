@@ -1,3 +1,5 @@
+// The connections that the node-redis adapter duplicates from the application's client.
+import type { Dedicated } from "./confirming-connection.ts";
 import type { Subscriber, SubscriberEvents } from "./subscriptions.ts";
 
 /** The members of a node-redis client or pool that the adapter uses. */
@@ -6,7 +8,7 @@ export interface NodeRedisClient {
   isOpen?: boolean;
   /** Sends a command as an array of strings and resolves to the reply. `options` apply to this command only. */
   sendCommand(args: string[], options?: object): Promise<unknown>;
-  /** Clients only: creates another client with the same settings, which the adapter uses for pub/sub. */
+  /** Clients only: creates another client with the same settings, which the adapter uses for pub/sub and `replicas`. */
   duplicate?(...options: never[]): unknown;
   /** Pools only: runs a task with one of the pool's clients. */
   execute?(...task: never[]): unknown;
@@ -42,13 +44,16 @@ export interface NodeRedisSentinel {
   unsubscribe(channel: string, listener: (message: unknown, channel: unknown) => void): Promise<unknown>;
 }
 
+/** Requests string responses, because the user may have configured the client to return Buffers. */
+export const TEXTS: object = { typeMapping: {} };
+
 /** A client that can be duplicated. */
 interface Original {
   options?: { socket?: object };
   duplicate(options: object): Duplicate;
 }
 
-export interface Duplicate {
+export interface Duplicate extends NodeRedisClient {
   connect(): Promise<unknown>;
   subscribe(channel: string, listener: (message: string, channel: string) => void): Promise<unknown>;
   unsubscribe(channel: string): Promise<unknown>;
@@ -59,9 +64,7 @@ export interface Duplicate {
 }
 
 /** Returns a function that duplicates the client, or one client of a pool or cluster. */
-export function duplicator(
-  client: NodeRedisClient | NodeRedisCluster,
-): (() => Duplicate | Promise<Duplicate>) | undefined {
+export function duplicator(client: NodeRedisClient | NodeRedisCluster): Make | undefined {
   if ("masters" in client) {
     return async () => {
       // A published message reaches every node of a cluster, so any node will do.
@@ -76,7 +79,7 @@ export function duplicator(
   return pool.execute && (async () => (await pool.execute?.(duplicate)) as Duplicate);
 }
 
-/** Overrides the options of the user's client that would break a pub/sub connection. */
+/** Overrides the options of the user's client that would break a dedicated connection. */
 function duplicate(client: Original): Duplicate {
   return client.duplicate({
     socket: { ...client.options?.socket, reconnectStrategy: false, socketTimeout: undefined },
@@ -91,13 +94,11 @@ function duplicate(client: Original): Duplicate {
   });
 }
 
-export function subscriber(
-  make: () => Duplicate | Promise<Duplicate>,
-  { message, ended }: SubscriberEvents,
-): Subscriber {
+type Make = () => Duplicate | Promise<Duplicate>;
+
+function connect(make: Make, ended: SubscriberEvents["ended"]) {
   let connection: Duplicate | undefined;
   let closed = false;
-  let before: Promise<unknown> = Promise.resolve();
 
   async function open(): Promise<void> {
     connection = await make();
@@ -117,6 +118,26 @@ export function subscriber(
     } catch {}
   }
 
+  return { connection: () => connection, opened: open(), close: () => void close() };
+}
+
+export function dedicated(client: NodeRedisClient | NodeRedisSentinel, ended: SubscriberEvents["ended"]): Dedicated {
+  // A Sentinel client resends commands after a failover, and only this method exposes its client for the primary.
+  const make = () =>
+    "getMasterNode" in client ? Object(client)._execute(false, duplicate) : duplicate(client as Original);
+  const { connection, opened, close } = connect(make, ended);
+  async function send(args: string[]): Promise<unknown> {
+    // The client's own error would suggest that the application has closed it.
+    if (!connection()?.isOpen) throw new Error("the connection was closed");
+    return connection()?.sendCommand(args, TEXTS);
+  }
+  return { opened, send, close };
+}
+
+export function subscriber(make: Make, { message, ended }: SubscriberEvents): Subscriber {
+  const { connection, opened, close } = connect(make, ended);
+  let before: Promise<unknown> = Promise.resolve();
+
   // node-redis loses a listener that resubscribes to a channel before the server has confirmed the UNSUBSCRIBE.
   function sendAfterPrevious(send: () => Promise<unknown> | undefined): Promise<unknown> {
     const sent = before.then(send);
@@ -125,11 +146,11 @@ export function subscriber(
   }
 
   return {
-    opened: open(),
+    opened,
     subscribe: (channel) =>
-      sendAfterPrevious(() => connection?.subscribe(channel, (text, from) => message(from, text))),
-    unsubscribe: (channel) => sendAfterPrevious(() => connection?.unsubscribe(channel)),
-    close: () => void close(),
+      sendAfterPrevious(() => connection()?.subscribe(channel, (text, from) => message(from, text))),
+    unsubscribe: (channel) => sendAfterPrevious(() => connection()?.unsubscribe(channel)),
+    close,
   };
 }
 

@@ -5,6 +5,9 @@ export const NO_MOCK = 'In tests, replace the mock with memory() from "holdfast/
 export const NO_PREFIX =
   'the client has a keyPrefix. Use a client without one and pass "prefix" to createLocks instead.';
 
+/** The error message for an adapter that cannot choose the connection that WAIT is sent over. */
+export const NO_REPLICAS = '"replicas" is not supported. Use ioredis() or nodeRedis(), which can send WAIT safely.';
+
 /**
  * The error for a client that is unusable until the application fixes it. Nothing was executed, and retrying will not
  * help.

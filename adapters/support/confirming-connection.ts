@@ -1,0 +1,140 @@
+import { unreferenced, within } from "./timers.ts";
+import { closed } from "./unusable.ts";
+import { checkServer, confirm, type Send, tooFewReplicas } from "./wait-command.ts";
+
+/** A connection to the primary that never reconnects or resends a command, and does not keep the process alive. */
+export interface Dedicated {
+  /** Resolves when the connection is ready for commands. */
+  opened: Promise<unknown>;
+  send: Send;
+  /** May be called at any time, and more than once. */
+  close(): void;
+}
+
+/** The application's client, from which connections are duplicated. */
+export interface Origin {
+  client: object;
+  isClosed(): boolean;
+  /** Sends a command over the application's own connection. */
+  send: Send;
+  /** `ended` may be called more than once. */
+  connect(ended: (error?: unknown) => void): Dedicated;
+}
+
+interface Emitter {
+  on?(event: "end", listener: () => void): unknown;
+  off?(event: "end", listener: () => void): unknown;
+}
+
+interface Request {
+  args: string[];
+  replicas: number;
+  needsConfirmation(reply: unknown): boolean;
+  resolve(reply: unknown): void;
+  reject(error: unknown): void;
+}
+
+/** How long an unused connection stays open, in milliseconds. */
+const IDLE_TIMEOUT = 30_000;
+
+/**
+ * Sends requests in batches, each followed by one WAIT. WAIT blocks its connection, so the requests that arrive in the
+ * meantime form the next batch, and a stalled replica delays none by more than two timeouts.
+ */
+export class ConfirmingConnection {
+  readonly #origin: Origin;
+  #requests: Request[] = [];
+  #isSending = false;
+  #connection: Dedicated | undefined;
+  /** The server's ID for the connection. */
+  #id: unknown;
+  /** The database that the application's connection has selected. */
+  #database: string | undefined;
+  #idleTimer: unknown;
+
+  constructor(origin: Origin) {
+    this.#origin = origin;
+  }
+
+  /** Resolves to the reply once `replicas` replicas have confirmed the command, unless that reply needs none. */
+  send(
+    args: string[],
+    replicas: number,
+    needsConfirmation: Request["needsConfirmation"] = () => replicas > 0,
+  ): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      this.#requests.push({ args, replicas, needsConfirmation, resolve, reject });
+      if (!this.#isSending) void this.#drain();
+    });
+  }
+
+  async #drain(): Promise<void> {
+    this.#isSending = true;
+    clearTimeout(this.#idleTimer as number);
+    while (this.#requests.length) {
+      const batch = this.#requests.splice(0);
+      try {
+        if (this.#origin.isClosed()) throw closed();
+        await within(this.#sendBatch(this.#connection ?? (await this.#open()), batch));
+      } catch (error) {
+        // There may be a new primary by now, which a new connection will find.
+        this.#close();
+        for (const { reject } of batch) reject(error);
+      }
+    }
+    this.#isSending = false;
+    if (this.#connection) this.#idleTimer = unreferenced(setTimeout(this.#close, IDLE_TIMEOUT));
+  }
+
+  async #sendBatch(connection: Dedicated, batch: Request[]): Promise<void> {
+    const wanted = batch.reduce((most, { replicas }) => Math.max(most, replicas), 0);
+    const replies = batch.map(({ args }) => connection.send(args));
+    const confirmations = wanted ? confirm(connection.send, this.#id, wanted) : undefined;
+    let isDemoted = false;
+    const settled = batch.map(async ({ replicas, needsConfirmation, resolve, reject }, index) => {
+      try {
+        const reply = await replies[index];
+        const count = needsConfirmation(reply) ? await confirmations : replicas;
+        if (!(Number(count) >= replicas)) throw tooFewReplicas(count, replicas);
+        resolve(reply);
+      } catch (error) {
+        isDemoted ||= /^READONLY/.test(Object(error).message);
+        reject(error);
+      }
+    });
+    const [count = 0] = await Promise.all([confirmations?.catch(() => 0), ...settled]);
+    if (isDemoted || count < wanted) this.#close();
+  }
+
+  async #open(): Promise<Dedicated> {
+    let failure: unknown;
+    const connection = this.#origin.connect((error) => {
+      failure ??= error;
+      if (this.#connection === connection) this.#close();
+    });
+    this.#connection = connection;
+    (this.#origin.client as Emitter).on?.("end", this.#close);
+    // The error event has the reason. `connect()` may only report that the connection was closed.
+    await within(connection.opened).catch((error) => Promise.reject(failure ?? error));
+    this.#database ??= await within(selectedDatabase(this.#origin));
+    if (this.#database) await within(connection.send(["SELECT", this.#database]));
+    this.#id = await within(checkServer(connection.send));
+    return connection;
+  }
+
+  readonly #close = (): void => {
+    const connection = this.#connection;
+    this.#connection = undefined;
+    clearTimeout(this.#idleTimer as number);
+    (this.#origin.client as Emitter).off?.("end", this.#close);
+    connection?.close();
+  };
+}
+
+/** A duplicate ignores a `select()` on the original. Resolves to "" for database 0, or if Redis does not tell. */
+async function selectedDatabase({ send }: Origin): Promise<string> {
+  const info = await send(["CLIENT", "INFO"]).catch((error) => {
+    if (!/^(ERR|NOPERM)/.test(Object(error).message)) throw error;
+  });
+  return / db=([1-9]\d*)/.exec(`${info}`)?.[1] ?? "";
+}

@@ -1,0 +1,21 @@
+/** The timeout for connecting and for each reply on a dedicated connection, in milliseconds. */
+const LIMIT = 5000;
+
+/** Rejects if the promise does not settle within `ms`. */
+export function within<T>(promise: Promise<T>, ms: number = LIMIT): Promise<T> {
+  let timer: unknown;
+  const late = new Promise<never>((_, reject) => {
+    const end = () => reject(new Error(`no response within ${ms} ms`));
+    // Wait one more tick, to read any replies that arrived while the event loop was blocked.
+    const over = () => {
+      timer = unreferenced(setTimeout(end));
+    };
+    timer = unreferenced(setTimeout(over, ms));
+  });
+  return Promise.race([promise, late]).finally(() => clearTimeout(timer as number));
+}
+
+export function unreferenced(timer: unknown): unknown {
+  (timer as { unref?(): void }).unref?.();
+  return timer;
+}

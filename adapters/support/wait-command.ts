@@ -1,0 +1,61 @@
+// Asks a primary how many replicas have received a write, and rejects servers where the answer would mean nothing.
+import { permanent, unusable } from "./unusable.ts";
+
+export type Send = (args: string[]) => Promise<unknown>;
+
+/** How long WAIT blocks its connection, in milliseconds. */
+const WAIT_TIMEOUT = 500;
+
+/**
+ * WAIT only covers what its own connection wrote, and a repeated request writes nothing. PUBLISH counts as a write, and
+ * reaches the replicas after everything that the primary has executed.
+ */
+const MARKER = ["PUBLISH", "holdfast:replicas", ""];
+
+const PROXIED = "a proxy sends WAIT over a different connection than the write, so it confirms nothing";
+const DIRECT = 'Connect directly to a single primary or through Sentinel, or remove "replicas"';
+const CHECK_REPLICAS =
+  'Check that all replicas are connected and keeping up. After a failover, add a replica or decrease "replicas"';
+
+/** The reply to HELLO is a list in RESP2 and a map in RESP3. */
+function fieldsOf(hello: unknown): { id?: unknown; mode?: unknown; role?: unknown } {
+  if (!Array.isArray(hello)) return Object(hello);
+  return Object.fromEntries(hello.flatMap((name, index) => (index % 2 ? [] : [[name, hello[index + 1]]])));
+}
+
+/** Throws unless the connection leads to a primary on which `confirm` works. Resolves to the connection's ID. */
+export async function checkServer(send: Send): Promise<unknown> {
+  try {
+    const [first, second] = await Promise.all([send(["HELLO"]), send(["HELLO"])]);
+    const { id, mode, role } = fieldsOf(first);
+    // A Cluster does not replicate PUBLISH.
+    if (mode !== "standalone") throw unusable(`"replicas" does not support a server in ${mode} mode`, DIRECT);
+    if (id === undefined || id !== fieldsOf(second).id) throw unusable(PROXIED, DIRECT);
+    if (role !== "master") throw new Error("READONLY this server is a replica");
+    await Promise.all([send(MARKER), send(["WAIT", "0", "1"])]);
+    return id;
+  } catch (error) {
+    const { message } = Object(error);
+    if (!/^(NOPERM|ERR (?!max |.*(replica|slave) instance))/.test(message)) throw error;
+    throw unusable(
+      `"replicas" needs HELLO, PUBLISH and WAIT, but the server responded: ${message}`,
+      `Grant this user +wait +publish &holdfast:*. ${DIRECT}`,
+    );
+  }
+}
+
+/** Resolves to the number of replicas that have received everything sent over the connection with this ID. */
+export async function confirm(send: Send, id: unknown, replicas: number): Promise<number> {
+  const replies = [send(MARKER), send(["WAIT", `${replicas}`, `${WAIT_TIMEOUT}`]), send(["HELLO"])];
+  const [, count, hello] = await Promise.all(replies).catch((cause) => {
+    // An error such as NOPERM would otherwise suggest that the request itself was not executed.
+    throw Object.assign(new Error("the replicas could not confirm the request", { cause }), { hint: CHECK_REPLICAS });
+  });
+  if (fieldsOf(hello).id !== id) throw permanent(PROXIED, DIRECT);
+  return Number(count);
+}
+
+export function tooFewReplicas(count: unknown, wanted: number): Error {
+  const text = `only ${count} of ${wanted} required replicas confirmed the request within ${WAIT_TIMEOUT} ms`;
+  return Object.assign(new Error(text), { hint: CHECK_REPLICAS });
+}

@@ -1,0 +1,50 @@
+import { until } from "./redis-process.ts";
+import { type RedisServer, startRedis } from "./redis-server.ts";
+import { askOnce, respClient } from "./resp.ts";
+import { startTcpProxy, type TcpProxy } from "./tcp-proxy.ts";
+
+/** A primary and its replica, which replicates through a proxy so that a test can stall it. */
+export interface Pair {
+  primary: RedisServer;
+  replica: RedisServer;
+  link: TcpProxy;
+  /** Kills the primary, discards whatever the link holds back, and promotes the replica. */
+  failOver(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+const FAST_SYNC = ["--repl-diskless-sync-delay", "0"];
+
+/** Resolves once a replica confirms writes to this primary, which may be later than its link comes up. */
+export async function untilReplicating(primary: RedisServer): Promise<void> {
+  const client = respClient(primary.url);
+  const confirms = async () =>
+    (
+      await client.sendAll([
+        ["PUBLISH", "ready", ""],
+        ["WAIT", "1", "100"],
+      ])
+    )[1] === 1;
+  await until(confirms, "the replica did not confirm a write").finally(() => client.close());
+}
+
+export const startReplica = ({ port }: { port: number }): Promise<RedisServer> =>
+  startRedis({ args: [...FAST_SYNC, "--replicaof", "127.0.0.1", `${port}`] });
+
+export async function startPair(): Promise<Pair> {
+  const primary = await startRedis({ args: FAST_SYNC });
+  const link = await startTcpProxy(primary.port);
+  const replica = await startReplica(link);
+  await untilReplicating(primary);
+  return {
+    primary,
+    replica,
+    link,
+    async failOver() {
+      await primary.kill("SIGKILL");
+      link.cut();
+      await askOnce(replica.url, "REPLICAOF", "NO", "ONE");
+    },
+    stop: async () => void (await Promise.all([link.close(), primary.stop(), replica.stop()])),
+  };
+}
