@@ -1,0 +1,158 @@
+import { describe, type TestContext, test } from "vitest";
+import { createLocks, type LocksOptions } from "../../../../src/index.ts";
+import { deleteResult, singleFlight } from "../../../../src/single-flight.ts";
+import { failsWith, noUnhandledRejections, outage } from "../../../support/outcome.ts";
+import { until } from "../../../support/redis-process.ts";
+import { startPair, startReplica, untilReplicating } from "../../../support/replication.ts";
+import { askOnce } from "../../../support/resp.ts";
+import { startTcpProxy } from "../../../support/tcp-proxy.ts";
+import { CLIENTS, KINDS } from "./clients.ts";
+
+noUnhandledRejections();
+
+const unconfirmed = (call: Promise<unknown>) => outage(call, /only 0 of 1 required replicas/, /replicas are connected/);
+
+describe.concurrent.each(KINDS)("%s", (kind) => {
+  /** A primary with one replica, and a client that reaches the primary through an address that can move. */
+  async function setUp({ onTestFinished }: TestContext, options?: LocksOptions) {
+    const pair = await startPair();
+    const traffic = { sent: "" };
+    const address = await startTcpProxy(pair.primary.port, undefined, (bytes, direction) => {
+      if (direction === "requests") traffic.sent += bytes;
+    });
+    const client = await CLIENTS[kind](address.url);
+    // One attempt, so that a call ends with its first unconfirmed request. Tests pass `PATIENT` where it must succeed.
+    const locks = createLocks(client.adapter(), { ttl: "5m", commandTimeout: "30s", maxAttempts: 1, ...options });
+    onTestFinished(async () => {
+      await locks.close({ grace: 0 });
+      await client.close();
+      await Promise.all([address.close(), pair.stop()]);
+    });
+    const isHeld = async (name: string, url = pair.primary.url) =>
+      (await askOnce(url, "EXISTS", `lock:${name}`)) === "1";
+    const count = (command: string) => traffic.sent.toUpperCase().split(`\n${command}\r`).length - 1;
+    return { ...pair, address, client, locks, isHeld, count };
+  }
+  const PATIENT = { maxAttempts: Infinity, wait: "1m" };
+
+  test("a lock survives a failover, and nobody gets one until the new primary has a replica", async (context) => {
+    const { locks, link, replica, address, failOver, isHeld } = await setUp(context);
+    const lease = await locks.acquire("x", PATIENT);
+    link.blackhole(true);
+    await failOver();
+    address.retarget(replica.port);
+    context.expect(await isHeld("x", replica.url)).toBe(true);
+    await unconfirmed(locks.acquire("y", { maxAttempts: 4, wait: "1m" }));
+    const another = await startReplica(replica);
+    context.onTestFinished(another.stop);
+    await untilReplicating(replica);
+    await lease.extend();
+    context.expect(await lease.release()).toBe(true);
+  });
+
+  test("every kind of acquisition fails while the replica is stalled, and is cleaned up", async (context) => {
+    const { locks, link, isHeld } = await setUp(context);
+    await locks.acquire("stolen", PATIENT);
+    link.blackhole(true);
+    const calls = {
+      plain: locks.tryAcquire("plain"),
+      unfenced: locks.acquire("unfenced", { fence: false, maxAttempts: 2 }),
+      fair: locks.acquire("fair", { fair: true }),
+      shared: locks.acquire("shared", { mode: "shared" }),
+      permit: locks.acquire("permit", { limit: 2 }),
+      first: locks.acquire(["first", "second"]),
+      stolen: locks.acquire("stolen", { steal: true }),
+      flight: singleFlight(locks, "flight", { keep: "1m" }, () => 1),
+      deleted: deleteResult(locks, "deleted"),
+    };
+    await Promise.all(Object.values(calls).map(unconfirmed));
+    for (const name of Object.keys(calls)) await until(async () => !(await isHeld(name)), `${name} was not released`);
+  });
+
+  test("a holder cannot renew without its replica, but can release, and query still works", async (context) => {
+    const { locks, link, isHeld } = await setUp(context, { commandTimeout: "4s" });
+    const lease = await locks.acquire("x", PATIENT);
+    await lease.extend();
+    link.blackhole(true);
+    await Promise.all([
+      unconfirmed(lease.extend("10m")),
+      unconfirmed(locks.tryAcquire("x", { commandTimeout: "30s" })),
+    ]);
+    context.expect(await locks.query("x")).toMatchObject({ held: true });
+    context.expect(await lease.release()).toBe(true);
+    context.expect(await isHeld("x")).toBe(false);
+  });
+
+  test("a waiter does not get the lock from a release until the replica has confirmed it", async (context) => {
+    const { locks, link, count } = await setUp(context);
+    const lease = await locks.acquire("x", PATIENT);
+    let isStalled = true;
+    const waiter = locks.request("x", PATIENT, () => isStalled);
+    await until(async () => count("SUBSCRIBE") > 0, "nobody queued");
+    link.blackhole(true);
+    context.expect(await lease.release()).toBe(true);
+    const waits = count("WAIT");
+    await until(async () => count("WAIT") > waits + 2, "the waiter sent no request");
+    isStalled = false;
+    link.blackhole(false);
+    context.expect(await waiter).toBe(false);
+  });
+
+  test("a request that is repeated on a new connection is not confirmed by having written nothing", async (context) => {
+    const { locks, link, address, isHeld, count } = await setUp(context);
+    await locks.request("warm-up", PATIENT, () => {});
+    link.blackhole(true);
+    const call = locks.acquire("x", { maxAttempts: 3, wait: "1m", fair: false });
+    await until(() => isHeld("x"), "the request did not arrive");
+    address.cut();
+    await failsWith("BACKEND", call);
+    // Redis 7.0 passes the line above even without the PUBLISH, but Valkey does not.
+    await until(async () => count("PUBLISH") === count("WAIT"), "a WAIT had no PUBLISH before it");
+  });
+
+  test("a stalled replica blocks neither the application nor one request after another", async (context) => {
+    const { locks, link, primary, count } = await setUp(context);
+    await locks.request("warm-up", PATIENT, () => {});
+    const before = count("WAIT");
+    link.blackhole(true);
+    const calls = Promise.all(Array.from({ length: 2000 }, (_, index) => unconfirmed(locks.acquire(`${index}`))));
+    const clients = async () => (await askOnce(primary.url, "CLIENT", "LIST", "TYPE", "normal")).split("\n");
+    // The application's connection is the oldest.
+    await until(
+      async () => (await clients()).findIndex((line) => /flags=b/.test(line)) > 0,
+      "no other connection waited",
+    );
+    await calls;
+    context.expect(count("WAIT") - before).toBeLessThan(10);
+  });
+
+  test("follows a planned failover that leaves its connection open", async (context) => {
+    const { locks, primary, replica, address, isHeld } = await setUp(context);
+    await locks.request("warm-up", PATIENT, () => {});
+    await askOnce(replica.url, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
+    await askOnce(replica.url, "REPLICAOF", "NO", "ONE");
+    await askOnce(primary.url, "REPLICAOF", replica.host, `${replica.port}`);
+    address.point(replica.port);
+    await locks.acquire("x", PATIENT);
+    context.expect(await isHeld("x", replica.url)).toBe(true);
+  });
+
+  test("all transports of a client share one connection, which uses its database and closes with it", async (context) => {
+    const { client, address } = await setUp(context);
+    await client.select(3);
+    const [first, second] = [createLocks(client.adapter()), createLocks(client.adapter())];
+    const leases = [await first.acquire("a", PATIENT), await second.acquire("b", PATIENT)];
+    context.expect(await createLocks(client.adapter({})).tryAcquire("a")).toBeNull();
+    await Promise.all(leases.map((lease) => lease.release()));
+    context.expect(address.connections).toBe(2);
+    await client.close();
+    await until(async () => !address.connections, "a connection stayed open");
+    await outage(first.acquire("a"), /not connected/, /connect\(\)/);
+  });
+
+  test("without the option there is no WAIT and no extra connection", async (context) => {
+    const { client, address, count } = await setUp(context);
+    for (const options of [{}, { replicas: 0 }]) await createLocks(client.adapter(options)).request("x", () => {});
+    context.expect([count("WAIT"), count("PUBLISH"), address.accepted]).toEqual([0, 0, 1]);
+  });
+});

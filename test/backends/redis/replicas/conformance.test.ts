@@ -1,0 +1,19 @@
+import { afterAll, describe } from "vitest";
+import { conforms } from "../../../support/conformance.ts";
+import { startRedis } from "../../../support/redis-server.ts";
+import { startReplica, untilReplicating } from "../../../support/replication.ts";
+import { SHORT_SUITE } from "../../../support/short-suite.ts";
+import { CLIENTS, KINDS } from "./clients.ts";
+
+const primary = await startRedis({ args: ["--repl-diskless-sync-delay", "0"] });
+const replica = await startReplica(primary);
+await untilReplicating(primary);
+afterAll(() => Promise.all([primary.stop(), replica.stop()]));
+
+describe.each(KINDS)("%s with replicas: 1", (kind) => {
+  async function connect(url: string) {
+    const { adapter, close } = await CLIENTS[kind](url);
+    return { transport: adapter(), close };
+  }
+  conforms(connect, process.env.HOLDFAST_LONG ? { withFair: true } : { only: SHORT_SUITE }, primary.url);
+});

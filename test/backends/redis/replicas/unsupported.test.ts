@@ -1,0 +1,98 @@
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer } from "node:net";
+import { Cluster, Redis } from "ioredis";
+import { createClient, createClientPool, createCluster } from "redis";
+import { expect, inject, onTestFinished, test } from "vitest";
+import { command } from "../../../../adapters/command.ts";
+import { ioredis } from "../../../../adapters/ioredis.ts";
+import { nodeRedis } from "../../../../adapters/node-redis.ts";
+import { upstash } from "../../../../adapters/upstash.ts";
+import { createLocks } from "../../../../src/index.ts";
+import { noUnhandledRejections, outage } from "../../../support/outcome.ts";
+import { startRedis } from "../../../support/redis-server.ts";
+import { startPair } from "../../../support/replication.ts";
+import { askOnce } from "../../../support/resp.ts";
+import { CLIENTS, type Kind } from "./clients.ts";
+
+noUnhandledRejections();
+
+const replicas = 1;
+const lazy = { lazyConnect: true };
+
+test.each<[string, () => unknown]>([
+  ["an ioredis Cluster", () => ioredis(new Cluster([], lazy), { replicas })],
+  ["a node-redis cluster", () => nodeRedis(createCluster({ rootNodes: [] }), { replicas })],
+  ["a node-redis pool", () => nodeRedis(createClientPool(), { replicas })],
+  ["command()", () => command(async () => null, { replicas } as object)],
+  ["upstash()", () => upstash({ url: "https://shop.invalid", token: "token", replicas } as never)],
+  ["a string", () => ioredis(new Redis(lazy), { replicas: "1" as never })],
+  ["NaN", () => ioredis(new Redis(lazy), { replicas: Number.NaN })],
+  ["a negative number", () => nodeRedis(createClient(), { replicas: -1 })],
+])("the adapter rejects the option with %s", (_, create) => {
+  expect(create).toThrow(/"replicas" (needs .* Use |is not supported. Use |must be a whole number)/);
+});
+
+/** These locks wait forever, so a test only ends if its error is not retried. */
+async function locksAt(url: string, kind: Kind = "ioredis 6") {
+  const client = await CLIENTS[kind](url);
+  const locks = createLocks(client.adapter(), { wait: Infinity, prefix: inject("redisPrefix") });
+  onTestFinished(async () => {
+    await client.close();
+    await locks.close({ grace: 0 });
+  });
+  return locks;
+}
+
+test.each<[string, Kind, string[]]>([
+  ["has no WAIT", "ioredis 6", ["--rename-command", "WAIT", ""]],
+  ["denies WAIT", "node-redis 6", ["--user", "default", "on", "nopass", "~*", "&*", "+@all", "-wait"]],
+  ["denies PUBLISH", "ioredis 6", ["--user", "default", "on", "nopass", "~*", "resetchannels", "+@all"]],
+])("a server that %s is rejected before anything is written", async (_, kind, args) => {
+  const server = await startRedis({ args });
+  onTestFinished(server.stop);
+  const locks = await locksAt(server.url, kind);
+  await outage(locks.acquire("x"), /needs HELLO, PUBLISH and WAIT/, /\+wait \+publish/);
+  expect(await askOnce(server.url, "DBSIZE")).toBe("0");
+});
+
+test("a Cluster node is rejected", async () => {
+  const [node] = inject("clusterNodes");
+  const locks = await locksAt(`redis://${node?.host}:${node?.port}`);
+  await outage(locks.acquire("x"), /cluster mode/, /single primary/);
+});
+
+/** A proxy that sends each command over the one of two connections that `pick` chooses. */
+async function startPoolingProxy(port: number, pick: () => number): Promise<string> {
+  const proxy = createServer(async (socket) => {
+    const pool = [0, 1].map(() => connect(port, "127.0.0.1").on("error", () => {}));
+    try {
+      for await (const bytes of socket)
+        for (const request of `${bytes}`.split(/(?<=\r\n)(?=\*\d+\r\n)/)) {
+          const upstream = pool[pick() % 2]!;
+          upstream.write(request);
+          socket.write((await once(upstream, "data"))[0]);
+        }
+    } catch {
+      // The client has dropped its connection.
+    }
+    for (const upstream of pool) upstream.destroy();
+  });
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void proxy.close());
+  return `redis://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+}
+
+test("a proxy that pools connections is rejected, even if it only switches them later", async () => {
+  const { primary, stop } = await startPair();
+  onTestFinished(stop);
+  let turn = 0;
+  const rotating = await locksAt(await startPoolingProxy(primary.port, () => turn++), "ioredis 5");
+  await outage(rotating.acquire("x"), /proxy .* different connection/, /Connect directly/);
+  expect(await askOnce(primary.url, "DBSIZE")).toBe("0");
+
+  let current = 0;
+  const sticky = await locksAt(await startPoolingProxy(primary.port, () => current), "ioredis 5");
+  await sticky.request("x", () => {});
+  current++;
+  await outage(sticky.acquire("x"), /proxy .* different connection/, /Connect directly/);
+});
