@@ -99,15 +99,23 @@ describe.concurrent.each(KINDS)("%s", (kind) => {
   });
 
   test("a request that is repeated on a new connection is not confirmed by having written nothing", async (context) => {
-    const { locks, link, address, isHeld, count } = await setUp(context);
+    const { locks, link, address, isHeld } = await setUp(context);
     await locks.request("warm-up", PATIENT, () => {});
     link.blackhole(true);
     const call = locks.acquire("x", { maxAttempts: 3, wait: "1m", fair: false });
     await until(() => isHeld("x"), "the request did not arrive");
     address.cut();
     await failsWith("BACKEND", call);
-    // Redis 7.0 passes the line above even without the PUBLISH, but Valkey does not.
-    await until(async () => count("PUBLISH") === count("WAIT"), "a WAIT had no PUBLISH before it");
+  });
+
+  test("a request that only reads is not confirmed while another connection's write is missing", async (context) => {
+    const { locks, link, client, count } = await setUp(context);
+    await locks.request("warm-up", PATIENT, () => {});
+    link.blackhole(true);
+    const lease = await createLocks(client.adapter({})).acquire("x", { ttl: "5m" });
+    await unconfirmed(locks.restore(lease.handOver(), { commandTimeout: "4s" }).verify());
+    // Valkey needs the PUBLISH for this. Redis 7.0 would pass without it.
+    await context.expect.poll(() => count("PUBLISH") - count("WAIT"), { timeout: 10_000 }).toBe(0);
   });
 
   test("a stalled replica blocks neither the application nor one request after another", async (context) => {
