@@ -110,7 +110,7 @@ describe.concurrent.each(KINDS)("%s", (kind) => {
 
   test("a request that only reads is not confirmed while another connection's write is missing", async (context) => {
     const { locks, link, client, count } = await setUp(context);
-    await locks.request("warm-up", PATIENT, () => {});
+    await locks.acquire("warm-up", PATIENT);
     link.blackhole(true);
     const lease = await createLocks(client.adapter({})).acquire("x", { ttl: "5m" });
     await unconfirmed(locks.restore(lease.handOver(), { commandTimeout: "4s" }).verify());
