@@ -120,6 +120,7 @@ export class Waiter implements Wait {
     if (answer.outcome === "relayed" || limit > 1) this.#mustQueue = answer.mono - caller.began >= QUEUE_AFTER;
     answer.neverExpires = caller.wantsTimeLeft && answer.left < 0;
     answer.wasQueued = this.#hasQueued;
+    answer.address = this.#entry && this.#addressOf(this.#entry);
     return answer;
   }
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
-import type { AcquireOptions, Lease } from "../../../src/index.ts";
+import { type AcquireOptions, createLocks, type Lease } from "../../../src/index.ts";
 import { bench, rejection } from "../../support/bench.ts";
 import { inOrder, MODES, type Process, type QueueWorld, queueWorld } from "../../support/queue.ts";
+import { wire } from "../../support/wire.ts";
 
 const ENOUGH = new Error("not wanted any more");
 
@@ -86,4 +87,18 @@ test("a caller leaves the queue if its client sent the request twice and Redis r
   await clock.runUntilSettled(rejection(locks.acquire("x")));
   await clock.advance(100);
   expect(store.entries().filter(({ key }) => key.startsWith("queue"))).toEqual([]);
+});
+
+test("a waiter that got the lock while the queue was denied removes its entry when it releases", async () => {
+  const { clock, store, rival } = bench();
+  const network = wire(store, clock);
+  const locks = createLocks({ ...network, wakeups: store.wakeups! }, { clock, fence: false });
+  await rival.acquire("x", { ttl: "1500ms" });
+  const waiter = locks.acquire("x");
+  await clock.advance(100);
+  network.treat = ({ command }) => (command === "line-acquire" ? { refuses: new Error("NOPERM") } : undefined);
+  const lease = await clock.runUntilSettled(waiter);
+  await clock.advance(1000);
+  await lease.release();
+  expect(store.entries().filter(({ key }) => /^(queue|lock)/.test(key))).toEqual([]);
 });
