@@ -36,6 +36,7 @@ test("every example runs in memory, and none keeps the process alive", { timeout
   expect(notRun).toEqual([
     "docs/database.md",
     "docs/database.md",
+    "docs/failover.md",
     "docs/recipes.md",
     "docs/recipes.md",
     "docs/testing.md",
