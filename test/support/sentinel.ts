@@ -6,7 +6,7 @@ import type { RedisServer } from "./redis-server.ts";
 import { findPrivateRedis } from "./redis-source.ts";
 
 /** Starts a Sentinel that monitors this server under the name `it`. */
-export async function startSentinel({ host, port }: RedisServer): Promise<RedisServer> {
+export async function startSentinel({ host, port }: Pick<RedisServer, "host" | "port">): Promise<RedisServer> {
   const source = await findPrivateRedis();
   if (source.kind === "docker") throw new Error("a sentinel needs redis-server on PATH");
   const dir = await mkdtemp(join(tmpdir(), "holdfast-sentinel-"));

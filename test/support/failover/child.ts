@@ -1,0 +1,4 @@
+import { LOCKERS } from "./lockers.ts";
+import { work } from "./worker.ts";
+
+await work(LOCKERS);
