@@ -12,7 +12,7 @@ const NAMES = SUITES.map(({ name }) => name);
 
 function suitesOf({ suites, quick }: Choice): readonly Suite[] {
   if (suites.length) return SUITES.filter(({ name }) => suites.includes(name));
-  // A quick run skips the quorum and database suites. Quorum servers must be up for one TTL before their grants count.
+  // A quick run skips the suites with several servers. Quorum servers must be up for one TTL before they count.
   return quick ? WORKS : SUITES;
 }
 

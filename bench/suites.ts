@@ -1,4 +1,5 @@
 import { databaseSuite } from "./database/suite.ts";
+import { failoverSuite } from "./failover/suite.ts";
 import { quorumSuite } from "./quorum/suite.ts";
 import type { Suite } from "./support/suite.ts";
 import { billedSuite } from "./works/billed.ts";
@@ -25,4 +26,4 @@ export const WORKS: readonly Suite[] = [
   isolateSuite,
 ];
 
-export const SUITES: readonly Suite[] = [...WORKS, quorumSuite, databaseSuite];
+export const SUITES: readonly Suite[] = [...WORKS, quorumSuite, databaseSuite, failoverSuite];

@@ -13,6 +13,8 @@ interface Way {
   events?: boolean;
   /** Whether a cycle uses `request`. */
   requests?: boolean;
+  /** How many replicas must confirm an acquisition. */
+  replicas?: number;
 }
 
 async function open(transport: holdfast.Transport, { options, requests }: Way, done: () => unknown): Promise<Opened> {
@@ -39,7 +41,7 @@ function overTcp(way: Way): Contender {
     async open(place) {
       const { ioredis } = await built<typeof ioredisAdapter>("ioredis");
       const { client, close } = await openIoredis(place);
-      return open(ioredis(client as never), way, close);
+      return open(ioredis(client as never, { replicas: way.replicas }), way, close);
     },
   };
 }
@@ -61,15 +63,17 @@ export const PLAIN = "holdfast";
 export const UNFENCED = "holdfast, fence: false";
 export const REQUEST = "holdfast, request";
 export const UNFENCED_REQUEST = "holdfast, request, fence: false";
+export const REPLICATED = "holdfast, replicas: 1";
 export const EVENTS = "holdfast, request, server-sent events";
 
 const plain: Way = { name: PLAIN };
 const unfenced: Way = { name: UNFENCED, options: { fence: false } };
 const request: Way = { name: REQUEST, requests: true };
 const unfencedRequest: Way = { name: UNFENCED_REQUEST, options: { fence: false }, requests: true };
+const replicated: Way = { name: REPLICATED, replicas: 1 };
 const events: Way = { name: EVENTS, requests: true, events: true };
 
 export const OURS: readonly Contender[] = [
-  ...[plain, unfenced, request, unfencedRequest].map(overTcp),
+  ...[plain, unfenced, request, unfencedRequest, replicated].map(overTcp),
   ...[request, events].map(overRest),
 ];

@@ -7,10 +7,10 @@ import type { Suite } from "../support/suite.ts";
 import { compare, type Figures } from "./batches.ts";
 import { requestsTo, withRedis } from "./redis.ts";
 
-const NAMES = Array.from({ length: 64 }, (_, index) => `name-${index}`);
+export const NAMES: readonly string[] = Array.from({ length: 64 }, (_, index) => `name-${index}`);
 
 /** Runs `cycles` cycles on each name, with all names in parallel over one connection. */
-async function batch({ contender, opened }: Present, cycles: number): Promise<number> {
+export async function parallelBatch({ contender, opened }: Present, cycles: number): Promise<number> {
   const began = performance.now();
   await Promise.all(
     NAMES.map(async (name) => {
@@ -43,7 +43,7 @@ export const namesSuite: Suite = {
         rounds: 120,
         cycles: stage.quick ? 1 : 10,
         place: { port: server.port },
-        batch,
+        batch: parallelBatch,
         count: async (work) => (await requestsTo(server, work)) / NAMES.length,
         judge(figures) {
           const best = fastestPeer(figures);

@@ -7,7 +7,7 @@ import type { Suite } from "../support/suite.ts";
 import { compare } from "./batches.ts";
 import { requestsTo, withRedis } from "./redis.ts";
 
-async function batch({ contender, opened }: Present, cycles: number): Promise<number> {
+export async function uncontendedBatch({ contender, opened }: Present, cycles: number): Promise<number> {
   const name = `uncontended ${contender.name}`;
   const began = performance.now();
   for (let cycle = 0; cycle < cycles; cycle++) {
@@ -34,7 +34,7 @@ export const uncontendedSuite: Suite = {
         rounds: 400,
         cycles: stage.quick ? 2 : 25,
         place: { port: server.port },
-        batch,
+        batch: uncontendedBatch,
         count: (work) => requestsTo(server, work),
         judge: ({ against, requests }) => [
           { what: `${UNFENCED}: time, × ${RAW}`, limit: 1.1, measured: against(UNFENCED, RAW).median },

@@ -1,0 +1,91 @@
+import { type Outcome, runExperiment } from "../../test/support/failover/experiment.ts";
+import { withOption, withoutOption } from "../../test/support/failover/lockers.ts";
+import { startRedis } from "../../test/support/redis-server.ts";
+import { startReplica, untilReplicating } from "../../test/support/replication.ts";
+import { contenders } from "../contenders/all.ts";
+import { PLAIN, REPLICATED } from "../contenders/holdfast.ts";
+import { median } from "../support/statistics.ts";
+import { type Section, type Stage, type Suite, turnsOf } from "../support/suite.ts";
+import { number } from "../support/table.ts";
+import { compare } from "../works/batches.ts";
+import { NAMES, parallelBatch } from "../works/names.ts";
+import { requestsTo } from "../works/redis.ts";
+import { uncontendedBatch } from "../works/uncontended.ts";
+
+const PEERS = ["redlock", "redis-semaphore"];
+const CLIENTS = ["ioredis 6", "node-redis 6"] as const;
+const PROCESSES = 3;
+const SAFETY = "Failovers while replication is stalled";
+
+const COSTS = [
+  { title: "Cost of an uncontended cycle", batch: uncontendedBatch, names: 1, rounds: 200, cycles: 25 },
+  { title: "Cost with 64 names in parallel", batch: parallelBatch, names: NAMES.length, rounds: 60, cycles: 10 },
+];
+
+async function measureSafety(stage: Stage): Promise<Section> {
+  const failovers = turnsOf(stage, 30);
+  const confirming = CLIENTS.map(withOption);
+  const outcomes = await runExperiment({
+    unprotected: [...(stage.peers ? PEERS : []), ...CLIENTS.map(withoutOption)],
+    confirming,
+    replicas: 1,
+    failovers,
+    processes: PROCESSES,
+    script: new URL("child.ts", import.meta.url),
+    progress: (share) => stage.progress(SAFETY, share),
+  });
+  return {
+    title: SAFETY,
+    notes: [
+      `A primary, one replica and Sentinel. ${PROCESSES} processes increment counters outside Redis, without fencing.`,
+      `All contenders see the same ${failovers} failovers. Each is staged so that a lost lock gets a second holder,`,
+      "so the counts show whether that can happen, not how often it would in production.",
+    ],
+    head: ["contender", "holds", "overlapping holders", "lost updates", "median s from kill to next hold", "slowest"],
+    rows: Object.entries(outcomes).map(([name, { holds, overlaps, lostUpdates, recoveries }]) => [
+      name,
+      ...[holds, overlaps, lostUpdates].map(String),
+      ...[median(recoveries), Math.max(...recoveries)].map((ms) => number(ms / 1000)),
+    ]),
+    targets: confirming.flatMap((name) => {
+      const { overlaps, lostUpdates } = outcomes[name] as Outcome;
+      return [
+        { what: `${name}: overlapping holders`, limit: 0, measured: overlaps },
+        { what: `${name}: lost updates`, limit: 0, measured: lostUpdates },
+      ];
+    }),
+  };
+}
+
+async function measureCost(stage: Stage, { names, cycles, ...work }: (typeof COSTS)[number]): Promise<Section> {
+  const primary = await startRedis({ args: ["--repl-diskless-sync-delay", "0"] });
+  const replica = await startReplica(primary);
+  try {
+    await untilReplicating(primary);
+    return await compare(stage, {
+      ...work,
+      notes: [
+        "Over ioredis, with a local primary and one local replica. A remote replica adds its round trip.",
+        "The requests do not include the HELLO that follows each WAIT.",
+      ],
+      contenders: contenders("TCP", [PLAIN, REPLICATED, ...PEERS]),
+      reference: PLAIN,
+      cycles: stage.quick ? 1 : cycles,
+      place: { port: primary.port },
+      count: async (cycle) => (await requestsTo(primary, cycle)) / names,
+      judge: () => [],
+    });
+  } finally {
+    await Promise.all([replica.stop(), primary.stop()]);
+  }
+}
+
+export const failoverSuite: Suite = {
+  name: "failover",
+  summary: "overlapping holders in Sentinel failovers, with and without the replicas option, and what it costs",
+  packages: ["ioredis", "redis", ...PEERS],
+  async *run(stage) {
+    if (SAFETY.includes(stage.only)) yield await measureSafety(stage);
+    for (const cost of COSTS) if (cost.title.includes(stage.only)) yield await measureCost(stage, cost);
+  },
+};
