@@ -11,6 +11,8 @@ const SLOWEST = [
   "features/queue/failover",
   "backends/database/postgres",
   "backends/database/sqlite",
+  "backends/redis/failover-sentinel",
+  "backends/redis/replicas/confirmation",
   "backends/redis/clients",
   "cli/servers",
   "cli/doctor",

@@ -75,8 +75,8 @@ function note(
       kind === "force" ? outcome === "gone" : kind === "acquire" && /^(busy|relayed)$/.test(`${outcome}`);
   if (!["release", "delete-if", "line-release"].includes(kind)) return;
   if (kind !== "delete-if" || outcome === 1) {
-    // A repeated release with `fence: false` writes no record, so it cannot make up for one that Redis lost.
-    if (facts.releasedAt === undefined || message.more[1] !== "") facts.lossesThen = server.losses;
+    // A release with `fence: false` writes no record, so it cannot make up for one that Redis has lost.
+    facts.lossesThen = more[1] === "" && !recordBefore?.includes(facts.id) ? -1 : server.losses;
     // A release does not move the grant's entry in the record.
     facts.releasedAt ??= recordBefore?.includes(facts.id) ? (facts.recordedAt ?? now) : now;
   }
