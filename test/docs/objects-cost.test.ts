@@ -66,7 +66,7 @@ test("a lock that is used once costs what docs/cost.md says, up to the point whe
     "`request`": { do: "request" },
     "the same, `fence: false`": { do: "request", options: { fence: false } },
     "`request`, `maxHold: Infinity`": { do: "endless" },
-    '`singleFlight`, `keep: "720h"`': { do: "fly", keep: "720h" },
+    '`singleFlight`, `keep: "30d"`': { do: "fly", keep: "720h" },
   };
   const counted: string[][] = [];
   for (const [name, order] of Object.entries(orders)) {
