@@ -5,7 +5,7 @@ const [LEFT, TOP, ROW, WIDTH] = [150, 12, 26, 360];
 /** The column of the table "Callers at random" that the plot shows. */
 const COLUMN = 2;
 
-/** Draws a bar chart of the mean wait times in docs/bench.md. */
+/** Draws a bar chart of the mean wait times in docs/benchmarks.md. */
 export function waits(page: string): string {
   const [section = ""] = (page.split("## Callers at random")[1] ?? "").split("\n## ");
   const [head = [], , ...rows] = [...section.matchAll(/^\|(.*)\|$/gm)].map(([, cells = ""]) =>

@@ -5,5 +5,5 @@ import { read } from "./markdown.ts";
 
 test("the images match what `npm run pictures` generates from the current code and figures", async () => {
   expect(read("docs/images/one-lock.svg")).toBe(await oneLock());
-  expect(read("docs/images/waits.svg")).toBe(waits(read("docs/bench.md")));
+  expect(read("docs/images/waits.svg")).toBe(waits(read("docs/benchmarks.md")));
 });
