@@ -1,0 +1,19 @@
+/** Checks what docs/concepts.md says about its examples. */
+import { expect, test, vi } from "vitest";
+import { memory } from "../../adapters/memory.ts";
+import { createLocks, type Lease } from "../../src/index.ts";
+import { sampleOf } from "./fleet.ts";
+import { AsyncFunction } from "./programs.ts";
+
+test("the verify() example skips its step and rejects if the lock was force-released", async () => {
+  await using locks = createLocks(memory());
+  const request = (name: string, options: object, callback: (lease: Lease) => unknown) =>
+    locks.request(name, options, async (lease: Lease) => {
+      await locks.forceRelease(name);
+      return callback(lease);
+    });
+  const sendMail = vi.fn();
+  const example = new AsyncFunction("locks", "sendMail", sampleOf("docs/concepts.md", "lease.verify()"));
+  await expect(example({ request }, sendMail)).rejects.toMatchObject({ code: "LOST" });
+  expect(sendMail).not.toHaveBeenCalled();
+});
