@@ -59,6 +59,7 @@ describe("the leader election example", () => {
 
 test.each([
   ["README.md", "rebuildCache);"],
+  ["docs/getting-started.md", "function charge("],
   ["docs/recipes.md", "function lead("],
   ["docs/crons.md", "cron.schedule("],
 ])("%s, %s: an outage is logged while the call is still waiting", async (page, part) => {
@@ -95,7 +96,10 @@ test.each([
   ["docs/recipes.md", "limit: 5", 20],
   ["docs/recipes.md", 'mode: "shared"', 3],
   ["docs/recipes.md", '"account:9"', 3],
-  ["docs/recipes.md", "await using", 3],
+  ["docs/concepts.md", "await using", 3],
+  ["docs/concepts.md", "lease.release()", 3],
+  ["docs/concepts.md", '"cache", { wait: "2m" }', 5],
+  ["docs/concepts.md", "fair: true", 3],
   ["docs/recipes.md", "locks.wrap(", 3],
   ["docs/single-flight.md", "fetchRates(", 3],
   ["docs/single-flight.md", "syncShop(", 3],

@@ -46,9 +46,9 @@ test("the README's figures match the benchmark and cost pages", () => {
 });
 
 test.each(["a free lock", "a lock acquired from the wait queue"])(
-  "%s survives a blocked event loop for as long as docs/long-jobs.md says",
+  "%s survives a blocked event loop for as long as docs/concepts.md says",
   async (lock) => {
-    const [, seconds] = /answers within 50 ms, that is ([\d.]+) s, whenever/.exec(read("docs/long-jobs.md")) ?? [];
+    const [, seconds] = /within 50 ms, that is ([\d.]+) seconds/.exec(read("docs/concepts.md")) ?? [];
     expect(Number(seconds)).toBeGreaterThan(19);
     for (const begin of [0, 5000, 9999, 10_000, 14_000, 19_999]) {
       const { clock, process } = await queueWorld("listening together", { fair: undefined, ttl: "30s" });

@@ -38,12 +38,12 @@ test("an install from a git URL provides the library and the CLI", {
   expect(await run(folder, "node_modules/.bin/holdfast", ["--version"], env)).toMatch(/^\d+\.\d+\.\d+\n$/);
 });
 
-test("the README's first commands and first example work in a fresh clone", { timeout: 60 * MINUTES }, async () => {
+test("the README's demo and the getting-started guide work in a fresh clone", { timeout: 60 * MINUTES }, async () => {
   const folder = await emptyFolder();
   const clone = await repository(join(folder, "holdfast"));
-  const [, see, install, sample, twice] = blocksOf({ path: "README.md", text: read("README.md") }).map(
-    ({ code }) => code,
-  );
+  const codeOf = (path: string) => blocksOf({ path, text: read(path) }).map(({ code }) => code);
+  const see = codeOf("README.md").find((code) => code.startsWith("npm run demo"));
+  const [install, sample, twice] = codeOf("docs/getting-started.md");
   const [demo = "", all] = see?.split("\n") ?? [];
   // Do not run the second command, because it would run the test suite again.
   expect(all).toMatch(/^npm test /);
