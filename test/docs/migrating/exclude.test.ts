@@ -65,7 +65,7 @@ const LIBRARIES: Record<string, (name: string) => Promise<Release | undefined>> 
 
 /** The library's key prefix according to docs/migrating.md. */
 function prefixOf(library: string): string {
-  const rows = tableUnder(read("docs/migrating.md"), "Moving from another lock");
+  const rows = tableUnder(read("docs/migrating.md"), "Use the same keys");
   const [, keys = ""] = rows.find(([from]) => from?.includes(`[${library}]`)) ?? [];
   return /^`([^`]+)` \+ /.exec(keys)?.[1] ?? "";
 }

@@ -9,7 +9,7 @@ const PAUSES = { redlock: (random: number) => 100 + 200 * random, "redis-semapho
 test.each(Object.entries(PAUSES))(
   "with the documented `retry`, callers get a fair share alongside %s",
   async (library, pauseOf) => {
-    const [, min, max] = new RegExp(`[Bb]eside ${library} (?:set )?\`retry: { min: (\\d+), max: (\\d+) }\``).exec(
+    const [, min, max] = new RegExp(`Alongside ${library}, use \`retry: { min: (\\d+), max: (\\d+) }\``).exec(
       read("docs/migrating.md"),
     ) as RegExpExecArray;
     const retry = { min: Number(min), max: Number(max) };
