@@ -15,7 +15,7 @@ function row(runtime: Runtime): string {
 
 function table(): string {
   const head = [
-    "| runtime | package as | conformance suite over (**whole**, short, *only in the long run*) | lacks, and is seen to do without |",
+    "| Runtime | Package | Adapters (**full suite**, short suite, *long run only*) | Missing features |",
     "|---|---|---|---|",
   ];
   return [BEGIN, "", ...head, ...RUNTIMES.map(row), "", END].join("\n");
