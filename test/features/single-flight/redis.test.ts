@@ -7,7 +7,7 @@ import { createLocks, type Locks, type Transport } from "../../../src/index.ts";
 import { FLIGHT_STORE as LEAVE, FLIGHT_QUERY as PEEK } from "../../../src/protocol/flight-scripts.ts";
 import { channelOf } from "../../../src/protocol/keys.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
-import { read, tableUnder } from "../../docs/markdown.ts";
+import { read } from "../../docs/markdown.ts";
 import { rejection } from "../../support/bench.ts";
 import { type RedisServer, startRedis } from "../../support/redis-server.ts";
 import { type RestServer, startRestServer } from "../../support/rest-server.ts";
@@ -102,8 +102,10 @@ describe("over REST", () => {
       });
     const [two, three, freshTwo] = [await polls(2), await polls(3), await polls(2, true)];
     const poll = three - two;
-    const claimed = tableUnder(read("docs/single-flight.md"), "What it costs").map(([, cost]) => Number(cost));
-    expect([computing, served, poll, poll + freshTwo - two]).toEqual(claimed);
+    expect([computing, served]).toEqual([12, 2]);
+    expect(read("docs/single-flight.md")).toContain(
+      `first poll bills ${poll + freshTwo - two} commands instead of ${poll}.`,
+    );
   });
 
   test("losing the response to either request does not affect the result", async () => {
