@@ -94,9 +94,12 @@ test("an R2 object rejects the stale holder, even if it was paused between readi
 });
 
 test("docs/fencing.md shows the code that is tested here", () => {
-  const page = read("docs/fencing.md");
-  for (const statement of [READ, UPDATE, UPSERT, GUARD])
-    expect(page).toContain(`\`\`\`sql\n${statement.trim()}\n\`\`\``);
-  const [, lua = "none"] = /```lua\n([\s\S]*?)\n```/.exec(page) ?? [];
-  expect(read("examples/fencing/fenced-key.ts")).toContain(`\n${lua}\``);
+  const unwrapped = (code: string) => code.trim().replace(/\s+/g, " ");
+  const page = unwrapped(read("docs/fencing.md"));
+  const [, fencesTable = "none"] = TABLES.trim().split("\n");
+  for (const statement of [READ, UPSERT, GUARD, fencesTable])
+    expect(page).toContain(`\`\`\`sql ${unwrapped(statement)} \`\`\``);
+  expect(page).toContain(`\`${unwrapped(UPDATE)}\``);
+  const [, lua = "none"] = /```lua (.*?) ```/.exec(page) ?? [];
+  expect(unwrapped(read("examples/fencing/fenced-key.ts"))).toContain(`\` ${lua}\``);
 });
