@@ -54,7 +54,7 @@ test("ten requests rotate the token once, and once more after the provider revok
 test("consumers handle one message per customer at a time, and retry only the one that failed", async () => {
   const busy: string[] = [];
   const seen = new Set<string>();
-  const { deliver } = await startSample(blockWith("workers.md", "handleMessage"), async (request) => {
+  const { deliver } = await startSample(blockWith("patterns.md", "handleMessage"), async (request) => {
     const { id, customer } = (await request.json()) as { id: string; customer: string };
     busy.push(customer);
     seen.add(busy.sort().join(""));

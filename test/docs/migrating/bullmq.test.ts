@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { DelayedError, Queue, Worker } from "bullmq";
+import { transformSync } from "esbuild";
 import { Redis } from "ioredis";
 import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
@@ -8,7 +9,7 @@ import { startRedis } from "../../support/redis-server.ts";
 import { blocksOf, read } from "../markdown.ts";
 import { AsyncFunction } from "../programs.ts";
 
-test("the BullMQ worker in docs/recipes.md runs twenty jobs, one at a time for each of two customers", async () => {
+test("the BullMQ worker in docs/patterns.md runs twenty jobs, one at a time for each of two customers", async () => {
   const server = await startRedis();
   onTestFinished(() => server.stop());
   const connection = new Redis(server.url, { maxRetriesPerRequest: null });
@@ -28,12 +29,12 @@ test("the BullMQ worker in docs/recipes.md runs twenty jobs, one at a time for e
     running[customer] = 0;
     charged.push(invoice);
   }
-  const sample = blocksOf({ path: "", text: read("docs/recipes.md") }).find(({ code }) => code.includes('"bullmq"'));
-  const program = (sample?.code ?? "")
+  const sample = blocksOf({ path: "", text: read("docs/patterns.md") }).find(({ code }) => code.includes('"bullmq"'));
+  const source = (sample?.code ?? "")
     .replace(/^import .*\n/gm, "")
     .replace(/new Redis\(.*\)/, "connected")
-    .replace("1000", "50")
-    .replace("export const worker =", "return");
+    .replace("1000", "50");
+  const program = `${transformSync(source, { loader: "ts" }).code}return worker;`;
   const surroundings = { DelayedError, Worker, connected: connection, createLocks, ioredis, charge };
   const made = new AsyncFunction(...Object.keys(surroundings), program)(...Object.values(surroundings));
   const worker: Worker = await made;

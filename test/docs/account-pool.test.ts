@@ -1,0 +1,104 @@
+/** Tests the "one of N accounts" example in docs/patterns.md, in virtual time. */
+import { expect, test } from "vitest";
+import { isLockError } from "../../src/index.ts";
+import { Fleet, type Instance, sampleOf } from "./fleet.ts";
+
+const sample = sampleOf("docs/patterns.md", "exportOrders(");
+const ACCOUNTS = 3;
+
+/** Runs callers of the example, and records how they use the accounts. */
+class Pool {
+  readonly fleet = new Fleet();
+  readonly users = new Map<string, Instance>();
+  readonly usedTwice: string[] = [];
+  started = 0;
+  /** How many times a caller had a permit but found every account locked. */
+  retries = 0;
+
+  call(duration: number, code = sample): void {
+    this.fleet.start(1, code, (instance) => ({
+      sleep: (ms: number) => {
+        this.retries++;
+        return this.fleet.sleep(ms);
+      },
+      exportOrders: async (account: string, { signal }: { signal: AbortSignal }) => {
+        if (this.users.has(account)) this.usedTwice.push(account);
+        this.users.set(account, instance);
+        this.started++;
+        // The work stops using the account when it finishes or its signal aborts.
+        await new Promise<void>((resolve) => {
+          const stop = () => {
+            if (this.users.get(account) === instance) this.users.delete(account);
+            resolve();
+          };
+          signal.addEventListener("abort", stop);
+          if (duration < Infinity) this.fleet.sleep(duration).then(stop);
+        });
+      },
+    }));
+  }
+}
+
+test.each([0, 70, 900, 2500])(
+  "with a caller every %i ms, no account is used twice at once and every caller is served",
+  async (interval) => {
+    const pool = new Pool();
+    let mostInUse = 0;
+    for (let caller = 0; caller < 30; caller++) {
+      pool.call(500 + ((caller * 7919) % 15_000));
+      await pool.fleet.clock.advance(interval);
+      mostInUse = Math.max(mostInUse, pool.users.size);
+    }
+    await pool.fleet.clock.advance(300_000);
+    expect(pool.fleet.states).toEqual(Array(30).fill("ended"));
+    expect(pool).toMatchObject({ usedTwice: [], started: 30, retries: 0 });
+    expect(mostInUse).toBe(ACCOUNTS);
+  },
+);
+
+test("callers share the last free account while the others stay busy for longer than wait", async () => {
+  const pool = new Pool();
+  for (const duration of [600_000, 1000, 600_000]) {
+    pool.call(duration);
+    await pool.fleet.clock.advance(10);
+  }
+  for (let caller = 0; caller < 10; caller++) pool.call(15_000);
+  await pool.fleet.clock.advance(299_000);
+  expect(pool.fleet.states.slice(ACCOUNTS)).toEqual(Array(10).fill("ended"));
+  expect(pool.usedTwice).toEqual([]);
+});
+
+test("a caller times out only if every account was busy for the whole wait", async () => {
+  const pool = new Pool();
+  for (let caller = 0; caller <= ACCOUNTS; caller++) pool.call(600_000);
+  await pool.fleet.clock.advance(299_000);
+  expect(pool.fleet.states).toEqual(Array(ACCOUNTS + 1).fill("running"));
+  await pool.fleet.clock.advance(2000);
+  expect(pool.fleet.states.filter((state) => isLockError(state, "TIMEOUT"))).toHaveLength(1);
+  expect(pool.users.size).toBe(ACCOUNTS);
+});
+
+test("a caller gets a crashed process's account even if its permit expires first", async () => {
+  const pool = new Pool();
+  // Acquiring the account later than the permit also makes it expire later.
+  pool.call(Infinity, sample.replace("while (true)", "await sleep(5000); while (true)"));
+  await pool.fleet.clock.advance(6000);
+  pool.retries = 0;
+  for (const duration of [600_000, 600_000, 1000]) {
+    pool.call(duration);
+    await pool.fleet.clock.advance(10);
+  }
+  pool.fleet.instances[0]?.kill();
+  await pool.fleet.clock.advance(40_000);
+  expect(pool.fleet.states.at(-1)).toBe("ended");
+  expect(pool.usedTwice).toEqual([]);
+  expect(pool.retries).toBeGreaterThan(0);
+});
+
+test("an error in the work frees both the account and the permit", async () => {
+  const fleet = new Fleet();
+  const error = new Error("The export failed");
+  fleet.start(10, sample, () => ({ exportOrders: () => Promise.reject(error) }));
+  await fleet.clock.advance(20_000);
+  expect(fleet.states).toEqual(Array(10).fill(error));
+});
