@@ -61,5 +61,6 @@ declare global {
   function askProvider(token: string): Promise<{ access_token: string; refresh_token: string; expires_in: number }>;
   function encrypt(text: string): Promise<string>;
   function decrypt(text: string): Promise<string>;
+  function exportOrders(account: string, work: Work): Promise<void>;
   function syncShop(shop: number): Promise<void>;
 }

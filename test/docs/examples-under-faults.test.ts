@@ -5,7 +5,7 @@ import { Fleet, type Instance, sampleOf } from "./fleet.ts";
 import { blocksOf, read, root } from "./markdown.ts";
 
 describe("the leader election example", () => {
-  const sample = sampleOf("docs/recipes.md", "function lead(");
+  const sample = sampleOf("docs/patterns.md", "function lead(");
 
   test("survives an outage in which its work throws its own error, and exits cleanly on SIGTERM", async () => {
     const fleet = new Fleet();
@@ -60,7 +60,7 @@ describe("the leader election example", () => {
 test.each([
   ["README.md", "rebuildCache);"],
   ["docs/getting-started.md", "function charge("],
-  ["docs/recipes.md", "function lead("],
+  ["docs/patterns.md", "function lead("],
   ["docs/crons.md", "cron.schedule("],
 ])("%s, %s: an outage is logged while the call is still waiting", async (page, part) => {
   const fleet = new Fleet();
@@ -93,15 +93,16 @@ test.each([
   ["README.md", '"rates:EUR"', 3],
   ["README.md", '"mail:order-42"', 3],
   ["README.md", "limit: 5", 20],
-  ["docs/recipes.md", "limit: 5", 20],
-  ["docs/recipes.md", 'mode: "shared"', 3],
-  ["docs/recipes.md", '"account:9"', 3],
   ["docs/concepts.md", "await using", 3],
   ["docs/concepts.md", "lease.release()", 3],
   ["docs/concepts.md", '"cache", { wait: "2m" }', 5],
   ["docs/concepts.md", "fair: true", 3],
-  ["docs/recipes.md", "locks.wrap(", 3],
+  ["docs/patterns.md", "limit: 5", 20],
+  ["docs/patterns.md", 'mode: "shared"', 3],
+  ["docs/patterns.md", '"account:9"', 3],
+  ["docs/patterns.md", "locks.wrap(", 3],
   ["docs/single-flight.md", "fetchRates(", 3],
+  ["docs/single-flight.md", "sendMail(", 3],
   ["docs/single-flight.md", "syncShop(", 3],
 ])(
   "%s, %s: with 15 s of work and the first of %i callers killed, all other callers succeed",
@@ -173,7 +174,7 @@ describe("the first cron example, on three instances and a late one", () => {
 
 test("the webhook responds with 503 within 5 s after a crash or in an outage, and reuses its idempotency key", async () => {
   const fleet = new Fleet();
-  const sample = sampleOf("docs/recipes.md", "function webhook(").replace(
+  const sample = sampleOf("docs/fencing.md", "function webhook(").replace(
     /await Promise.all.*/,
     "answer(await webhook(42));",
   );

@@ -23,7 +23,7 @@ test("there is one leader at a time, replaced within the TTL after a crash and p
     };
     const locks = createLocks(connection, { clock });
     const stop = new AbortController();
-    const lead = await declared<Lead>("docs/recipes.md", "lead", { locks, stop });
+    const lead = await declared<Lead>("docs/patterns.md", "lead", { locks, stop });
     const work = (signal: AbortSignal) => {
       leading.push({ by, signal });
       expect(now()).toEqual([by]);
@@ -52,7 +52,7 @@ test("there is one leader at a time, replaced within the TTL after a crash and p
 test("the rate limit example stays within its limit per minute across all callers", async () => {
   const clock = virtualClock();
   const store = memory({ clock });
-  const sample = blocksOf({ path: "", text: read("docs/recipes.md") }).find(({ code }) => code.includes("limit: 60"));
+  const sample = blocksOf({ path: "", text: read("docs/patterns.md") }).find(({ code }) => code.includes("limit: 60"));
   const began: number[] = [];
   const fetchRates = async () => void began.push(clock.monotonic());
   const call = new AsyncFunction("locks", "fetchRates", sample?.code.replace("limit: 60", "limit: 4") ?? "");

@@ -34,6 +34,7 @@ const work = {
   sendReport: done,
   rebuildCache: done,
   encodeVideo: done,
+  exportOrders: done,
   syncShop: done,
 };
 

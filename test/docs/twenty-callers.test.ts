@@ -14,8 +14,8 @@ const ONCE: Record<string, RegExp> = {
   "README.md": /\bfetchNewToken\(/,
   "docs/edge.md": /\b(?:fetchRates|sendMail)\(/,
   "docs/crons.md": /\bsendReport\(\);/,
-  "docs/recipes.md": /\breceipts\.get\(/,
-  "docs/single-flight.md": /\b(?:fetchRates|askProvider)\(/,
+  "docs/fencing.md": /\breceipts\.get\(/,
+  "docs/single-flight.md": /\b(?:fetchRates|askProvider|sendMail)\(/,
 };
 
 async function byTwenty(page: string, work: RegExp) {
