@@ -10,7 +10,7 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { type NodeRedisClient, nodeRedis } from "../../../adapters/node-redis.ts";
 import { subscriptions } from "../../../adapters/support/subscriptions.ts";
 import { createLocks, type Transport, type Wakeups } from "../../../src/index.ts";
-import { read, tableUnder } from "../../docs/markdown.ts";
+import { read } from "../../docs/markdown.ts";
 import { type Connect, LISTENERS } from "../../support/clients.ts";
 import { noUnhandledRejections } from "../../support/outcome.ts";
 import { until } from "../../support/redis-process.ts";
@@ -378,9 +378,8 @@ type Own = Awaited<ReturnType<typeof ownServer>>;
 
 describe("a failed subscription reports the cause and a hint, and the next listener retries:", () => {
   const password = "Redis no longer accepts this client's password";
-  const explained = tableUnder(read("docs/troubleshooting.md"), "Messages do not come").flatMap(([messages = ""]) =>
-    [...messages.matchAll(/`(.+?)(?: …)?`/g)].map(([, words]) => words as string),
-  );
+  const [, section = ""] = /^### Waiters fall back to polling$([\s\S]*?)^### /m.exec(read("docs/errors.md")) ?? [];
+  const explained = [...section.matchAll(/`(.+?)`/g)].map(([, words]) => words as string);
   const causes = {
     "a changed password": {
       before: ({ set }: Own) => set("&*", "resetpass", ">secret"),

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { read, tableUnder } from "../../../docs/markdown.ts";
+import { read } from "../../../docs/markdown.ts";
 import { bench, rejection } from "../../../support/bench.ts";
 import { ADVICE } from "../../../support/refusal-advice.ts";
 
@@ -35,14 +35,14 @@ const OTHERS: Record<string, string[]> = {
   ],
 };
 
-const troubleshooting = tableUnder(read("docs/troubleshooting.md"), "BACKEND").map(([, advice]) => advice);
+const page = read("docs/errors.md");
 
 describe.each(Object.entries(ADVICE))("%s", (cause, { advice, isRetryable: passes }) => {
   const words = [...Object.keys(RECORDED[cause] ?? {}), ...(OTHERS[cause] ?? [])];
 
   test(`${passes ? "is retried" : "fails immediately"} with the right advice, for every version's wording`, async () => {
     expect(words).not.toEqual([]);
-    expect(troubleshooting).toContain(`\`${advice}\``);
+    expect(page).toContain(`\`${advice}.\``);
     for (const text of words) {
       const { clock, locks, network } = bench({ wait: "1h" });
       network.treat = ({ nth }) => (passes && nth > 3 ? undefined : { refuses: new Error(text) });
