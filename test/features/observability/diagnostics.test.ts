@@ -106,18 +106,17 @@ test("the logger example logs each event at its level, with all fields and the e
   expect(lines).toEqual(expected);
 });
 
-test("the console example logs only lost and failed events, with the reason and the error", async () => {
+test("the console example logs only lost and failed events, with the error", async () => {
   const said: string[] = [];
   const console = { error: (line: string) => void said.push(line) };
-  const { onEvent } = fromPage<{ onEvent: Listener }>(/createLocks\(memory\(\), (\{\n {2}onEvent[\s\S]*?\n\})\);/, {
-    console,
-  });
+  const { onEvent } = fromPage<{ onEvent: Listener }>(
+    /createLocks\(ioredis\(redis\), (\{\n {2}onEvent[\s\S]*?\n\})\);/,
+    {
+      console,
+    },
+  );
   const events = await everyEvent(onEvent);
   const wrong = events.filter(({ type }) => type === "lost" || type === "failed");
   expect(wrong.length).toBeGreaterThan(1);
-  expect(said).toEqual(
-    wrong.map(
-      ({ type, reason, during, error }) => `lock ${type} (${reason ?? during}): x, owner none: ${error?.message}`,
-    ),
-  );
+  expect(said).toEqual(wrong.map(({ type, error }) => `lock ${type}: ${error?.message}`));
 });
