@@ -258,9 +258,9 @@ test.each(["hang", "fail"] as const)(
   "a site responds within 250 ms while requests to Redis %s, and locks again afterwards",
   async (fault) => {
     const fleet = new Fleet();
-    const sample = sampleOf("docs/recipes.md", "function rates(");
+    const sample = sampleOf("docs/runbook.md", "function rates(");
     fleet.outage(100_000, fault);
-    fleet.start(3, sample, () => ({ fetchRates: async () => ({}) }));
+    fleet.start(3, sample, () => ({ fetchRates: async () => ({}), console: { warn() {} } }));
     await fleet.clock.advance(250);
     expect(fleet.states).toEqual(Array(3).fill("ended"));
     await fleet.clock.advance(100_000);
