@@ -41,6 +41,8 @@ export function typeCheck(samples: Block[], options: object = {}): string {
       paths: {
         ...Object.fromEntries(Object.entries(SOURCES).map(([name, source]) => [name, [source]])),
         "@nestjs/common": [join(root, "test/docs/nestjs/node_modules/@nestjs/common/index.d.ts")],
+        express: [join(root, "test/docs/nestjs/node_modules/@types/express/index.d.ts")],
+        hono: [join(root, "test/docs/nestjs/node_modules/hono/dist/index.d.ts")],
         bullmq: [join(root, "test/docs/migrating/node_modules/bullmq/dist/esm/index.d.ts")],
         "node-cron": [NODE_CRON.replace(".js", ".d.ts")],
         "@vercel/functions": [join(root, "test/docs/clients.ts")],

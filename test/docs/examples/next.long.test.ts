@@ -1,4 +1,4 @@
-// Tests the example app and the code in docs/nextjs.md in one build with `cacheComponents`.
+// Tests the example app and the code in docs/frameworks.md in one build with `cacheComponents`.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -48,7 +48,7 @@ test("when the holder is killed during 15 s of work, another instance serves its
   const [killed, other] = await Promise.all([instance({ SHOP_URL: shop.url }), instance({ SHOP_URL: shop.url })]);
   void Promise.allSettled([page(killed), route(killed)]);
   await shop.called(2);
-  expect(await action(other)).toContain("A sync is running already");
+  expect(await action(other)).toContain("A sync is already running");
   killed.kill("SIGKILL");
   const [synced, ...pages] = await Promise.all([route(other), page(other), page(other), page(other)]);
   expect(synced).toBe("Synced");

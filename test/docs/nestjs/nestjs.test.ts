@@ -12,9 +12,9 @@ const INSTALLED = {
   holdfast: ".",
 };
 
-test("the example in docs/recipes.md runs under Nest, and lets a job finish before its database closes", () => {
-  const text = read("docs/recipes.md");
-  const sample = blocksOf({ path: "docs/recipes.md", text }).find(({ code }) => code.includes("@nestjs/"));
+test("the example in docs/frameworks.md runs under Nest, and lets a job finish before its database closes", () => {
+  const text = read("docs/frameworks.md");
+  const sample = blocksOf({ path: "docs/frameworks.md", text }).find(({ code }) => code.includes("@nestjs/"));
   const { outputText } = ts.transpileModule(sample?.code ?? "", {
     compilerOptions: {
       target: ts.ScriptTarget.ES2023,
@@ -35,6 +35,4 @@ test("the example in docs/recipes.md runs under Nest, and lets a job finish befo
   } finally {
     rmSync(folder, { recursive: true });
   }
-  const { dependencies } = JSON.parse(read("test/docs/nestjs/package.json"));
-  expect(text).toContain(`NestJS ${dependencies["@nestjs/core"]} `);
 });

@@ -19,9 +19,11 @@ export default function Page() {
   return <form action={action}>{text}</form>;
 }`;
 
-/** Writes the examples from docs/nextjs.md into a project unchanged. The first line of each names its file. */
+/** Writes the Next.js examples from docs/frameworks.md into a project unchanged. The first line of each names its file. */
 export function addSamples(folder: string): void {
-  const samples = blocksOf({ path: "", text: read("docs/nextjs.md") }).map(({ code }) => code);
+  const samples = blocksOf({ path: "", text: read("docs/frameworks.md") })
+    .filter(({ language }) => language === "tsx")
+    .map(({ code }) => code);
   for (const code of [...samples, SHOP, FORM]) {
     const file = join(folder, code.slice("// ".length, code.indexOf("\n")));
     mkdirSync(dirname(file), { recursive: true });

@@ -1,0 +1,156 @@
+/** Runs the Express and Hono examples from docs/frameworks.md against the real packages. */
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import express, { type Express, type RequestHandler } from "express";
+import { Hono } from "hono";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, isLockError } from "../../../src/index.ts";
+import { faulty } from "../../../src/testing.ts";
+import { exported } from "../exported.ts";
+
+const PATH = "/invoices/42/pay";
+const until = (condition: () => unknown) => vi.waitUntil(condition, { timeout: 20_000, interval: 5 });
+
+/** Locks in memory, and a `charge` whose calls run until the test settles them. */
+function setUp() {
+  const network = faulty(memory());
+  const locks = createLocks(network);
+  onTestFinished(() => locks.close());
+  const calls: { resolve(receipt: string): void; reject(error: Error): void }[] = [];
+  const charge = () => new Promise<string>((resolve, reject) => calls.push({ resolve, reject }));
+  const modules = { express, hono: { Hono }, holdfast: { isLockError } };
+  const globals = { locks, charge, console: { error() {} } };
+  return {
+    network,
+    locks,
+    calls,
+    charge,
+    load: <T>(part: string) => exported<T>("docs/frameworks.md", part, modules, globals),
+    queued: (count: number) => until(async () => (await locks.query("invoice:42")).waiting === count),
+  };
+}
+
+async function serve(app: Express) {
+  // Stops Express from logging the errors that the tests cause.
+  const server = app.set("env", "test").listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(async () => {
+    server.closeAllConnections();
+    await once(server.close(), "close");
+  });
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}${PATH}`;
+  let disconnects = 0;
+  server.on("request", (_, response) => response.on("close", () => response.writableEnded || disconnects++));
+  return {
+    post: (signal: AbortSignal | null = null) => fetch(url, { method: "POST", signal }),
+    disconnected: () => until(() => disconnects > 0),
+  };
+}
+
+type Load = ReturnType<typeof setUp>["load"];
+type Client = Awaited<ReturnType<typeof serve>>;
+
+const FRAMEWORKS: Record<string, (load: Load) => Promise<Client>> = {
+  Express: (load) => serve(load<{ app: Express }>("express()").app),
+  async Hono(load) {
+    const { app } = load<{ app: Hono }>("new Hono");
+    // A runtime reports a disconnect to Hono by aborting the request's signal.
+    return {
+      post: async (signal = null) => app.request(PATH, { method: "POST", signal }),
+      disconnected: async () => {},
+    };
+  },
+};
+
+describe.each(Object.entries(FRAMEWORKS))("the %s example", (_, start) => {
+  test("runs six concurrent requests one at a time", async () => {
+    const { load, calls, queued } = setUp();
+    const { post } = await start(load);
+    const responses = Promise.all(Array.from({ length: 6 }, () => post()));
+    await queued(5);
+    for (let turn = 0; turn < 6; turn++) {
+      await until(() => calls.length > turn);
+      expect(calls).toHaveLength(turn + 1);
+      calls[turn]?.resolve("paid");
+    }
+    for (const response of await responses) expect(await response.json()).toEqual({ receipt: "paid" });
+  });
+
+  test("holds the lock until the handler finishes, even if the client disconnects", async () => {
+    const { load, calls, queued } = setUp();
+    const { post, disconnected } = await start(load);
+    const client = new AbortController();
+    const first = post(client.signal).catch(() => {});
+    await until(() => calls.length === 1);
+    client.abort();
+    await disconnected();
+    const second = post();
+    await queued(1);
+    expect(calls).toHaveLength(1);
+    calls[0]?.resolve("paid");
+    await until(() => calls.length === 2);
+    calls[1]?.resolve("paid");
+    expect((await second).status).toBe(200);
+    await first;
+  });
+
+  test("releases the lock and responds with 500 if the handler throws", async () => {
+    const { load, calls, locks } = setUp();
+    const response = (await start(load)).post();
+    await until(() => calls.length === 1);
+    calls[0]?.reject(new Error("declined"));
+    expect((await response).status).toBe(500);
+    expect(await locks.query("invoice:42")).toMatchObject({ held: false });
+  });
+
+  test("responds with 503 if the lock is lost", async () => {
+    const { load, calls, locks } = setUp();
+    const response = (await start(load)).post();
+    await until(() => calls.length === 1);
+    await locks.close();
+    calls[0]?.resolve("paid");
+    expect((await response).status).toBe(503);
+  });
+
+  test("responds with 503 and does no work if the backend rejects the command", async () => {
+    const { load, calls, network } = setUp();
+    const error = Object.assign(new Error("NOPERM no permissions"), { definitive: true });
+    network.next("fail", { times: Infinity, error });
+    expect((await (await start(load)).post()).status).toBe(503);
+    expect(calls).toEqual([]);
+  });
+});
+
+describe("the Express middleware that the docs warn against", () => {
+  const behind = (middleware: RequestHandler, charge: () => Promise<string>) =>
+    serve(express().post("/invoices/:id/pay", middleware, async (_, res) => void res.send(await charge())));
+
+  test("locking around next() lets six handlers run at once, without an error", async () => {
+    const { load, calls, charge } = setUp();
+    const { post } = await behind(load<{ lockInvoice: RequestHandler }>("// Wrong").lockInvoice, charge);
+    const responses = Promise.all(Array.from({ length: 6 }, () => post()));
+    await until(() => calls.length === 6);
+    for (const call of calls) call.resolve("paid");
+    expect((await responses).map(({ status }) => status)).toEqual(Array(6).fill(200));
+  });
+
+  test("locking until the response closes lets a second handler start after a disconnect", async () => {
+    const { locks, calls, charge } = setUp();
+    const untilClose: RequestHandler = (_, res, next) =>
+      locks.request("invoice:42", async () => {
+        next();
+        await once(res, "close");
+      });
+    const { post } = await behind(untilClose, charge);
+    const client = new AbortController();
+    const first = post(client.signal).catch(() => {});
+    await until(() => calls.length === 1);
+    client.abort();
+    const second = post();
+    await until(() => calls.length === 2);
+    for (const call of calls) call.resolve("paid");
+    expect((await second).status).toBe(200);
+    await first;
+  });
+});
