@@ -52,7 +52,7 @@ describe.each<Program>([
   },
   {
     name: "the nightly job example",
-    start: (work) => startSample(blockWith("workers.md", "sendReport"), work),
+    start: (work) => startSample(blockWith("cron-jobs.md", "durableObject("), work),
     call: ({ tick }) => tick("2026-12-01T03:00Z"),
     answer: "ok",
   },

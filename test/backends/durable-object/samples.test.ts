@@ -31,7 +31,7 @@ test.each([
 
 test("the nightly job is retried until it succeeds, and runs again the next night", async () => {
   const report = vi.fn().mockRejectedValueOnce(new Error("down"));
-  const { tick } = await startSample(blockWith("workers.md", "sendReport"), report);
+  const { tick } = await startSample(blockWith("cron-jobs.md", "durableObject("), report);
   expect(await tick("2026-12-01T03:00Z")).toBe("exception");
   expect(await Promise.all([tick("2026-12-01T03:20Z"), tick("2026-12-01T03:20Z")])).toEqual(["ok", "ok"]);
   expect(await tick("2026-12-01T03:40Z")).toBe("ok");

@@ -1,4 +1,4 @@
-/** Runs the "At most once" examples from docs/crons.md on instances with clock skew, late timers and crashes. */
+/** Runs the "At most once" examples from docs/cron-jobs.md on instances with clock skew, late timers and crashes. */
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks, isLockError, type Locks, type Transport } from "../../../src/index.ts";
@@ -7,7 +7,8 @@ import { virtualClock } from "../../support/virtual-clock.ts";
 import { blocksOf, read } from "../markdown.ts";
 
 type Recipe = (locks: Locks, sendReport: () => Promise<void>, date: object) => Promise<void>;
-const [, first = "", second = ""] = blocksOf({ path: "", text: read("docs/crons.md") }).map(({ code }) => code);
+const blocks = blocksOf({ path: "", text: read("docs/cron-jobs.md") }).map(({ code }) => code);
+const [first = "", second = ""] = blocks.filter((code) => code.includes("ifAvailable"));
 const AsyncFunction = (async () => {}).constructor as new (...parts: string[]) => Recipe;
 const recipe = (sample: string) => new AsyncFunction("locks", "sendReport", "Date", sample);
 const [ONE_NAME, A_NAME_EACH] = [recipe(first), recipe(second)];

@@ -23,7 +23,7 @@ process.on("SIGTERM", () => process.exit());
 `;
 
 test("the documented coordinator makes three node-cron instances do each run once", { timeout: 60_000 }, async () => {
-  const blocks = blocksOf({ path: "", text: read("docs/crons.md") });
+  const blocks = blocksOf({ path: "", text: read("docs/cron-jobs.md") });
   const recipe = blocks.find(({ code }) => code.includes("setRunCoordinator"))?.code ?? "";
   expect(recipe).toContain('"* * * * *"');
   const program = PRELUDE + recipe.replace('"node-cron"', JSON.stringify(pathToFileURL(NODE_CRON).href));

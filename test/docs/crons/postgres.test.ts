@@ -1,0 +1,45 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { startPostgres } from "../../support/postgres.ts";
+import { NODE, start } from "../examples/support/run.ts";
+import { blocksOf, read, root } from "../markdown.ts";
+
+const INSTALLED = { holdfast: ".", pg: "node_modules/pg", "node-cron": "test/docs/examples/node_modules/node-cron" };
+
+/** The first example, changed as "With only PostgreSQL" describes, and scheduled every second. */
+function program(): string {
+  const [redis = "", postgres = ""] = blocksOf({ path: "", text: read("docs/cron-jobs.md") }).map(({ code }) => code);
+  const schedule = redis
+    .slice(redis.indexOf("const task"))
+    .replace('"0 * * * *"', '"* * * * * *"')
+    .replace("sendReport()", "sendReport(name)")
+    .replace("redis.disconnect()", "await pool.end()");
+  return `import cron from "node-cron";
+import { singleFlight } from "holdfast/single-flight";
+const sendReport = async (name) => console.log("ran", name);
+${postgres}${schedule}
+task.on("execution:finished", () => console.log("finished"));`;
+}
+
+test("three instances with only PostgreSQL do each run once, and exit on SIGTERM", { timeout: 60_000 }, async () => {
+  const server = await startPostgres();
+  onTestFinished(() => server.stop());
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-cron-postgres-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "node_modules"));
+  for (const [name, from] of Object.entries(INSTALLED))
+    symlinkSync(join(root, from), join(folder, "node_modules", name), "junction");
+  writeFileSync(join(folder, "main.mjs"), program());
+
+  const fleet = [1, 2, 3].map(() => start(folder, [NODE, "main.mjs"], { DATABASE_URL: server.url }));
+  const finished = () => Math.min(...fleet.map((one) => one.printed().split("finished").length - 1));
+  await expect.poll(finished, { timeout: 50_000 }).toBeGreaterThan(1);
+  const runs = fleet.flatMap((one) => one.printed().match(/^ran .*/gm) ?? []);
+  expect(runs.length).toBeGreaterThan(1);
+  expect(runs).toEqual([...new Set(runs)]);
+
+  for (const one of fleet) one.kill("SIGTERM");
+  for (const { ended } of fleet) expect(await ended).toMatchObject({ code: 0 });
+});
