@@ -5,7 +5,7 @@ import { faulty, virtualClock } from "../../../src/testing.ts";
 import { read, tableUnder } from "../../docs/markdown.ts";
 
 const page = read("docs/testing.md");
-const rows = tableUnder(page, "When a lock is lost");
+const rows = tableUnder(page, "Simulate a lost lock");
 
 /** How long each kind of loss takes to be detected after the documented action, in milliseconds. */
 const AFTER: Record<LostReason, number> = {
@@ -30,7 +30,7 @@ function perform(cell: string, scope: object): unknown {
   return new Function(...Object.keys(scope), `return ${code}`)(...Object.values(scope));
 }
 
-test.each(rows.map(([, how = "", reason = ""]) => [reason.replaceAll("`", "") as LostReason, how] as const))(
+test.each(rows.map(([reason = "", how = ""]) => [reason.replaceAll("`", "") as LostReason, how] as const))(
   "a lease is lost as documented: %s by %s",
   async (reason, how) => {
     const { clock, network, locks, others } = stage();
@@ -45,5 +45,5 @@ test.each(rows.map(([, how = "", reason = ""]) => [reason.replaceAll("`", "") as
 );
 
 test("every loss reason is documented", () => {
-  expect(rows.map(([, , reason]) => reason?.replaceAll("`", "")).sort()).toEqual(Object.keys(AFTER).sort());
+  expect(rows.map(([reason]) => reason?.replaceAll("`", "")).sort()).toEqual(Object.keys(AFTER).sort());
 });

@@ -1,9 +1,9 @@
-import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { dateClock } from "../../../src/testing.ts";
-import { blocksOf, read } from "../../docs/markdown.ts";
+import { sampleOf } from "../../docs/fleet.ts";
+import { AsyncFunction } from "../../docs/programs.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -59,14 +59,13 @@ test("a wait needs dateClock if performance is not faked", async () => {
   expect([without.said, withIt.said]).toEqual(["nothing", "TIMEOUT"]);
 });
 
-test("the vitest example in the docs matches this file and the installed version", () => {
-  const page = read("docs/testing.md");
-  const sample = blocksOf({ path: "docs/testing.md", text: page }).find(({ code }) => code.includes('from "vitest"'));
-  const own = readFileSync(new URL(import.meta.url), "utf8");
-  const lines = (sample?.code ?? "").split("\n").filter((line) => /^ {2}(?!vi\.use)/.test(line));
-  expect(lines.length).toBeGreaterThan(6);
-  for (const line of lines) expect(own).toContain(line.trim());
-  expect(page).toContain(`Tested with vitest ${JSON.parse(read("package.json")).devDependencies.vitest}.`);
+test("the vitest example in the docs passes", async () => {
+  vi.useRealTimers();
+  const register = vi.fn();
+  const scope = { createLocks, memory, expect, vi, afterEach() {}, test: register };
+  await new AsyncFunction(...Object.keys(scope), sampleOf("docs/testing.md", 'from "vitest"'))(...Object.values(scope));
+  await register.mock.lastCall?.[1]();
+  expect.assertions(2);
 });
 
 test("changing the system time is harmless before acquiring, but a jump past the TTL loses the lock", async () => {
