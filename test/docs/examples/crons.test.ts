@@ -41,12 +41,12 @@ describe("bun-cron", () => {
 
     await later(app.redis, 30 * SECOND);
     const late = await countCommands(app.redis, () => tick("digest", chat.url).ended);
-    expect(late).toMatchObject({ result: TAKEN, commands: stated("bun-cron", "a host that finds the tick taken") });
+    expect(late).toMatchObject({ result: TAKEN, commands: stated("bun-cron", "Host that skips the job") });
     await later(app.redis, 30 * SECOND);
     const next = await countCommands(app.redis, () => tick("digest", chat.url).ended);
     expect(next).toMatchObject({
       result: { code: 0, printed: "sent the digest of 0 visits\n" },
-      commands: stated("bun-cron", "the host that does the work"),
+      commands: stated("bun-cron", "Host that runs the job"),
     });
     expect(chat.calls).toHaveLength(2);
   });
@@ -174,9 +174,9 @@ describe("cloudflare-cron", () => {
     expect(await Promise.all([deliver(0, 0), deliver(1, 0), deliver(0, 0)])).toEqual(["ok", "ok", "ok"]);
     for (const minute of [20, 40]) {
       const first = await app.rest.countBilled(async () => deliver(0, minute));
-      expect(first.billed).toBe(stated("cloudflare-cron", "the delivery that does the work"));
+      expect(first.billed).toBe(stated("cloudflare-cron", "Delivery that runs the job"));
       const again = await app.rest.countBilled(async () => deliver(1, minute));
-      expect(again.billed).toBe(stated("cloudflare-cron", "another delivery of the tick"));
+      expect(again.billed).toBe(stated("cloudflare-cron", "Duplicate delivery"));
       expect(await deliver(1, 0)).toBe("ok");
       await later(app.redis, 20 * MINUTE);
     }
@@ -211,10 +211,10 @@ console.log(JSON.stringify([answer.status, await answer.text()]));`,
     expect((await Promise.all([call(), call()])).sort()).toEqual([SENT, HAS_BEEN]);
     await later(app.redis, 11 * HOUR);
     const again = await app.rest.countBilled(() => call());
-    expect(again).toEqual({ result: HAS_BEEN, billed: stated("vercel-cron", "another call of the tick") });
+    expect(again).toEqual({ result: HAS_BEEN, billed: stated("vercel-cron", "Duplicate call") });
     await later(app.redis, 13 * HOUR);
     const next = await app.rest.countBilled(() => call());
-    expect(next).toEqual({ result: SENT, billed: stated("vercel-cron", "the call that does the work") });
+    expect(next).toEqual({ result: SENT, billed: stated("vercel-cron", "Call that runs the job") });
     expect(chat.calls).toHaveLength(2);
   });
 });

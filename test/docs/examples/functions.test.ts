@@ -37,7 +37,7 @@ describe("cloudflare-worker", () => {
     expect(provider.calls).toHaveLength(1);
 
     const first = await app.rest.countBilled(() => charge("counted"));
-    expect(first.billed).toBe(stated("cloudflare-worker", "an order charged for the first time"));
+    expect(first.billed).toBe(stated("cloudflare-worker", "First charge of an order"));
     const again = await app.rest.countBilled(() => charge("counted"));
     expect(again).toEqual({ result: first.result, billed: 0 });
 
@@ -85,9 +85,7 @@ describe("cloudflare-worker", () => {
     });
     expect(busy.result.status).toBe(409);
     const readme = readFileSync(join(app.folder, "README.md"), "utf8");
-    expect(busy.billed).toBeLessThanOrEqual(
-      Number(/^\| an order that another holds.* at most (\d+) \|$/m.exec(readme)?.[1]),
-    );
+    expect(busy.billed).toBeLessThanOrEqual(Number(/^\| Wait that times out.* at most (\d+) \|$/m.exec(readme)?.[1]));
   });
 
   test("without configuration it uses Durable Objects, and still charges once", async () => {
@@ -133,9 +131,9 @@ console.log(JSON.stringify(await answer.json()));`,
     expect(summarizer.calls).toHaveLength(1);
     const cost = (label: string) => stated("vercel-edge-next", label);
     const cold = await app.rest.countBilled(() => call("2"));
-    expect(cold).toMatchObject({ result: { made: true }, billed: cost("a request that writes the summary") });
+    expect(cold).toMatchObject({ result: { made: true }, billed: cost("Request that generates the summary") });
     const warm = await app.rest.countBilled(() => call("2"));
-    expect(warm).toMatchObject({ result: { made: false }, billed: cost("a request that finds it written") });
+    expect(warm).toMatchObject({ result: { made: false }, billed: cost("Cache hit") });
 
     // A caller that waits for the lock, and then finds that the summary already exists.
     await app.redis.send("SET", "lock:summary:3", "another's", "PX", "60000");
@@ -150,10 +148,10 @@ console.log(JSON.stringify(await answer.json()));`,
     });
     expect(waited.result).toEqual({ summary: "written", made: false });
     expect(waited.billed - ["SET", "DEL"].length).toBe(
-      cost("the first poll of a request that waits") +
-        (polls() - 2) * cost("each other poll") +
-        cost("its turn, when it finds the summary written") +
-        cost("a request that finds it written"),
+      cost("First poll of a waiting request") +
+        (polls() - 2) * cost("Each later poll") +
+        cost("Waiter that acquires the lock and finds the summary") +
+        cost("Cache hit"),
     );
   });
 });

@@ -51,9 +51,9 @@ describe("deno-server", () => {
     expect(second).toBeGreaterThan(first as number);
 
     const fresh = await countCommands(app.redis, () => deliver(services[0], "e2"));
-    expect(fresh).toEqual({ result: "200 shipped", commands: stated("deno-server", "a new event") });
+    expect(fresh).toEqual({ result: "200 shipped", commands: stated("deno-server", "New event") });
     const copy = await countCommands(app.redis, () => deliver(services[1], "e2"));
-    expect(copy).toEqual({ result: "200 already shipped", commands: stated("deno-server", "a copy of it, later") });
+    expect(copy).toEqual({ result: "200 already shipped", commands: stated("deno-server", "Later duplicate") });
     await stop(services);
   });
 
@@ -85,7 +85,7 @@ describe("node-service", () => {
     await warehouse.called(1);
     const busy = await countCommands(app.redis, () => post(second, "/exports/1"));
     expect(busy.result).toMatch(/^409 /);
-    expect(busy.commands).toBe(stated("node-service", "a request that finds it running"));
+    expect(busy.commands).toBe(stated("node-service", "Request rejected with 409"));
     first.kill("SIGTERM");
     await first.prints(/draining/);
     expect(await post(second, "/exports/1")).toMatch(/^409 /);
@@ -93,7 +93,7 @@ describe("node-service", () => {
     expect(await running).toBe("200 1000 rows");
     expect(await first.ended).toMatchObject({ code: 0, signal: null });
     const next = await countCommands(app.redis, () => post(second, "/exports/1"));
-    expect(next).toEqual({ result: "200 1000 rows", commands: stated("node-service", "an export") });
+    expect(next).toEqual({ result: "200 1000 rows", commands: stated("node-service", "Export") });
     await stop([second]);
   });
 
@@ -149,9 +149,12 @@ describe("oauth-refresh", () => {
       await provider.expire();
     }
     const refreshed = await countCommands(app.redis, () => post(services[0], "/"));
-    expect(refreshed).toEqual({ result: "200 hello", commands: stated("oauth-refresh", "a request that refreshes") });
+    expect(refreshed).toEqual({
+      result: "200 hello",
+      commands: stated("oauth-refresh", "Request that refreshes the token"),
+    });
     const other = await countCommands(app.redis, () => post(services[0], "/"));
-    expect(other).toEqual({ result: "200 hello", commands: stated("oauth-refresh", "a request with a fresh token") });
+    expect(other).toEqual({ result: "200 hello", commands: stated("oauth-refresh", "Request with a valid token") });
     await stop(services);
   });
 
