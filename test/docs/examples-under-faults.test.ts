@@ -61,7 +61,7 @@ test.each([
   ["README.md", "rebuildCache);"],
   ["docs/getting-started.md", "function charge("],
   ["docs/patterns.md", "function lead("],
-  ["docs/crons.md", "cron.schedule("],
+  ["docs/cron-jobs.md", "cron.schedule("],
 ])("%s, %s: an outage is logged while the call is still waiting", async (page, part) => {
   const fleet = new Fleet();
   const error = vi.fn();
@@ -76,7 +76,7 @@ test.each([
 });
 
 test("every example that creates its own locks and waits for a minute or more logs their errors", () => {
-  const blocks = ["README.md", "docs/recipes.md", "docs/crons.md"].flatMap((path) =>
+  const blocks = ["README.md", "docs/recipes.md", "docs/cron-jobs.md"].flatMap((path) =>
     blocksOf({ path, text: read(path) }),
   );
   const projects = globSync("examples/**/*.ts", { cwd: root, exclude: ["**/node_modules"] }).map(read);
@@ -132,7 +132,7 @@ test.each([
 );
 
 describe("the first cron example, on three instances and a late one", () => {
-  const sample = sampleOf("docs/crons.md", "cron.schedule(");
+  const sample = sampleOf("docs/cron-jobs.md", "cron.schedule(");
   type Job = (fleet: Fleet, instance: Instance, run: number) => unknown;
   const fails = () => Promise.reject(new Error("no mail today"));
 
@@ -248,7 +248,7 @@ test("the redis-py example keeps two jobs from overlapping when they outlast its
 });
 
 test("every example that connects a service to Redis sets an owner, so that operators can identify holders", () => {
-  const nameless = ["README.md", "docs/recipes.md", "docs/crons.md", "docs/migrating.md"]
+  const nameless = ["README.md", "docs/recipes.md", "docs/cron-jobs.md", "docs/migrating.md"]
     .flatMap((path) => blocksOf({ path, text: read(path) }))
     .filter(({ code }) => /new Redis\(|createClient\(/.test(code) && !code.includes("owner:"));
   expect(nameless).toEqual([]);

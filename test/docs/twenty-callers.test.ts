@@ -13,9 +13,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const ONCE: Record<string, RegExp> = {
   "README.md": /\bfetchNewToken\(/,
   "docs/edge.md": /\b(?:fetchRates|sendMail)\(/,
-  "docs/crons.md": /\bsendReport\(\);/,
   "docs/fencing.md": /\breceipts\.get\(/,
   "docs/single-flight.md": /\b(?:fetchRates|askProvider|sendMail)\(/,
+  "docs/cron-jobs.md": /\bsendReport\(\);/,
 };
 
 async function byTwenty(page: string, work: RegExp) {
