@@ -8,11 +8,14 @@ declare global {
     UPSTASH_REDIS_REST_URL: string;
     UPSTASH_REDIS_REST_TOKEN: string;
     LOCKS: LocksNamespace;
+    DB: D1Database;
+    HYPERDRIVE: { connectionString: string };
   }
   interface ExecutionContext {
     waitUntil(promise: Promise<unknown>): void;
   }
   interface D1Database {
+    batch(statements: object[]): Promise<unknown>;
     prepare(sql: string): {
       bind(...values: unknown[]): { first<T>(column: string): Promise<T | null>; run(): Promise<unknown> };
     };

@@ -11,11 +11,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** For each page, the work that its examples do under a lock. */
 const ONCE: Record<string, RegExp> = {
-  "README.md": /\bfetchNewToken\(/,
-  "docs/edge.md": /\b(?:fetchRates|sendMail)\(/,
   "docs/fencing.md": /\breceipts\.get\(/,
   "docs/single-flight.md": /\b(?:fetchRates|askProvider|sendMail)\(/,
   "docs/cron-jobs.md": /\bsendReport\(\);/,
+  "docs/cloudflare.md": /\bsendMail\(/,
 };
 
 async function byTwenty(page: string, work: RegExp) {

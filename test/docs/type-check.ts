@@ -44,6 +44,9 @@ export function typeCheck(samples: Block[], options: object = {}): string {
         express: [join(root, "test/docs/nestjs/node_modules/@types/express/index.d.ts")],
         hono: [join(root, "test/docs/nestjs/node_modules/hono/dist/index.d.ts")],
         bullmq: [join(root, "test/docs/migrating/node_modules/bullmq/dist/esm/index.d.ts")],
+        "drizzle-orm/*": ["*/index.d.ts", "*.d.ts"].map((file) =>
+          join(root, "test/backends/database/node_modules/drizzle-orm", file),
+        ),
         "node-cron": [NODE_CRON.replace(".js", ".d.ts")],
         "@vercel/functions": [join(root, "test/docs/clients.ts")],
       },
