@@ -13,11 +13,13 @@ const MIGRATE = `async function migrate(db) {
   await db.query("SELECT pg_sleep(0.3); CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
   console.log("migrated");
 }`;
-const END = `console.log((await db.query("SELECT paid FROM invoices")).rows[0].paid); process.exit();`;
-
-const SAMPLES = blocksOf({ path: "", text: read("docs/database.md") })
-  .filter(({ language }) => language === "ts")
-  .map(({ code }) => code);
+const examplesOf = (path: string) =>
+  blocksOf({ path, text: read(path) })
+    .filter(({ language }) => language === "ts")
+    .map(({ code }) => code);
+const [SETUP = "", GUARDED = ""] = examplesOf("docs/database.md");
+const [WITH_PG = "", WITH_DRIZZLE = "", UNGUARDED = ""] = examplesOf("docs/migrations.md");
+const EXIT = "process.exit();";
 
 /** Starts an empty database, and creates a project whose `main.mjs` consists of these parts. */
 async function setUp(parts: string[]): Promise<{ url: string; folder: string; stop(): Promise<void> }> {
@@ -28,17 +30,94 @@ async function setUp(parts: string[]): Promise<{ url: string; folder: string; st
   mkdirSync(join(folder, "node_modules"));
   symlinkSync(root, join(folder, "node_modules/holdfast"));
   symlinkSync(join(root, "node_modules/pg"), join(folder, "node_modules/pg"));
+  symlinkSync(join(root, "test/backends/database/node_modules/drizzle-orm"), join(folder, "node_modules/drizzle-orm"));
   writeFileSync(join(folder, "main.mjs"), parts.join("\n"));
   return { url: server.url, folder, stop: server.stop };
 }
 
-test("three replicas run the documented examples on an empty database: one migrates, and the invoice is paid", async () => {
-  const { url, folder } = await setUp([...SAMPLES, MIGRATE, END]);
-  const printed = await Promise.all(
-    [1, 2, 3].map(() => run(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url })),
-  );
-  expect(printed.sort()).toEqual(["migrated\ntrue\n", "true\n", "true\n"]);
+async function connect(url: string): Promise<Client> {
+  const db = new Client(url);
+  await db.connect();
+  onTestFinished(() => db.end());
+  return db;
+}
+
+/** Runs three replicas concurrently, and resolves to their output in sorted order. */
+async function runReplicas({ url, folder }: { url: string; folder: string }): Promise<string[]> {
+  const replicas = [1, 2, 3].map(() => run(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }));
+  return (await Promise.all(replicas)).sort();
+}
+
+test("three replicas run the setup example and the guarded transaction, and the invoice is paid", async () => {
+  const work = 'function rebuildCache() { console.log("rebuilt"); }';
+  const project = await setUp([SETUP, GUARDED.replace(/^import .*/, ""), work, EXIT]);
+  const db = await connect(project.url);
+  await db.query("CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
+  expect(await runReplicas(project)).toEqual(Array(3).fill("rebuilt\n"));
+  expect((await db.query("SELECT paid FROM invoices")).rows).toEqual([{ paid: true }]);
 });
+
+test.each([
+  ["in a transaction", WITH_PG],
+  ["without a transaction", WITH_PG.replace(/^await locks.*/ms, UNGUARDED)],
+])("one of three replicas migrates an empty database %s", async (_, example) => {
+  expect(await runReplicas(await setUp([example, MIGRATE, EXIT]))).toEqual(["", "", "migrated\n"]);
+});
+
+/** Writes migrations in the format of `drizzle-kit generate`. */
+function writeDrizzleMigrations(folder: string, migrations: string[]): void {
+  mkdirSync(join(folder, "drizzle/meta"), { recursive: true });
+  const entries = migrations.map((sql, idx) => {
+    const tag = `000${idx}_step`;
+    writeFileSync(join(folder, `drizzle/${tag}.sql`), sql);
+    return { idx, version: "7", when: idx + 1, tag, breakpoints: true };
+  });
+  const journal = { version: "7", dialect: "postgresql", entries };
+  writeFileSync(join(folder, "drizzle/meta/_journal.json"), JSON.stringify(journal));
+}
+
+const CREATE = "CREATE TABLE applied (step int);--> statement-breakpoint\nSELECT pg_sleep(0.3);";
+const INSERT = "INSERT INTO applied VALUES (2);";
+
+test("three replicas apply each Drizzle migration once, and can open a second transaction afterwards", async () => {
+  const seeding = WITH_DRIZZLE.replace(
+    /\(lease\) =>\n(.*),\n\);/s,
+    'async (lease) => { await $1; await store.transaction(db, lease, (tx) => tx.execute("SELECT FROM applied")); });',
+  );
+  expect(seeding).not.toBe(WITH_DRIZZLE);
+  for (const example of [WITH_DRIZZLE, seeding]) {
+    const project = await setUp([example, EXIT]);
+    writeDrizzleMigrations(project.folder, [CREATE, INSERT]);
+    expect(await runReplicas(project)).toEqual(["", "", ""]);
+    const db = await connect(project.url);
+    expect((await db.query("SELECT step FROM applied")).rows).toEqual([{ step: 2 }]);
+  }
+});
+
+test("another replica takes over from one that stalls in Drizzle's migrator", async () => {
+  const pause = `drizzle(pool, { logger: { logQuery(sql) {
+    if (!process.env.PAUSES || !sql.includes("INSERT INTO applied")) return;
+    console.log("pausing");
+    process.kill(process.pid, "SIGSTOP");
+  } } })`;
+  const { url, folder } = await setUp([withShortTtl(WITH_DRIZZLE).replace("drizzle(pool)", pause), EXIT]);
+  writeDrizzleMigrations(folder, [CREATE, INSERT]);
+  await runPastPausedReplica(folder, url);
+  expect((await (await connect(url)).query("SELECT step FROM applied")).rows).toEqual([{ step: 2 }]);
+});
+
+function withShortTtl(example: string): string {
+  return example.replace("createLocks(store, {", '$& ttl: process.env.PAUSES && "1500ms",');
+}
+
+/** Starts a replica that pauses, runs a healthy one to its end, and then resumes the first. */
+async function runPastPausedReplica(folder: string, url: string): Promise<void> {
+  const paused = start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url, PAUSES: "1" });
+  await paused.prints(/pausing/);
+  await run(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url });
+  paused.kill("SIGCONT");
+  await paused.ended;
+}
 
 /** Pauses at the worst moment: after it has found that the migration is pending, and before it applies it. */
 const MIGRATE_WITH_PAUSE = `async function migrate(db) {
@@ -50,27 +129,23 @@ const MIGRATE_WITH_PAUSE = `async function migrate(db) {
   await db.query("INSERT INTO applied VALUES ($1)", [process.env.PAUSES ? "paused" : "healthy"]);
 }`;
 
-test("the first example applies a migration once, even if a replica pauses past its TTL", async () => {
-  const example = `${SAMPLES[0]}`.replace("createLocks(store, {", '$& ttl: process.env.PAUSES && "1500ms",');
-  const { url, folder } = await setUp([example, MIGRATE_WITH_PAUSE, "process.exit();"]);
-  const db = new Client(url);
-  await db.connect();
-  onTestFinished(() => db.end());
+test("the pg example applies a migration once, even if a replica pauses past its TTL", async () => {
+  const { url, folder } = await setUp([withShortTtl(WITH_PG), MIGRATE_WITH_PAUSE, EXIT]);
+  const db = await connect(url);
   await db.query("CREATE TABLE applied (replica text)");
-
-  const paused = start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url, PAUSES: "1" });
-  await paused.prints(/pausing/);
-  await run(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url });
-  paused.kill("SIGCONT");
-  await paused.ended;
+  await runPastPausedReplica(folder, url);
   expect((await db.query("SELECT replica FROM applied")).rows).toEqual([{ replica: "healthy" }]);
 });
 
-test("the first example prints the reason while it waits for a database that is down", async () => {
-  const { url, folder, stop } = await setUp([`${SAMPLES[0]}`, MIGRATE]);
+test.each([
+  ["setup", SETUP],
+  ["pg", WITH_PG],
+  ["Drizzle", WITH_DRIZZLE],
+])("the %s example prints the reason while it waits for a database that is down", async (_, example) => {
+  const { url, folder, stop } = await setUp([example]);
   await stop();
   const replica = start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url });
-  await replica.prints(/Could not acquire lock "migrations".*ECONNREFUSED/);
+  await replica.prints(/Could not acquire lock "\w+".*ECONNREFUSED/);
   replica.kill("SIGKILL");
   expect(await replica.ended).toMatchObject({ signal: "SIGKILL" });
 });

@@ -17,30 +17,29 @@ async function held(name: string) {
   return (await bench.ask({ do: "acquire", name, options })).value;
 }
 
-/** The scenarios in docs/cost.md, in the order of its table. */
+/** The scenarios in docs/cloudflare.md, in the order of its table. */
 const WAYS: Record<string, () => Promise<Answer>> = {
-  "`request`, or `acquire` and its release": async () =>
-    bench.ask({ do: "request", name: await used("cycle"), options }),
-  "the same, `fence: false`": async () =>
+  "Acquire and release": async () => bench.ask({ do: "request", name: await used("cycle"), options }),
+  "Acquire and release, `fence: false`": async () =>
     bench.ask({ do: "request", name: await used("unfenced"), options: { ...options, fence: false } }),
-  "`tryAcquire`, and another has it": async () => {
+  "`tryAcquire` on a held lock": async () => {
     await held("taken");
     return bench.ask({ do: "try", name: "taken" });
   },
-  "one renewal, or `extend`": async () => {
+  "Renewal or `extend`": async () => {
     const lease = await held("extended");
     return bench.ask({ do: "extend", name: "extended", lease });
   },
-  "`verify`, `query`": async () => {
+  "`verify` or `query`": async () => {
     const lease = await held("verified");
     return bench.ask({ do: "verify", name: "verified", lease });
   },
-  "`singleFlight` that computes": async () => bench.ask({ do: "fly", name: await used("flight") }),
-  "`singleFlight` that finds the result": async () => {
+  "`singleFlight`, cache miss": async () => bench.ask({ do: "fly", name: await used("flight") }),
+  "`singleFlight`, cache hit": async () => {
     await bench.ask({ do: "fly", name: "found" });
     return bench.ask({ do: "fly", name: "found" });
   },
-  "a wait, and the release that ends it": async () => {
+  "A wait and the release that ends it": async () => {
     const lease = await held("waited");
     const waiter = bench.ask({ do: "acquire", name: "waited", options });
     await expect.poll(async () => (await bench.ask({ do: "query", name: "waited" })).value.waiting).toBe(1);
@@ -51,20 +50,20 @@ const WAYS: Record<string, () => Promise<Answer>> = {
   },
 };
 
-test("each call on Durable Objects costs what docs/cost.md says", async () => {
+test("each call on Durable Objects costs what docs/cloudflare.md says", async () => {
   const counted: string[][] = [];
   for (const [what, way] of Object.entries(WAYS)) {
     const { asked, written } = await way();
     counted.push([what, `${asked.length}`, `${written}`]);
   }
-  expect(tableUnder(read("docs/cost.md"), "In Durable Objects")).toEqual(counted);
+  expect(tableUnder(read("docs/cloudflare.md"), "Cost")).toEqual(counted);
 });
 
-test("a lock that is used once costs what docs/cost.md says, up to the point where its object is empty", async () => {
-  const page = read("docs/cost.md");
+test("a lock that is used once costs what docs/cloudflare.md says, up to the point where its object is empty", async () => {
+  const page = read("docs/cloudflare.md");
   const orders: Record<string, Omit<Order, "name">> = {
     "`request`": { do: "request" },
-    "the same, `fence: false`": { do: "request", options: { fence: false } },
+    "`request`, `fence: false`": { do: "request", options: { fence: false } },
     "`request`, `maxHold: Infinity`": { do: "endless" },
     '`singleFlight`, `keep: "30d"`': { do: "fly", keep: "720h" },
   };
@@ -80,23 +79,18 @@ test("a lock that is used once costs what docs/cost.md says, up to the point whe
     counted.push([name, `${requests}`, `${rows}`, empty, `$${price.toFixed(2)}`]);
     expect(/takes (\d+) kB/.exec(page)?.[1]).toBe(`${Math.round(life.bytes / 1000)}`);
   }
-  expect(tableUnder(page, "A name that is used once")).toEqual(counted);
+  expect(tableUnder(page, "Single-use lock names")).toEqual(counted);
 });
 
-test("a month costs what docs/cost.md says", () => {
-  const page = read("docs/cost.md");
-  const costs = new Map(tableUnder(page, "In Durable Objects").map(([what, ...cells]) => [what, cells.map(Number)]));
+test("a month costs what docs/cloudflare.md says", () => {
+  const page = read("docs/cloudflare.md");
+  const costs = new Map(tableUnder(page, "Cost").map(([what, ...cells]) => [what, cells.map(Number)]));
   const month = (what: string, times: number) => {
     const [requests = 0, rows = 0] = costs.get(what) ?? [];
     return `$${((times * (requests * 0.15 + rows)) / 1e6).toFixed(2)}`;
   };
   const minutes = 30 * 24 * 60;
-  for (const [what, price] of Object.entries({
-    "a lock each minute": month("`request`, or `acquire` and its release", minutes),
-    "a lock each second": month("`request`, or `acquire` and its release", 60 * minutes),
-    'one lock held all the time, `ttl: "30s"`': month("one renewal, or `extend`", 6 * minutes),
-  })) {
-    const upstash = tableUnder(page, "In a month").find(([each]) => each === what)?.[2];
-    expect(page).toContain(`| ${what} | ${price} | ${upstash} |`);
-  }
+  expect(page).toContain(`every minute costs ${month("Acquire and release", minutes)} a month`);
+  expect(page).toContain(`every second costs ${month("Acquire and release", 60 * minutes)},`);
+  expect(page).toContain(`with the default TTL costs ${month("Renewal or `extend`", 6 * minutes)}.`);
 });

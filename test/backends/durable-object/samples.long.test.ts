@@ -4,7 +4,7 @@ import { Response } from "miniflare";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { startRedis } from "../../support/redis-server.ts";
 import { startRestServer } from "../../support/rest-server.ts";
-import { blockWith, type Sample, startSample, startTokenSample } from "./support/samples.ts";
+import { blockWith, type Sample, startD1Sample, startSample, startTokenSample } from "./support/samples.ts";
 
 const LONG = { timeout: 120_000 };
 
@@ -13,7 +13,7 @@ async function startUpstashSample(work: () => unknown): Promise<Sample> {
   const { url, token, close } = await startRestServer({ redisUrl: redis.url });
   onTestFinished(() => close().then(() => redis.stop()));
   return startSample(
-    blockWith("edge.md", "fromEnv(env)"),
+    blockWith("upstash.md", "fromEnv(env)"),
     async (request) => {
       if (!request.url.startsWith(url)) return work();
       const reply = await fetch(url, {
@@ -39,11 +39,18 @@ interface Program {
 describe.each<Program>([
   {
     name: "the email example",
-    start: (work) => startSample(blockWith("edge.md", "sendMail"), work),
+    start: (work) => startSample(blockWith("cloudflare.md", "sendMail"), work),
     call: ({ visit }) => visit("/orders/42"),
     answer: "200 Sent",
   },
-  { name: "the rates example", start: startUpstashSample, call: ({ visit }) => visit("/"), answer: "200 null" },
+  {
+    name: "the Upstash example",
+    start: startUpstashSample,
+    call: ({ visit }) => visit("/"),
+    answer: "200 Synced",
+    runs: 2,
+  },
+  { name: "the D1 example", start: startD1Sample, call: ({ visit }) => visit("/"), answer: "200 Updated", runs: 2 },
   {
     name: "the token example",
     start: startTokenSample,

@@ -5,7 +5,7 @@ import { read } from "../../docs/markdown.ts";
 import { blockWith, startSample, startTokenSample } from "./support/samples.ts";
 
 test("the protected route responds with 400 to an invalid name, and with 401 to a missing token", async () => {
-  const { visit } = await startSample(blockWith("edge.md", "ADMIN_TOKEN"), undefined, { ADMIN_TOKEN: "secret" });
+  const { visit } = await startSample(blockWith("cloudflare.md", "ADMIN_TOKEN"), undefined, { ADMIN_TOKEN: "secret" });
   const headers = { authorization: "Bearer secret" };
   for (const method of ["GET", "DELETE"]) {
     expect(await visit("/locks/100%", { method })).toBe("401 ");
@@ -20,9 +20,9 @@ test.each([
   [{ LOCAL: "1" }, /^200 Sent/],
   [{}, /^500 .*jurisdiction/is],
 ])("the jurisdiction example behaves as documented in a local run with %j", async (variables, answer) => {
-  const [, binding = ""] = /Pass `(.*?)` to `durableObject`/.exec(read("docs/edge.md")) ?? [];
+  const [, binding = ""] = /pass `([^`]*)` to `durableObject`/.exec(read("docs/cloudflare.md")) ?? [];
   const { visit } = await startSample(
-    blockWith("edge.md", "sendMail").replace("env.LOCKS", binding),
+    blockWith("cloudflare.md", "sendMail").replace("env.LOCKS", binding),
     undefined,
     variables,
   );

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { SETUP } from "../../../adapters/durable-object/advice.ts";
 import { durableObject, type LocksNamespace } from "../../../adapters/durable-object.ts";
 import { createLocks } from "../../../src/index.ts";
 import { blocksOf, read } from "../../docs/markdown.ts";
@@ -33,9 +34,12 @@ test("without a binding the error says what to add to the configuration, and wha
 });
 
 test("the error contains the documented configuration in both formats", () => {
-  const blocks = blocksOf({ path: "", text: read("docs/edge.md") }).filter(({ language }) => language !== "ts");
+  const blocks = blocksOf({ path: "", text: read("docs/cloudflare.md") }).filter(({ language }) => language !== "ts");
   expect(blocks.map(({ language }) => language)).toEqual(["jsonc", "toml"]);
-  for (const { code } of blocks) expect(() => durableObject(undefined as never)).toThrow(code);
+  // The page wraps long lines.
+  const compact = (text: string) => text.replace(/\s+/g, " ").trim();
+  for (const { code } of blocks) expect(compact(SETUP)).toContain(compact(code));
+  expect(() => durableObject(undefined as never)).toThrow(SETUP);
 });
 
 test("if the script_name Worker is not running, the wait fails immediately and the error names that Worker", async () => {

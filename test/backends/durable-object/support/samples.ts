@@ -12,7 +12,8 @@ const work = (name) => async (argument = null) => {
   if (!response.ok) throw new Error(name + " failed");
   return response.json();
 };
-const [sendMail, sendReport, fetchRates, handleMessage] = ["mail", "report", "rates", "message"].map(work);`;
+const [sendMail, sendReport, fetchRates, handleMessage] = ["mail", "report", "rates", "message"].map(work);
+const syncInventory = work("inventory");`;
 
 /** Handles every `fetch` of a Worker. It can return a response or a value to send as JSON, or throw for a 500. */
 export type World = (request: Request) => unknown;
@@ -25,6 +26,7 @@ export interface Sample {
   /** Delivers one batch. The first letter of a message ID is its customer. */
   deliver(...ids: string[]): Promise<{ acked: string[]; retried: string[] }>;
   sql(statements: string): Promise<unknown>;
+  rows(query: string): Promise<unknown[]>;
   /** Kills workerd and restarts it with the same storage. */
   restart(): Promise<void>;
 }
@@ -90,6 +92,7 @@ export async function startSample(
       return { acked: [...explicitAcks].sort(), retried: retryMessages.map(({ msgId }) => msgId) };
     },
     sql: async (statements) => (await miniflare.getD1Database("DB")).exec(statements),
+    rows: async (query) => (await miniflare.getD1Database("DB")).prepare(query).raw(),
     async restart() {
       await miniflare.dispose();
       miniflare = start();
@@ -134,6 +137,13 @@ export default {
     return response.status === 401 ? products(await getAccessToken(accessToken)) : response;
   },
 };`;
+}
+
+/** Runs the D1 example on a database that has its table. */
+export async function startD1Sample(work: World, edit = (code: string): string => code): Promise<Sample> {
+  const sample = await startSample(edit(blockWith("cloudflare.md", "database(env.DB)")), work);
+  await sample.sql("CREATE TABLE rates AS SELECT 'null' AS json");
+  return sample;
 }
 
 /** Runs the token example against a provider that accepts each refresh token once. Calls `before` on each refresh. */
