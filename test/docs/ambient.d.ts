@@ -56,6 +56,7 @@ declare global {
   function sendMail(order: string): Promise<void>;
   function sendReport(): Promise<void>;
   function rebuildCache(): Promise<void>;
+  function syncInventory(work: Work): Promise<void>;
   function encodeVideo(work: Work): Promise<void>;
   /** Takes no signal, because discarding the provider's response would lose the token. */
   function fetchNewToken(): Promise<string>;

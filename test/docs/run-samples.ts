@@ -33,6 +33,7 @@ const work = {
   sendMail: done,
   sendReport: done,
   rebuildCache: done,
+  syncInventory: done,
   encodeVideo: done,
   exportOrders: done,
   syncShop: done,

@@ -15,6 +15,7 @@ const ONCE: Record<string, RegExp> = {
   "docs/single-flight.md": /\b(?:fetchRates|askProvider|sendMail)\(/,
   "docs/cron-jobs.md": /\bsendReport\(\);/,
   "docs/cloudflare.md": /\bsendMail\(/,
+  "docs/upstash.md": /\bfetchRates\(/,
 };
 
 async function byTwenty(page: string, work: RegExp) {
