@@ -58,7 +58,7 @@ export interface IoredisOptions {
    * Count every replica that can be promoted. While fewer are available, nobody can acquire or renew a lock.
    *
    * It works with a single primary and with Sentinel, and uses one extra connection. It is not consensus, and a stalled
-   * holder still needs its fencing token. See `docs/failover.md`.
+   * holder still needs its fencing token. See `docs/redis.md#replicas`.
    * @default 0
    */
   replicas?: number | undefined;

@@ -38,7 +38,7 @@ test("every key is documented and expires, and a restart from an old snapshot be
   await singleFlight(locks, "NAME", { keep: "10m" }, () => "the result");
   const held = await locks.acquire("NAME");
   const waiting = other.acquire("NAME", { fair: true });
-  const named = tableUnder(read("docs/operating.md"), "Keys").map(([key = ""]) => key.replaceAll("`", ""));
+  const named = tableUnder(read("docs/redis.md"), "Keys").map(([key = ""]) => key.replaceAll("`", ""));
   const keys = async () => ((await redis.send("KEYS", "*NAME")) as Buffer[]).map(String);
   await until(async () => (await keys()).length > 3, "no caller is queued");
   for (const key of await keys()) {
@@ -65,7 +65,7 @@ test("every key is documented and expires, and a restart from an old snapshot be
 });
 
 test("with the documented socketTimeout, ioredis replaces a connection that died silently", async () => {
-  const [, option = "", limit = ""] = /its option `(\w+): (\d+)`/.exec(read("docs/operating.md")) ?? [];
+  const [, option = "", limit = ""] = /new Redis\(url, \{ (\w+): (\d+) \}\)/.exec(read("docs/redis.md")) ?? [];
   expect(Number(limit)).toBeGreaterThan(5000); // longer than the command timeout
   const server = await startRedis();
   const proxy = await startTcpProxy(Number(new URL(server.url).port));

@@ -12,9 +12,9 @@ import { type RespClient, respClient, text } from "../support/resp.ts";
 import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../support/tcp-clients.ts";
 import { read, tableUnder } from "./markdown.ts";
 
-const page = read("docs/operating.md");
+const page = read("docs/redis.md");
 /** The ACL rules that follow the user name. */
-const RULES = (/^ACL SETUSER .*$/m.exec(page)?.[0] ?? "").replace("PASSWORD", "secret").split(" ").slice(3);
+const RULES = (/^ACL SETUSER [^`]*/m.exec(page)?.[0] ?? "").replace("PASSWORD", "secret").trim().split(/\s+/).slice(3);
 const permissions = RULES.filter((each) => /^[+~&]/.test(each));
 /** The pub/sub permissions. Without them, waiters only fall back to polling. */
 const isMessage = (permission: string) => /^\+(publish|(un)?subscribe)$|^&/.test(permission);
@@ -120,7 +120,7 @@ const LOST: Record<string, string[]> = {
 
 test.each(permissions)("without %s, an error names the missing permission or waiters poll", async (permission) => {
   const failed = await failures(RULES.filter((each) => each !== permission));
-  const cells = tableUnder(page, "Rights").map(([cell]) => cell);
+  const cells = tableUnder(page, "What each permission is for").map(([cell]) => cell);
   expect(cells.some((cell) => cell?.includes(`\`${permission.replace("+", "")}\``))).toBe(true);
   if (isMessage(permission)) {
     const polls = `waiters fall back to polling. Grant this user the ACL permissions +publish +subscribe +unsubscribe &holdfast:*.`;

@@ -1,0 +1,45 @@
+import { Redis } from "ioredis";
+import { expect, onTestFinished, test } from "vitest";
+import { ioredis } from "../../adapters/ioredis.ts";
+import { createLocks, type Locks } from "../../src/index.ts";
+import { startDeployment } from "../support/failover/deployment.ts";
+import { blocksOf, read } from "./markdown.ts";
+import { AsyncFunction } from "./programs.ts";
+
+const page = read("docs/redis.md");
+
+/** Runs the example against the Sentinel on this port. */
+async function runExample(port: number): Promise<Locks> {
+  const { code = "" } = blocksOf({ path: "", text: page }).find(({ code }) => code.includes("replicas: 1")) ?? {};
+  const local = code
+    .replace(/^import .*$/gm, "")
+    .replace('"mymaster"', '"it"')
+    .replace('"sentinel.internal", port: 26379', `"127.0.0.1", port: ${port}`);
+  expect(local).toContain(`"127.0.0.1", port: ${port}`);
+  const globals = { Redis, createLocks, ioredis, console: { error() {} } };
+  const example = new AsyncFunction(...Object.keys(globals), `${local}return { redis, locks };`);
+  const { redis, locks }: { redis: Redis; locks: Locks } = await example(...Object.values(globals));
+  onTestFinished(async () => {
+    await locks.close();
+    redis.disconnect();
+  });
+  return locks;
+}
+
+test("the replicas example grants only confirmed locks, and they survive a failover", async () => {
+  const deployment = await startDeployment(1);
+  onTestFinished(() => deployment.stop());
+  await deployment.untilInSync();
+  const locks = await runExample(deployment.sentinelPort);
+  const lease = await locks.acquire("confirmed", { ttl: "10m", wait: "1m" });
+
+  deployment.stall();
+  const [, message = "no documented message"] = /fails with `(only .*?)`/.exec(page) ?? [];
+  await expect(locks.tryAcquire("unconfirmed")).rejects.toThrow(message);
+
+  await deployment.failOver();
+  await deployment.untilInSync();
+  const other = await runExample(deployment.sentinelPort);
+  expect(await other.tryAcquire("confirmed")).toBeNull();
+  expect(await other.query("confirmed")).toMatchObject({ holders: [{ fence: lease.fence }] });
+});
