@@ -1,13 +1,15 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type * as upstashAdapter from "../../adapters/upstash.ts";
 import type * as holdfast from "../../src/index.ts";
-import { type RestServer, startRestServer } from "../../test/support/rest-server.ts";
+import type { RestServer } from "../../test/support/rest-server.ts";
 import { peer, Unsupported } from "../contenders/contender.ts";
 import { PLAIN, UNFENCED } from "../contenders/holdfast.ts";
 import { UPSTASH_LOCK } from "../contenders/peers.ts";
 import { built } from "../support/built.ts";
+import { median } from "../support/statistics.ts";
 import type { Section, Stage, Suite } from "../support/suite.ts";
 import { number } from "../support/table.ts";
-import { withRedis } from "./redis.ts";
+import { type FarRest, withFarRest } from "./far-rest.ts";
 
 /** The operations whose billed commands are counted. Their duration does not matter. */
 interface Client {
@@ -16,16 +18,24 @@ interface Client {
   keep(name: string): Promise<unknown>;
   /** Tries `attempts` times to acquire a held lock and gives up. Resolves once all its requests have completed. */
   poll(name: string, attempts: number): Promise<unknown>;
+  /** Waits for the lock with the library's default retry delays, and holds it for `HOLD` milliseconds. */
+  contend(name: string): Promise<unknown>;
 }
+
+type Address = Pick<RestServer, "url" | "token">;
+type Open = (address: Address) => Promise<Client>;
 
 interface Costs {
   cycle: number;
   poll: number;
+  contended: number;
 }
 
-const MEASURED = ["cycle", "poll"] as const;
+const MEASURED = ["cycle", "poll", "contended"] as const;
+const CALLERS = 10;
+const HOLD = 50;
 
-function ours(options: holdfast.LocksOptions): (server: RestServer) => Promise<Client> {
+function ours(options: holdfast.LocksOptions): Open {
   return async ({ url, token }) => {
     const { createLocks, isLockError } = await built<typeof holdfast>("index");
     const { upstash } = await built<typeof upstashAdapter>("upstash");
@@ -46,11 +56,16 @@ function ours(options: holdfast.LocksOptions): (server: RestServer) => Promise<C
         await own.acquire(name, { maxAttempts }).catch(() => {});
         await own.close();
       },
+      async contend(name) {
+        const own = createLocks(upstash({ url, token }), { wait: "1m", ...options });
+        await own.request(name, () => sleep(HOLD));
+        await own.close();
+      },
     };
   };
 }
 
-async function upstashLock({ url, token }: RestServer): Promise<Client> {
+async function upstashLock({ url, token }: Address): Promise<Client> {
   const { Lock } = await peer(UPSTASH_LOCK, () => import("@upstash/lock"));
   const { Redis } = await import("@upstash/redis");
   const redis = new Redis({ url, token });
@@ -62,16 +77,23 @@ async function upstashLock({ url, token }: RestServer): Promise<Client> {
     },
     keep: (id) => new Lock({ redis, id }).acquire(),
     poll: (id, attempts) => new Lock({ redis, id, retry: { attempts, delay: 5 } }).acquire(),
+    async contend(id) {
+      const lock = new Lock({ redis, id, retry: { attempts: 600, delay: 100 } });
+      await lock.acquire();
+      await sleep(HOLD);
+      await lock.release();
+    },
   };
 }
 
-const CLIENTS: Record<string, (server: RestServer) => Promise<Client>> = {
+const CLIENTS: Record<string, Open> = {
   [UNFENCED]: ours({ fence: false }),
   [PLAIN]: ours({}),
   [UPSTASH_LOCK]: upstashLock,
 };
 
-async function costsOf(client: Client, server: RestServer, name: string): Promise<Costs> {
+async function costsOf(open: Open, { server, place }: FarRest, name: string, rounds: number): Promise<Costs> {
+  const client = await open(server);
   const billed = async (work: () => Promise<unknown>) => (await server.countBilled(work)).billed;
   await client.cycle(name);
   const cycle = await billed(() => client.cycle(name));
@@ -79,10 +101,14 @@ async function costsOf(client: Client, server: RestServer, name: string): Promis
   // Subtract two runs, which cancels the extra cost of the first failed attempt and of the cleanup.
   const few = await billed(() => client.poll(name, 3));
   const more = await billed(() => client.poll(name, 7));
-  return { cycle, poll: (more - few) / 4 };
+  const callers = await Promise.all(Array.from({ length: CALLERS }, () => open(place)));
+  const totals: number[] = [];
+  for (let round = 0; round < rounds; round++)
+    totals.push(await billed(() => Promise.all(callers.map((caller) => caller.contend(`${name}, contended`)))));
+  return { cycle, poll: (more - few) / 4, contended: median(totals) };
 }
 
-async function measure({ peers, progress }: Stage, server: RestServer): Promise<Section> {
+async function measure({ peers, progress, quick }: Stage, far: FarRest): Promise<Section> {
   const title = "Commands as Upstash bills them";
   progress(title);
   const costs = new Map<string, Costs>();
@@ -90,7 +116,7 @@ async function measure({ peers, progress }: Stage, server: RestServer): Promise<
   for (const [name, open] of Object.entries(CLIENTS)) {
     if (name === UPSTASH_LOCK && !peers) continue;
     try {
-      costs.set(name, await costsOf(await open(server), server, name));
+      costs.set(name, await costsOf(open, far, name, quick ? 1 : 9));
     } catch (error) {
       if (!(error instanceof Unsupported)) throw error;
       absent.push(`${name}: not supported: ${error.message}`);
@@ -99,8 +125,12 @@ async function measure({ peers, progress }: Stage, server: RestServer): Promise<
   const of = (name: string, what: keyof Costs) => costs.get(name)?.[what] ?? Number.NaN;
   return {
     title,
-    notes: ["Each command, and for a script each command inside it as well; counted at the server.", ...absent],
-    head: ["contender", "an uncontended cycle", "a failed poll"],
+    notes: [
+      "Each command, and for a script each command inside it as well; counted at the server.",
+      `Contending callers start together and hold the lock once, for ${HOLD} ms. Round trip: ${number(far.roundTrip)} ms.`,
+      ...absent,
+    ],
+    head: ["contender", "an uncontended cycle", "a failed poll", `${CALLERS} contending callers`],
     rows: [...costs.keys()].map((name) => [name, ...MEASURED.map((what) => number(of(name, what)))]),
     targets: [
       { what: `${UNFENCED}: an uncontended cycle`, limit: 2, measured: of(UNFENCED, "cycle") },
@@ -119,12 +149,7 @@ export const billedSuite: Suite = {
   summary: "the commands that Upstash bills for a lock, and for waiting",
   packages: ["@upstash/lock", "@upstash/redis"],
   run: (stage) =>
-    withRedis(async function* (redis) {
-      const server = await startRestServer({ redisUrl: redis.url });
-      try {
-        yield await measure(stage, server);
-      } finally {
-        await server.close();
-      }
+    withFarRest(async function* (far) {
+      yield await measure(stage, far);
     }),
 };
