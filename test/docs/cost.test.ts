@@ -12,7 +12,7 @@ import { type RestServer, startRestServer } from "../support/rest-server.ts";
 import { virtualClock } from "../support/virtual-clock.ts";
 import { read, tableUnder } from "./markdown.ts";
 
-const page = read("docs/cost.md");
+const page = read("docs/upstash.md");
 
 let redis: RedisServer;
 let server: RestServer;
@@ -104,25 +104,25 @@ const overQuorum =
 /** A pub/sub stub that never delivers a message. */
 const SILENT = { listen: async () => () => {} };
 
-/** Keyed by the row labels of the first table in docs/cost.md. */
+/** Keyed by the row labels of the table "Commands per call". */
 const WAYS: Record<string, Way> = {
-  "`request`, or `acquire` and its release": counted((locks, name) => locks.request(name, done)),
-  "the same, `fence: false`": counted((locks, name) => locks.request(name, done), { fence: false }),
-  "`ifAvailable` with a fence, released before its `minHold` is over": counted(
+  "`request`, or `acquire` and `release`": counted((locks, name) => locks.request(name, done)),
+  "`request` with `fence: false`": counted((locks, name) => locks.request(name, done), { fence: false }),
+  "`request` with `ifAvailable` and `minHold`": counted(
     (locks, name) => locks.request(name, { ifAvailable: true }, done),
     {
       minHold: "1m",
     },
   ),
-  "`tryAcquire`, `ifAvailable` or `wait: 0`, and another has it": counted(
+  "`tryAcquire` or `ifAvailable` on a held lock": counted((locks, name) => locks.tryAcquire(name), {}, held),
+  "`tryAcquire` on a held lock, with `fence: false`": counted(
     (locks, name) => locks.tryAcquire(name),
-    {},
+    { fence: false },
     held,
   ),
-  "these three, `fence: false`": counted((locks, name) => locks.tryAcquire(name), { fence: false }, held),
-  "a failed poll, the first of a wait": poll(1),
-  "a failed poll, every other": poll(2),
-  "one renewal, or `extend`": async (transport, name) => {
+  "First failed poll": poll(1),
+  "Each later poll": poll(2),
+  "Renewal or `extend`": async (transport, name) => {
     const lease = await createLocks(transport).acquire(name);
     return cost(transport, {}, () => lease.extend());
   },
@@ -130,52 +130,50 @@ const WAYS: Record<string, Way> = {
     const lease = await createLocks(transport).acquire(name);
     return cost(transport, {}, () => lease.verify());
   },
-  "`query`, and somebody holds it": counted((locks, name) => locks.query(name), {}, held),
-  "`query`, and it is free": counted((locks, name) => locks.query(name)),
-  "`forceRelease` of a lock that is held": counted((locks, name) => locks.forceRelease(name), {}, held),
-  "`forceRelease` of a lock that is free": counted((locks, name) => locks.forceRelease(name)),
+  "`query` on a held lock": counted((locks, name) => locks.query(name), {}, held),
+  "`query` on a free lock": counted((locks, name) => locks.query(name)),
+  "`forceRelease` on a held lock": counted((locks, name) => locks.forceRelease(name), {}, held),
+  "`forceRelease` on a free lock": counted((locks, name) => locks.forceRelease(name)),
   "`singleFlight` that computes": counted((locks, name) => singleFlight(locks, name, { keep: "1m" }, done)),
-  "`singleFlight` that finds the result": counted(
+  "`singleFlight` that finds a result": counted(
     (locks, name) => singleFlight(locks, name, { keep: "1m" }, done),
     {},
     (locks, name) => singleFlight(locks, name, { keep: "1m" }, done),
   ),
-  "a failed poll of `singleFlight`, after the first": poll(2, {}, (locks, name) =>
-    singleFlight(locks, name, { keep: "1m" }, done),
-  ),
-  "`request` with `fair: true`, and nobody else is there": counted((locks, name) => locks.request(name, done), {
+  "Each later poll of `singleFlight`": poll(2, {}, (locks, name) => singleFlight(locks, name, { keep: "1m" }, done)),
+  "`request` with `fair: true`": counted((locks, name) => locks.request(name, done), {
     fair: true,
   }),
-  "`tryAcquire` with `fair: true`, and another has it": counted(
+  "`tryAcquire` on a held lock, with `fair: true`": counted(
     (locks, name) => locks.tryAcquire(name),
     { fair: true },
     held,
   ),
-  "a failed poll of the first in line": poll(4, { fair: true }),
-  "`request` over a transport that hears messages": (transport, name) =>
+  "Poll from the front of the wait queue": poll(4, { fair: true }),
+  "`request` with pub/sub": (transport, name) =>
     counted((locks) => locks.request(name, done))({ ...transport, wakeups: SILENT }, name),
-  "the same, `fence: false`, over such a transport": (transport, name) =>
+  "`request` with pub/sub and `fence: false`": (transport, name) =>
     counted((locks) => locks.request(name, done), { fence: false })({ ...transport, wakeups: SILENT }, name),
-  "`singleFlight` that computes, over such a transport": (transport, name) =>
+  "`singleFlight` that computes, with pub/sub": (transport, name) =>
     counted((locks) => singleFlight(locks, name, { keep: "1m" }, done))({ ...transport, wakeups: SILENT }, name),
   '`request` with `limit` or `mode: "shared"`': counted((locks, name) => locks.request(name, { limit: 2 }, done)),
-  "one renewal, or `extend`, of such a lock": async (transport, name) => {
+  "Renewal of a shared lock": async (transport, name) => {
     const lease = await createLocks(transport).acquire(name, { limit: 2 });
     return cost(transport, {}, () => lease.extend());
   },
-  "a try or a poll with `limit`, and no place is free": counted(
+  "Attempt or poll on a full semaphore": counted(
     (locks, name) => locks.tryAcquire(name, { limit: 2 }),
     {},
     (locks, name) => Promise.all([1, 2].map(() => locks.acquire(name, { limit: 2 }))),
   ),
-  "`request` of two names": counted((locks, name) => locks.request([name, `${name}, too`], done)),
-  "`request` over a quorum of 3, `maxTtl: 0`": overQuorum({}, 6),
-  "the same, `fence: false`, over a quorum": overQuorum({ fence: false }, 3),
+  "`request` for two keys": counted((locks, name) => locks.request([name, `${name}, too`], done)),
+  "`request` on a quorum of three, with `maxTtl: 0`": overQuorum({}, 6),
+  "`request` on that quorum, with `fence: false`": overQuorum({ fence: false }, 3),
 };
 
 const count = (number: number) => number.toLocaleString("en-US");
 
-test("each method costs what docs/cost.md says", { timeout: 120_000 }, async () => {
+test("each method costs what docs/upstash.md says", { timeout: 120_000 }, async () => {
   const rest = upstash({ url: server.url, token: server.token });
   const rows: string[][] = [];
   const commands: Record<string, number> = {};
@@ -186,28 +184,27 @@ test("each method costs what docs/cost.md says", { timeout: 120_000 }, async () 
     rows.push([what, ...[requests, billed, byScript.commands].map(count)]);
     commands[what] = billed;
   }
-  expect(tableUnder(page, "What a call costs")).toEqual(rows);
+  expect(tableUnder(page, "Commands per call")).toEqual(rows);
 
   const [minutes, renewals] = [30 * 24 * 60, 30 * 24 * 360];
   const each = (what: string) => commands[what] ?? Number.NaN;
   const month: [string, number][] = [
-    ["a lock each minute", minutes * each("`request`, or `acquire` and its release")],
-    ["a lock each second", minutes * 60 * each("`request`, or `acquire` and its release")],
-    ["a lock each second, `fence: false`", minutes * 60 * each("the same, `fence: false`")],
+    ["One lock per minute", minutes * each("`request`, or `acquire` and `release`")],
+    ["One lock per second", minutes * 60 * each("`request`, or `acquire` and `release`")],
+    ["One lock per second, with `fence: false`", minutes * 60 * each("`request` with `fence: false`")],
     [
-      "a cron each minute on 10 instances, `minHold`, `ifAvailable`",
+      "A cron job every minute on 10 instances",
       minutes *
-        (each("`ifAvailable` with a fence, released before its `minHold` is over") +
-          9 * each("`tryAcquire`, `ifAvailable` or `wait: 0`, and another has it")),
+        (each("`request` with `ifAvailable` and `minHold`") + 9 * each("`tryAcquire` or `ifAvailable` on a held lock")),
     ],
-    ['one lock held all the time, `ttl: "30s"`', renewals * each("one renewal, or `extend`")],
+    ["One lock held continuously, with the default TTL", renewals * each("Renewal or `extend`")],
     [
-      'one flight of `keep: "1m"`, asked for each second',
-      minutes * (each("`singleFlight` that computes") + 59 * each("`singleFlight` that finds the result")),
+      'One `singleFlight` call per second, with `keep: "1m"`',
+      minutes * (each("`singleFlight` that computes") + 59 * each("`singleFlight` that finds a result")),
     ],
   ];
   const dollars = (all: number) => `$${((all * 0.2) / 100_000).toFixed(2)}`;
-  expect(tableUnder(page, "In a month")).toEqual(month.map(([what, all]) => [what, count(all), dollars(all)]));
+  expect(tableUnder(page, "Monthly cost")).toEqual(month.map(([what, all]) => [what, count(all), dollars(all)]));
 });
 
 /** The request counts of waits that time out, one per seed. `hears` selects pub/sub instead of polling. */
@@ -227,10 +224,10 @@ async function requests(hears: boolean, options: LocksOptions, seeds: number): P
 const mean = (numbers: number[]) =>
   Number(Math.round(numbers.reduce((sum, each) => sum + each) / numbers.length).toPrecision(2));
 
-test("waits send as many requests as docs/cost.md says", async () => {
+test("waits send as many requests as docs/upstash.md says", async () => {
   const ways: [string, LocksOptions, number][] = [
-    ["10 s, the default", {}, 100],
-    ["10 s, `retry: { min: 2000 }`", { retry: { min: 2000 } }, 100],
+    ["10 seconds (the default)", {}, 100],
+    ["10 seconds, `retry: { min: 2000 }`", { retry: { min: 2000 } }, 100],
     ["10 minutes", { wait: "10m" }, 10],
     ["10 minutes, `retry: { min: 5000, max: 30000 }`", { wait: "10m", retry: { min: 5000, max: 30_000 } }, 100],
   ];
@@ -239,7 +236,7 @@ test("waits send as many requests as docs/cost.md says", async () => {
     const sent = await requests(false, options, seeds);
     rows.push([wait, ...[sent, await requests(true, options, 5)].map((each) => count(mean(each)))]);
   }
-  expect(tableUnder(page, "What a wait costs")).toEqual(rows);
+  expect(tableUnder(page, "The cost of waiting")).toEqual(rows);
 });
 
 type Keep = SingleFlightOptions<void, void>["keep"];
@@ -272,13 +269,13 @@ async function flightRequests(takes: number, keep: Keep, seed: number, hears?: {
   return sent;
 }
 
-test("a singleFlight waiter sends as many requests as docs/cost.md says", async () => {
+test("a singleFlight waiter sends as many requests as docs/single-flight.md says", async () => {
   const interval = durableObject({ idFromName: () => ({}) } as never).wakeups?.interval;
   const ways: [string, number, Keep][] = [
     ["0.3 s", 300, "50m"],
     ["3 s", 3000, "50m"],
     ["1 minute", 60_000, "50m"],
-    ["1 minute, and `keep` is a function", 60_000, () => "50m"],
+    ["1 minute, `keep` is a function", 60_000, () => "50m"],
   ];
   const rows: string[][] = [];
   for (const [what, takes, keep] of ways) {
@@ -290,5 +287,5 @@ test("a singleFlight waiter sends as many requests as docs/cost.md says", async 
     }
     rows.push(row);
   }
-  expect(tableUnder(page, "Waiting for a flight")).toEqual(rows);
+  expect(tableUnder(read("docs/single-flight.md"), "Requests per waiter")).toEqual(rows);
 });

@@ -1,0 +1,26 @@
+import { Response } from "miniflare";
+import { onTestFinished } from "vitest";
+import { blockWith, type Sample, startSample } from "../backends/durable-object/support/samples.ts";
+import { startRedis } from "../support/redis-server.ts";
+import { startRestServer } from "../support/rest-server.ts";
+
+/** Runs the Worker from docs/upstash.md in workerd until the test ends. `work` stands in for `syncInventory`. */
+export async function startWorker(work: () => unknown, isDown = () => false): Promise<Sample> {
+  const redis = await startRedis();
+  const { url, token, close } = await startRestServer({ redisUrl: redis.url });
+  onTestFinished(() => close().then(() => redis.stop()));
+  return startSample(
+    blockWith("upstash.md", "fromEnv(env)").replace("syncInventory({ signal })", 'fetch("https://work.example/")'),
+    async (request) => {
+      if (!request.url.startsWith(url)) return work();
+      if (isDown()) return new Response("Service Unavailable", { status: 503 });
+      const reply = await fetch(url, {
+        method: "POST",
+        headers: { authorization: `Bearer ${token}` },
+        body: await request.text(),
+      });
+      return new Response(await reply.text(), { status: reply.status });
+    },
+    { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token },
+  );
+}
