@@ -2,7 +2,7 @@
 import { globSync } from "node:fs";
 import { describe, expect, test, vi } from "vitest";
 import { Fleet, type Instance, sampleOf } from "./fleet.ts";
-import { blocksOf, read, root } from "./markdown.ts";
+import { blocksOf, pages, read, root } from "./markdown.ts";
 
 describe("the leader election example", () => {
   const sample = sampleOf("docs/patterns.md", "function lead(");
@@ -58,7 +58,7 @@ describe("the leader election example", () => {
 });
 
 test.each([
-  ["README.md", "rebuildCache);"],
+  ["README.md", "rebuildCache();"],
   ["docs/getting-started.md", "function charge("],
   ["docs/patterns.md", "function lead("],
   ["docs/cron-jobs.md", "cron.schedule("],
@@ -76,9 +76,7 @@ test.each([
 });
 
 test("every example that creates its own locks and waits for a minute or more logs their errors", () => {
-  const blocks = ["README.md", "docs/recipes.md", "docs/cron-jobs.md"].flatMap((path) =>
-    blocksOf({ path, text: read(path) }),
-  );
+  const blocks = pages().flatMap(blocksOf);
   const projects = globSync("examples/**/*.ts", { cwd: root, exclude: ["**/node_modules"] }).map(read);
   const waiting = [...blocks.map(({ code }) => code), ...projects].filter(
     (code) => code.includes("createLocks(") && /wait: (Infinity|"60s"|"\d+[mhd]")/.test(code),
@@ -88,11 +86,7 @@ test("every example that creates its own locks and waits for a minute or more lo
 });
 
 test.each([
-  ["README.md", "rebuildCache);", 3],
-  ["README.md", '"cache", { wait: "2m" }, callback', 3],
-  ["README.md", '"rates:EUR"', 3],
-  ["README.md", '"mail:order-42"', 3],
-  ["README.md", "limit: 5", 20],
+  ["README.md", "rebuildCache();", 3],
   ["docs/concepts.md", "await using", 3],
   ["docs/concepts.md", "lease.release()", 3],
   ["docs/concepts.md", '"cache", { wait: "2m" }', 5],
@@ -248,7 +242,7 @@ test("the redis-py example keeps two jobs from overlapping when they outlast its
 });
 
 test("every example that connects a service to Redis sets an owner, so that operators can identify holders", () => {
-  const nameless = ["README.md", "docs/recipes.md", "docs/cron-jobs.md", "docs/migrating.md"]
+  const nameless = ["docs/getting-started.md", "docs/patterns.md", "docs/cron-jobs.md", "docs/migrating.md"]
     .flatMap((path) => blocksOf({ path, text: read(path) }))
     .filter(({ code }) => /new Redis\(|createClient\(/.test(code) && !code.includes("owner:"));
   expect(nameless).toEqual([]);

@@ -28,21 +28,10 @@ test("the README links to every page", () => {
   expect(lost.map(({ path }) => path)).toEqual([]);
 });
 
-test("the README's figures match the benchmark and cost pages", () => {
-  const [bench, cost] = [read("docs/bench.md"), read("docs/cost.md")];
-  const cell = (page: string, heading: string, row: string, column: number) =>
-    tableUnder(page, heading).find(([first]) => first === row)?.[column];
-  const alone = (row: string) => cell(bench, "A lock that nobody else wants", row, 1);
-  const random = (row: string) => cell(bench, "Callers at random", row, 2);
-  const billed = (row: string) => cell(cost, "What a call costs", row, 2);
-  expect(read("README.md")).toContain(`wait ${random("holdfast")} ms, with redlock ${random("redlock")} ms`);
-  const [, figures] = /^## Figures\n\n(.*)$/m.exec(read("README.md")) ?? [];
-  expect(figures).toContain(
-    `takes 2 requests and ${alone("`request`")} ms; the two bare commands take ${alone("bare commands")} ms`,
-  );
-  expect(figures).toContain(
-    `costs ${billed("`request`, or `acquire` and its release")} billed commands, ${billed("the same, `fence: false`")} with \`fence: false\``,
-  );
+test("the README's comparison with redlock matches the benchmarks", () => {
+  const rows = tableUnder(read("docs/benchmarks.md"), "An uncontended lock");
+  const time = (name: string) => Number(rows.find(([first]) => first === name)?.[2]);
+  expect(read("README.md")).toContain(`${(time("holdfast") / time("redlock")).toFixed(1)} times as long`);
 });
 
 test.each(["a free lock", "a lock acquired from the wait queue"])(

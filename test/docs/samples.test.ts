@@ -32,16 +32,19 @@ test("every example type-checks", { timeout: 120_000 }, () => {
 });
 
 test("every example runs in memory, and none keeps the process alive", { timeout: 300_000 }, async () => {
-  const notRun = samples.filter((sample) => !sample.runnable).map(({ page }) => page);
-  expect(notRun).toEqual([
-    "docs/database.md",
-    "docs/database.md",
-    "docs/failover.md",
-    "docs/recipes.md",
-    "docs/recipes.md",
-    "docs/testing.md",
-    "docs/internals/writing-an-adapter.md",
-  ]);
+  // Each of these needs a real database, framework or runtime, and has a test of its own.
+  const notRun = samples.filter((sample) => !sample.runnable).map(({ page }) => page.replace("docs/", ""));
+  expect(Object.fromEntries(notRun.map((page) => [page, notRun.filter((each) => each === page).length]))).toEqual({
+    "cloudflare.md": 2,
+    "cron-jobs.md": 1,
+    "database.md": 2,
+    "frameworks.md": 4,
+    "migrations.md": 3,
+    "patterns.md": 1,
+    "redis.md": 1,
+    "testing.md": 1,
+    "internals/writing-an-adapter.md": 1,
+  });
   const run = samples.filter(({ runnable, code }) => runnable && !code.includes('from "holdfast/conformance"'));
   const programs = await Promise.all(run.map((sample) => programOf(sample, folder)));
   const { ended, said, code } = await runPrograms(programs, 1);

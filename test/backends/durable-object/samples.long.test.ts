@@ -1,31 +1,9 @@
 // Runs the examples from the docs in workerd, in real time and with their own `ttl` and `wait`.
 import { setTimeout as sleep } from "node:timers/promises";
-import { Response } from "miniflare";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { startRedis } from "../../support/redis-server.ts";
-import { startRestServer } from "../../support/rest-server.ts";
+import { describe, expect, test, vi } from "vitest";
 import { blockWith, type Sample, startD1Sample, startSample, startTokenSample } from "./support/samples.ts";
 
 const LONG = { timeout: 120_000 };
-
-async function startUpstashSample(work: () => unknown): Promise<Sample> {
-  const redis = await startRedis();
-  const { url, token, close } = await startRestServer({ redisUrl: redis.url });
-  onTestFinished(() => close().then(() => redis.stop()));
-  return startSample(
-    blockWith("upstash.md", "fromEnv(env)"),
-    async (request) => {
-      if (!request.url.startsWith(url)) return work();
-      const reply = await fetch(url, {
-        method: "POST",
-        headers: { authorization: `Bearer ${token}` },
-        body: await request.text(),
-      });
-      return new Response(await reply.text(), { status: reply.status });
-    },
-    { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token },
-  );
-}
 
 interface Program {
   name: string;
@@ -42,13 +20,6 @@ describe.each<Program>([
     start: (work) => startSample(blockWith("cloudflare.md", "sendMail"), work),
     call: ({ visit }) => visit("/orders/42"),
     answer: "200 Sent",
-  },
-  {
-    name: "the Upstash example",
-    start: startUpstashSample,
-    call: ({ visit }) => visit("/"),
-    answer: "200 Synced",
-    runs: 2,
   },
   { name: "the D1 example", start: startD1Sample, call: ({ visit }) => visit("/"), answer: "200 Updated", runs: 2 },
   {

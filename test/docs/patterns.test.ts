@@ -1,4 +1,4 @@
-/** Checks that the examples in docs/recipes.md do what they promise, not only that they run. */
+/** Checks that the examples in docs/patterns.md and docs/runbook.md do what they promise, not only that they run. */
 import { expect, test } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { createLocks, type Transport } from "../../src/index.ts";
@@ -66,7 +66,7 @@ test("the rate limit example stays within its limit per minute across all caller
 test("force-releasing a prefix frees only the locks under it", async () => {
   const locks = createLocks(memory());
   for (const name of ["import:a", "import:b", "importer"]) await locks.acquire(name);
-  const sample = blocksOf({ path: "", text: read("docs/recipes.md") }).find(({ code }) =>
+  const sample = blocksOf({ path: "", text: read("docs/runbook.md") }).find(({ code }) =>
     code.includes("forceRelease"),
   );
   await new AsyncFunction("locks", sample?.code ?? "")(locks);
