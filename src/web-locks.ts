@@ -271,6 +271,9 @@ class Manager implements LockManager {
  * Creates a lock manager with the interface of `navigator.locks`, backed by a `Locks` instance. Both use the same
  * locks, so `locks.request("x", …)` and `lockManager(locks).request("x", …)` exclude each other.
  *
+ * The callback receives no fencing token or abort signal, so use `locks.request` if you need them. See
+ * `docs/patterns.md#web-locks` for the differences from the standard.
+ *
  * Requests wait indefinitely and are served first come, first served, and locks are renewed for as long as they are
  * held. The instance's defaults for `wait`, `renew`, `maxHold`, `fair` and `owner` are therefore ignored, but its other
  * defaults apply. A quorum is not supported, because it has no wait queue.

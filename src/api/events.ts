@@ -87,6 +87,6 @@ export interface LockFailureEvent extends LockEventBase {
  *   `retrying`, if it rejects with a `LockBackendError`.
  *
  * No event is emitted when a wait times out, is aborted or is ended by `close()`, because the caller receives the
- * error.
+ * error. A multi-key lock emits events for each of its names.
  */
 export type LockEvent = LockProgressEvent | LockLossEvent | LockFailureEvent;

@@ -55,8 +55,8 @@ export type WaitUntil = ((promise: Promise<unknown>) => unknown) | { waitUntil(p
 export interface AcquireOptions {
   /**
    * How long the lock lasts without a renewal, and therefore how long it stays held after its holder crashes. From 20
-   * ms to 24 hours. Numbers below 1000 are rejected, because 30 was probably meant as seconds. Write `"30s"` or
-   * `"250ms"` instead.
+   * ms to 24 hours. Numbers and strings of digits below 1000 are rejected, because 30 was probably meant as seconds.
+   * Write `"30s"` or `"250ms"` instead.
    *
    * If a waiter crashes just as the lock is handed to it, the lock stays held for up to 3 seconds (11 if the waiter
    * polls), even with a shorter TTL.
@@ -75,6 +75,8 @@ export interface AcquireOptions {
    * refresh a queue entry count, but releases and renewals do not. With the other defaults, a 10-second wait sends
    * about 25 requests when polling and 12 with pub/sub. A Cloudflare Worker on the free plan is limited to 50
    * subrequests in total.
+   *
+   * For a multi-key lock, the limit applies to each name separately. `singleFlight` may send a few more requests.
    * @default Infinity
    */
   maxAttempts?: number | undefined;

@@ -114,7 +114,12 @@ const THEMES: readonly (readonly [title: string, theme: (scenario: Scenario, pac
  * const failed: string[] = [];
  * const running: Promise<void>[] = [];
  * conformance({
- *   test: (name, fn) => running.push(fn().catch((error) => void failed.push(`${name}: ${error.message}`))),
+ *   test(name, fn) {
+ *     const report = (error: Error) => {
+ *       failed.push(`${name}: ${error.message}`);
+ *     };
+ *     running.push(fn().catch(report));
+ *   },
  *   transport: () => myAdapter(client),
  * });
  * await Promise.all(running);
