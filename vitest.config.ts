@@ -14,6 +14,7 @@ const SLOWEST = [
   "backends/redis/failover-sentinel",
   "backends/redis/replicas/confirmation",
   "backends/redis/clients",
+  "docs/site",
   "cli/servers",
   "cli/doctor",
   "cli/silent",

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { anchorOf } from "../../docs/.vitepress/contents.ts";
 
 export const root: string = join(import.meta.dirname, "../..");
 
@@ -24,13 +25,20 @@ export function read(path: string): string {
   return readFileSync(join(root, path), "utf8");
 }
 
-/** The pages at the root, in docs and in docs/internals. */
-export function pages(): Page[] {
-  const inRoot = readdirSync(root).filter((file) => file.endsWith(".md"));
-  const inDocs = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
+function pagesIn(folder: string): Page[] {
+  return readdirSync(join(root, folder))
     .filter((file) => file.endsWith(".md"))
-    .map((file) => `docs/${file.replaceAll("\\", "/")}`);
-  return [...inRoot, ...inDocs].map((path) => ({ path, text: read(path) }));
+    .map((file) => ({ path: folder + file, text: read(folder + file) }));
+}
+
+/** The handwritten pages: those at the root, in docs and in docs/internals. */
+export function pages(): Page[] {
+  return ["", "docs/", "docs/internals/"].flatMap(pagesIn);
+}
+
+/** The API reference. Its examples are copies of those in the docstrings, which {@link examples} returns. */
+export function generatedPages(): Page[] {
+  return pagesIn("docs/api/");
 }
 
 export function blocksOf({ path, text }: Page): Block[] {
@@ -76,10 +84,7 @@ export function tableUnder(text: string, heading: string): string[][] {
 export function headingsOf(text: string): Map<string, string> {
   const headings = new Map<string, string>();
   for (const [, title = ""] of text.replace(/^```[\s\S]*?^```$/gm, "").matchAll(/^#+ (.*)$/gm)) {
-    const address = title
-      .toLowerCase()
-      .replace(/[^\w\- ]/g, "")
-      .replaceAll(" ", "-");
+    const address = anchorOf(title.replace(/\[(.*?)\]\(.*?\)/g, "$1"));
     let free = address;
     for (let times = 1; headings.has(free); times++) free = `${address}-${times}`;
     headings.set(free, title);

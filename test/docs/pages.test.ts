@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { queueWorld } from "../support/queue.ts";
-import { headingsOf, pages, read, root, tableUnder } from "./markdown.ts";
+import { generatedPages, headingsOf, pages, read, root, tableUnder } from "./markdown.ts";
 
 const headings = new Map<string, ReturnType<typeof headingsOf>>();
 function leadsSomewhere(target: string, anchor: string | undefined): boolean {
@@ -13,13 +13,28 @@ function leadsSomewhere(target: string, anchor: string | undefined): boolean {
 }
 
 test("every relative link resolves", () => {
-  const broken = pages().flatMap(({ path, text }) =>
-    [...text.matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]*))?\)/g)].flatMap(([link, file = "", anchor]) => {
+  const all = [...pages(), ...generatedPages(), { path: "llms.txt", text: read("llms.txt") }];
+  const broken = all.flatMap(({ path, text }) => {
+    const prose = text.replace(/^ *```[\s\S]*?^ *```$/gm, "").replace(/`[^`\n]*`/g, "");
+    const links = prose.matchAll(/(?:\]\(|<img src=")(?!https?:)([^)"#]*)(?:#([^)]*))?[)"]/g);
+    return [...links].flatMap(([link, file = "", anchor]) => {
       const target = file ? join(dirname(path), file) : path;
       return leadsSomewhere(target, anchor) ? [] : [`${path}: ${link}`];
-    }),
-  );
+    });
+  });
   expect(broken).toEqual([]);
+});
+
+test("no line of code is wider than 80 columns, unless it is a single token such as a URL", () => {
+  const manual = [...pages(), ...generatedPages()].filter(({ path }) => /^(README\.md|docs\/)/.test(path));
+  const wide = manual.flatMap(({ path, text }) =>
+    // A block inside a list is indented, which does not count.
+    [...text.matchAll(/^( *)```.*\n([\s\S]*?)^\1```$/gm)]
+      .flatMap(([, indent = "", code = ""]) => code.split("\n").map((line) => line.slice(indent.length)))
+      .filter((line) => [...line].length > 80 && /\s/.test(line.trim()))
+      .map((line) => `${path}: ${line}`),
+  );
+  expect(wide).toEqual([]);
 });
 
 test("the README links to every page", () => {

@@ -2,14 +2,10 @@
 import ts from "typescript";
 import { SOURCES } from "./type-check.ts";
 
-/** A member of a type, or a string literal in a union. */
+/** A property or method of an exported type. */
 export interface Member {
   name: string;
   documented: boolean;
-  /** The `@default` from its docstring, or `"required"` if it is not optional. */
-  byDefault: string;
-  /** The type as written in the source. */
-  type: string;
 }
 
 export interface Exported {
@@ -34,24 +30,6 @@ const checker = program.getTypeChecker();
 const commentOf = (symbol: ts.Symbol) => ts.displayPartsToString(symbol.getDocumentationComment(checker));
 const tagOf = (symbol: ts.Symbol, tag: string) => symbol.getJsDocTags(checker).find(({ name }) => name === tag);
 
-function memberOf(symbol: ts.Symbol): Member {
-  const { questionToken, type } = symbol.valueDeclaration as ts.PropertySignature;
-  return {
-    name: symbol.name,
-    documented: commentOf(symbol) !== "",
-    byDefault: questionToken ? ts.displayPartsToString(tagOf(symbol, "default")?.text).trim() : "required",
-    type: type?.getText() ?? "",
-  };
-}
-
-/** The string literals in a union. For a union of objects, the literals of their `type` property. */
-function textsOf(type: ts.Type): Member[] {
-  if (type.isStringLiteral()) return [{ name: type.value, documented: true, byDefault: "", type: "" }];
-  if (type.isUnion()) return type.types.flatMap(textsOf);
-  const kind = type.getProperty("type");
-  return kind ? textsOf(checker.getTypeOfSymbol(kind)) : [];
-}
-
 function exportedOf(symbol: ts.Symbol): Exported {
   const comment = commentOf(symbol);
   const type = checker.getDeclaredTypeOfSymbol(symbol);
@@ -59,14 +37,11 @@ function exportedOf(symbol: ts.Symbol): Exported {
   const members = [...(symbol.members?.values() ?? [])]
     .filter(({ flags }) => flags & (ts.SymbolFlags.Property | ts.SymbolFlags.Method))
     .filter((member) => !member.name.startsWith("__") && !tagOf(member, "internal") && !base?.getProperty(member.name))
-    .map(memberOf)
-    // Properties that an event type never has are declared only for the compiler.
-    .filter((member) => member.type !== "undefined");
-  const texts = symbol.flags & ts.SymbolFlags.TypeAlias ? textsOf(type) : [];
+    .map((member) => ({ name: member.name, documented: commentOf(member) !== "" }));
   return {
     name: symbol.name,
     documented: comment !== "",
-    members: /^(What is used|The members) of /.test(comment) ? [] : [...members, ...texts],
+    members: /^(What is used|The members) of /.test(comment) ? [] : members,
   };
 }
 

@@ -1,71 +1,20 @@
-/** Checks that docs/reference.md has the same names, defaults and error codes as the sources. */
+/** Checks the docstrings, and the files that are generated from them and from docs/index.md. */
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { read } from "./markdown.ts";
-import { type Member, publicApi } from "./public-api.ts";
+import { parts } from "../../docs/.vitepress/contents.ts";
+import { pages, read, root } from "./markdown.ts";
+import { publicApi } from "./public-api.ts";
 
-interface Table {
-  /**
-   * The types whose members the rows describe. For a subpath's first table, this is the subpath, and the rows are its
-   * other exports.
-   */
-  of: string[];
-  columns: string[];
-  rows: { names: string[]; cells: string[] }[];
-}
-
-/** The names in a cell. For example, `` `request(name, callback)` `` gives `request`. */
-const namesIn = (cell: string) => [...cell.matchAll(/`([\w/-]+)/g)].map(([, name = ""]) => name);
-const plain = (text = "") => text.replaceAll("`", "");
-
-function tablesUnder(subpath: string): Table[] {
-  const [, section = ""] = read("docs/reference.md").split(new RegExp(`^## ${subpath}\n`, "m"));
-  const tables = (section.split(/^## /m)[0] ?? "").match(/(?:^\|.*\|\n)+/gm) ?? [];
-  return tables.map((table) => {
-    const [head = [], , ...rows] = table
-      .trim()
-      .split("\n")
-      .map((line) =>
-        line
-          .slice(1, -1)
-          .split("|")
-          .map((cell) => cell.trim()),
-      );
-    return {
-      of: namesIn(head[0] ?? ""),
-      columns: head,
-      rows: rows.map((cells) => ({ names: namesIn(cells[0] ?? ""), cells })),
-    };
-  });
-}
-
-test.each(publicApi())("the reference lists exactly what %s exports", (subpath, exported) => {
-  const tables = tablesUnder(subpath);
-  const described = tables.flatMap(({ of }) => of);
-  const others = exported.filter(({ name }) => !described.includes(name));
-  expect(others.filter(({ members }) => members.length > 0).map(({ name }) => name)).toEqual([]);
-
-  for (const { of, columns, rows } of tables) {
-    const types = exported.filter(({ name }) => of.includes(name));
-    const members: Partial<Member>[] = of[0] === subpath ? others : types.flatMap((type) => type.members);
-    if (of[0] !== subpath) expect(types.map(({ name }) => name).sort()).toEqual([...of].sort());
-    expect(rows.flatMap(({ names }) => names).sort(), `the rows of ${of}`).toEqual(
-      [...new Set(members.map(({ name }) => name))].sort(),
-    );
-    for (const { names, cells } of rows) {
-      const member = members.find(({ name }) => name === names[0]);
-      if (columns[1] === "default") expect(plain(cells[1]), `${of}.${names}`).toBe(plain(member?.byDefault));
-      if (columns[1] === "class") expect(plain(cells[1]), `${of}.${names}`).toBe(member?.type);
-    }
-  }
+test("docs/api and llms.txt are up to date", async () => {
+  // If they are not, the error names the files and the command that regenerates them.
+  await promisify(execFile)(process.execPath, ["docs/.vitepress/generate.ts", "--check"], { cwd: root });
 });
 
-test("the reference has no section for a subpath that does not exist", () => {
-  const sections = [...read("docs/reference.md").matchAll(/^## (holdfast.*)$/gm)].map(([, subpath]) => subpath);
-  expect(sections.sort()).toEqual(
-    publicApi()
-      .map(([subpath]) => subpath)
-      .sort(),
-  );
+test("docs/index.md, and therefore the sidebar and llms.txt, lists every page", () => {
+  const listed = parts().flatMap((part) => part.pages.map(({ path }) => `docs/${path}`));
+  const manual = pages().filter(({ path }) => path.startsWith("docs/") && path !== "docs/index.md");
+  expect(manual.map(({ path }) => path).filter((path) => !listed.includes(path))).toEqual([]);
 });
 
 test("every export and each of its members has a docstring", () => {
@@ -78,9 +27,9 @@ test("every export and each of its members has a docstring", () => {
   expect(silent).toEqual([]);
 });
 
-test("the reference lists the client versions that the tests use", () => {
+test("docs/guarantees.md lists the client versions that the tests use", () => {
   const { devDependencies } = JSON.parse(read("package.json")) as { devDependencies: Record<string, string> };
-  const transports = read("docs/reference.md").split(/^## /m)[1];
+  const [, tested = ""] = read("docs/guarantees.md").split(/^## What is tested$/m);
   for (const client of [
     "ioredis",
     "ioredis5",
@@ -93,5 +42,5 @@ test("the reference lists the client versions that the tests use", () => {
     "bun",
     "@valkey/valkey-glide",
   ])
-    expect(transports).toContain(devDependencies[client]?.split("@").at(-1));
+    expect(tested, client).toContain(devDependencies[client]?.split("@").at(-1)?.replace(/\.0$/, ""));
 });

@@ -1,0 +1,106 @@
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { type DefaultTheme, defineConfig, type MarkdownRenderer, type Plugin, type UserConfig } from "vitepress";
+import { anchorOf, type Entry, entryPoints, llmsTxt, parts, root, summary } from "./contents.ts";
+
+/** The path that the site is served from, such as `/holdfast/` on GitHub Pages. */
+const base = posix.join("/", process.env.SITE_BASE ?? "", "/");
+const repository = repositoryUrl();
+
+function repositoryUrl(): string | undefined {
+  const { GITHUB_REPOSITORY, GITHUB_SERVER_URL = "https://github.com" } = process.env;
+  if (GITHUB_REPOSITORY) return `${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}`;
+  const { repository } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const [, name] = /github(?:\.com)?[:/](.+?)(?:\.git)?$/.exec(repository?.url ?? repository ?? "") ?? [];
+  return name && `https://github.com/${name}`;
+}
+
+/**
+ * Points links that leave docs at the repository, because their targets are not part of the site. If the repository is
+ * unknown, such a link becomes text with the path as its tooltip.
+ */
+function linkToRepository(markdown: MarkdownRenderer): void {
+  markdown.core.ruler.push("repository-links", ({ tokens, env }) => {
+    const inline = tokens.flatMap((token) => token.children ?? []);
+    for (const [index, token] of inline.entries()) {
+      const href = token.type === "link_open" ? token.attrGet("href") : null;
+      if (!href?.startsWith("../")) continue;
+      const target = posix.join("docs", posix.dirname(env.relativePath ?? ""), href);
+      if (target.startsWith("docs/")) continue;
+      if (repository) {
+        // GitHub redirects from blob to tree if the target is a folder.
+        token.attrSet("href", `${repository}/blob/HEAD/${target}`);
+        continue;
+      }
+      const close = inline.slice(index).find(({ type }) => type === "link_close");
+      Object.assign(token, { type: "abbr_open", tag: "abbr", attrs: [["title", `In the repository: ${target}`]] });
+      Object.assign(close ?? {}, { type: "abbr_close", tag: "abbr" });
+    }
+  });
+}
+
+/** Keeps Vue from evaluating `{{ }}` in inline code. VitePress does this only for code blocks. */
+function escapeInlineCode(markdown: MarkdownRenderer): void {
+  markdown.renderer.rules.code_inline = (tokens, index) =>
+    `<code v-pre>${markdown.utils.escapeHtml(tokens[index]?.content ?? "")}</code>`;
+}
+
+/**
+ * Vite looks for VitePress's dependencies from docs, and warns because they are installed in this folder instead. They
+ * are ES modules, so they work without being pre-bundled.
+ */
+const skipPrebundling: Plugin = {
+  name: "skip-prebundling",
+  configResolved({ optimizeDeps }) {
+    optimizeDeps.include = optimizeDeps.include?.filter((name) => !name.startsWith("vitepress > "));
+  },
+};
+
+function sidebarItem({ title, path }: Entry): DefaultTheme.SidebarItem {
+  const item = { text: title, link: `/${path.replace(/(index)?\.md$/, "")}` };
+  return path === "api/index.md" ? { ...item, collapsed: true, items: entryPoints().map(sidebarItem) } : item;
+}
+
+const config: UserConfig<DefaultTheme.Config> = defineConfig({
+  title: "holdfast",
+  description: summary(),
+  base,
+  // An empty icon, so that browsers do not request one.
+  head: [["link", { rel: "icon", href: "data:," }]],
+  markdown: {
+    anchor: { slugify: anchorOf },
+    // GitHub does not read `{…}` as attributes either.
+    attrs: { disable: true },
+    config: (markdown) => void markdown.use(linkToRepository).use(escapeInlineCode),
+  },
+  vite: {
+    // The search index is larger than the default limit, but it loads only when someone searches.
+    build: { chunkSizeWarningLimit: 2000 },
+    plugins: [skipPrebundling],
+  },
+  transformPageData({ relativePath, frontmatter }) {
+    if (relativePath.startsWith("api/")) frontmatter.pageClass = "api";
+  },
+  themeConfig: {
+    nav: [
+      { text: "Getting started", link: "/getting-started" },
+      { text: "Options", link: "/api/options" },
+      { text: "API", link: "/api/" },
+      ...(repository ? [{ text: "GitHub", link: repository }] : []),
+    ],
+    sidebar: parts().map(({ title, pages }) => ({
+      text: title,
+      items: pages.map(sidebarItem),
+      collapsed: title === "Internals" ? true : undefined,
+    })),
+    outline: [2, 3],
+    search: { provider: "local", options: { detailedView: true } },
+  },
+  // llms.txt links to the Markdown of each page, so that is published alongside the HTML.
+  buildEnd({ srcDir, outDir, pages }) {
+    for (const page of pages) cpSync(join(srcDir, page), join(outDir, page));
+    writeFileSync(join(outDir, "llms.txt"), llmsTxt(base));
+  },
+});
+
+export default config;
