@@ -75,18 +75,22 @@ const SHARED = /^dist\/(chunk-[A-Z0-9]{8}\.c?js|[\w-]+-[\w-]{8}\.d\.c?ts)$/;
 /** The CLI, its lazily loaded chunks and the licenses of its bundled dependencies. */
 const COMMAND = /^dist\/cli\/((main|watchdog|chunk-[A-Z0-9]{8}|[a-z]+-[A-Z0-9]{8})\.js|THIRD-PARTY\.txt)$/;
 
-test("the package contains only its exports, shared chunks, the CLI and the pages that the README links to", () => {
+/** The files that ship even if nothing links to them. */
+const UNLINKED = ["README.md", "docs/index.md", "llms.txt", "package.json"];
+
+test("the package contains only its exports, shared chunks, the CLI and the pages that the README or llms.txt links to", () => {
   const named = specifiers(project).flatMap((specifier) =>
     ["js", "cjs", "d.ts", "d.cts"].map((extension) => `dist/${specifier.split("/")[1] ?? "index"}.${extension}`),
   );
   const others = [...files.keys()].filter((file) => !named.includes(file) && !COMMAND.test(file));
   expect(named.filter((file) => !files.has(file))).toEqual([]);
-  const links = [...(files.get("README.md") ?? "").matchAll(/\]\((?!https?:|#)([^)#]+)|(?:src|srcset)="([^"]+)"/g)];
+  const indexes = `${files.get("README.md")}${files.get("llms.txt")}`;
+  const links = [...indexes.matchAll(/\]\((?!https?:|#)([^)#]+)|(?:src|srcset)="([^"]+)"/g)];
   const linked = links.map(([, page, picture]) => page ?? picture ?? "");
   const pages = others.filter((file) => !SHARED.test(file) && !file.startsWith("docs/images/"));
   expect(linked.filter((page) => !files.has(page))).toEqual([]);
   expect(pages.sort()).toEqual(
-    [...new Set([...linked.filter((page) => !page.includes("images/")), "README.md", "package.json"])].sort(),
+    [...new Set([...linked.filter((page) => !page.includes("images/")), ...UNLINKED])].sort(),
   );
   for (const file of others.filter((name) => SHARED.test(name))) {
     // A declaration file is imported with the extension of its module.
