@@ -15,6 +15,8 @@ export class Outage {
   readonly #context: Context;
   readonly #caller: Call;
   #isOngoing = false;
+  /** Whether the call has retried since the last response. One last attempt that the wait cut short is no outage. */
+  hasRetried = false;
   #isReported = false;
   #reportedAt = -Infinity;
 
@@ -36,12 +38,13 @@ export class Outage {
 
   /** The backend has responded, so the next failure starts a new outage. */
   end(): void {
-    this.#isOngoing = this.#isReported = false;
+    this.#isOngoing = this.hasRetried = this.#isReported = false;
   }
 
   /** Call this before each retry, or a long wait would hide the outage until it ends. */
   reportIfDue(attempts: number): void {
     const { emit, clock } = this.#context;
+    this.hasRetried = this.#isOngoing;
     if (emit && this.#isOngoing && clock.monotonic() - this.#reportedAt >= REPORT_INTERVAL)
       this.report(attempts, { retrying: true });
   }

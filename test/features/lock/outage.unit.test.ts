@@ -67,3 +67,15 @@ test("a TTL that barely covers a round trip is reported while the call waits", a
   expect(events).toMatchObject([{ retrying: true, error: { message: expect.stringContaining("expired before") } }]);
   await clock.runUntilSettled(Promise.all([locks.close(), waiting]));
 });
+
+test.each([
+  ["mentions an outage that lasted until the end", Infinity, true],
+  ["does not mention one that is over", 3000, false],
+])("a timeout %s", async (_, lasts, isMentioned) => {
+  const { clock, locks, rival, network } = bench();
+  await rival.acquire("x");
+  network.treat = ({ at }) => (at > 1000 && at < lasts ? LOADING : undefined);
+  const error = await clock.runUntilSettled(rejection(locks.acquire("x")));
+  expect(error).toMatchObject({ code: "TIMEOUT" });
+  expect(/became unavailable/.test(`${error}`)).toBe(isMentioned);
+});
