@@ -74,7 +74,8 @@ test.each([
 ])("a timeout %s", async (_, lasts, isMentioned) => {
   const { clock, locks, rival, network } = bench();
   await rival.acquire("x");
-  network.treat = ({ at }) => (at > 1000 && at < lasts ? LOADING : undefined);
+  const began = clock.monotonic();
+  network.treat = ({ at }) => (at > began + 1000 && at < began + lasts ? LOADING : undefined);
   const error = await clock.runUntilSettled(rejection(locks.acquire("x")));
   expect(error).toMatchObject({ code: "TIMEOUT" });
   expect(/became unavailable/.test(`${error}`)).toBe(isMentioned);
