@@ -35,6 +35,7 @@ export function clientOf(given: object): Client {
 /** Explains why a client cannot be used, if it is one that `clientOf` would mistake for another. */
 function refusalOf(client: object): string | undefined {
   const has = methodCheck(client);
+  if (client === undefined) return "got undefined instead of a client. In a Worker, check the name of the D1 binding";
   if (has("escapeId") || /^(mysql|mariadb)$/.test(Object(client).options?.adapter)) return NO_MYSQL;
   if (has("authenticate")) return `does not support Sequelize. ${OWN_CLIENT}`;
   if (has("parallelize") || has("getDatabaseInstance"))

@@ -50,7 +50,7 @@ declare global {
     get(invoice: number): Promise<string | undefined>;
     set(invoice: number, text: string): Promise<void>;
   };
-  function charge(invoice: Work & { invoice: number; idempotencyKey?: string }): Promise<string>;
+  function charge(invoice: Work & { invoice: number | string; idempotencyKey?: string }): Promise<string>;
   function transfer(accounts: Work & { from: number; to: number }): Promise<void>;
   function importBatch(batch: string[], work: Work): Promise<void>;
   function sendMail(order: string): Promise<void>;

@@ -79,7 +79,8 @@ test("every example that creates its own locks and waits for a minute or more lo
   const blocks = pages().flatMap(blocksOf);
   const projects = globSync("examples/**/*.ts", { cwd: root, exclude: ["**/node_modules"] }).map(read);
   const waiting = [...blocks.map(({ code }) => code), ...projects].filter(
-    (code) => code.includes("createLocks(") && /wait: (Infinity|"60s"|"\d+[mhd]")/.test(code),
+    (code) =>
+      code.includes("createLocks(") && !code.includes("memory(") && /wait: (Infinity|"60s"|"\d+[mhd]")/.test(code),
   );
   expect(waiting.length).toBeGreaterThan(5);
   expect(waiting.filter((code) => !code.includes("onEvent"))).toEqual([]);

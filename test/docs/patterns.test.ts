@@ -67,7 +67,7 @@ test("force-releasing a prefix frees only the locks under it", async () => {
   const locks = createLocks(memory());
   for (const name of ["import:a", "import:b", "importer"]) await locks.acquire(name);
   const sample = blocksOf({ path: "", text: read("docs/runbook.md") }).find(({ code }) =>
-    code.includes("forceRelease"),
+    code.includes("locks.list()"),
   );
   await new AsyncFunction("locks", sample?.code ?? "")(locks);
   const left: string[] = [];

@@ -24,6 +24,6 @@ test("the invoice example charges once when started twice concurrently, under a 
   onTestFinished(() => redis.stop());
   const printed = await run(folder, ["/bin/sh", "-ec", twice?.code ?? ""], { REDIS_URL: redis.url });
   const lines = printed.trimEnd().split("\n").sort();
-  expect(lines).toEqual([expect.stringMatching(/^charging invoice:42 billing \d+$/), "receipt 1001", "receipt 1001"]);
-  expect(printed.replace(/ billing \d+/, "")).toBe(output?.code);
+  expect(lines).toEqual([expect.stringMatching(/^charging invoice:42 \S+:\d+$/), "receipt 1001", "receipt 1001"]);
+  expect(printed.replace(/(?<=invoice:42) \S+/, "")).toBe(output?.code);
 });

@@ -113,6 +113,15 @@ describe.each(Object.entries(FRAMEWORKS))("the %s example", (_, start) => {
     expect((await response).status).toBe(503);
   });
 
+  test("responds with 503 if the lease's signal aborts the work", async () => {
+    const { load, calls, locks } = setUp();
+    const response = (await start(load)).post();
+    await until(() => calls.length === 1);
+    await locks.close();
+    calls[0]?.reject(new Error("aborted", { cause: await locks.acquire("closed").catch((error) => error) }));
+    expect((await response).status).toBe(503);
+  });
+
   test("responds with 503 and does no work if the backend rejects the command", async () => {
     const { load, calls, network } = setUp();
     const error = Object.assign(new Error("NOPERM no permissions"), { definitive: true });
