@@ -8,7 +8,7 @@ import { pay } from "./pay.ts";
 const connectionString = process.env.DATABASE_URL;
 if (!connectionString) throw new Error("Set DATABASE_URL, such as postgres://user:password@host/database.");
 
-const db = new Pool({ connectionString }).on("error", console.error);
+const db = new Pool({ connectionString }).on("error", (error) => console.error(error.message));
 // The locks get their own pool, so that renewals never wait behind the application's transactions.
 const lockPool = new Pool({ connectionString, max: 2 });
 const store = database(lockPool);

@@ -14,7 +14,7 @@ function program(): string {
   const schedule = redis
     .slice(redis.indexOf("const task"))
     .replace('"0 * * * *"', '"* * * * * *"')
-    .replace("sendReport()", "sendReport(name)")
+    .replace("sendReport({ signal })", "sendReport(name)")
     .replace("redis.disconnect()", "await pool.end()");
   return `import cron from "node-cron";
 import { singleFlight } from "holdfast/single-flight";
