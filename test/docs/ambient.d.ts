@@ -54,7 +54,7 @@ declare global {
   function transfer(accounts: Work & { from: number; to: number }): Promise<void>;
   function importBatch(batch: string[], work: Work): Promise<void>;
   function sendMail(order: string): Promise<void>;
-  function sendReport(work?: Work): Promise<void>;
+  function sendReport(work?: object): Promise<void>;
   function rebuildCache(): Promise<void>;
   function syncInventory(work: Work): Promise<void>;
   function encodeVideo(work: Work): Promise<void>;
