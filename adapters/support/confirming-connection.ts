@@ -39,7 +39,7 @@ const IDLE_TIMEOUT = 30_000;
 
 /**
  * Sends requests in batches, each followed by one WAIT. WAIT blocks its connection, so the requests that arrive in the
- * meantime form the next batch, and a stalled replica delays none by more than two timeouts.
+ * meantime form the next batch. A stalled replica then costs one timeout per batch instead of one per request.
  */
 export class ConfirmingConnection {
   readonly #origin: Origin;
