@@ -1,12 +1,12 @@
 // Import rules, checked by `npm test`. All paths are regular expressions.
 
 /** The layers of src. Each may import from the earlier ones, and the root may import from all of them. */
-const LAYERS = ["api", "protocol", "redis", "core", "queue", "multi-key", "quorum", "single-flight"];
+const LAYERS = ["api", "protocol", "backend", "core", "queue", "multi-key", "quorum", "single-flight"];
 const src = (...folders) => `^src/(${folders.join("|")})/[^/]+$`;
 const ROOT = "^src/[^/]+$";
 const TRANSPORT = "^src/api/transport\\.ts$";
 /** What a thin adapter may import at run time: the scripts, and the types and classification of errors. */
-const SHARED = "^src/(protocol/[^/]+|redis/(adapter-error|failures|permanent))\\.ts$";
+const SHARED = "^src/(protocol/[^/]+|backend/(adapter-error|failures|permanent))\\.ts$";
 const adapters = (...folders) => `^adapters/(${folders.join("|")})/`;
 /** The entry files of these adapters, and their folders. */
 const backend = (...names) => `^adapters/(${names.join("|")})(/|\\.ts$)`;
@@ -36,7 +36,7 @@ module.exports = {
     // The engine knows nothing about SQL.
     only("engine", adapters("engine"), [...COMMON, adapters("engine", "ports")]),
     only("database", backend("database"), ["^src/", adapters("database", "engine", "ports", "support")]),
-    only("mongodb", backend("mongodb"), [...COMMON, "^src/redis/redact\\.ts$", adapters("mongodb", "engine")]),
+    only("mongodb", backend("mongodb"), [...COMMON, "^src/backend/redact\\.ts$", adapters("mongodb", "engine")]),
     forbid(
       "dialects-are-independent",
       { path: "^adapters/database/([^/]+)/" },

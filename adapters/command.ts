@@ -5,7 +5,7 @@
  */
 
 import type { Transport, Wakeups } from "../src/api/transport.ts";
-import { AdapterError } from "../src/redis/adapter-error.ts";
+import { AdapterError } from "../src/backend/adapter-error.ts";
 import { scripted } from "./redis/scripted.ts";
 import { NO_REPLICAS } from "./support/errors.ts";
 

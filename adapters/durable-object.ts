@@ -5,8 +5,8 @@
  */
 
 import type { Transport } from "../src/api/transport.ts";
-import { AdapterError, detailsOf } from "../src/redis/adapter-error.ts";
-import { isMisuse } from "../src/redis/permanent.ts";
+import { AdapterError, detailsOf } from "../src/backend/adapter-error.ts";
+import { isMisuse } from "../src/backend/permanent.ts";
 import { explain, SETUP } from "./durable-object/advice.ts";
 import { NamedObject } from "./durable-object/object.ts";
 import { OPERATIONS } from "./durable-object/operations.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Transport } from "../src/api/transport.ts";
-import { AdapterError } from "../src/redis/adapter-error.ts";
+import { AdapterError } from "../src/backend/adapter-error.ts";
 import { failingWithConnection } from "./redis/connection-errors.ts";
 import {
   dedicated,

@@ -6,13 +6,13 @@
 import { LockOptionsError } from "./api/errors.ts";
 import type { Duration } from "./api/options.ts";
 import type { Transport } from "./api/transport.ts";
+import { assertTransport } from "./backend/transport-check.ts";
 import type { Context } from "./core/context.ts";
 import { assertSameRevision, REVISION } from "./core/revision.ts";
 import { readDuration, readObject, rejectOption, rejectValue } from "./core/settings.ts";
 import { OpenQuorum } from "./quorum/open-quorum.ts";
 import { createQuorumStore } from "./quorum/quorum-store.ts";
 import { Server } from "./quorum/server.ts";
-import { assertTransport } from "./redis/transport-check.ts";
 
 /** Options for {@link quorum}. */
 export interface QuorumOptions {

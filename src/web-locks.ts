@@ -9,7 +9,7 @@ import type { Lease } from "./api/lease.ts";
 import type { Locks } from "./api/locks.ts";
 import type { RequestOptions } from "./api/options.ts";
 import type { Signal } from "./api/signal.ts";
-import { truncate } from "./redis/redact.ts";
+import { truncate } from "./backend/redact.ts";
 
 /** `"exclusive"` allows a single holder. `"shared"` allows any number of holders, but no exclusive one. */
 export type LockMode = "exclusive" | "shared";

@@ -1,5 +1,5 @@
 import type { Wakeups } from "../../src/api/transport.ts";
-import { AdapterError } from "../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
 import type { Capacity } from "../engine/scheduler.ts";
 import { unusable } from "../support/errors.ts";
 

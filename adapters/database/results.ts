@@ -1,6 +1,6 @@
 // Clients can be configured to return rows as arrays, rename columns or convert values. A row that we misread would make
 // a held lock look free, so anything unexpected is an error.
-import { AdapterError } from "../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
 import type { Row, State } from "../engine/row.ts";
 import type { Outcome } from "../engine/store.ts";
 

@@ -1,4 +1,4 @@
-import { type AdapterDetails, AdapterError } from "../../src/redis/adapter-error.ts";
+import { type AdapterDetails, AdapterError } from "../../src/backend/adapter-error.ts";
 
 /**
  * Shows both formats, because a Worker cannot tell which one its project uses. wrangler rejects exports alongside

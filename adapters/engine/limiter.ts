@@ -1,4 +1,4 @@
-import { AdapterError } from "../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
 
 /**
  * Renewals go first because they have a deadline, and requests wait for releases because each leads to one. Cleanups after

@@ -1,4 +1,4 @@
-import { AdapterError, detailsOf } from "../../src/redis/adapter-error.ts";
+import { AdapterError, detailsOf } from "../../src/backend/adapter-error.ts";
 import { attempt } from "./attempt.ts";
 import { backoff, MAX_TRIES, pause } from "./backoff.ts";
 import { Limiter, Priority } from "./limiter.ts";

@@ -1,5 +1,5 @@
 // Everything is sent with `db.command()`, which inherits no read concern, write concern or session from the application.
-import { AdapterError } from "../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
 import { within } from "../support/timers.ts";
 import { explained } from "./errors.ts";
 

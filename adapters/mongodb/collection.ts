@@ -1,4 +1,4 @@
-import { AdapterError } from "../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
 import { type Change, RESERVATION_TTL, type Reservation, type Row } from "../engine/row.ts";
 import type { Outcome, RowStore } from "../engine/store.ts";
 import { unusable } from "../support/errors.ts";

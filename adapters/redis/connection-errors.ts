@@ -1,4 +1,4 @@
-import { classify } from "../../src/redis/failures.ts";
+import { classify } from "../../src/backend/failures.ts";
 import { permanent } from "../support/errors.ts";
 
 /** Reports each failed attempt to connect, until the returned function is called. */

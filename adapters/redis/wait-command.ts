@@ -1,5 +1,5 @@
 // Asks a primary how many replicas have received a write, and rejects servers where the answer would mean nothing.
-import { AdapterError } from "../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
 import { permanent, unusable } from "../support/errors.ts";
 
 export type Send = (args: string[]) => Promise<unknown>;

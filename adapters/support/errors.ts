@@ -1,4 +1,4 @@
-import { AdapterError } from "../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
 
 /** Appended to the error for an invalid client. Mocks such as ioredis-mock lack commands that locks need. */
 export const NO_MOCK = 'In tests, replace the mock with memory() from "holdfast/memory".';

@@ -1,4 +1,4 @@
-import { AdapterError } from "../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
 
 /** Advice for each kind of subscription error. The first match wins. */
 const ADVICE: readonly (readonly [pattern: RegExp, hint: string])[] = [

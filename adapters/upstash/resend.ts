@@ -1,7 +1,7 @@
 import type { Transport } from "../../src/api/transport.ts";
-import { isAdapterError } from "../../src/redis/adapter-error.ts";
-import { classify } from "../../src/redis/failures.ts";
-import { isMisuse } from "../../src/redis/permanent.ts";
+import { isAdapterError } from "../../src/backend/adapter-error.ts";
+import { classify } from "../../src/backend/failures.ts";
+import { isMisuse } from "../../src/backend/permanent.ts";
 
 /** The pool may also hold dead connections that this transport did not open. */
 const MIN_RESENDS = 3;

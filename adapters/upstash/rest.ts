@@ -1,5 +1,5 @@
 import type { Wakeups } from "../../src/api/transport.ts";
-import { AdapterError } from "../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
 import { noStore, uniqueHeader } from "../support/uncached.ts";
 
 /** The subset of `fetch` that the adapter uses. The global `fetch` satisfies this type. */

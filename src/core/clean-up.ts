@@ -1,6 +1,6 @@
 import type { LockBackendError } from "../api/errors.ts";
 import type { WaitUntil } from "../api/options.ts";
-import type { Claim, LockStore } from "../redis/store.ts";
+import type { Claim, LockStore } from "../backend/store.ts";
 import { Cancellation, cancelled } from "./cancellation.ts";
 import type { Context } from "./context.ts";
 import type { Work } from "./pending-work.ts";

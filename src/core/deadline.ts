@@ -1,5 +1,5 @@
 import type { Clock } from "../api/clock.ts";
-import type { Instant } from "../redis/reply.ts";
+import type { Instant } from "../backend/reply.ts";
 
 /**
  * Returns the milliseconds since an instant on whichever clock has advanced further. Negative if neither has reached

@@ -1,6 +1,6 @@
 import type { LockBackendError } from "../api/errors.ts";
-import { backendError, classify, type Failure } from "../redis/failures.ts";
-import type { Caller } from "../redis/store.ts";
+import { backendError, classify, type Failure } from "../backend/failures.ts";
+import type { Caller } from "../backend/store.ts";
 import type { Context } from "./context.ts";
 import type { Settings } from "./settings.ts";
 

@@ -1,3 +1,5 @@
+import { instant } from "../backend/reply.ts";
+import type { ExtendReply, LockStore } from "../backend/store.ts";
 import { Acquisition } from "../core/acquisition.ts";
 import { Cancellation, interrupted } from "../core/cancellation.ts";
 import { keepAlive } from "../core/clean-up.ts";
@@ -9,8 +11,6 @@ import type { Work } from "../core/pending-work.ts";
 import { withRetries } from "../core/retry.ts";
 import type { Settings } from "../core/settings.ts";
 import type { Keys } from "../protocol/keys.ts";
-import { instant } from "../redis/reply.ts";
-import type { ExtendReply, LockStore } from "../redis/store.ts";
 import { MultiKeyHold } from "./hold.ts";
 
 /** Compares keys by code unit. Every caller acquires its locks in this order, which prevents deadlocks. */

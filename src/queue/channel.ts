@@ -1,8 +1,8 @@
 import type { Clock, Timer } from "../api/clock.ts";
 import type { LockEvent } from "../api/events.ts";
 import type { Transport } from "../api/transport.ts";
-import { backendError, classify } from "../redis/failures.ts";
-import type { Caller } from "../redis/store.ts";
+import { backendError, classify } from "../backend/failures.ts";
+import type { Caller } from "../backend/store.ts";
 
 /** How often a subscriber sends a request without being notified, in milliseconds, because messages can be lost. */
 export const HEARTBEAT = 1000;

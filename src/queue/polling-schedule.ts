@@ -1,4 +1,4 @@
-import type { Caller } from "../redis/store.ts";
+import type { Caller } from "../backend/store.ts";
 import { HEARTBEAT } from "./channel.ts";
 
 /**

@@ -1,5 +1,5 @@
+import type { Attempt, Caller } from "../backend/store.ts";
 import { idOf } from "../protocol/token.ts";
-import type { Attempt, Caller } from "../redis/store.ts";
 import type { PollingSchedule } from "./polling-schedule.ts";
 
 /**

@@ -1,10 +1,10 @@
+import { lacksPermission } from "../backend/failures.ts";
+import type { Runner } from "../backend/runner.ts";
+import type { Attempt, Claim, ReleaseOutcome, Send } from "../backend/store.ts";
 import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { QUEUE_RELEASE } from "../protocol/queue-scripts.ts";
 import { SHARED_RELEASE } from "../protocol/shared-scripts.ts";
 import { idOf, limitOf } from "../protocol/token.ts";
-import { lacksPermission } from "../redis/failures.ts";
-import type { Runner } from "../redis/runner.ts";
-import type { Attempt, Claim, ReleaseOutcome, Send } from "../redis/store.ts";
 import type { Channels } from "./channel.ts";
 import { LocalQueues } from "./local-queues.ts";
 

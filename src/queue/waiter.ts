@@ -1,10 +1,10 @@
+import { malformed, type Reply } from "../backend/reply.ts";
+import type { Attempt, Caller, Send, Wait } from "../backend/store.ts";
 import { ENTRY_TTL, MAX_ENTRY_TTL } from "../protocol/formats.ts";
 import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { QUEUE_ACQUIRE } from "../protocol/queue-scripts.ts";
 import { SHARED_ACQUIRE } from "../protocol/shared-scripts.ts";
 import { idOf, ownerOf, type Tag } from "../protocol/token.ts";
-import { malformed, type Reply } from "../redis/reply.ts";
-import type { Attempt, Caller, Send, Wait } from "../redis/store.ts";
 import { HEARTBEAT } from "./channel.ts";
 import type { LocalQueues } from "./local-queues.ts";
 import { LONGEST_PAUSE, PollingSchedule } from "./polling-schedule.ts";

@@ -1,4 +1,4 @@
-import { AdapterError } from "../../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { unusable } from "../../support/errors.ts";
 import { within } from "../../support/timers.ts";
 import { hexOf } from "../dialect.ts";

@@ -1,5 +1,5 @@
 import { LockOptionsError } from "../../../src/api/errors.ts";
-import { truncate } from "../../../src/redis/redact.ts";
+import { truncate } from "../../../src/backend/redact.ts";
 import { RESERVATION_TTL } from "../../engine/row.ts";
 import type { Dialect } from "../dialect.ts";
 

@@ -1,4 +1,4 @@
-import { AdapterError } from "../../../src/redis/adapter-error.ts";
+import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { codeOf } from "../errors.ts";
 import { atMost, type Query } from "../query.ts";
 import { parseColumns, parseRows } from "../results.ts";

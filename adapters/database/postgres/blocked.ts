@@ -1,6 +1,7 @@
 // What steps do while a guarded transaction blocks grants.
+
+import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { QUEUE, RECORD } from "../../../src/protocol/keys.ts";
-import { AdapterError } from "../../../src/redis/adapter-error.ts";
 import { Draft, LOCK, type Script } from "../../engine/draft.ts";
 import { type Change, HOUR, type State } from "../../engine/row.ts";
 import type { BlockedAttempt, StepResult } from "../../engine/store.ts";

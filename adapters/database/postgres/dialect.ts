@@ -1,4 +1,4 @@
-import { truncate } from "../../../src/redis/redact.ts";
+import { truncate } from "../../../src/backend/redact.ts";
 import type { Change } from "../../engine/row.ts";
 import type { Dialect, Statement } from "../dialect.ts";
 import { attemptBlocked, storedState } from "./blocked.ts";

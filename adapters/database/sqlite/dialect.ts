@@ -1,4 +1,4 @@
-import { truncate } from "../../../src/redis/redact.ts";
+import { truncate } from "../../../src/backend/redact.ts";
 import { RESERVATION_TTL } from "../../engine/row.ts";
 import { type Dialect, hexOf } from "../dialect.ts";
 

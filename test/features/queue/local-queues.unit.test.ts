@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
+import type { Caller } from "../../../src/backend/store.ts";
 import type { Wakeups } from "../../../src/index.ts";
 import { Channels } from "../../../src/queue/channel.ts";
 import { LocalQueues } from "../../../src/queue/local-queues.ts";
 import { QueueEntry } from "../../../src/queue/queue-entry.ts";
-import type { Caller } from "../../../src/redis/store.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
 
 /** Waiters a and b wait for lock x, and c waits for lock y. The subscription ends when the last waiter leaves. */

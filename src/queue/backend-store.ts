@@ -1,14 +1,10 @@
 import type { Clock } from "../api/clock.ts";
 import type { LockEvent } from "../api/events.ts";
 import type { Transport } from "../api/transport.ts";
-import { HOLDERS, queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
-import { EXTEND, FORCE, JOIN, QUERY, RELEASE } from "../protocol/lock-scripts.ts";
-import { SHARED_EXTEND, SHARED_QUERY } from "../protocol/shared-scripts.ts";
-import { isTagged, limitOf, type Tag } from "../protocol/token.ts";
-import { isSlotMoving } from "../redis/failures.ts";
-import type { Reply } from "../redis/reply.ts";
-import { malformed } from "../redis/reply.ts";
-import { Runner } from "../redis/runner.ts";
+import { isSlotMoving } from "../backend/failures.ts";
+import type { Reply } from "../backend/reply.ts";
+import { malformed } from "../backend/reply.ts";
+import { Runner } from "../backend/runner.ts";
 import type {
   Attempt,
   Caller,
@@ -21,7 +17,11 @@ import type {
   ReleaseOutcome,
   Send,
   Wait,
-} from "../redis/store.ts";
+} from "../backend/store.ts";
+import { HOLDERS, queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
+import { EXTEND, FORCE, JOIN, QUERY, RELEASE } from "../protocol/lock-scripts.ts";
+import { SHARED_EXTEND, SHARED_QUERY } from "../protocol/shared-scripts.ts";
+import { isTagged, limitOf, type Tag } from "../protocol/token.ts";
 import { Channels } from "./channel.ts";
 import { Queues } from "./queues.ts";
 import { Waiter } from "./waiter.ts";
@@ -33,7 +33,7 @@ const VALUE_QUERY_REPLIES = { outcomes: ["held", "free"], texts: { held: "value"
 const FORCE_REPLIES = { outcomes: ["granted", "busy", "gone"] } as const;
 
 /** The lock store for a single Redis server. See `Waiter` for how a caller acquires a lock. */
-export class RedisStore implements LockStore {
+export class BackendStore implements LockStore {
   readonly transport: Transport;
   readonly runner: Runner;
   readonly channels: Channels;
