@@ -125,6 +125,7 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
 
   return {
     server: "The Durable Object",
+    redisErrors: false,
     set: (key, value, { px }) => call("set/1", [key], [value, `${px}`]),
     async eval(script, keys, args) {
       const operation = OPERATIONS.get(script);

@@ -41,9 +41,10 @@ const CAPACITY = { sharesProcess: true, connections: 4 };
  */
 export function mongodb(db: MongoDatabase | MongooseConnection, options: MongoOptions = {}): Transport {
   return {
-    ...transportOver(new Collection(new Client(db), collectionOf(options)), CAPACITY),
-    server: "MongoDB",
-    advice: "Check that it is running, the URL is correct, and a majority of its replica set is up",
+    ...transportOver(new Collection(new Client(db), collectionOf(options)), CAPACITY, {
+      server: "MongoDB",
+      advice: "Check that it is running, the URL is correct, and a majority of its replica set is up",
+    }),
     // Not in the type, so that TypeScript reports the call. JavaScript gets an explanation.
     ...{ transaction: refuseGuard, guard: refuseGuard },
   };

@@ -7,7 +7,8 @@ import { LockOptionsError } from "./api/errors.ts";
 import type { Lease } from "./api/lease.ts";
 import type { Locks } from "./api/locks.ts";
 import type { AcquireOptions } from "./api/options.ts";
-import { backendError, classify } from "./backend/failures.ts";
+import { type Backend, backendError } from "./backend/backend-error.ts";
+import { classify } from "./backend/failures.ts";
 import { keepAlive } from "./core/clean-up.ts";
 import { insideOf } from "./core/context.ts";
 import { rejectOption } from "./core/settings.ts";
@@ -89,11 +90,11 @@ export async function deleteResult(
 ): Promise<void> {
   const nothing = { keep: 0, encode: () => "", decode: () => undefined } as const;
   // Not shared, because other callers in this process must not receive this empty result.
-  const { call, result, server } = begin(locks, name, { ...options, ...nothing, fresh: true, share: false }, () => {});
+  const { call, result, store } = begin(locks, name, { ...options, ...nothing, fresh: true, share: false }, () => {});
   await result;
   if (!call.isUnconfirmed) return;
   const failure = classify("the release was not confirmed");
-  throw backendError(name, "delete the result of", { ...failure, server, hint: "Call deleteResult again" });
+  throw backendError(store, name, "delete the result of", { ...failure, hint: "Call deleteResult again" });
 }
 
 /** Validates the arguments and starts the call. */
@@ -102,7 +103,7 @@ function begin<Value, Result>(
   name: string,
   options: SingleFlightOptions<Value, Result>,
   compute: (lease: Lease) => unknown,
-): { call: Call<Value, Result>; result: Promise<Result>; server: string | undefined } {
+): { call: Call<Value, Result>; result: Promise<Result>; store: Backend } {
   const { context, settingsFor, keysFor, watch } = insideOf(locks, "singleFlight");
   if (typeof compute !== "function") rejectOption("compute", compute, "a function");
   const own = readFlight(options);
@@ -113,5 +114,5 @@ function begin<Value, Result>(
     );
   const call = new Call(context, keysFor(name), settings, own);
   const result = watch ? watch(name, compute, (watched) => call.run(watched)) : call.run(compute);
-  return { call, result: keepAlive(settings.waitUntil, result), server: context.store.transport?.server };
+  return { call, result: keepAlive(settings.waitUntil, result), store: context.store };
 }

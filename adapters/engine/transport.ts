@@ -7,9 +7,15 @@ import { setStep, stepOf } from "./step.ts";
 import type { RowStore } from "./store.ts";
 
 /** Builds a transport that runs the JavaScript ports of the scripts on the rows of a store. */
-export function transportOver(store: RowStore, capacity: Capacity): Transport {
+export function transportOver(
+  store: RowStore,
+  capacity: Capacity,
+  identity: { server: string; advice: string },
+): Transport {
   const scheduler = new Scheduler(store, capacity);
   return {
+    ...identity,
+    redisErrors: false,
     sharesProcess: !!capacity.sharesProcess,
     set: (key, value, { px }) => scheduler.run(key, setStep(key, value, px)),
     async eval(script, keys, args) {

@@ -1,4 +1,4 @@
-import { classify } from "../../src/backend/failures.ts";
+import { classifyRedis } from "../../src/backend/redis-errors.ts";
 import { permanent } from "../support/errors.ts";
 
 /** Reports each failed attempt to connect, until the returned function is called. */
@@ -20,7 +20,7 @@ export function failingWithConnection(watch: Watch): (reply: Promise<unknown>) =
   }
 
   function onError(error: unknown): void {
-    const { kind, retryable, text, hint } = classify(error);
+    const { kind, retryable, text, hint } = classifyRedis(error);
     if (retryable && kind !== "configuration") return;
     // The commands stay in the client's queue, so they may still be executed.
     for (const reject of pending) reject(retryable ? error : permanent(text, hint));

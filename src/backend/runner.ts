@@ -3,7 +3,9 @@ import type { Transport } from "../api/transport.ts";
 import { RESULT } from "../protocol/keys.ts";
 import { ACQUIRE, SCAN, STORE_RESULT } from "../protocol/lock-scripts.ts";
 import { AdapterError } from "./adapter-error.ts";
-import { isUnrecognized, rethrow, withoutText } from "./failures.ts";
+import { failureOn } from "./backend-error.ts";
+import { FailureError, withoutText } from "./failures.ts";
+import { isUnrecognized } from "./redis-errors.ts";
 import type { Reply, ReplySchema } from "./reply.ts";
 import { instant, malformed, parseReply, parseStrings } from "./reply.ts";
 import type { Attempt, Claim, ReleaseOutcome, Result, Send } from "./store.ts";
@@ -16,7 +18,9 @@ const STORE_REPLIES = { outcomes: [...RELEASE_REPLIES.outcomes, "refused"], text
 export class Runner {
   readonly transport: Transport;
   readonly clock: Clock;
-  readonly #fail = (thrown: unknown): never => rethrow(thrown, this.transport);
+  readonly #fail = (thrown: unknown): never => {
+    throw new FailureError(failureOn(this.transport, thrown));
+  };
 
   constructor(transport: Transport, clock: Clock) {
     this.transport = transport;
@@ -67,7 +71,7 @@ export class Runner {
     return answer;
   }
 
-  /** Runs a release script. Also stores the claim's result, unless Redis rejects it. */
+  /** Runs a release script. Also stores the claim's result, unless the backend rejects it. */
   release(script: string, claim: Claim, keys: string[], args: string[], send: Send): Promise<Reply<ReleaseOutcome>> {
     const release = (result: Result | undefined): Promise<Reply<ReleaseOutcome>> => {
       if (!result) return this.run(send, script, RELEASE_REPLIES, keys, args);
@@ -79,7 +83,7 @@ export class Runner {
           return answer as Reply<ReleaseOutcome>;
         })
         .catch(async (thrown) => {
-          const shown = withoutText(thrown, value);
+          const shown = withoutText(failureOn(this.transport, thrown), value);
           const { failure } = shown;
           if (!failure.refused || failure.retryable) throw shown;
           // This fails too if Redis rejected the script rather than the result. Another script may then store it.
@@ -112,7 +116,7 @@ async function nextPage(node: Transport, key: string, args: string[]): Promise<s
   try {
     return readPage(await node.eval(SCAN, [], args));
   } catch (thrown) {
-    if (!isUnrecognized(thrown)) throw thrown;
+    if (!isUnrecognized(failureOn(node, thrown))) throw thrown;
     return node.eval(SCAN, [key], args).then(readPage, () => {
       throw thrown;
     });

@@ -114,7 +114,7 @@ export interface Wait {
   leave?(): string | undefined;
 }
 
-/** A single Redis server or a quorum. Every method is safe to retry after an unknown outcome. */
+/** A single backend or a quorum. Every method is safe to retry after an unknown outcome. */
 export interface LockStore {
   /** The tag for this store's tokens. None by default. */
   readonly tag?: Tag;
@@ -131,7 +131,7 @@ export interface LockStore {
    */
   join?(claim: Claim, fence: number, send: Send): Promise<ExtendReply>;
   /** The servers of a quorum. A token that may have been granted is released on each. Defaults to this store. */
-  readonly servers?: readonly Pick<LockStore, "release">[];
+  readonly servers?: readonly Pick<LockStore, "release" | "transport">[];
   query(subject: LockTarget, send: Send): Promise<QueryReply>;
   /** Takes the lock from its holder. */
   force(claim: Claim, send: Send): Promise<ForceOutcome>;

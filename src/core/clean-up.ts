@@ -6,19 +6,21 @@ import type { Context } from "./context.ts";
 import type { Work } from "./pending-work.ts";
 import { withRetries } from "./retry.ts";
 
+type Server = Pick<LockStore, "release" | "transport">;
+
 /**
  * Releases a token, retrying until Redis responds or `until` passes. `close` waits up to one command timeout for it.
  */
 async function releaseUntil(
   { background: clock, cleanUps }: Context,
   claim: Claim,
-  store: Pick<LockStore, "release">,
+  store: Server,
   until: number,
 ): Promise<void> {
   const { commandTimeout } = claim.settings;
   const { name } = claim.keys;
   const cancellation = new Cancellation();
-  const released = withRetries({ clock, name, commandTimeout, until, cancellation }, "clean up lock", (send) =>
+  const released = withRetries({ store, clock, name, commandTimeout, until, cancellation }, "clean up lock", (send) =>
     store.release(claim, send),
   );
   const work: Work = {
@@ -38,11 +40,7 @@ async function releaseUntil(
  * Releases a token that Redis may have granted, in the background. An acquire request that arrives later finds the
  * token spent. Gives up after one TTL, because the lock has expired by then. Never rejects.
  */
-export async function cleanUp(
-  context: Context,
-  claim: Claim,
-  stores?: readonly Pick<LockStore, "release">[],
-): Promise<void> {
+export async function cleanUp(context: Context, claim: Claim, stores?: readonly Server[]): Promise<void> {
   const { background: clock, emit, store: whole } = context;
   const { keys, settings } = claim;
   const began = clock.monotonic();

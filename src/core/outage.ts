@@ -1,5 +1,6 @@
 import type { LockBackendError } from "../api/errors.ts";
-import { backendError, classify, type Failure } from "../backend/failures.ts";
+import { backendError, hintFor } from "../backend/backend-error.ts";
+import { classify, type Failure } from "../backend/failures.ts";
 import type { Caller } from "../backend/store.ts";
 import type { Context } from "./context.ts";
 import type { Settings } from "./settings.ts";
@@ -35,7 +36,7 @@ export class Outage {
     if (this.failure && isCutShort && !failure.refused) return;
     const mayBeTooShort = isCutShort && waits && settings.wait < settings.commandTimeout;
     this.failure = mayBeTooShort
-      ? { ...failure, hint: `${failure.hint}. "wait" may also be too short for a round trip` }
+      ? { ...failure, hint: `${hintFor(this.#context.store, failure)}. "wait" may also be too short for a round trip` }
       : failure;
   }
 
@@ -55,10 +56,11 @@ export class Outage {
 
   /** Emits a `failed` event, and returns its error. */
   report(attempts: number, more?: { retrying: true }): LockBackendError {
-    const { emit, clock } = this.#context;
+    const { emit, clock, store } = this.#context;
     const { keys, settings, began } = this.#caller;
     const { name } = keys;
-    const error = backendError(name, "acquire lock", this.failure ?? classify("no attempt got a usable response"));
+    const failure = this.failure ?? classify("no attempt got a usable response");
+    const error = backendError(store, name, "acquire lock", failure);
     const repeated = this.#isReported && { repeated: true };
     this.#isReported = true;
     this.#reportedAt = clock.monotonic();

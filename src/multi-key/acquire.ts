@@ -81,9 +81,8 @@ async function join(context: Context, holds: readonly Hold[], settings: Settings
   const replies = Promise.all(
     cancellations.map((cancellation, index) => {
       const hold = holds[index] as Hold;
-      return withRetries({ clock, name: hold.keys.name, commandTimeout, until, cancellation }, "acquire lock", (send) =>
-        store.join(hold, fence, send),
-      );
+      const limits = { store: context.store, clock, name: hold.keys.name, commandTimeout, until, cancellation };
+      return withRetries(limits, "acquire lock", (send) => store.join(hold, fence, send));
     }),
   );
   const end = () => {

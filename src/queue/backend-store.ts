@@ -1,7 +1,7 @@
 import type { Clock } from "../api/clock.ts";
 import type { LockEvent } from "../api/events.ts";
 import type { Transport } from "../api/transport.ts";
-import { isSlotMoving } from "../backend/failures.ts";
+import { isSlotMoving } from "../backend/redis-errors.ts";
 import type { Reply } from "../backend/reply.ts";
 import { malformed } from "../backend/reply.ts";
 import { Runner } from "../backend/runner.ts";
@@ -32,7 +32,7 @@ const COUNTED_QUERY_REPLIES = { ...QUERY_REPLIES, counted: QUERY_REPLIES.outcome
 const VALUE_QUERY_REPLIES = { outcomes: ["held", "free"], texts: { held: "value" } } as const;
 const FORCE_REPLIES = { outcomes: ["granted", "busy", "gone"] } as const;
 
-/** The lock store for a single Redis server. See `Waiter` for how a caller acquires a lock. */
+/** The lock store for a single backend. See `Waiter` for how a caller acquires a lock. */
 export class BackendStore implements LockStore {
   readonly transport: Transport;
   readonly runner: Runner;

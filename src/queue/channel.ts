@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "../api/clock.ts";
 import type { LockEvent } from "../api/events.ts";
 import type { Transport } from "../api/transport.ts";
-import { backendError, classify } from "../backend/failures.ts";
+import { backendError, failureOn } from "../backend/backend-error.ts";
 import type { Caller } from "../backend/store.ts";
 
 /** How often a subscriber sends a request without being notified, in milliseconds, because messages can be lost. */
@@ -71,8 +71,7 @@ export class Channels {
 
   #emitFailure({ keys: { name }, settings: { owner }, began }: Caller, verb: string, cause: unknown): void {
     const ms = this.background.monotonic() - began;
-    const failure = { ...classify(cause), server: this.transport.server };
-    const error = backendError(name, `${verb} notifications for lock`, failure);
+    const error = backendError(this, name, `${verb} notifications for lock`, failureOn(this.transport, cause));
     this.#emit?.({ type: "failed", name, ms, attempts: 1, owner, during: "acquire", error });
   }
 

@@ -1,4 +1,4 @@
-import { lacksPermission } from "../backend/failures.ts";
+import { lacksPermission } from "../backend/redis-errors.ts";
 import type { Runner } from "../backend/runner.ts";
 import type { Attempt, Claim, ReleaseOutcome, Send } from "../backend/store.ts";
 import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";

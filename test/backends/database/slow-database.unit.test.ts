@@ -33,7 +33,7 @@ class SlowDatabase {
   /** The transport of one more process. */
   connect(): Transport {
     return {
-      ...transportOver(this.#store, { sharesProcess: true }),
+      ...transportOver(this.#store, { sharesProcess: true }, { server: "The database", advice: "Check it" }),
       wakeups: {
         listen: async (channel, onMessage) => {
           this.#listeners.set(channel, onMessage);

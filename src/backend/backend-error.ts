@@ -1,0 +1,49 @@
+// The only place that names a backend or gives its general advice.
+import { LockBackendError } from "../api/errors.ts";
+import type { Transport } from "../api/transport.ts";
+import { classify, type Failure } from "./failures.ts";
+import { truncate } from "./redact.ts";
+import { classifyRedis } from "./redis-errors.ts";
+
+/** What a request was sent to: one adapter, or the servers of a quorum. */
+export interface Backend {
+  readonly transport?: Transport;
+  readonly servers?: readonly Backend[];
+}
+
+const UNREACHABLE = "Check that Redis is running and the URL is correct";
+const STUCK = `${UNREACHABLE}. If this persists after a failover, reconnect the client, which ioredis does with "socketTimeout"`;
+
+/** A quorum has the name and advice of its servers, unless they differ. */
+function identityOf(backend: Backend): Pick<Transport, "server" | "advice" | "sharesProcess"> {
+  const transports = (backend.servers ?? [backend]).map(({ transport }) => transport);
+  const [first] = transports;
+  const isUniform = transports.every((transport) => transport?.server === first?.server);
+  return (isUniform && first) || { server: "The quorum", advice: "Check that its servers are running" };
+}
+
+/** What the user can do about a failure of this backend. */
+export function hintFor(backend: Backend, { hint, kind }: Failure): string {
+  if (hint) return hint;
+  const { server, advice, sharesProcess } = identityOf(backend);
+  // Only a client that keeps its connection can be stuck on a dead primary.
+  return advice ?? (server ? "Try again later" : sharesProcess && kind === "timeout" ? STUCK : UNREACHABLE);
+}
+
+/** Classifies an error that this adapter threw. */
+export function failureOn(transport: Transport, thrown: unknown): Failure {
+  const failure = transport.redisErrors === false ? classify(thrown) : classifyRedis(thrown);
+  return { ...failure, hint: hintFor({ transport }, failure) };
+}
+
+/** Creates the error for a request that failed at the backend. */
+export function backendError(backend: Backend, lockName: string, action: string, failure: Failure): LockBackendError {
+  const { kind, errors } = failure;
+  // A quorum has already truncated the text of each server.
+  const text = errors ? failure.text : truncate(failure.text);
+  const cause = Object.assign(new Error(text), failure.marks);
+  const subject = identityOf(backend).server?.replace(/^The /, "the ") ?? "Redis";
+  const reason = kind === "timeout" ? `: ${subject} ${text}` : ` on ${subject}: ${text}`;
+  const message = `Could not ${action} ${JSON.stringify(lockName)}${reason}. ${hintFor(backend, failure)}.`;
+  return new LockBackendError(message, { lockName, cause, errors: errors ?? [cause] });
+}
