@@ -4,7 +4,7 @@
  * @module holdfast/ioredis
  */
 import type { Transport } from "../src/api/transport.ts";
-import { failingWithConnection } from "./redis/connection-errors.ts";
+import { failingWithConnection } from "./redis/backlog.ts";
 import { dedicated, gathering, type Streaming, subscriber } from "./redis/ioredis-connections.ts";
 import { checkReplicas, withReplicas } from "./redis/replicas.ts";
 import { primaries, scripted, withDeleteIf } from "./redis/scripted.ts";

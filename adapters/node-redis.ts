@@ -6,7 +6,7 @@
 
 import type { Transport } from "../src/api/transport.ts";
 import { AdapterError } from "../src/backend/adapter-error.ts";
-import { failingWithConnection } from "./redis/connection-errors.ts";
+import { failingWithConnection } from "./redis/backlog.ts";
 import {
   dedicated,
   duplicator,

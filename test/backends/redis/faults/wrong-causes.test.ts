@@ -4,7 +4,7 @@ import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
 import { command, type Send } from "../../../../adapters/command.ts";
 import { ioredis } from "../../../../adapters/ioredis.ts";
 import { memory } from "../../../../adapters/memory.ts";
-import { subscriptionError } from "../../../../adapters/support/subscription-errors.ts";
+import { subscriptionError } from "../../../../adapters/redis/subscription-errors.ts";
 import { createLocks, type Locks, type Transport } from "../../../../src/index.ts";
 import { quorum } from "../../../../src/quorum.ts";
 import { singleFlight } from "../../../../src/single-flight.ts";
