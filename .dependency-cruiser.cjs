@@ -6,7 +6,7 @@ const src = (...folders) => `^src/(${folders.join("|")})/[^/]+$`;
 const ROOT = "^src/[^/]+$";
 const TRANSPORT = "^src/api/transport\\.ts$";
 /** What a thin adapter may import at run time: the scripts, and the types and classification of errors. */
-const SHARED = "^src/(protocol/[^/]+|backend/(adapter-error|failures|permanent|redis-errors))\\.ts$";
+const SHARED = "^src/(protocol/[^/]+|backend/(adapter-error|failures|permanent|redact|redis-errors))\\.ts$";
 const adapters = (...folders) => `^adapters/(${folders.join("|")})/`;
 /** The entry files of these adapters, and their folders. */
 const backend = (...names) => `^adapters/(${names.join("|")})(/|\\.ts$)`;
@@ -36,7 +36,7 @@ module.exports = {
     // The engine knows nothing about SQL.
     only("engine", adapters("engine"), [...COMMON, adapters("engine", "ports")]),
     only("database", backend("database"), ["^src/", adapters("database", "engine", "ports", "support")]),
-    only("mongodb", backend("mongodb"), [...COMMON, "^src/backend/redact\\.ts$", adapters("mongodb", "engine")]),
+    only("mongodb", backend("mongodb"), [...COMMON, adapters("mongodb", "engine")]),
     forbid(
       "dialects-are-independent",
       { path: "^adapters/database/([^/]+)/" },

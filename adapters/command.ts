@@ -7,7 +7,7 @@
 import type { Transport, Wakeups } from "../src/api/transport.ts";
 import { AdapterError } from "../src/backend/adapter-error.ts";
 import { scripted } from "./redis/scripted.ts";
-import { NO_REPLICAS } from "./support/errors.ts";
+import { resending } from "./support/resend.ts";
 
 /** Sends a command and resolves to the response from Redis. `args` is the command name followed by its arguments. */
 export type Send = (args: string[]) => Promise<unknown>;
@@ -57,17 +57,22 @@ export interface CommandOptions {
 export function command(send: Send, options: CommandOptions = {}): Transport {
   if (typeof send !== "function")
     throw new TypeError("command() expects a function that sends a command: (args) => reply.");
-  if (Object(options).replicas) throw new TypeError(`command(): ${NO_REPLICAS}`);
-  const transport = scripted(async (args) => {
-    try {
-      const reply = await send(args);
-      if (reply === undefined) throw new Error("unexpected response: undefined");
-      return reply;
-    } catch (error) {
-      const { message } = Object(error);
-      throw WRONG_CALL.test(message) ? new AdapterError(message, { hint: CHECK_SEND }) : inRedisWords(error);
-    }
-  });
+  if (Object(options).replicas)
+    throw new TypeError(
+      'command(): "replicas" is not supported. Use ioredis() or nodeRedis(), which can send WAIT safely.',
+    );
+  const transport = resending(
+    scripted(async (args) => {
+      try {
+        const reply = await send(args);
+        if (reply === undefined) throw new Error("unexpected response: undefined");
+        return reply;
+      } catch (error) {
+        const { message } = Object(error);
+        throw WRONG_CALL.test(message) ? new AdapterError(message, { hint: CHECK_SEND }) : inRedisWords(error);
+      }
+    }),
+  );
   const { nodes, listen } = options;
   if (nodes) transport.nodes = () => nodes().map((node) => command(node));
   if (listen) transport.wakeups = { listen };

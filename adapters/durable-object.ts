@@ -14,6 +14,7 @@ import type { Socket } from "./durable-object/platform.ts";
 import { sendVersion1 } from "./durable-object/version-1.ts";
 import { permanent } from "./support/errors.ts";
 import { reconnecting } from "./support/reconnecting.ts";
+import { resending } from "./support/resend.ts";
 
 /** The instance type of the Durable Object class. Use it to type the binding: `DurableObjectNamespace<LocksObject>`. */
 export interface LocksObject {
@@ -123,7 +124,7 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
     return sendVersion1(args, (older) => call(operation.replace("/2", "/1"), keys, older));
   }
 
-  return {
+  return resending({
     server: "The Durable Object",
     redisErrors: false,
     set: (key, value, { px }) => call("set/1", [key], [value, `${px}`]),
@@ -151,7 +152,7 @@ export function durableObject(binding: LocksNamespace, { locationHint }: Durable
           return { closed: new Promise((resolve) => socket.addEventListener("close", () => resolve())) };
         }),
     },
-  };
+  });
 }
 
 /** The body of an object's 400 response. */

@@ -4,12 +4,13 @@
  * @module holdfast/ioredis
  */
 import type { Transport } from "../src/api/transport.ts";
-import { failingWithConnection } from "./redis/backlog.ts";
+import { Backlog } from "./redis/backlog.ts";
+import { closed, NO_MOCK, NO_PREFIX } from "./redis/errors.ts";
 import { dedicated, gathering, type Streaming, subscriber } from "./redis/ioredis-connections.ts";
 import { checkReplicas, withReplicas } from "./redis/replicas.ts";
 import { primaries, scripted, withDeleteIf } from "./redis/scripted.ts";
-import { closed, NO_MOCK, NO_PREFIX } from "./support/errors.ts";
-import { subscriptionsOf } from "./support/subscriptions.ts";
+import { redisSubscriptions } from "./redis/subscriptions.ts";
+import { resending } from "./support/resend.ts";
 
 /** The members of an ioredis client that the adapter uses. */
 export interface IoredisClient {
@@ -99,12 +100,13 @@ export function ioredis(client: IoredisClient | IoredisCluster, options: Ioredis
   if (client.options?.keyPrefix) throw new TypeError(`ioredis(): ${NO_PREFIX}`);
   checkReplicas("ioredis", replicas, ("nodes" in client || !client.duplicate) && "Use a Redis client, not a Cluster");
   const transport: Transport = {
-    ...withDeleteIf(replicas ? replicated(client, replicas) : over(client)),
+    ...withDeleteIf(resending(replicas ? replicated(client, replicas) : over(client), 1)),
     sharesProcess: true,
   };
   if ("nodes" in client) transport.nodes = () => primaries(client.nodes("master").map(over));
   const nodes = () => ("nodes" in client ? client.nodes("master") : [client]);
-  if (wakeups && client.duplicate) transport.wakeups = subscriptionsOf(client, (events) => subscriber(nodes(), events));
+  if (wakeups && client.duplicate)
+    transport.wakeups = redisSubscriptions(client, (events) => subscriber(nodes(), events));
   return transport;
 }
 
@@ -118,15 +120,24 @@ function replicated(client: IoredisClient, replicas: number | "all"): Transport 
 }
 
 interface Emitter {
-  on?(event: "close", listener: () => void): unknown;
-  off?(event: "close", listener: () => void): unknown;
+  on?(event: "ready" | "close", listener: () => void): unknown;
+  off?(event: "ready" | "close", listener: () => void): unknown;
 }
 
-/** Reads the error from the socket, because an `error` listener would stop ioredis from logging unhandled errors. */
-function watchConnection(client: Streaming & Emitter, onError: (error: unknown) => void): () => void {
-  const listener = () => onError(client.stream?.errored);
-  client.on?.("close", listener);
-  return () => client.off?.("close", listener);
+function backlogOf(client: IoredisClient & Streaming & Emitter): Backlog {
+  return Backlog.of(client, {
+    isConnecting: () => !!client.status && client.status !== "ready" && client.status !== "end",
+    watch(onReady, onError) {
+      // Reads the error from the socket, because an `error` listener would stop ioredis from logging unhandled errors.
+      const onClose = () => onError(client.stream?.errored);
+      client.on?.("ready", onReady);
+      client.on?.("close", onClose);
+      return () => {
+        client.off?.("ready", onReady);
+        client.off?.("close", onClose);
+      };
+    },
+  });
 }
 
 /** ioredis lowercases every command name to look it up, which is faster if the name is already lowercase. */
@@ -134,16 +145,16 @@ const NAMES: Record<string, string> = { SET: "set", EVAL: "eval", EVALSHA: "eval
 
 function over(client: IoredisClient | IoredisCluster): Transport {
   const gather = gathering(client as Streaming);
-  const orFailure = failingWithConnection((onError) => watchConnection(client as Streaming, onError));
-  return scripted((args) => {
+  const backlog = backlogOf(client);
+  function send(args: string[]): Promise<unknown> {
     if (client.status === "end") return Promise.reject(closed());
     args[0] = NAMES[args[0] as string] as string;
     gather();
     const command = args as [string];
     if ("nodes" in client && client.options?.enableAutoPipelining) return callAlone(client, command);
-    const reply = client.call(...command);
-    return client.status && client.status !== "ready" ? orFailure(reply) : reply;
-  });
+    return client.call(...command);
+  }
+  return scripted((args, _key, timeout) => backlog.send(() => send(args), timeout));
 }
 
 /** Before ioredis 5.11, auto-pipelining on a cluster mistakes a script's hash for a key and picks the wrong node. */

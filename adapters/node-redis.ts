@@ -6,7 +6,8 @@
 
 import type { Transport } from "../src/api/transport.ts";
 import { AdapterError } from "../src/backend/adapter-error.ts";
-import { failingWithConnection } from "./redis/backlog.ts";
+import { Backlog } from "./redis/backlog.ts";
+import { closed, NO_MOCK, NO_PREFIX } from "./redis/errors.ts";
 import {
   dedicated,
   duplicator,
@@ -20,8 +21,8 @@ import {
 import { checkReplicas, withReplicas } from "./redis/replicas.ts";
 import { primaries, type SendCommand, scripted, withDeleteIf } from "./redis/scripted.ts";
 import { routingKey } from "./redis/slot.ts";
-import { closed, NO_MOCK, NO_PREFIX } from "./support/errors.ts";
-import { subscriptionsOf } from "./support/subscriptions.ts";
+import { redisSubscriptions } from "./redis/subscriptions.ts";
+import { resending } from "./support/resend.ts";
 
 export type { NodeRedisClient, NodeRedisCluster, NodeRedisSentinel };
 
@@ -87,14 +88,15 @@ export function nodeRedis(
   assertUsable(client);
   const isSingle = "getMasterNode" in client ? "_execute" in client : !("masters" in client) && !!client.duplicate;
   checkReplicas("nodeRedis", replicas, !isSingle && "Use createClient() or createSentinel(), not a pool or a cluster");
-  const transport: Transport = withDeleteIf(replicas ? replicated(client as NodeRedisClient, replicas) : over(client));
+  const plain = replicas ? replicated(client as NodeRedisClient, replicas) : over(client);
+  const transport: Transport = withDeleteIf(resending(plain, isSingle ? 1 : undefined));
   transport.sharesProcess = true;
   if (!wakeups) return transport;
   if ("getMasterNode" in client)
-    transport.wakeups = subscriptionsOf(client, (events) => sentinelSubscriber(client, events));
+    transport.wakeups = redisSubscriptions(client, (events) => sentinelSubscriber(client, events));
   else {
     const duplicate = duplicator(client);
-    if (duplicate) transport.wakeups = subscriptionsOf(client, (events) => subscriber(duplicate, events));
+    if (duplicate) transport.wakeups = redisSubscriptions(client, (events) => subscriber(duplicate, events));
   }
   return transport;
 }
@@ -138,19 +140,23 @@ function replicated(client: NodeRedisClient | NodeRedisSentinel, replicas: numbe
 
 function over(client: NodeRedisClient | NodeRedisCluster | NodeRedisSentinel): Transport {
   if ("masters" in client) return overCluster(client);
-  const send = senderOf(client);
-  const orFailure = failingWithConnection((onError) => watchErrors(client, onError));
-  const isConnecting = () => "isReady" in client && !client.isReady;
-  return scripted(whileOpen(client, (args) => (isConnecting() ? orFailure(send(args)) : send(args))));
+  const send = whileOpen(client, senderOf(client));
+  const backlog = backlogOf(client);
+  return scripted((args, key, timeout) => backlog.send(() => send(args, key), timeout));
 }
 
-/** Uses `errorMonitor` of the client's `EventEmitter`, which observes errors without marking them as handled. */
-function watchErrors(client: object, onError: (error: unknown) => void): () => void {
+function backlogOf(client: object): Backlog {
   const emitter = Object(client);
+  // This event of the client's `EventEmitter` observes errors without marking them as handled.
   const { errorMonitor } = emitter.constructor;
-  if (!errorMonitor) return () => {};
-  emitter.on(errorMonitor, onError);
-  return () => emitter.off(errorMonitor, onError);
+  return Backlog.of(client, {
+    // A pool has no `isReady`, and bounds its own queue.
+    isConnecting: () => !!errorMonitor && emitter.isOpen && emitter.isReady === false,
+    watch(onReady, onError) {
+      emitter.on("ready", onReady).on(errorMonitor, onError);
+      return () => emitter.off("ready", onReady).off(errorMonitor, onError);
+    },
+  });
 }
 
 function overCluster(cluster: NodeRedisCluster): Transport {

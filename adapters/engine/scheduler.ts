@@ -1,4 +1,5 @@
 import { AdapterError, detailsOf } from "../../src/backend/adapter-error.ts";
+import { Resender } from "../support/resend.ts";
 import { attempt } from "./attempt.ts";
 import { backoff, MAX_TRIES, pause } from "./backoff.ts";
 import { Limiter, Priority } from "./limiter.ts";
@@ -57,16 +58,18 @@ interface Batch {
 export class Scheduler {
   readonly #store: RowStore;
   readonly #limiter: Limiter;
+  readonly #resender: Resender;
   /** The batch that new steps on each row join. Undefined in a Worker, where one request cannot work for another. */
   readonly #batches: Map<string, Batch> | undefined;
   /** The tokens whose last request has not been sent. */
   readonly #unsent = new Set<string | undefined>();
 
-  constructor(store: RowStore, { sharesProcess, connections = 1 }: Capacity) {
+  constructor(store: RowStore, { sharesProcess, connections }: Capacity) {
     this.#store = store;
+    this.#resender = new Resender(connections);
     this.#batches = sharesProcess ? new Map() : undefined;
     this.#limiter = new Limiter(
-      sharesProcess ? { slots: SLOTS_PER_CONNECTION * connections, slotTtl: Infinity } : SHARED_LIMITS,
+      sharesProcess ? { slots: SLOTS_PER_CONNECTION * (connections ?? 1), slotTtl: Infinity } : SHARED_LIMITS,
     );
   }
 
@@ -144,12 +147,8 @@ export class Scheduler {
     for (const job of jobs) if (job.priority === Priority.request) this.#unsent.delete(job.step.token);
     batch.running = {};
     try {
-      const results = await attempt(
-        this.#store,
-        lock,
-        jobs.map((job) => job.step),
-        reservationFor(jobs),
-      );
+      const steps = jobs.map((job) => job.step);
+      const results = await this.#resender.send(() => attempt(this.#store, lock, steps, reservationFor(jobs)));
       const retries: Job[] = [];
       for (const [index, job] of jobs.entries()) {
         const result = results?.[index];

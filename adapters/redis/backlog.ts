@@ -1,40 +1,99 @@
+import { AdapterError } from "../../src/backend/adapter-error.ts";
+import { describe } from "../../src/backend/redact.ts";
 import { classifyRedis } from "../../src/backend/redis-errors.ts";
 import { permanent } from "../support/errors.ts";
+import { DEFAULT_TIMEOUT, unreferenced } from "../support/timers.ts";
 
-/** Reports each failed attempt to connect, until the returned function is called. */
-type Watch = (onError: (error: unknown) => void) => () => void;
+/** A client that queues commands while it connects. */
+export interface Connecting {
+  isConnecting(): boolean;
+  /** Reports the connection, and each failed attempt to open it, until the returned function is called. */
+  watch(onReady: () => void, onError: (error: unknown) => void): () => void;
+}
+
+interface Command {
+  send(): Promise<unknown>;
+  resolve(reply: unknown): void;
+  reject(error: unknown): void;
+  timer: unknown;
+}
+
+/** An application may create a transport for every request. */
+const OF_CLIENTS = /* @__PURE__ */ new WeakMap<object, Backlog>();
 
 /**
- * A client that cannot connect queues its commands and keeps trying, so they never see the reason. The returned function
- * makes such a command reject if the reason is permanent or points to the configuration. All pending commands share one
- * listener on the client.
+ * Holds commands back while a client connects. The client's own queue has no limit and sends every command however
+ * late, so Redis would be flooded after an outage. It gets one command at a time, whose error tells us about a wrong
+ * password or a closed client.
  */
-export function failingWithConnection(watch: Watch): (reply: Promise<unknown>) => Promise<unknown> {
-  const pending = new Set<(error: unknown) => void>();
-  let stop: (() => void) | undefined;
+export class Backlog {
+  readonly #client: Connecting;
+  /** Oldest first. */
+  readonly #held = new Set<Command>();
+  /** The command in the client's queue. */
+  #queued: Command | undefined;
+  #unwatch: (() => void) | undefined;
+  /** Why the last attempt to connect failed. */
+  #reason: unknown;
 
-  function stopIfIdle(): void {
-    if (pending.size) return;
-    stop?.();
-    stop = undefined;
+  static of(client: object, connecting: Connecting): Backlog {
+    const backlog = OF_CLIENTS.get(client) ?? new Backlog(connecting);
+    OF_CLIENTS.set(client, backlog);
+    return backlog;
   }
 
-  function onError(error: unknown): void {
+  private constructor(client: Connecting) {
+    this.#client = client;
+  }
+
+  /** Sends a command as soon as the client has connected, unless that takes more than `timeout` milliseconds. */
+  send(send: () => Promise<unknown>, timeout: number = DEFAULT_TIMEOUT): Promise<unknown> {
+    if (!this.#client.isConnecting()) return send();
+    return new Promise((resolve, reject) => {
+      const giveUp = () => this.#remove(command).reject(notConnected(this.#reason));
+      const command: Command = { send, resolve, reject, timer: unreferenced(setTimeout(giveUp, timeout)) };
+      this.#held.add(command);
+      if (!this.#queued) this.#advance();
+    });
+  }
+
+  #remove(command: Command): Command {
+    this.#held.delete(command);
+    clearTimeout(command.timer as number);
+    return command;
+  }
+
+  /** Sends the held commands, or only the first if the client is still connecting. */
+  readonly #advance = (): void => {
+    this.#unwatch?.();
+    this.#queued = this.#unwatch = undefined;
+    for (const command of this.#held) {
+      const reply = (async () => this.#remove(command).send())();
+      reply.then(command.resolve, command.reject);
+      if (!this.#client.isConnecting()) continue;
+      this.#queued = command;
+      this.#unwatch = this.#client.watch(this.#advance, this.#onError);
+      const isQueued = () => this.#queued === command;
+      void reply.catch((error) => isQueued() && this.#onError(error)).then(() => isQueued() && this.#advance());
+      return;
+    }
+    this.#reason = undefined;
+  };
+
+  /** The client would keep trying, so its commands would never see a reason that points to the configuration. */
+  readonly #onError = (error: unknown): void => {
+    this.#reason = error ?? this.#reason;
     const { kind, retryable, text, hint } = classifyRedis(error);
     if (retryable && kind !== "configuration") return;
-    // The commands stay in the client's queue, so they may still be executed.
-    for (const reject of pending) reject(retryable ? error : permanent(text, hint));
-    pending.clear();
-    stopIfIdle();
-  }
+    // The queued command may still be executed.
+    const failure = retryable ? error : permanent(text, hint);
+    this.#queued?.reject(failure);
+    for (const command of this.#held) this.#remove(command).reject(failure);
+  };
+}
 
-  return (reply) =>
-    new Promise((resolve, reject) => {
-      pending.add(reject);
-      stop ??= watch(onError);
-      void reply.then(resolve, reject).then(() => {
-        pending.delete(reject);
-        stopIfIdle();
-      });
-    });
+/** The command was never sent, so its caller has nothing to clean up. */
+function notConnected(reason: unknown): Error {
+  const text = `the client is not connected${reason ? `: ${describe(reason)}` : ""}`;
+  return new AdapterError(text, { definitive: true, retryAfter: 1 });
 }

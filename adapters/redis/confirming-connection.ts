@@ -1,5 +1,5 @@
-import { closed } from "../support/errors.ts";
 import { unreferenced, within } from "../support/timers.ts";
+import { closed } from "./errors.ts";
 import { CHECK_ALL_REPLICAS, confirmAll, type Tally } from "./replica-count.ts";
 import { checkServer, confirm, type Send, tooFewReplicas } from "./wait-command.ts";
 

@@ -51,5 +51,8 @@ export function withReplicas(plain: Transport, replicas: Replicas, origin: Origi
     return confirmation === "never" ? unconfirmed : confirmation === "read" ? plain : confirmed;
   }
 
-  return { set: confirmed.set, eval: (script, keys, args) => transportFor(script, args).eval(script, keys, args) };
+  return {
+    set: confirmed.set,
+    eval: (script, keys, args, timeout) => transportFor(script, args).eval(script, keys, args, timeout),
+  };
 }

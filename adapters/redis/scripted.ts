@@ -1,9 +1,9 @@
 import type { Transport } from "../../src/api/transport.ts";
 import { DELETE_IF } from "../../src/protocol/delete-if.ts";
-import { readRefusal, unconnected } from "../support/errors.ts";
+import { readRefusal, unconnected } from "./errors.ts";
 
 /** Sends one command. `key` is the command's first key, for clients that route by key. */
-export type SendCommand = (args: string[], key: string | undefined) => Promise<unknown>;
+export type SendCommand = (args: string[], key: string | undefined, timeout?: number) => Promise<unknown>;
 
 /** Caches the hash of each script. It holds strings because awaiting a promise would delay every command. */
 const digests = new Map<string, string>();
@@ -22,28 +22,31 @@ async function digest(script: string): Promise<string> {
  */
 export function scripted(send: SendCommand): Transport {
   return {
-    set: (key, value, { px }) =>
-      send(["SET", key, value, "NX", "PX", String(px)], key).catch((error) => {
+    set: (key, value, { px }, timeout) =>
+      send(["SET", key, value, "NX", "PX", String(px)], key, timeout).catch((error) => {
         throw readRefusal(error);
       }),
-    async eval(script, keys, args) {
+    async eval(script, keys, args, timeout) {
       const rest = [String(keys.length), ...keys, ...args];
       const sha = digests.get(script) ?? (await digest(script));
       if (sha) {
         try {
-          return await send(["EVALSHA", sha, ...rest], keys[0]);
+          return await send(["EVALSHA", sha, ...rest], keys[0], timeout);
         } catch (error) {
           if (!/^NOSCRIPT/.test((error as Error | undefined)?.message ?? "")) throw readRefusal(error);
         }
       }
-      return send(["EVAL", script, ...rest], keys[0]);
+      return send(["EVAL", script, ...rest], keys[0], timeout);
     },
   };
 }
 
 /** Adds `deleteIf` as a compare-and-delete script, which costs the server half as much as the full release script. */
 export function withDeleteIf(transport: Transport): Transport {
-  return { ...transport, deleteIf: async (key, value) => Number(await transport.eval(DELETE_IF, [key], [value])) };
+  return {
+    ...transport,
+    deleteIf: async (key, value, timeout) => Number(await transport.eval(DELETE_IF, [key], [value], timeout)),
+  };
 }
 
 /**

@@ -1,15 +1,5 @@
 import { AdapterError } from "../../src/backend/adapter-error.ts";
 
-/** Appended to the error for an invalid client. Mocks such as ioredis-mock lack commands that locks need. */
-export const NO_MOCK = 'In tests, replace the mock with memory() from "holdfast/memory".';
-
-/** The error message for a client that rewrites keys. */
-export const NO_PREFIX =
-  'the client has a keyPrefix. Use a client without one and pass "prefix" to createLocks instead.';
-
-/** The error message for an adapter that cannot choose the connection that WAIT is sent over. */
-export const NO_REPLICAS = '"replicas" is not supported. Use ioredis() or nodeRedis(), which can send WAIT safely.';
-
 /**
  * The error for a client that is unusable until the application fixes it. Nothing was executed, and retrying will not
  * help.
@@ -21,26 +11,4 @@ export function unusable(text: string, hint: string): Error {
 /** An error that waiting is not expected to fix. Unlike with `unusable`, the request may have been executed. */
 export function permanent(text: string, hint: string): Error {
   return new AdapterError(text, { hint, kind: "permanent" });
-}
-
-/** The error for a client that is known to be closed. */
-export function closed(): Error {
-  return unusable("the client is not connected", "Call connect(), or create a new client if this one was closed");
-}
-
-/** The error for a cluster that has not discovered its nodes yet. */
-export function unconnected(): Error {
-  return unusable("the cluster is not connected yet", "Await connect() or wait for the ready event");
-}
-
-/** Translates a Redis client's error into one of the errors above if possible, and otherwise returns it unchanged. */
-export function readRefusal(error: unknown): unknown {
-  const { message } = Object(error);
-  // From node-redis and Valkey GLIDE. Other clients report a closed connection, which may be temporary.
-  if (/the client is closed/i.test(message)) return closed();
-  // The first message comes from ioredis, the second from Redis.
-  if (/in subscriber mode|SUBSCRIBE .* allowed in this context/.test(message)) {
-    return unusable("the client is in subscriber mode", "Use a separate client for pub/sub");
-  }
-  return error;
 }

@@ -1,54 +1,60 @@
 import type { Transport } from "../../src/api/transport.ts";
-import { isAdapterError } from "../../src/backend/adapter-error.ts";
-import { classify } from "../../src/backend/failures.ts";
-import { isMisuse } from "../../src/backend/permanent.ts";
+import { isDropped } from "./dropped.ts";
+import { DEFAULT_TIMEOUT } from "./timers.ts";
 
-/** The pool may also hold dead connections that this transport did not open. */
+/** A pool may also hold dead connections that we do not know of. */
 const MIN_RESENDS = 3;
 
 /**
- * Resends a command whose connection dropped, as the first one after a function thaws usually does. The protocol
- * tolerates duplicates. `deleteIf` needs no resend, because the caller falls back to the release script.
+ * Resends a command whose connection dropped, as the first one after a thaw or a NAT timeout does. The protocol
+ * tolerates duplicates.
  */
-export function resending(transport: Transport): Transport {
-  /**
-   * How many of the pool's connections may be dead. Bun and Deno try each of them in turn, and the pool is as large as
-   * our peak concurrency. Once this is used up, the server is down, so nothing is resent until it responds.
-   */
-  let resends = MIN_RESENDS;
-  let inFlight = 0;
+export class Resender {
+  /** The size of the client's pool, if it is known. Otherwise the pool may be as large as our peak concurrency. */
+  readonly #connections: number | undefined;
+  readonly #refill: number;
+  /** The resends that all commands have left. Once they are used up, the server is down until it responds. */
+  #budget: number;
+  #inFlight = 0;
 
-  async function send(command: () => Promise<unknown>): Promise<unknown> {
+  constructor(connections?: number) {
+    this.#connections = connections;
+    this.#budget = this.#refill = Math.max(MIN_RESENDS, connections ?? 0);
+  }
+
+  /** Nothing is resent after `timeout` milliseconds, because the caller has given up by then. */
+  async send<T>(command: () => Promise<T>, timeout: number = DEFAULT_TIMEOUT): Promise<T> {
+    const until = performance.now() + timeout;
+    // One dropped connection can fail every command in flight.
+    if (this.#budget) this.#budget = Math.max(this.#budget, this.#inFlight + this.#refill);
+    this.#inFlight++;
     let firstDrop: unknown;
-    inFlight++;
-    if (resends > 0) resends = Math.max(resends, inFlight);
     try {
-      for (;;) {
+      // Other commands refill the budget, so each one also has its own limit.
+      for (let left = this.#connections ? this.#refill : this.#budget; ; left--) {
         try {
           const reply = await command();
-          resends = Math.max(resends, MIN_RESENDS);
+          this.#budget = Math.max(this.#budget, this.#refill);
           return reply;
         } catch (error) {
           // A dropped request may have been executed, and reporting a later refusal would hide that.
-          if (!isConnectionError(error) || resends === 0) throw firstDrop ?? error;
+          if (!left || !this.#budget || !isDropped(error) || performance.now() > until) throw firstDrop ?? error;
           firstDrop ??= error;
-          resends--;
+          this.#budget--;
         }
       }
     } finally {
-      inFlight--;
+      this.#inFlight--;
     }
   }
-
-  return {
-    ...transport,
-    set: (key, value, options) => send(() => transport.set(key, value, options)),
-    eval: (script, keys, args) => send(() => transport.eval(script, keys, args)),
-  };
 }
 
-/** Each runtime words a dropped connection differently, so this rules out the errors that have another cause. */
-function isConnectionError(error: unknown): boolean {
-  const isFromClient = isAdapterError(error) || /^Upstash/.test(Object(error).name);
-  return !isFromClient && !isMisuse(error) && classify(error).kind === "unknown";
+/** Resends a transport's commands. `deleteIf` needs no resend, because its caller falls back to the release script. */
+export function resending(transport: Transport, connections?: number): Transport {
+  const resender = new Resender(connections);
+  return {
+    ...transport,
+    set: (key, value, options, timeout) => resender.send(() => transport.set(key, value, options, timeout), timeout),
+    eval: (script, keys, args, timeout) => resender.send(() => transport.eval(script, keys, args, timeout), timeout),
+  };
 }

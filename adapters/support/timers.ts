@@ -1,8 +1,8 @@
-/** The timeout for connecting and for each reply on a dedicated connection, in milliseconds. */
-const LIMIT = 5000;
+/** The default `commandTimeout`, in milliseconds. A dedicated connection has as long to open, and for each reply. */
+export const DEFAULT_TIMEOUT = 5000;
 
 /** Rejects if the promise does not settle within `ms`. */
-export function within<T>(promise: Promise<T>, ms: number = LIMIT): Promise<T> {
+export function within<T>(promise: Promise<T>, ms: number = DEFAULT_TIMEOUT): Promise<T> {
   let timer: unknown;
   const late = new Promise<never>((_, reject) => {
     const end = () => reject(new Error(`no response within ${ms} ms`));

@@ -79,7 +79,7 @@ export type KnownError = readonly [kind: FailureKind, hint: string, retryable?: 
 export function classify(thrown: unknown, recognize: Recognizer = (text) => ({ text })): Failure {
   // Goes by name, because a quorum may come from another copy of the package.
   if (Object(thrown).name === "FailureError") return (thrown as FailureError).failure;
-  const { text, known } = recognize(describe(thrown));
+  const { text, known } = recognize(describe(thrown).replace(/\.+$/, ""));
   if (isControlFlow(thrown))
     return { kind: "control-flow", text, hint: "", refused: true, retryable: false, controlFlow: thrown };
   const { definitive, kind: reported, hint: given = "", retryAfter, marks } = detailsOf(thrown);

@@ -53,7 +53,7 @@ const KNOWN_ERRORS: readonly (readonly [pattern: RegExp, ...known: KnownError])[
  * which some clients keep.
  */
 const WRAPPING =
-  /^(Command failed: |ERR Error running script.*?: (?=@user_script)|@user_script: ?\d+: |-)+|\.*( script: (\w+, )?on @user_script:\d+|\sstack traceback:[\s\S]*)?\.*$/g;
+  /^(Command failed: |ERR Error running script.*?: (?=@user_script)|@user_script: ?\d+: |-)+|\.*( script: (\w+, )?on @user_script:\d+|\sstack traceback:[\s\S]*)$/g;
 
 /** Classifies an error that may come from Redis. */
 export function classifyRedis(thrown: unknown): Failure {

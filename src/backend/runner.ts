@@ -14,6 +14,9 @@ const ACQUIRE_REPLIES = { outcomes: ["granted", "busy", "relayed", "spent"] } as
 const RELEASE_REPLIES = { outcomes: ["freed", "granted", "gone", "forced", "unrecorded"] } as const;
 const STORE_REPLIES = { outcomes: [...RELEASE_REPLIES.outcomes, "refused"], texts: { refused: "reason" } } as const;
 
+/** A quorum applies its timeouts itself. */
+const timeoutOf = (limit: number) => (limit < Infinity ? limit : undefined);
+
 /** Runs scripts through one adapter and parses their responses. */
 export class Runner {
   readonly transport: Transport;
@@ -35,7 +38,7 @@ export class Runner {
     args: string[],
   ): Promise<Reply<Outcome>> {
     const sentAt = instant(this.clock);
-    return send(() => this.transport.eval(script, keys, args)).then(
+    return send((ms) => this.transport.eval(script, keys, args, timeoutOf(ms))).then(
       (reply) => parseReply(reply, replies, sentAt),
       this.#fail,
     );
@@ -43,7 +46,7 @@ export class Runner {
 
   /** Runs a script that returns a list of strings. */
   list(send: Send, script: string, keys: string[], args: string[]): Promise<string[]> {
-    return send(() => this.transport.eval(script, keys, args)).then(parseStrings, this.#fail);
+    return send((ms) => this.transport.eval(script, keys, args, timeoutOf(ms))).then(parseStrings, this.#fail);
   }
 
   /**
@@ -51,7 +54,8 @@ export class Runner {
    */
   set({ keys, token, settings }: Claim, send: Send): Promise<Reply<"granted"> | undefined> {
     const { mono, wall } = instant(this.clock);
-    return send(() => this.transport.set(keys.lock, token, { nx: true, px: settings.ttl })).then((reply) => {
+    const options = { nx: true, px: settings.ttl } as const;
+    return send((ms) => this.transport.set(keys.lock, token, options, ms)).then((reply) => {
       if (reply === null) return undefined;
       if (reply !== "OK") throw malformed(reply);
       return { outcome: "granted", left: settings.ttl, fence: undefined, mono, wall };

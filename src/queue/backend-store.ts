@@ -88,7 +88,7 @@ export class BackendStore implements LockStore {
     const keepFor = claim.keepFor?.() ?? 0;
     if (transport.deleteIf && !keepFor && !claim.result) {
       try {
-        if ((await send(() => transport.deleteIf?.(keys.lock, token) as Promise<unknown>)) === 1) return "freed";
+        if ((await send((ms) => transport.deleteIf?.(keys.lock, token, ms) as Promise<unknown>)) === 1) return "freed";
       } catch {
         // The script below determines what happened.
       }

@@ -1,6 +1,5 @@
 import type { Wakeups } from "../../../src/api/transport.ts";
-import { AdapterError } from "../../../src/backend/adapter-error.ts";
-import { type Subscriber, type SubscriberEvents, subscriptionsOf } from "../../support/subscriptions.ts";
+import { type Connect, subscriptionsOf } from "../../support/subscriptions.ts";
 import { within } from "../../support/timers.ts";
 
 /** A pg pool, which has what is needed to open a dedicated connection. */
@@ -30,6 +29,7 @@ const ECHO = "holdfast:echo";
 const ECHO_LIMIT = 1500;
 const POLL_FOR = 600_000;
 
+const NO_ECHO = "LISTEN receives no notifications on this connection";
 const HINT = "Behind a transaction pooler, pass { wakeups: false } or connect the locks directly to PostgreSQL";
 
 export function overPg(pool: Notifying, send: Send): Wakeups {
@@ -84,11 +84,10 @@ export function overPostgresJs(sql: Listening, send: Send): Wakeups {
  * Behind a pooler that shares connections, LISTEN succeeds but receives nothing. So each connection must receive an
  * echo first.
  */
-function withEcho(client: object, send: Send, connect: (events: SubscriberEvents) => Subscriber): Wakeups {
+function withEcho(client: object, send: Send, connect: Connect): Wakeups {
   let pollUntil = 0;
-  const noEcho = () => new Error("LISTEN receives no notifications on this connection");
-  const { listen } = subscriptionsOf(client, ({ message, ended }) => {
-    if (Date.now() < pollUntil) throw noEcho();
+  const open: Connect = ({ message, ended }) => {
+    if (Date.now() < pollUntil) throw new Error(NO_ECHO);
     let onEcho = () => {};
     const echoed = new Promise<void>((resolve) => {
       onEcho = resolve;
@@ -104,7 +103,7 @@ function withEcho(client: object, send: Send, connect: (events: SubscriberEvents
       await send(`NOTIFY "${ECHO}", 'echo'`, []);
       await within(echoed, ECHO_LIMIT).catch(() => {
         pollUntil = Date.now() + POLL_FOR;
-        throw noEcho();
+        throw new Error(NO_ECHO);
       });
     }
     return {
@@ -116,12 +115,9 @@ function withEcho(client: object, send: Send, connect: (events: SubscriberEvents
         subscriber.close();
       },
     };
-  });
-  return {
-    listen: (...args) =>
-      listen(...args).catch((error) => {
-        const hint = Date.now() < pollUntil ? HINT : "Check that PostgreSQL accepts another connection from this host";
-        throw new AdapterError(error.message, { hint });
-      }),
   };
+  return subscriptionsOf(client, open, {
+    isRefusal: (text) => text === NO_ECHO,
+    hintFor: (text) => (text === NO_ECHO ? HINT : "Check that PostgreSQL accepts another connection from this host"),
+  });
 }

@@ -40,14 +40,6 @@ type Exec = (script: string) => Promise<unknown>;
 const isRead = (text: string): boolean => text.startsWith("SELECT");
 const embedded = (query: Query): Client => ({ dialect: "sqlite", query: yielding(query), sharesProcess: true });
 
-/**
- * Repeats a failed statement once, because the first one after a pause finds that Turso has dropped its stream, which
- * the drivers report in several ways. Every write is conditional, so a duplicate is harmless.
- */
-function overHttp(query: Query): Query {
-  return (text, values) => query(uniqueSql(text), values).catch(() => query(uniqueSql(text), values));
-}
-
 /** node:sqlite, bun:sqlite and better-sqlite3. */
 export function synchronous(db: SyncDatabase): Client {
   return embedded(
@@ -73,12 +65,14 @@ export function tursoFile(db: TursoDatabase): Client {
 
 /** @tursodatabase/serverless. */
 export function tursoRemote(db: TursoDatabase): Client {
-  const query = overHttp(async (text, values) => db.all(text, values));
-  return { dialect: "sqlite", query: outsideTransactions(db, query) };
+  return { dialect: "sqlite", query: outsideTransactions(db, (text, values) => db.all(uniqueSql(text), values)) };
 }
 
 export function libsqlRemote(client: LibsqlClient): Client {
-  return { dialect: "sqlite", query: overHttp(async (sql, args) => (await client.execute({ sql, args })).rows) };
+  return {
+    dialect: "sqlite",
+    query: async (text, args) => (await client.execute({ sql: uniqueSql(text), args })).rows,
+  };
 }
 
 export function d1(db: D1): Client {

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, inject, onTestFinished, type Tes
 import { command } from "../../../adapters/command.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { type NodeRedisClient, nodeRedis } from "../../../adapters/node-redis.ts";
-import { subscriptions } from "../../../adapters/support/subscriptions.ts";
+import { redisSubscriptions } from "../../../adapters/redis/subscriptions.ts";
 import { createLocks, type Transport, type Wakeups } from "../../../src/index.ts";
 import { read } from "../../docs/markdown.ts";
 import { type Connect, LISTENERS } from "../../support/clients.ts";
@@ -299,7 +299,7 @@ test("a confirmation that arrives while the event loop is blocked is accepted, e
   onTestFinished(() => timers.mockRestore());
   const { port1, port2 } = new MessageChannel();
   let onSubscribe = () => {};
-  const { listen } = subscriptions(() => ({
+  const { listen } = redisSubscriptions({}, () => ({
     opened: Promise.resolve(),
     subscribe() {
       onSubscribe();
@@ -323,7 +323,7 @@ test("a confirmation that arrives while the event loop is blocked is accepted, e
 test("a dropped connection is not reopened if no listeners remain", async () => {
   let made = 0;
   let breaks = () => {};
-  const { listen } = subscriptions(({ ended }) => {
+  const { listen } = redisSubscriptions({}, ({ ended }) => {
     made++;
     breaks = ended;
     return { opened: Promise.resolve(), subscribe: async () => {}, unsubscribe: async () => {}, close() {} };
@@ -338,7 +338,7 @@ test("a dropped connection is not reopened if no listeners remain", async () => 
 
 test("the connection closes immediately when its last listener stops", async () => {
   let open = 0;
-  const { listen } = subscriptions(() => {
+  const { listen } = redisSubscriptions({}, () => {
     open++;
     return { opened: Promise.resolve(), subscribe: async () => {}, unsubscribe: async () => {}, close: () => open-- };
   });

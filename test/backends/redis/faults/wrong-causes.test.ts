@@ -4,7 +4,7 @@ import { afterAll, expect, inject, onTestFinished, test, vi } from "vitest";
 import { command, type Send } from "../../../../adapters/command.ts";
 import { ioredis } from "../../../../adapters/ioredis.ts";
 import { memory } from "../../../../adapters/memory.ts";
-import { subscriptionError } from "../../../../adapters/redis/subscription-errors.ts";
+import { redisSubscriptions } from "../../../../adapters/redis/subscriptions.ts";
 import { createLocks, type Locks, type Transport } from "../../../../src/index.ts";
 import { quorum } from "../../../../src/quorum.ts";
 import { singleFlight } from "../../../../src/single-flight.ts";
@@ -90,7 +90,16 @@ test("passing an array of clients, as for redlock, gives an error that points to
 
 test.each(["unsupported command 'subscribe'", "ERR unknown command 'subscribe'", "the connection was closed"])(
   "the error blames a proxy without SUBSCRIBE: %s",
-  (words) => expect(Object(subscriptionError(new Error(words))).hint).toMatch(/proxy.*SUBSCRIBE.*wakeups: false/),
+  async (words) => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const { listen } = redisSubscriptions({}, () => {
+      throw new Error(words);
+    });
+    const error = listen("channel", () => {}).catch((error) => error);
+    await vi.advanceTimersByTimeAsync(6000);
+    expect((await error).hint).toMatch(/proxy.*SUBSCRIBE.*wakeups: false/);
+  },
 );
 
 test("the pub/sub connection sends no CLIENT command, which would hide a server's max clients error", async () => {

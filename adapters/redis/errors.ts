@@ -1,0 +1,30 @@
+import { unusable } from "../support/errors.ts";
+
+/** Appended to the error for an invalid client. Mocks such as ioredis-mock lack commands that locks need. */
+export const NO_MOCK = 'In tests, replace the mock with memory() from "holdfast/memory".';
+
+/** The error message for a client that rewrites keys. */
+export const NO_PREFIX =
+  'the client has a keyPrefix. Use a client without one and pass "prefix" to createLocks instead.';
+
+/** The error for a client that is known to be closed. */
+export function closed(): Error {
+  return unusable("the client is not connected", "Call connect(), or create a new client if this one was closed");
+}
+
+/** The error for a cluster that has not discovered its nodes yet. */
+export function unconnected(): Error {
+  return unusable("the cluster is not connected yet", "Await connect() or wait for the ready event");
+}
+
+/** Translates a Redis client's error into one of the errors above if possible, and otherwise returns it unchanged. */
+export function readRefusal(error: unknown): unknown {
+  const { message } = Object(error);
+  // From node-redis and Valkey GLIDE. Other clients report a closed connection, which may be temporary.
+  if (/the client is closed/i.test(message)) return closed();
+  // The first message comes from ioredis, the second from Redis.
+  if (/in subscriber mode|SUBSCRIBE .* allowed in this context/.test(message)) {
+    return unusable("the client is in subscriber mode", "Use a separate client for pub/sub");
+  }
+  return error;
+}
