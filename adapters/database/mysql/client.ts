@@ -2,8 +2,9 @@ import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { unusable } from "../../support/errors.ts";
 import { within } from "../../support/timers.ts";
 import { hexOf } from "../dialect.ts";
-import { codeOf, isReadOnly } from "../errors.ts";
+import { codeOf } from "../errors.ts";
 import { atMost, type Client, methodCheck, type Query } from "../query.ts";
+import { isReadOnly } from "./errors.ts";
 import { type Mysql2Pool, type PoolConnection, WatchedPool } from "./pool.ts";
 
 /** After a failover, connections can stay silent for minutes. They are replaced after this many milliseconds. */

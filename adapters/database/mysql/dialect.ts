@@ -2,6 +2,7 @@ import { LockOptionsError } from "../../../src/api/errors.ts";
 import { truncate } from "../../../src/backend/redact.ts";
 import { RESERVATION_TTL } from "../../engine/row.ts";
 import type { Dialect } from "../dialect.ts";
+import { errors } from "./errors.ts";
 
 /** `UNIX_TIMESTAMP(NOW())` would be wrong by an hour when daylight saving time ends. */
 const TIME = "TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6))";
@@ -43,6 +44,7 @@ export function mysql(name = "holdfast_locks", database?: string): Dialect {
   const given = name.split(".").map(identifier).join(".");
   const table = database && !name.includes(".") ? `${identifier(database)}.${given}` : given;
   return {
+    errors,
     schema: `${createTable(given)};\n`,
     create: [createTable(table)],
     read: `${BOUNDED_SELECT} ${TIME} AS time, coalesce(version, 0) AS version, coalesce(revision, 0) AS revision,

@@ -2,6 +2,7 @@ import { truncate } from "../../../src/backend/redact.ts";
 import type { Change } from "../../engine/row.ts";
 import type { Dialect, Statement } from "../dialect.ts";
 import { attemptBlocked, storedState } from "./blocked.ts";
+import { errors } from "./errors.ts";
 import { fastPathOf } from "./fast-path.ts";
 import { guardOf } from "./guard.ts";
 import {
@@ -40,6 +41,7 @@ export function postgres(name = "holdfast.locks"): Dialect {
   const onPrimary = (select: string) => `WITH no_op AS (UPDATE ${table} SET revision = revision WHERE false) ${select}`;
   const { guard, blockers, terminate } = guardOf({ name, table });
   return {
+    errors,
     // CREATE INDEX IF NOT EXISTS would block renewals until the migration commits. The DO block escapes its semicolons,
     // because users of single-statement clients split this script at each one.
     schema: `CREATE SCHEMA IF NOT EXISTS "${schema}";

@@ -1,6 +1,5 @@
 import { unusable } from "../../support/errors.ts";
 import { uniqueSql } from "../../support/uncached.ts";
-import { isBusy } from "../errors.ts";
 import {
   type Client,
   type Connection,
@@ -11,6 +10,7 @@ import {
   yielding,
 } from "../query.ts";
 import { literal } from "./dialect.ts";
+import { errors } from "./errors.ts";
 
 interface SyncDatabase extends Connection {
   prepare(text: string): { all(...values: string[]): unknown; run(): unknown };
@@ -113,7 +113,7 @@ export function libsqlFile(client: LibsqlClient): Client {
     try {
       return (await client.execute({ sql, args })).rows;
     } catch (error) {
-      if (isBusy(error)) await client.reconnect?.();
+      if (errors.isBusy(error)) await client.reconnect?.();
       throw error;
     }
   }

@@ -1,6 +1,7 @@
 import { truncate } from "../../../src/backend/redact.ts";
 import { RESERVATION_TTL } from "../../engine/row.ts";
 import { type Dialect, hexOf } from "../dialect.ts";
+import { errors } from "./errors.ts";
 
 const NOW = "CAST((julianday('now') - 2440587.5) * 86400000 + 0.5 AS integer)";
 
@@ -33,6 +34,7 @@ export function sqlite(name = "holdfast_locks"): Dialect {
   const row = `${NOW} * 1000 AS time, coalesce(version, 0) AS version, coalesce(revision, 0) AS revision,
   coalesce(fence, 0) AS fence, coalesce(state, '{}') AS state, 0 AS applied`;
   return {
+    errors,
     schema: `${create.join(";\n")};\n`,
     create,
     read: `SELECT ${row} FROM (SELECT 1) LEFT JOIN ${table} ON key = ?`,

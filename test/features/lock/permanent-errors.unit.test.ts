@@ -19,6 +19,7 @@ const status = (status: number, body = "") => ({ status, text: async () => body 
 
 const pg = (error: Error) => database({ query: respond(error) });
 const postgres = (code: string, message?: string) => pg(coded(code, message));
+const turso = (code: string, message?: string) => database({ batch() {}, execute: respond(coded(code, message)) });
 const d1 = (message: string) =>
   database({ batch() {}, prepare: () => ({ bind: () => ({ all: respond(new Error(`D1_ERROR: ${message}`)) }) }) });
 const rest = (reply: Error | Response) => upstash({ url: "https://x.invalid", token: "t", fetch: respond(reply) });
@@ -80,9 +81,9 @@ const TEMPORARY: [string, Transport, advice?: string][] = [
   ["a pooler's unknown tenant", postgres("XX000", "Tenant or user not found"), "username"],
   ["a pooler's failed lookup", postgres("08P01", "bouncer config error"), "pooler's settings"],
   ["a new Turso database", pg(new Error("HTTP error! status: 404")), "Check the URL"],
-  ["a blocked Turso database", postgres("BLOCKED", "Operation was blocked"), "quotas"],
+  ["a blocked Turso database", turso("BLOCKED", "Operation was blocked"), "quotas"],
   ["SQLite's generic error", d1("no such function: x: SQLITE_ERROR"), "supported version"],
-  ["a replica that looks corrupt", postgres("SQLITE_CORRUPT"), "backup"],
+  ["a replica that looks corrupt", turso("SQLITE_CORRUPT"), "backup"],
 ];
 
 /** Locks whose nth script (from 1) fails as it does on `broken` if `fails(nth)` is true. */

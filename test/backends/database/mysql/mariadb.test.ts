@@ -64,6 +64,13 @@ test("a wrong password, a missing database and another table of the same name en
   await outage(acquire(url), /Unknown column/, /"table" option/);
 });
 
+test("a locked account ends the wait", async () => {
+  const { url, admin } = store.server();
+  await admin("CREATE USER locked@'127.0.0.1', locked@localhost IDENTIFIED BY 'secret' ACCOUNT LOCK");
+  const { locks } = setUp({ url: url.replace("root", "locked:secret") });
+  await outage(locks.acquire("a", { wait: "10m" }), /account is locked/, /Unlock the account/);
+});
+
 test("a failed write does not show its statement, which contains the token", async () => {
   const { locks, transport, table } = setUp(store.server());
   await store.server().admin(`${transport.schema} CREATE TRIGGER refuse BEFORE INSERT ON ${table}

@@ -1,0 +1,40 @@
+import { type Advice, type Errors, Hint, OVER_HTTP, textOf, unsupported, withAdvice } from "../errors.ts";
+
+/** node:sqlite has one code for all errors, and SQLite's own as a number. */
+const CODES: Record<number, string> = {
+  1: "SQLITE_ERROR",
+  11: "SQLITE_CORRUPT",
+  13: "SQLITE_FULL",
+  19: "SQLITE_CONSTRAINT",
+  20: "SQLITE_MISMATCH",
+  23: "SQLITE_AUTH",
+};
+
+const BUSY = /SQLITE_BUSY|database (table )?is locked/;
+
+const ADVICE: readonly Advice[] = [
+  [/file is not a database/, "Check the database name"],
+  [/no such column/, Hint.otherTable],
+  [/TOOBIG|too big/, Hint.tooLarge, "too-large"],
+  [/readonly database/, "Open the file for writing"],
+  [/database (connection )?is not open|CLIENT_CLOSED/, Hint.closed],
+  [BUSY, "Another connection is writing to this file. Keep its transactions short", "transient"],
+  [/D1 DB is overloaded/, "Send fewer queries to this database", "transient"],
+  [/free tier daily/, "Wait until midnight UTC or upgrade to the paid plan", "permanent"],
+  [/maximum (DB size|account storage)|\bSQLITE_FULL/, "Delete some data or raise the storage limit", "permanent"],
+  ...OVER_HTTP,
+  // Turso also sends this while it moves a database.
+  [/^BLOCKED /, Hint.quotas, "transient"],
+  [/\b(SQLITE_(CONSTRAINT\w*|MISMATCH|AUTH)|SQL_(PARSE|INPUT)_ERROR)\b/, unsupported("SQLite"), "permanent"],
+  // SQLITE_ERROR is the code for anything without one of its own, and a replica can look corrupt while it syncs.
+  [/\bSQLITE_ERROR\b/, unsupported("SQLite"), "transient"],
+  [/\bSQLITE_CORRUPT/, "If this persists, restore the database file from a backup", "transient"],
+];
+
+const sqliteText = (error: unknown): string => textOf(error, CODES[Object(error).errcode % 256]);
+
+export const errors: Errors = {
+  isBusy: (error) => BUSY.test(sqliteText(error)),
+  isMissing: (error) => /no such table/.test(sqliteText(error)),
+  explain: (error) => withAdvice(error, ADVICE, sqliteText(error)),
+};
