@@ -1,8 +1,13 @@
 import type { Clock, Timer } from "../api/clock.ts";
 import type { LockBackendError, LostReason } from "../api/errors.ts";
-import type { LockEvent } from "../api/events.ts";
+import type { LockEvent, LockEventBase } from "../api/events.ts";
 import { signalLead } from "./deadline.ts";
 import type { Settings } from "./settings.ts";
+
+type WithoutBase<Event> = Event extends LockEvent ? Omit<Event, keyof LockEventBase> : never;
+
+/** An event without the fields that its lease fills in. */
+export type LeaseEvent = WithoutBase<LockEvent> & { attempts?: number };
 
 /** What a renewal needs from its lease. */
 interface Renewable {
@@ -12,7 +17,7 @@ interface Renewable {
   left(): number;
   renew(): Promise<boolean>;
   lose(reason: LostReason): void;
-  emit(event: Partial<LockEvent>): void;
+  emit(event: LeaseEvent): void;
 }
 
 /**
