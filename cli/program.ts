@@ -173,7 +173,7 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
 
   program
     .command("doctor")
-    .description("check that Redis or PostgreSQL is set up correctly for locking")
+    .description("check that Redis, PostgreSQL, MySQL or MongoDB is set up correctly for locking")
     .addOption(new Option("--ttl <duration>", "the TTL that your application uses").default("30s"))
     .action(async (options) => {
       const { doctor } = await import("./doctor/doctor.ts");

@@ -1,5 +1,4 @@
 import type { PostgresConnection } from "../connect/connection.ts";
-import { errorText } from "../session.ts";
 import { examineDatabase, skippedTrial } from "./database.ts";
 import type { CheckOptions, Examination, Finding } from "./findings.ts";
 import { checkServer } from "./postgres-server.ts";
@@ -12,11 +11,6 @@ const NOW = "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS no
 /** Both drivers copy the severity from the server's response. With any other than ERROR, the connection has failed. */
 function isServerError(error: unknown): boolean {
   return Object(error).severity === "ERROR";
-}
-
-/** Unlike the Redis adapters, the database adapter does not say what a failed subscription means for waiters. */
-function withConsequence(error: Error & { hint?: string }): never {
-  throw Object.assign(new Error(`${errorText(error)}, so waiters fall back to polling`), { hint: error.hint });
 }
 
 /** Checks the server and the lock table, and acquires test locks if that creates no table and leaves no row. */
@@ -40,7 +34,7 @@ export function examinePostgres(connection: PostgresConnection, options: CheckOp
         ),
       notifications: {
         name: "LISTEN/NOTIFY",
-        wakeups: { listen: (...args) => connection.wakeups.listen(...args).catch(withConsequence) },
+        wakeups: connection.wakeups,
         publish: (channel) => query("SELECT pg_notify($1::text, 'doctor')", channel),
         advice: () => "Check for a connection pooler or proxy that does not forward notifications",
       },

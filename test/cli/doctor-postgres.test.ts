@@ -58,6 +58,13 @@ test("tries every feature on a healthy database, and deletes only its own rows",
   expect(await rowsIn("healthy")).toEqual([{ key: "100%25:job" }]);
 });
 
+test("says once that waiters poll if the connection for LISTEN is refused", async () => {
+  await createTable("unheard");
+  await pool.query("CREATE USER single CONNECTION LIMIT 1 IN ROLE pg_read_all_data, pg_write_all_data");
+  const { messages } = await diagnose("unheard", server.url.replace("postgres@", "single@"), "--timeout", "20s");
+  expect(Object(messages).found.match(/fall back to polling/g)).toHaveLength(1);
+});
+
 test("does not create a missing table, and fails if the first acquisition could not either", async () => {
   expect(await diagnose("missing")).toMatchObject({ code: 0, table: note, locks: note });
   expect(await diagnose("missing", asGuest())).toMatchObject({ code: 1, table: { found: has("permission") } });

@@ -37,6 +37,10 @@ test("no subcommand prints the help and exits with 2, and --version prints the p
   expect(await ask(["--version"])).toMatchObject({ code: 0, stdout: `${JSON.parse(read("package.json")).version}\n` });
 });
 
+test("the help for doctor names every backend that it checks", async () => {
+  expect((await ask(["doctor", "--help"])).stdout).toMatch(/Redis, PostgreSQL, MySQL or MongoDB is/);
+});
+
 test("aliases resolve to their commands", async () => {
   for (const [word, command] of Object.entries({ list: "status", release: "unlock", free: "reset", kill: "reset" }))
     expect((await ask([word, "--help"])).stdout).toContain(`Usage: holdfast ${command}|`);
