@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../../../src/index.ts";
 import type { ClockPlan } from "./plan.ts";
-import type { Random } from "./random.ts";
+import { type Random, randomOf } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** Which of a client's clocks keep running while it is paused. */
@@ -35,13 +35,15 @@ export class ClientClock {
     this.#timeline = timeline;
     this.#plan = plan;
     this.#random = random;
+    // Its own stream, so that a change to how tokens are drawn does not change what a seed does.
+    const bytes = randomOf("bytes", random.next());
     this.look();
     this.face = {
       now: () => this.now(),
       monotonic: () => this.#monotonic(),
       timer: (ms, callback) => this.#timer(this.#borrowed, ms, callback),
       random: () => random.next(),
-      randomBytes: (length) => Uint8Array.from({ length }, () => Math.floor(random.next() * 256)),
+      randomBytes: (length) => Uint8Array.from({ length }, () => bytes.whole(0, 255)),
     };
   }
 
