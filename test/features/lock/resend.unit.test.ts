@@ -1,0 +1,60 @@
+// The errors are those that each client throws. test/backends/connection-faults has the real clients.
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Resender } from "../../../adapters/support/resend.ts";
+
+const failure = (message: string, more?: object) => Object.assign(new Error(message), more);
+const RESET = failure("read ECONNRESET", { code: "ECONNRESET" });
+
+/** Counts how often a command is sent if it keeps failing. */
+async function sendsOf(error: unknown, resender = new Resender(), meanwhile = async () => {}): Promise<number> {
+  const command = vi.fn(() => meanwhile().then(() => Promise.reject(error)));
+  await expect(resender.send(command)).rejects.toBe(error);
+  return command.mock.calls.length;
+}
+
+test.each([
+  ["fetch in Node.js", failure("fetch failed", { cause: failure("other side closed", { code: "UND_ERR_SOCKET" }) })],
+  ["Deno", failure("error sending request for https://a/: connection closed before message completed")],
+  ["workerd", failure("Network connection lost.")],
+  ["D1", failure("D1_ERROR: Network connection lost.", { cause: failure("Network connection lost.") })],
+  ["Neon", failure("Error connecting to database", { sourceError: failure("fetch failed", { cause: RESET }) })],
+  ["PostgreSQL", failure("terminating connection due to idle-session timeout", { code: "57P05" })],
+  ["MongoDB", failure("connection 3 to 127.0.0.1:27017 closed")],
+])("a dropped connection is resent: %s", async (_, error) => {
+  expect(await sendsOf(error)).toBe(4);
+});
+
+test.each([
+  ["a refused connection", failure("fetch failed", { cause: failure("refused", { code: "ECONNREFUSED" }) })],
+  ["a query timeout", failure("Query read timeout")],
+  [
+    "a connection timeout",
+    failure("Connection terminated due to connection timeout", {
+      cause: failure("Connection terminated unexpectedly"),
+    }),
+  ],
+  ["a socket timeout", failure("connection 3 to 127.0.0.1:27017 timed out")],
+  ["a write concern error", failure("operation was interrupted", { code: 11602 })],
+  ["a server's error that quotes a drop", failure("HTTP 503: read ECONNRESET")],
+  ["a value that is not an error", undefined],
+])("%s is not resent", async (_, error) => {
+  expect(await sendsOf(error)).toBe(1);
+});
+
+test("a command tries each connection of the pool once, although other commands keep succeeding", async () => {
+  const resender = new Resender(10);
+  expect(await sendsOf(RESET, resender, () => resender.send(async () => {}))).toBe(11);
+});
+
+test("a crowd whose connections all drop does not multiply its requests", async () => {
+  const resender = new Resender();
+  const sends = await Promise.all(Array.from({ length: 500 }, () => sendsOf(RESET, resender)));
+  expect(sends.reduce((sum, each) => sum + each)).toBeLessThan(1010);
+  expect(await sendsOf(RESET, resender)).toBe(1);
+});
+
+test("a command is not resent once its caller has given up", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  expect(await sendsOf(RESET, new Resender(), async () => void vi.advanceTimersByTime(3000))).toBe(2);
+});
