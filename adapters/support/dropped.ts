@@ -12,7 +12,8 @@ const MESSAGES: readonly RegExp[] = [
   // MongoDB, which also fails the commands that were waiting for a connection.
   /^(connection \S+ to \S+ closed$|(Connection pool .* was cleared .*)?(read|write) E(CONNRESET|PIPE))/,
   // Deno.
-  /^error (sending request|reading a body).*(connection (closed|reset)|broken pipe|end of file)/is,
+  /^error (sending request.*(connection closed|end of file)|reading a body)/s,
+  /^(error sending request.*)?(Connection reset by peer|Broken pipe) \(os error/s,
   // Turso drops an idle stream.
   /^(\w+: )?((HTTP error! status:|Server returned HTTP status) 4(04|10)|The stream has expired)/,
 ];

@@ -2,6 +2,7 @@ export type FaultKind =
   | "delay" // executes after `ms`, even if the client has disconnected
   | "delayReply" // executes immediately, responds after `ms`
   | "dropRequest" // closes the connection without executing
+  | "reset" // like dropRequest, but with a TCP reset
   | "dropReply" // executes, then closes the connection
   | "twice" // executes twice
   | "twiceLate" // executes and responds, then executes again after `ms`
@@ -24,6 +25,7 @@ export interface Exchange {
   answer(reply: RestReply, portion?: Portion): void;
   /** Closes the connection without a response. */
   drop(): void;
+  reset(): void;
   sleep(ms: number): Promise<void>;
   /** Resolves when the client disconnects or the server closes. */
   gone: Promise<void>;
@@ -79,6 +81,7 @@ export const faultTable: Record<FaultKind, Fault> = {
     x.answer(reply);
   },
   dropRequest: async (x) => x.drop(),
+  reset: async (x) => x.reset(),
   dropReply: async (x) => {
     await x.execute();
     x.drop();

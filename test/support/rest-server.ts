@@ -121,6 +121,7 @@ export async function startRestServer(options: RestServerOptions): Promise<RestS
       execute: () => execute(request, base64),
       answer: (reply, portion) => send(response, reply, portion),
       drop: () => response.socket?.destroy(),
+      reset: () => response.socket?.resetAndDestroy(),
       sleep: (ms) => sleep(ms, undefined, { signal: closing.signal }),
       gone: new Promise((resolve) => response.once("close", resolve)),
       released: Promise.race([fault.released, closed]),

@@ -39,7 +39,7 @@ export function faults(scenario: AddScenario): void {
     });
   }
 
-  for (const kind of ["dropRequest", "dropReply"] as const) {
+  for (const kind of ["dropRequest", "reset", "dropReply"] as const) {
     scenario(`${kind}: a single attempt still acquires the lock`, async (lab) => {
       await lab.fault(lab.key, kind);
       const locks = lab.locks({ commandTimeout: 20_000 });
