@@ -53,8 +53,18 @@ export class Backlog {
       const giveUp = () => this.#remove(command).reject(notConnected(this.#reason));
       const command: Command = { send, resolve, reject, timer: unreferenced(setTimeout(giveUp, timeout)) };
       this.#held.add(command);
-      if (!this.#queued) this.#advance();
+      if (this.#queued) this.#watch();
+      else this.#advance();
     });
+  }
+
+  #watch(): void {
+    this.#unwatch ??= this.#client.watch(this.#advance, this.#onError);
+  }
+
+  #stopWatching(): void {
+    this.#unwatch?.();
+    this.#unwatch = undefined;
   }
 
   #remove(command: Command): Command {
@@ -65,14 +75,14 @@ export class Backlog {
 
   /** Sends the held commands, or only the first if the client is still connecting. */
   readonly #advance = (): void => {
-    this.#unwatch?.();
-    this.#queued = this.#unwatch = undefined;
+    this.#stopWatching();
+    this.#queued = undefined;
     for (const command of this.#held) {
       const reply = (async () => this.#remove(command).send())();
       reply.then(command.resolve, command.reject);
       if (!this.#client.isConnecting()) continue;
       this.#queued = command;
-      this.#unwatch = this.#client.watch(this.#advance, this.#onError);
+      this.#watch();
       const isQueued = () => this.#queued === command;
       void reply.catch((error) => isQueued() && this.#onError(error)).then(() => isQueued() && this.#advance());
       return;
@@ -89,6 +99,7 @@ export class Backlog {
     const failure = retryable ? error : permanent(text, hint);
     this.#queued?.reject(failure);
     for (const command of this.#held) this.#remove(command).reject(failure);
+    this.#stopWatching();
   };
 }
 
