@@ -138,9 +138,9 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
     (inner) => {
       const known = new Map<string, unknown>();
       return {
-        async eval(...args) {
-          const request = JSON.stringify(args);
-          if (!known.has(request)) known.set(request, await inner.eval(...args));
+        async eval(script, keys, args) {
+          const request = JSON.stringify([script, keys, args]);
+          if (!known.has(request)) known.set(request, await inner.eval(script, keys, args));
           return known.get(request);
         },
       };
