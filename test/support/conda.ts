@@ -8,25 +8,25 @@ import { onPath } from "./apt.ts";
 
 const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "holdfast");
 /** Written last, so that an interrupted installation is repeated. */
-const markerOf = (name: string) => join(CACHE, name, "complete");
+const markerOf = (name: string, cache: string) => join(cache, name, "complete");
 
 /** The path of a program from the package `name`, if that is installed. */
-export function installedWithConda(name: string, program: string): string | undefined {
-  return existsSync(markerOf(name)) ? join(CACHE, name, "bin", program) : undefined;
+export function installedWithConda(name: string, program: string, cache: string = CACHE): string | undefined {
+  return existsSync(markerOf(name, cache)) ? join(cache, name, "bin", program) : undefined;
 }
 
 /** Does nothing if the package is installed, or micromamba is not. `name` may end in a version, such as `=6.2`. */
-export async function installWithConda(name: string): Promise<void> {
-  if (existsSync(markerOf(name)) || !onPath("micromamba")) return;
+export async function installWithConda(name: string, cache: string = CACHE): Promise<void> {
+  if (existsSync(markerOf(name, cache)) || !onPath("micromamba")) return;
   const options = ["--yes", "--quiet", "--override-channels", "--channel", "conda-forge"];
-  await promisify(execFile)("micromamba", ["create", ...options, "--prefix", join(CACHE, name), name]);
-  writeFileSync(markerOf(name), "");
+  await promisify(execFile)("micromamba", ["create", ...options, "--prefix", join(cache, name), name]);
+  writeFileSync(markerOf(name, cache), "");
 }
 
 /** The path of a program from the package `name`, which is installed if necessary. */
-export async function getWithConda(name: string, program: string): Promise<string> {
-  await installWithConda(name);
-  const path = installedWithConda(name, program);
+export async function getWithConda(name: string, program: string, cache: string = CACHE): Promise<string> {
+  await installWithConda(name, cache);
+  const path = installedWithConda(name, program, cache);
   if (!path) throw new Error(`These tests download ${name} with micromamba. Install it: https://mamba.readthedocs.io`);
   return path;
 }

@@ -30,8 +30,7 @@ const SETTINGS = [
   ...["--setParameter", "enableTestCommands=1", "--setParameter", "diagnosticDataCollectionEnabled=false"],
 ];
 
-async function commandIn(folder: string): Promise<string[]> {
-  const mongod = await getMongod();
+async function commandIn(folder: string, mongod: string | undefined): Promise<string[]> {
   if (mongod) return [supervisor(), "sh", mongod];
   // The host's network lets the members of a replica set reach each other at the addresses that the tests use.
   const name = basename(folder);
@@ -42,9 +41,14 @@ async function commandIn(folder: string): Promise<string[]> {
 
 /** Starts a private standalone server from PATH, conda-forge or Docker. `args` are passed to mongod. */
 export async function startMongo(...args: string[]): Promise<MongoServer> {
+  return startMongoFrom(await getMongod(), ...args);
+}
+
+/** Like `startMongo`, but with this program, or in Docker without one. */
+export async function startMongoFrom(mongod: string | undefined, ...args: string[]): Promise<MongoServer> {
   const port = await freePort();
   const cwd = mkdtempSync(join(tmpdir(), "holdfast-mongodb-"));
-  const command = [...(await commandIn(cwd)), "--port", `${port}`, "--dbpath", ".", ...SETTINGS, ...args];
+  const command = [...(await commandIn(cwd, mongod)), "--port", `${port}`, "--dbpath", ".", ...SETTINGS, ...args];
   const url = `mongodb://${HOST}:${port}/test`;
   return {
     ...(await supervise(cwd, command, "Waiting for connections")),

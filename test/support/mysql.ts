@@ -9,7 +9,7 @@ import { getMariadbd, getMysqld } from "./mysqld.ts";
 import { freePort } from "./redis-process.ts";
 import { type Supervised, supervise, supervisor } from "./supervisor.ts";
 
-export type MysqlFlavor = "MariaDB" | "MySQL";
+export type MysqlFlavor = "MariaDB" | "MySQL" | `MySQL ${string}`;
 
 export interface MysqlServer extends Supervised {
   host: string;
@@ -29,8 +29,8 @@ async function initialize(flavor: MysqlFlavor, cwd: string): Promise<string[]> {
   const options = ["--no-defaults", `--datadir=${data}`, `--tmpdir=${cwd}`, "--innodb-buffer-pool-size=32M"];
   const user = `--user=${userInfo().username}`;
   mkdirSync(data);
-  if (flavor === "MySQL") {
-    const mysqld = await getMysqld();
+  if (flavor !== "MariaDB") {
+    const mysqld = await getMysqld(flavor.split(" ")[1]);
     await run(mysqld, [...options, user, "--initialize-insecure"]);
     return [mysqld, ...options, user, "--mysqlx=OFF"];
   }

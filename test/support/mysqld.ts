@@ -22,4 +22,5 @@ export async function getMariadbd(): Promise<string> {
 }
 
 /** The path of MySQL's server, from conda-forge. The `mysqld` on PATH is often MariaDB. */
-export const getMysqld = (): Promise<string> => getWithConda("mysql-server", "mysqld");
+export const getMysqld = (version?: string): Promise<string> =>
+  getWithConda(version ? `mysql-server=${version}` : "mysql-server", "mysqld");

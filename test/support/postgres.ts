@@ -38,10 +38,15 @@ export function installedPostgres(): string | undefined {
  * "fsync=on".
  */
 export async function startPostgres(...settings: string[]): Promise<PostgresServer> {
+  return startPostgresFrom(installedPostgres(), ...settings);
+}
+
+/** Like `startPostgres`, but with the binaries in the directory `programs`, if there is one. */
+export async function startPostgresFrom(programs: string | undefined, ...settings: string[]): Promise<PostgresServer> {
   const port = await freePort();
   const options = ["fsync=off", "max_connections=300", ...settings].flatMap((setting) => ["-c", setting]);
-  const needsDocker = !installedPostgres() && aptObstacle();
-  const control = await (needsDocker && (await dockerAnswers()) ? inContainer : asProcess)(port, options);
+  const needsDocker = !programs && aptObstacle();
+  const control = await (needsDocker && (await dockerAnswers()) ? inContainer : asProcess)(port, options, programs);
   const url = `postgres://postgres@${control.host}:${port}/postgres`;
   async function start(): Promise<void> {
     await control.start();
@@ -64,28 +69,29 @@ export async function answers(url: string): Promise<boolean> {
 // The shell stops the server when our end of its stdin closes, which happens even if the tests are killed.
 const WATCHED = '"$@" & read -r _; kill -QUIT $!; wait';
 
-/** An archive of the first data directory in this process. Unpacking it takes a fraction of the time of `initdb`. */
-let template: Buffer | undefined;
+/** An archive of each installation's first data directory. Unpacking it takes a fraction of the time of `initdb`. */
+const templates = new Map<string, Buffer>();
 
 async function createDataDirectory(programs: string): Promise<string> {
   const cwd = mkdtempSync(join(tmpdir(), "holdfast-postgres-"));
   if (UNPRIVILEGED.uid) chownSync(cwd, UNPRIVILEGED.uid, UNPRIVILEGED.uid);
   const run = (file: string, args: string) =>
     promisify(execFile)(file, args.split(" "), { cwd, ...UNPRIVILEGED, encoding: "buffer", maxBuffer: Infinity });
+  const template = templates.get(programs);
   if (template) {
     const unpacking = run("tar", "-xf -");
     unpacking.child.stdin?.end(template);
     await unpacking;
   } else {
     await run(join(programs, "initdb"), "-D . -U postgres -A trust -E UTF8 --locale=C --no-sync");
-    template = (await run("tar", "-cf - .")).stdout;
+    templates.set(programs, (await run("tar", "-cf - .")).stdout);
   }
   return cwd;
 }
 
-async function asProcess(port: number, options: string[]): Promise<Control> {
-  const tried = installedPostgres() ? "" : await installWithApt("postgresql");
-  const programs = installedPostgres();
+async function asProcess(port: number, options: string[], found: string | undefined): Promise<Control> {
+  const tried = found ? "" : await installWithApt("postgresql");
+  const programs = found ?? installedPostgres();
   if (!programs)
     throw new Error(
       `The tests need PostgreSQL. Provide its initdb on PATH, a Docker engine, or root on Debian. (${tried})`,

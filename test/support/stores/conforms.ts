@@ -4,15 +4,15 @@ import type { Connection } from "./store.ts";
 
 /** Runs the conformance tests whose names match `only`. */
 export function conforms(
-  connect: () => Connection,
+  connect: () => Connection | Promise<Connection>,
   { only = /^/, fair = false }: { only?: RegExp; fair?: boolean } = {},
 ): void {
   const open: Connection[] = [];
   afterAll(() => Promise.all(open.map(({ close }) => close())));
   conformance({
     test: (name, run) => only.test(name) && test.concurrent(name, run),
-    transport() {
-      const connection = connect();
+    async transport() {
+      const connection = await connect();
       open.push(connection);
       return connection.transport;
     },

@@ -1,4 +1,4 @@
-import { type NeonQueryFunction, neon, neonConfig } from "@neondatabase/serverless";
+import * as newest from "@neondatabase/serverless";
 import type { Pool } from "pg";
 
 interface Statement {
@@ -9,7 +9,11 @@ interface Statement {
 const AS_TEXT = { getTypeParser: () => (text: string) => text };
 
 /** Neon's HTTP driver, with `pool` in place of Neon's endpoint. Each request is one statement or one transaction. */
-export function neonOver(pool: Pool, options: object = {}): NeonQueryFunction<false, false> {
+export function neonOver(
+  pool: Pool,
+  options: object = {},
+  { neon, neonConfig }: typeof newest = newest,
+): newest.NeonQueryFunction<false, false> {
   neonConfig.fetchFunction = async (_: string, { body }: { body: string }) => {
     const request: Statement & { queries?: Statement[] } = JSON.parse(body);
     const connection = await pool.connect();
