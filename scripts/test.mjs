@@ -65,6 +65,7 @@ const FOLDERS = [
   "test/extras",
   "test/package/npm",
   "test/package/runtimes",
+  ...(long ? ["test/backends/oldest"] : []),
 ];
 const PREPARE = [
   { name: "servers", run: ["./scripts/install-servers.ts"] },

@@ -1,0 +1,56 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe } from "vitest";
+import { mongodb } from "../../../adapters/mongodb.ts";
+import { getWithConda } from "../../support/conda.ts";
+import { type MongoServer, startMongoFrom } from "../../support/mongodb.ts";
+import { noUnhandledRejections } from "../../support/outcome.ts";
+import { until } from "../../support/redis-process.ts";
+import { SHORT_SUITE } from "../../support/short-suite.ts";
+import { conforms } from "../../support/stores/conforms.ts";
+import type { Connection } from "../../support/stores/store.ts";
+import { connect } from "../mongodb/client.ts";
+import { oldest } from "./packages.ts";
+import { PASSWORD, SERVERS, withLogin } from "./servers.ts";
+
+noUnhandledRejections();
+
+// A replica set that requires a password also requires a key for its members.
+const folder = mkdtempSync(join(tmpdir(), "holdfast-oldest-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+writeFileSync(join(folder, "key"), "members", { mode: 0o600 });
+
+const SETUPS = {
+  standalone: ["--auth"],
+  "as a replica set": ["--replSet", "holdfast", "--oplogSize", "100", "--keyFile", join(folder, "key")],
+};
+
+const CLIENTS: Record<string, (url: string) => Promise<Connection>> = {
+  "the oldest driver": async (url) => {
+    const client = await oldest("mongodb").MongoClient.connect(url);
+    return { transport: mongodb(client.db()), close: () => client.close() };
+  },
+  "the oldest Mongoose": async (url) => {
+    const connection = oldest("mongoose").createConnection(url);
+    return { transport: mongodb(connection), close: () => connection.close() };
+  },
+  "the newest driver": async (url) => connect(url),
+};
+
+describe.each(SERVERS.MongoDB)("MongoDB %s", (version) => {
+  describe.each(Object.entries(SETUPS))("%s", (_, args) => {
+    let server: MongoServer;
+    beforeAll(async () => {
+      server = await startMongoFrom(await getWithConda(`mongodb=${version}`, "mongod"), ...args);
+      if (args.includes("--replSet")) await server.admin({ replSetInitiate: {} });
+      await until(async () => !!(await server.admin({ hello: 1 })).isWritablePrimary, "there was no primary");
+      await server.admin({ createUser: "app", pwd: PASSWORD, roles: ["readWriteAnyDatabase"] });
+    }, 300_000);
+    afterAll(() => server?.stop());
+
+    describe.each(Object.entries(CLIENTS))("with %s", (_, open) =>
+      conforms(() => open(`${withLogin(server.url, "app")}?authSource=admin`), { only: SHORT_SUITE }),
+    );
+  });
+});

@@ -1,0 +1,18 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { Connected } from "../../support/clients.ts";
+
+/** The conformance suite also passes if subscribing fails, because waiters then poll. */
+export function receivesMessages(
+  connect: () => Connected | Promise<Connected>,
+  publish: (channel: string, message: string) => Promise<unknown>,
+): void {
+  test("receives notifications", async () => {
+    const { transport, close } = await connect();
+    onTestFinished(async () => void (await close()));
+    const [channel, onMessage] = [crypto.randomUUID(), vi.fn()];
+    const unsubscribe = await transport.wakeups?.listen(channel, onMessage);
+    onTestFinished(() => unsubscribe?.());
+    await publish(channel, "released");
+    await expect.poll(() => onMessage.mock.calls).toContainEqual(["released"]);
+  });
+}

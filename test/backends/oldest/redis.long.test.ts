@@ -1,0 +1,107 @@
+import { afterAll, describe, expect, inject, onTestFinished, test } from "vitest";
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { nodeRedis } from "../../../adapters/node-redis.ts";
+import { upstash } from "../../../adapters/upstash.ts";
+import type { ConnectCluster, Connected } from "../../support/clients.ts";
+import { getWithConda } from "../../support/conda.ts";
+import { conforms, conformsOnCluster } from "../../support/conformance.ts";
+import { noUnhandledRejections } from "../../support/outcome.ts";
+import { spawnRedis } from "../../support/redis-process.ts";
+import { untilReplicating } from "../../support/replication.ts";
+import { askOnce } from "../../support/resp.ts";
+import { SHORT_SUITE } from "../../support/short-suite.ts";
+import { locksOver } from "../../support/stores/store.ts";
+import { overRest } from "../redis/over-rest.ts";
+import { receivesMessages } from "./notifications.ts";
+import { type Client, oldest } from "./packages.ts";
+import { PASSWORD, SERVERS, withLogin } from "./servers.ts";
+
+noUnhandledRejections();
+
+const binary = await getWithConda(`redis-server=${SERVERS.Redis[0]}`, "redis-server");
+const args = ["--requirepass", PASSWORD, "--masterauth", PASSWORD];
+const primary = await spawnRedis(binary, { args });
+const replica = await spawnRedis(binary, { args: [...args, "--replicaof", primary.host, `${primary.port}`] });
+afterAll(() => Promise.all([primary.stop(), replica.stop()]));
+const url = withLogin(primary.url, "");
+await untilReplicating({ ...primary, url });
+
+function overIoredis(client: Client, replicas = 0): Connected {
+  client.on("error", () => {});
+  return { transport: ioredis(client, { replicas }), close: () => client.disconnect() };
+}
+
+async function overNodeRedis(client: Client, replicas = 0): Promise<Connected> {
+  await client.on("error", () => {}).connect();
+  return { transport: nodeRedis(client, { replicas }), close: () => client.disconnect() };
+}
+
+/** node-redis before 4.6 lacks methods that notifications, `replicas` and Clusters need. */
+const LISTENERS = {
+  "the oldest ioredis": async (url: string, replicas?: number) => overIoredis(new (oldest("ioredis"))(url), replicas),
+  "node-redis 4.6": (url: string, replicas?: number) =>
+    overNodeRedis(oldest("redis46").createClient({ url }), replicas),
+};
+
+const oldestNodeRedis = (url: string) => overNodeRedis(oldest("redis").createClient({ url }));
+
+const CLUSTERS: Record<string, ConnectCluster> = {
+  "the oldest ioredis": async (roots) => overIoredis(new (oldest("ioredis").Cluster)(roots)),
+  "node-redis 4.6": (roots) =>
+    overNodeRedis(oldest("redis46").createCluster({ rootNodes: roots.map((socket) => ({ socket })) })),
+};
+
+/** The later releases differ in how they pipeline commands. */
+const UPSTASH = {
+  "the oldest @upstash/redis": oldest("@upstash/redis"),
+  "@upstash/redis 1.31": oldest("upstash31"),
+  "@upstash/redis 1.34": await import("upstash34"),
+};
+
+const runs = { only: SHORT_SUITE };
+
+const publishAt = (url: string) => (channel: string, message: string) => askOnce(url, "PUBLISH", channel, message);
+
+describe.each(Object.entries(LISTENERS))("%s", (_, connect) => {
+  conforms((url) => connect(url), runs, url);
+  receivesMessages(() => connect(url), publishAt(url));
+  describe("with replicas: 1", () => conforms((url) => connect(url, 1), runs, url));
+});
+
+describe("the oldest node-redis", () => conforms(oldestNodeRedis, runs, url));
+
+test.each(Object.entries({ ...LISTENERS, "the oldest node-redis": oldestNodeRedis }))(
+  "%s completes the calls that were made while Redis was down",
+  async (_, connect) => {
+    let server = await spawnRedis(binary, { args });
+    onTestFinished(() => server.stop());
+    const { transport, close } = await connect(withLogin(server.url, ""));
+    const locks = locksOver({ transport, close: async () => void (await close()) });
+    await locks.request("before", () => {});
+    await server.stop();
+    const calls = Promise.all(["a", "b", "c"].map((name) => locks.request(name, () => name)));
+    server = await spawnRedis(binary, { args, port: server.port });
+    expect(await calls).toEqual(["a", "b", "c"]);
+  },
+);
+
+describe.each(Object.entries(CLUSTERS))("%s on a Cluster", (_, connect) => {
+  const nodes = inject("clusterNodes");
+  conformsOnCluster(connect, runs);
+  receivesMessages(() => connect(nodes), publishAt(`redis://${nodes[0]?.host}:${nodes[0]?.port}`));
+});
+
+describe.each(Object.entries(UPSTASH))("%s", (_, { Redis }) => {
+  describe("with the adapter", () =>
+    conforms(
+      overRest(async (server) => upstash(new Redis(server))),
+      runs,
+      url,
+    ));
+  describe("without the adapter", () =>
+    conforms(
+      overRest(async (server) => new Redis(server)),
+      runs,
+      url,
+    ));
+});

@@ -1,0 +1,101 @@
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { Pool } from "pg";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { type DatabaseTransport, database } from "../../../adapters/database.ts";
+import { getWithConda } from "../../support/conda.ts";
+import { noUnhandledRejections, outage } from "../../support/outcome.ts";
+import { startPostgresFrom } from "../../support/postgres.ts";
+import { SHORT_SUITE } from "../../support/short-suite.ts";
+import { conforms } from "../../support/stores/conforms.ts";
+import { locksOver } from "../../support/stores/store.ts";
+import { createPool, type PoolOptions } from "../database/mysql/driver.ts";
+import { serverOf } from "../database/mysql/setup.ts";
+import { neonOver } from "../database/support/neon.ts";
+import { receivesMessages } from "./notifications.ts";
+import { type Client, oldest } from "./packages.ts";
+import { PASSWORD, SERVERS, withLogin } from "./servers.ts";
+
+noUnhandledRejections();
+
+const folder = mkdtempSync(join(tmpdir(), "holdfast-oldest-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function over(client: Client): { transport: DatabaseTransport; close(): Promise<void> } {
+  return { transport: database(client), close: () => client.end() };
+}
+
+const conformsOver = (open: () => Client) => conforms(() => over(open()), { only: SHORT_SUITE });
+
+describe("the oldest PostgreSQL", async () => {
+  // If the tests run as root, the server runs as a user who cannot read root's cache.
+  chmodSync(folder, 0o755);
+  const initdb = await getWithConda(`postgresql=${SERVERS.PostgreSQL[0]}`, "initdb", folder);
+  writeFileSync(join(folder, "hba"), "host all postgres all trust\nhost all app all scram-sha-256\n");
+  const server = await startPostgresFrom(dirname(initdb), `hba_file=${join(folder, "hba")}`);
+  const admin = new Pool({ connectionString: server.url });
+  afterAll(() => admin.end().finally(server.stop));
+  await admin.query(
+    `CREATE USER app PASSWORD '${PASSWORD}'; CREATE TABLE notes (client text); GRANT ALL ON notes TO app; GRANT CREATE ON DATABASE postgres TO app`,
+  );
+  const url = withLogin(server.url, "app");
+
+  const CLIENTS = {
+    pg: (): Client => new (oldest("pg").Pool)({ connectionString: url, max: 2 }),
+    "postgres.js": (): Client => oldest("postgres")(url, { max: 2, onnotice() {} }),
+  };
+
+  describe.each(Object.entries(CLIENTS))("with the oldest %s", (name, open) => {
+    conformsOver(open);
+    receivesMessages(
+      () => over(open()),
+      (...values) => admin.query("SELECT pg_notify($1, $2)", values),
+    );
+
+    test("a guarded transaction commits, and rejects late statements and stale holders", async () => {
+      const [connection, db] = [over(open()), open()];
+      onTestFinished(() => db.end());
+      const lease = await locksOver(connection).acquire(name);
+      const write = (tx: Client) => (tx.unsafe ?? tx.query)(`INSERT INTO notes VALUES ('${name}')`);
+      const ended = await connection.transport.transaction(db, lease, (tx) => write(tx).then(() => ({ tx })));
+      await expect(write(ended.tx)).rejects.toMatchObject({ code: "HF002" });
+      await admin.query("DELETE FROM holdfast.locks");
+      await expect(connection.transport.transaction(db, lease, write)).rejects.toMatchObject({ code: "LOST" });
+      expect((await admin.query("SELECT FROM notes WHERE client = $1", [name])).rowCount).toBe(1);
+    });
+  });
+
+  describe("with the oldest Neon driver", () => {
+    const endpoint = new Pool({ connectionString: url });
+    afterAll(() => endpoint.end());
+    const connect = () => database(neonOver(endpoint, {}, oldest("@neondatabase/serverless")));
+    conforms(() => ({ transport: connect(), close: async () => {} }), { only: SHORT_SUITE });
+  });
+});
+
+describe.each([`MySQL ${SERVERS.MySQL[0]}`, "MySQL", "MariaDB"] as const)("%s with its default login", (flavor) => {
+  const { server } = serverOf(flavor);
+  const CLIENTS = {
+    oldest: (options: PoolOptions): Client => oldest("mysql2/promise").createPool(options),
+    // Without TLS, it sends a password only if it may ask for the server's key.
+    newest: (options: PoolOptions): Client => createPool({ ...options, allowPublicKeyRetrieval: true }),
+  };
+
+  // A user for each client, because caching_sha2_password has a different handshake for a user's first login.
+  describe.each(Object.entries(CLIENTS))("and the %s mysql2", (user, open) => {
+    beforeAll(async () => {
+      const account = `${user}@'${server().host}'`;
+      await server().admin(`CREATE USER ${account} IDENTIFIED BY '${PASSWORD}'; GRANT ALL ON test.* TO ${account}`);
+    });
+    conformsOver(() => open({ uri: withLogin(server().url, user), connectionLimit: 2 }));
+
+    test("a connection that the application returned with an open transaction is refused", async () => {
+      const pool = open({ uri: withLogin(server().url, user), connectionLimit: 1 });
+      const locks = locksOver(over(pool));
+      await locks.request("a", () => {});
+      await pool.query("BEGIN");
+      await outage(locks.acquire("a"), /open transaction/, /pool of their own/);
+    });
+  });
+});
