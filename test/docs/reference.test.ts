@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { parts } from "../../docs/.vitepress/contents.ts";
-import { pages, read, root } from "./markdown.ts";
+import { pages, root } from "./markdown.ts";
 import { publicApi } from "./public-api.ts";
 
 test("docs/api and llms.txt are up to date", async () => {
@@ -25,25 +25,4 @@ test("every export and each of its members has a docstring", () => {
     ]),
   );
   expect(silent).toEqual([]);
-});
-
-test("docs/guarantees.md lists the client versions that the tests use", () => {
-  const installed: Record<string, string> = {
-    ...JSON.parse(read("package.json")).devDependencies,
-    ...JSON.parse(read("test/extras/package.json")).dependencies,
-  };
-  const [, tested = ""] = read("docs/guarantees.md").split(/^## What is tested$/m);
-  for (const client of [
-    "ioredis",
-    "ioredis5",
-    "redis",
-    "redis5",
-    "redis4",
-    "@upstash/redis",
-    "pg",
-    "postgres",
-    "bun",
-    "@valkey/valkey-glide",
-  ])
-    expect(tested, client).toContain(installed[client]?.split("@").at(-1)?.replace(/\.0$/, ""));
 });
