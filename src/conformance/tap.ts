@@ -64,6 +64,8 @@ export function tap(inner: Transport, pass: Pass = asIs): Tap {
     eval: (script, named, args) => send(named, async () => inner.eval(script, named, args)),
   };
   if (inner.deleteIf) transport.deleteIf = (key, value) => send([key], async () => inner.deleteIf?.(key, value));
+  if (inner.server) transport.server = inner.server;
+  if (inner.advice) transport.advice = inner.advice;
   if (inner.nodes) transport.nodes = () => inner.nodes?.() ?? [];
   const tapped: Tap = { transport, requests, keys, pass };
   return tapped;
