@@ -28,6 +28,11 @@ export interface TcpProxy {
   point(port: number): void;
   /** Discards all bytes on the open connections without closing them, like a NAT that has lost its mappings. */
   forget(): void;
+  /** Leaves the open connections looking healthy, and resets each one when its client next writes to it. */
+  resetOnUse(): void;
+  /** Drops every connection and refuses new ones, like a server that is down, until `listen` is called. */
+  refuse(): Promise<void>;
+  listen(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -48,6 +53,7 @@ export async function startTcpProxy(
   let open = 0;
   let accepted = 0;
   let forgotten = 0;
+  let doomed = 0;
 
   function forward(from: Socket, to: Socket, direction: keyof typeof held): void {
     const number = accepted;
@@ -72,7 +78,8 @@ export async function startTcpProxy(
     };
     flows.add(flow);
     from.on("data", (bytes) => {
-      if (number <= forgotten) return;
+      if (number <= doomed && direction === "requests") from.resetAndDestroy();
+      if (number <= Math.max(forgotten, doomed)) return;
       enqueue(bytes);
       watch(bytes, direction);
     });
@@ -105,6 +112,12 @@ export async function startTcpProxy(
   const cut = () => {
     for (const socket of sockets) socket.destroy();
   };
+  async function close(): Promise<void> {
+    const closed = once(server, "close");
+    server.close();
+    cut();
+    await closed;
+  }
   return {
     port,
     url: `redis://127.0.0.1:${port}`,
@@ -136,11 +149,14 @@ export async function startTcpProxy(
     forget() {
       forgotten = accepted;
     },
-    async close() {
-      const closed = once(server, "close");
-      server.close();
-      cut();
-      await closed;
+    resetOnUse() {
+      doomed = accepted;
     },
+    // The dropped connections stay in TIME_WAIT, so the system does not assign the port to anyone else meanwhile.
+    refuse: close,
+    async listen() {
+      await once(server.listen(port, "127.0.0.1"), "listening");
+    },
+    close,
   };
 }
