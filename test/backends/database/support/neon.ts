@@ -1,5 +1,5 @@
 import * as newest from "@neondatabase/serverless";
-import type { Pool } from "pg";
+import type { Pool, PoolClient } from "pg";
 
 interface Statement {
   query: string;
@@ -8,29 +8,33 @@ interface Statement {
 
 const AS_TEXT = { getTypeParser: () => (text: string) => text };
 
-/** Neon's HTTP driver, with `pool` in place of Neon's endpoint. Each request is one statement or one transaction. */
+/** Responds as Neon's endpoint does. Each request is one statement or one transaction. */
+export async function respondAsNeon(pool: Pool, body: string): Promise<Response> {
+  const request: Statement & { queries?: Statement[] } = JSON.parse(body);
+  let connection: PoolClient | undefined;
+  const run = ({ query: text, params: values }: Statement) =>
+    connection?.query({ text, values, rowMode: "array", types: AS_TEXT, queryMode: "extended" } as never);
+  try {
+    connection = await pool.connect();
+    if (!request.queries) return Response.json(await run(request));
+    await connection.query("BEGIN");
+    const results: unknown[] = [];
+    for (const statement of request.queries) results.push(await run(statement));
+    return Response.json({ results });
+  } catch (error) {
+    return Response.json({ ...Object(error), message: Object(error).message }, { status: 400 });
+  } finally {
+    if (request.queries) await connection?.query("COMMIT");
+    connection?.release();
+  }
+}
+
+/** Neon's HTTP driver, with `pool` in place of Neon's endpoint. */
 export function neonOver(
   pool: Pool,
   options: object = {},
   { neon, neonConfig }: typeof newest = newest,
 ): newest.NeonQueryFunction<false, false> {
-  neonConfig.fetchFunction = async (_: string, { body }: { body: string }) => {
-    const request: Statement & { queries?: Statement[] } = JSON.parse(body);
-    const connection = await pool.connect();
-    const run = ({ query: text, params: values }: Statement) =>
-      connection.query({ text, values, rowMode: "array", types: AS_TEXT, queryMode: "extended" } as never);
-    try {
-      if (!request.queries) return Response.json(await run(request));
-      await connection.query("BEGIN");
-      const results: unknown[] = [];
-      for (const statement of request.queries) results.push(await run(statement));
-      return Response.json({ results });
-    } catch (error) {
-      return Response.json({ ...Object(error), message: Object(error).message }, { status: 400 });
-    } finally {
-      if (request.queries) await connection.query("COMMIT");
-      connection.release();
-    }
-  };
+  neonConfig.fetchFunction = (_: string, { body }: { body: string }) => respondAsNeon(pool, body);
   return neon("postgres://user@neon.invalid/database", options);
 }

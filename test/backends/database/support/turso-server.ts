@@ -1,5 +1,6 @@
 // A mock Turso server on a real SQLite file. It serves statements through Hrana over HTTP, and the WAL frames that
 // embedded replicas pull. It runs in its own thread because libSQL blocks the event loop during a request.
+// If the thread has the environment variable TURSO_MOCK_TOKEN, every request needs that token.
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -91,8 +92,13 @@ function cursorOver(batch: Batch): object[] {
   );
 }
 
-const server = createServer(async (request, response) => {
-  const body = JSON.parse((await text(request)) || "{}");
+const server = createServer({ keepAliveTimeout: 60_000 }, async (request, response) => {
+  const sent = await text(request).catch(() => undefined);
+  if (sent === undefined) return response.destroy();
+  const token = process.env.TURSO_MOCK_TOKEN;
+  if (token && request.headers.authorization !== `Bearer ${token}`)
+    return response.writeHead(401).end('{"error":"Unauthorized"}');
+  const body = JSON.parse(sent || "{}");
   const json = (...lines: object[]) => response.end(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   const stream = () => ({ baton: db.isTransaction ? "open" : null, base_url: null });
   const [, route, kind, ...range] = (request.url ?? "").split("/");

@@ -1,0 +1,69 @@
+import { EventEmitter, once } from "node:events";
+import { createLocks, type Lease, type Locks, type LocksOptions } from "../../../src/index.ts";
+import { outcome } from "../../support/outcome.ts";
+import { startTcpProxy, type TcpProxy } from "../../support/tcp-proxy.ts";
+import type { Client, ClientOptions } from "./entries.ts";
+
+/** One client behind its own proxy, and locks over it. */
+export interface Bench extends AsyncDisposable {
+  locks: Locks;
+  proxy: TcpProxy;
+  closeClient(): Promise<unknown>;
+  /** Makes this many concurrent calls, so that a pool opens up to as many connections. */
+  warm(calls: number): Promise<void>;
+  /** Resolves at the next successful renewal, or rejects with the reason why the lease ended. */
+  renewal(lease: Lease): Promise<void>;
+  /** Returns a function that returns all bytes that have reached the server since this call, as Latin-1. */
+  record(): () => string;
+}
+
+export const times = <T>(length: number, work: (index: number) => Promise<T>): Promise<T[]> =>
+  Promise.all(Array.from({ length }, (_, index) => work(index)));
+
+/** `options.url` is the address of the server itself. */
+export async function openBench(client: Client, options: ClientOptions, defaults: LocksOptions): Promise<Bench> {
+  await using stack = new AsyncDisposableStack();
+  const url = new URL(options.url);
+  let recorded: Buffer[] | undefined;
+  const proxy = await startTcpProxy(Number(url.port), url.hostname, (bytes, direction) => {
+    if (direction === "requests") recorded?.push(bytes);
+  });
+  stack.defer(proxy.close);
+
+  url.host = `127.0.0.1:${proxy.port}`;
+  const connection = await client.open({ ...options, url: url.href });
+  const closeClient = async () => connection.close();
+  stack.defer(async () => void (await outcome(closeClient())));
+
+  const events = new EventEmitter();
+  const prefix = `${crypto.randomUUID()}:`;
+  const locks = createLocks(connection.transport, { ...defaults, prefix, onEvent: ({ type }) => events.emit(type) });
+  stack.defer(() => locks.close());
+  // Otherwise a client would wait for its silent connections while it closes.
+  stack.defer(proxy.cut);
+
+  const opened = stack.move();
+  return {
+    locks,
+    proxy,
+    closeClient,
+    async warm(calls) {
+      const patient = locks.withOptions({ wait: "1m", commandTimeout: "30s" });
+      await patient.request("warm", () => {});
+      // Without latency, one connection could serve the calls in turn.
+      proxy.delay(25);
+      await times(calls, (index) => patient.request(`warm:${index}`, () => {}));
+      proxy.delay(0);
+    },
+    async renewal({ signal }) {
+      await outcome(once(events, "renewed", { signal }));
+      signal.throwIfAborted();
+    },
+    record() {
+      const chunks: Buffer[] = [];
+      recorded = chunks;
+      return () => Buffer.concat(chunks).toString("latin1");
+    },
+    [Symbol.asyncDispose]: () => opened.disposeAsync(),
+  };
+}

@@ -1,0 +1,24 @@
+import { vi } from "vitest";
+import { mongodb } from "../../../../adapters/mongodb.ts";
+import type { Client } from "../entries.ts";
+import { REAL } from "../scales.ts";
+
+export const MONGODB_CLIENTS: Client<"mongodb">[] = [
+  {
+    name: "MongoDB",
+    server: "mongodb",
+    needs: { silent: ["maxPoolSize", "socketTimeoutMS"] },
+    async open({ url, poolSize, responseTimeout, connectTimeout, isScaled }) {
+      const { MongoClient } = await import("../../mongodb/driver.ts");
+      const mongo = new MongoClient(url, {
+        ...(poolSize && { maxPoolSize: poolSize }),
+        socketTimeoutMS: responseTimeout,
+        ...(isScaled && { serverSelectionTimeoutMS: connectTimeout }),
+      });
+      // A busy machine can miss a short timeout. Otherwise the first command connects, so that a wrong password reaches
+      // holdfast.
+      if (connectTimeout < REAL.connectTimeout) await vi.waitFor(() => mongo.connect(), 60_000);
+      return { transport: mongodb(mongo.db()), close: () => mongo.close() };
+    },
+  },
+];

@@ -1,0 +1,116 @@
+import { once } from "node:events";
+import type { RedisOptions } from "ioredis";
+import { command } from "../../../../adapters/command.ts";
+import { ioredis } from "../../../../adapters/ioredis.ts";
+import { nodeRedis } from "../../../../adapters/node-redis.ts";
+import { upstash } from "../../../../adapters/upstash.ts";
+import { type Client, endpointOf, ignore, KEEPS_WAITING, LOSES_LOCK } from "../entries.ts";
+
+type Entry = Client<"redis" | "upstash">;
+
+interface Variant {
+  replicas?: number;
+  isLongOnly?: boolean;
+}
+
+function overIoredis(name: string, from: string, variant: Variant & { options?: RedisOptions } = {}): Entry {
+  const { replicas, isLongOnly, options } = variant;
+  return {
+    name,
+    row: "ioredis",
+    server: "redis",
+    isLongOnly,
+    needs: { silent: ["socketTimeout"] },
+    async open({ url, responseTimeout }) {
+      const { Redis } = (await import(from)) as typeof import("ioredis");
+      const redis = new Redis(url, {
+        socketTimeout: responseTimeout,
+        reconnectOnError: ({ message }) => message.includes("READONLY"),
+        ...(options as object),
+      }).on("error", ignore);
+      async function close(): Promise<void> {
+        const wasReady = redis.status === "ready";
+        redis.disconnect();
+        if (wasReady) await once(redis, "end");
+      }
+      return { transport: ioredis(redis, { replicas }), close };
+    },
+  };
+}
+
+function overNodeRedis(name: string, from: string, variant: Variant & { isPool?: boolean } = {}): Entry {
+  const { replicas, isLongOnly, isPool } = variant;
+  return {
+    name,
+    server: "redis",
+    isLongOnly,
+    // Only a pool and `replicas` open another connection when one does not respond.
+    ...(!isPool && !replicas && { row: "node-redis", limits: { silent: LOSES_LOCK } }),
+    // A pool's commands only report that no connection became available.
+    ...(isPool && { limits: { wrongPassword: KEEPS_WAITING } }),
+    async open({ url }) {
+      const { createClient, createClientPool } = (await import(from)) as typeof import("redis");
+      const redis = isPool ? createClientPool({ url }) : createClient({ url });
+      redis.on("error", ignore);
+      // Not awaited, because with a wrong password it never settles.
+      redis.connect().catch(ignore);
+      // Version 4 has `disconnect` instead.
+      const close = () => (redis.destroy ?? Object(redis).disconnect).call(redis);
+      return { transport: nodeRedis(redis, { replicas }), close };
+    },
+  };
+}
+
+const OVER_HTTP = { server: "upstash", exempt: { closedClient: "It has nothing to close." } } as const;
+
+export const REDIS_CLIENTS: Entry[] = [
+  overIoredis("ioredis", "ioredis"),
+  overIoredis("ioredis with BullMQ's options", "ioredis", { options: { maxRetriesPerRequest: null } }),
+  overIoredis("ioredis with replicas", "ioredis", { replicas: 1 }),
+  overIoredis("ioredis 5", "ioredis5", { isLongOnly: true }),
+  overNodeRedis("node-redis", "redis"),
+  overNodeRedis("node-redis pool", "redis", { isPool: true }),
+  overNodeRedis("node-redis with replicas", "redis", { replicas: 1 }),
+  overNodeRedis("node-redis 4", "redis4", { isLongOnly: true }),
+  overNodeRedis("node-redis 5", "redis5", { isLongOnly: true }),
+  {
+    name: "Valkey GLIDE",
+    server: "redis",
+    limits: { silent: LOSES_LOCK },
+    exempt: { wrongPassword: "createClient rejects, so there is no client to give to holdfast." },
+    async open({ url, connectTimeout }) {
+      const { GlideClient, Logger } = await import("@valkey/valkey-glide");
+      Logger.init("off");
+      const { hostname: host, port, username, password } = new URL(url);
+      const glide = await GlideClient.createClient({
+        addresses: [{ host, port: Number(port) }],
+        credentials: { username, password },
+        // The defaults are too short for a busy machine.
+        requestTimeout: connectTimeout,
+        advancedConfiguration: { connectionTimeout: connectTimeout },
+      });
+      return { transport: command((args) => glide.customCommand(args)), close: () => glide.close() };
+    },
+  },
+  {
+    name: "Upstash over fetch",
+    ...OVER_HTTP,
+    async open({ url, connectTimeout, isScaled }) {
+      const timeout = isScaled ? connectTimeout : undefined;
+      return { transport: upstash({ ...endpointOf(url), timeout }), close: ignore };
+    },
+  },
+  {
+    name: "@upstash/redis",
+    ...OVER_HTTP,
+    needs: { silent: ["signal"] },
+    async open({ url, connectTimeout }) {
+      const { Redis } = await import("@upstash/redis");
+      // Stops the client's own retries when the test ends.
+      const closing = new AbortController();
+      const signal = () => AbortSignal.any([AbortSignal.timeout(connectTimeout), closing.signal]);
+      const redis = new Redis({ ...endpointOf(url), signal });
+      return { transport: upstash(redis), close: () => closing.abort() };
+    },
+  },
+];

@@ -1,0 +1,95 @@
+import { database } from "../../../../adapters/database.ts";
+import { type Client, type Connection, endpointOf, ignore, LOSES_LOCK } from "../entries.ts";
+
+type Entry = Client<"postgres" | "neon" | "turso" | "mysql">;
+
+const drivers = () => import("../../database/support/drivers.ts");
+
+const overPool = (pool: { end(): unknown }): Connection => ({ transport: database(pool), close: () => pool.end() });
+
+const overTurso = (client: { close(): unknown }): Connection => ({
+  transport: database(client),
+  close: () => client.close(),
+});
+
+function tursoAt(address: string): { url: string; authToken: string } {
+  const { url, token } = endpointOf(address);
+  return { url, authToken: token };
+}
+
+const TURSO = { server: "turso", exempt: { missingPrivilege: "The mock server has no permissions." } } as const;
+
+export const SQL_CLIENTS: Entry[] = [
+  {
+    name: "pg",
+    server: "postgres",
+    needs: { silent: ["max"] },
+    async open({ url, poolSize, responseTimeout, connectTimeout, isScaled }) {
+      const { Pool } = await import("pg");
+      const timeouts = { connectionTimeoutMillis: connectTimeout, idleTimeoutMillis: 0 };
+      const query_timeout = isScaled ? responseTimeout : undefined;
+      return overPool(new Pool({ connectionString: url, max: poolSize, query_timeout, ...timeouts }));
+    },
+  },
+  {
+    name: "postgres.js 4",
+    server: "postgres",
+    needs: { silent: ["max", "query_timeout"] },
+    async open({ url, poolSize, responseTimeout, connectTimeout }) {
+      const { default: postgres } = await import("postgres");
+      const timeouts = { connect_timeout: connectTimeout / 1000, query_timeout: responseTimeout / 1000 };
+      return overPool(postgres(url, { ...(poolSize && { max: poolSize }), ...timeouts, onnotice: ignore }));
+    },
+  },
+  {
+    name: "postgres.js 3",
+    server: "postgres",
+    isLongOnly: true,
+    limits: { silent: LOSES_LOCK },
+    async open({ url, poolSize, connectTimeout }) {
+      const { postgres3 } = await drivers();
+      const options = { ...(poolSize && { max: poolSize }), connect_timeout: connectTimeout / 1000, onnotice: ignore };
+      const sql = postgres3(url, options);
+      // Without a timeout, `end` can wait forever for a connection that has dropped.
+      return { transport: database(sql), close: () => sql.end({ timeout: 0 }) };
+    },
+  },
+  {
+    name: "Neon over HTTP",
+    server: "neon",
+    limits: { silent: LOSES_LOCK },
+    exempt: { closedClient: "It has nothing to close." },
+    open: async ({ url }) => ({ transport: database((await drivers()).neon(url)), close: ignore }),
+  },
+  {
+    name: "@libsql/client",
+    ...TURSO,
+    needs: { silent: ["fetch"] },
+    async open({ url, connectTimeout }) {
+      const timed = (request: Request) => fetch(request, { signal: AbortSignal.timeout(connectTimeout) });
+      return overTurso((await drivers()).createLibsqlClient({ ...tursoAt(url), fetch: timed }));
+    },
+  },
+  {
+    name: "@tursodatabase/serverless",
+    ...TURSO,
+    needs: { silent: ["defaultQueryTimeout"] },
+    open: async ({ url, connectTimeout }) =>
+      overTurso((await drivers()).connectTurso({ ...tursoAt(url), defaultQueryTimeout: connectTimeout })),
+  },
+  {
+    name: "@tursodatabase/serverless/compat",
+    ...TURSO,
+    limits: { silent: LOSES_LOCK },
+    open: async ({ url }) => overTurso((await drivers()).createTursoCompatClient(tursoAt(url))),
+  },
+  {
+    name: "mysql2",
+    server: "mysql",
+    fixedTimeout: 10_000,
+    async open({ url, poolSize }) {
+      const { createPool } = await import("../../database/mysql/driver.ts");
+      return overPool(createPool({ uri: url, connectionLimit: poolSize }));
+    },
+  },
+];

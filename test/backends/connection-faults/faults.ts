@@ -1,0 +1,172 @@
+// The faults that every client goes through.
+import { setTimeout as sleep } from "node:timers/promises";
+import { inspect } from "node:util";
+import { assert, expect, vi } from "vitest";
+import { isLockError } from "../../../src/index.ts";
+import { failsWith, outcome } from "../../support/outcome.ts";
+import { type Bench, openBench, times } from "./bench.ts";
+import { type Client, type FaultName, ignore, type Refusal, SECRET, type Server } from "./entries.ts";
+import type { Scale } from "./scales.ts";
+
+interface Cell {
+  client: Client;
+  server: Server;
+  scale: Scale;
+}
+
+interface Fault {
+  title: string;
+  run(cell: Cell): Promise<void>;
+}
+
+/** The size that the manual gives. */
+const POOL_SIZE = 2;
+/** More than a default pool of pg, postgres.js or mysql2 has. */
+const CROWD = 12;
+const STALLED_CALLS = 3;
+/** How long delayed requests get to reach the server, in milliseconds. A slower one is missed, but fails no test. */
+const SETTLE = 1500;
+/** How many ended calls a client may still have had in flight. It does not grow with the traffic. */
+const MAX_REPLAYED_CALLS = 10;
+/** Enough for one release that includes the source of its script. */
+const MAX_BYTES_PER_CALL = 5000;
+
+/** For the faults that end when a timeout does. */
+function openTimed({ client, server, scale }: Cell): Promise<Bench> {
+  const { responseTimeout, connectTimeout, commandTimeout, isLong } = scale;
+  const options = { url: server.url, poolSize: POOL_SIZE, responseTimeout, connectTimeout, isScaled: !isLong };
+  return openBench(client, options, { commandTimeout });
+}
+
+/** For the faults that need no timeout, which could then only fire because the machine is busy. */
+function openPatient({ client, scale }: Cell, url: string, poolSize?: number): Promise<Bench> {
+  const { patience, responseTimeout, connectTimeout } = scale;
+  const timeouts = { responseTimeout: patience ?? responseTimeout, connectTimeout: patience ?? connectTimeout };
+  return openBench(client, { url, poolSize, ...timeouts, isScaled: !!patience }, { commandTimeout: patience });
+}
+
+async function silent(cell: Cell): Promise<void> {
+  await using bench = await openTimed(cell);
+  await bench.warm(CROWD);
+  const ttl = Math.max(cell.scale.ttl, 3 * (cell.client.fixedTimeout ?? 0));
+  const lease = await bench.locks.acquire("job", { ttl, renew: true, wait: "1m" });
+  bench.proxy.forget();
+  await bench.renewal(lease);
+}
+
+async function stall(cell: Cell): Promise<void> {
+  const { ttl, wait, stall } = cell.scale;
+  await using bench = await openTimed(cell);
+  const { locks, proxy } = bench;
+  await bench.warm(POOL_SIZE);
+  const lease = await locks.acquire("job", { ttl, renew: true, wait: "1m" });
+  // The worst time is just before a renewal.
+  await sleep(0.3 * ttl);
+  proxy.blackhole(true);
+  const renewed = bench.renewal(lease);
+  // With this TTL, a lock that is left behind cannot expire unnoticed.
+  const call = (index: number) => failsWith("BACKEND", locks.acquire(`late:${index}`, { wait, ttl: "10m" }));
+  const stalled = Promise.all([times(STALLED_CALLS, call), sleep(stall)]).finally(() => proxy.blackhole(false));
+  await Promise.all([renewed, stalled]);
+
+  await sleep(SETTLE);
+  const patient = locks.withOptions({ commandTimeout: "30s" });
+  const isHeld = async (index: number) => (await patient.query(`late:${index}`)).held;
+  await vi.waitFor(async () => expect(await times(STALLED_CALLS, isHeld)).not.toContain(true), {
+    timeout: 60_000,
+    interval: 500,
+  });
+  expect(lease.held).toBe(true);
+}
+
+async function outage(cell: Cell): Promise<void> {
+  const { wait, outage } = cell.scale;
+  const { phases, callsPerPhase, ttl } = outage;
+  await using bench = await openTimed(cell);
+  const { locks, proxy } = bench;
+  const traffic = (phase: string, duration: number) =>
+    times(callsPerPhase, async (index) => {
+      await sleep((duration * index) / callsPerPhase);
+      const name = `${phase}:${index}.`;
+      await failsWith("BACKEND", locks.acquire(name, { wait, ttl }));
+      return name;
+    });
+  await bench.warm(POOL_SIZE);
+  await proxy.refuse();
+  const ended = await traffic("early", phases[0]);
+  await traffic("late", phases[1]);
+
+  const recorded = bench.record();
+  await proxy.listen();
+  await locks.request("recovered", { wait: "1m", commandTimeout: "30s" }, ignore);
+  await sleep(SETTLE);
+  const bytes = recorded();
+  // The MySQL adapter sends names in hexadecimal.
+  const wasSent = (name: string) => bytes.includes(name) || bytes.includes(Buffer.from(name).toString("hex"));
+  expect(wasSent("recovered")).toBe(true);
+  // Whatever is sent for a call that has long ended was kept in memory until now.
+  expect(ended.filter(wasSent).length, "ended calls that were replayed").toBeLessThanOrEqual(MAX_REPLAYED_CALLS);
+  expect(bytes.length / (2 * callsPerPhase), "bytes for each failed call").toBeLessThanOrEqual(MAX_BYTES_PER_CALL);
+}
+
+async function reset(cell: Cell, poolSize?: number): Promise<void> {
+  await using bench = await openPatient(cell, cell.server.url, poolSize);
+  const { locks, proxy } = bench;
+  await bench.warm(CROWD);
+  const { accepted } = proxy;
+  proxy.resetOnUse();
+  expect(await locks.request("job", { ifAvailable: true }, (lease) => lease?.held)).toBe(true);
+  expect(proxy.accepted).toBeGreaterThan(accepted);
+}
+
+async function endsWait({ locks }: Bench, { advice, isRedis }: Server, refusal: Refusal): Promise<void> {
+  const retried = new AbortController();
+  function retry(): number {
+    retried.abort();
+    return 0;
+  }
+  // The TTL limits how long the cleanup delays the end of the test.
+  const options = { wait: Infinity, ttl: 1000, retry, signal: retried.signal };
+  const { error, value } = await outcome(locks.acquire("job", options));
+  if (retried.signal.aborted) {
+    const { error: reason } = await outcome(locks.withOptions({ commandTimeout: "1s" }).query("job"));
+    throw new Error(`The call kept waiting: ${reason}`);
+  }
+  assert(isLockError(error, "BACKEND"), inspect(error ?? value));
+  expect(error.message).toMatch(advice[refusal] as RegExp);
+  expect(error.message).not.toMatch(isRedis ? /Redis is running/ : /Redis/);
+  expect(inspect(error, { depth: 9, showHidden: true })).not.toContain(SECRET);
+}
+
+async function wrongPassword(cell: Cell): Promise<void> {
+  const url = Object.assign(new URL(cell.server.url), { password: `wrong-${SECRET}` });
+  await using bench = await openPatient(cell, url.href, POOL_SIZE);
+  await endsWait(bench, cell.server, "wrongPassword");
+}
+
+async function missingPrivilege(cell: Cell): Promise<void> {
+  await using bench = await openPatient(cell, cell.server.restrictedUrl as string, POOL_SIZE);
+  await endsWait(bench, cell.server, "missingPrivilege");
+}
+
+async function closedClient(cell: Cell): Promise<void> {
+  await using bench = await openPatient(cell, cell.server.url, POOL_SIZE);
+  await bench.warm(1);
+  await bench.closeClient();
+  await endsWait(bench, cell.server, "closedClient");
+}
+
+/** The slowest come first, so that the others run in the meantime. */
+export const FAULTS: Record<FaultName, Fault> = {
+  silent: { title: "a holder keeps its lock when the open connections go silent", run: silent },
+  outage: { title: "calls that fail during an outage are not replayed, and locks work again", run: outage },
+  stall: { title: "a holder keeps its lock through a stall, and failed calls leave no lock", run: stall },
+  reset: {
+    title: "a single attempt succeeds after all idle connections were reset",
+    run: (cell) => reset(cell, POOL_SIZE),
+  },
+  resetDefaultPool: { title: "a single attempt succeeds after a pool of the default size was reset", run: reset },
+  wrongPassword: { title: "a wrong password ends the wait with advice", run: wrongPassword },
+  missingPrivilege: { title: "a missing privilege ends the wait with advice", run: missingPrivilege },
+  closedClient: { title: "a closed client ends the wait with advice", run: closedClient },
+};

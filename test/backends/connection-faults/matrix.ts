@@ -1,0 +1,36 @@
+import { afterAll, beforeAll, describe, test } from "vitest";
+import { noUnhandledRejections } from "../../support/outcome.ts";
+import type { Client, FaultName, Server } from "./entries.ts";
+import { FAULTS } from "./faults.ts";
+import type { Scale } from "./scales.ts";
+
+/** Defines a test for each fault and client. `start` adds whatever it starts to the stack. */
+export function testFaults<ServerName extends string>(
+  clients: Client<ServerName>[],
+  start: (stack: AsyncDisposableStack) => Promise<Record<ServerName, Server>>,
+  scale: Scale,
+): void {
+  noUnhandledRejections();
+  const stack = new AsyncDisposableStack();
+  let servers: Record<ServerName, Server>;
+  beforeAll(async () => {
+    servers = await start(stack);
+  }, 300_000);
+  afterAll(() => stack.disposeAsync());
+
+  for (const fault of Object.keys(FAULTS) as FaultName[]) {
+    const { title, run } = FAULTS[fault];
+    // Real timeouts leave a holder little time to spare, so one fault does not compete with the next for the CPU.
+    describe(title, scale.isLong ? { timeout: 240_000 } : { concurrent: true }, () => {
+      for (const client of clients) {
+        if (client.exempt?.[fault] || (client.isLongOnly && !scale.isLong)) continue;
+        const cell = () => run({ client, server: servers[client.server], scale });
+        const limit = client.limits?.[fault];
+        if (!limit) test.concurrent(client.name, cell);
+        else
+          test.concurrent(`not with ${client.name}, a known limit`, ({ expect }) =>
+            expect(cell()).rejects.toThrow(limit));
+      }
+    });
+  }
+}

@@ -1,0 +1,6 @@
+import { MONGODB_CLIENTS } from "./clients/mongodb.ts";
+import { testFaults } from "./matrix.ts";
+import { SHORT } from "./scales.ts";
+import { startMongoServers } from "./servers/mongodb.ts";
+
+testFaults(MONGODB_CLIENTS, startMongoServers, SHORT);
