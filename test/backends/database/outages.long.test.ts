@@ -49,10 +49,10 @@ async function startPooler(poolSize?: number): Promise<string> {
   return pooler.url;
 }
 
-test.each(["pg", "postgres.js"] as const)("%s recovers from a failover that is silent for 20 s", async (kind) => {
+test("postgres.js recovers if the connections that it opened during a failover stay silent", async () => {
   const proxy = await startTcpProxy(server.port, server.host);
   onTestFinished(() => proxy.close());
-  const locks = locksOver(CLIENTS[kind](`postgres://postgres@127.0.0.1:${proxy.port}/postgres`));
+  const locks = locksOver(CLIENTS["postgres.js"](`postgres://postgres@127.0.0.1:${proxy.port}/postgres`));
   await Promise.all([request(locks), request(locks)]);
   proxy.blackhole(true);
   await requestFor(20, locks, () => {

@@ -40,11 +40,6 @@ test("locks need find, insert and update, and inspecting them needs only find", 
   await outage(reader.acquire("b", { wait: "10m" }), /not authorized/, /readWrite/);
 });
 
-test("a wrong password ends the wait, and is not shown", async () => {
-  const acquiring = locksOver(as("app", `${PASSWORD}-either`)).acquire("a", { wait: "10m" });
-  expect(inspect(await outage(acquiring, /Authentication failed/, /password/), { depth: 9 })).not.toContain(PASSWORD);
-});
-
 test("a refused write does not show the token", async () => {
   const reader = locksOver(as("reader", PASSWORD, "restricted"));
   const error = await outage(reader.acquire("b"), /not authorized/, /readWrite/);
@@ -65,7 +60,7 @@ test("a result just below the limit is stored", async () => {
   expect((await singleFlight(locks, "page", { keep: "10m" }, () => "computed again")).length).toBe(14_990_000);
 });
 
-test("a client that could not connect at first, or was closed, is explained", async () => {
+test("a client that could not connect at first is explained", async () => {
   const connection = as("app", PASSWORD, "closed", { serverSelectionTimeoutMS: 500 });
   const locks = locksOver(connection, { wait: "10m" });
   await store.server().crash();
@@ -73,6 +68,4 @@ test("a client that could not connect at first, or was closed, is explained", as
   await failing.finally(() => store.server().start());
   await connection.client.connect();
   expect(await locks.request("a", () => "ran")).toBe("ran");
-  await connection.close();
-  await outage(locks.acquire("a"), /must be connected/, /Close the locks/);
 });

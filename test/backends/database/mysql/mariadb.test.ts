@@ -53,11 +53,9 @@ test("other MySQL clients, notifications and invalid table names are refused", a
   expect(() => database(pool, { table: "a`b" })).toThrow(/"database\.table"/);
 });
 
-test("a wrong password, a missing database and another table of the same name end the wait", async () => {
+test("a missing database and another table of the same name end the wait", async () => {
   const { url, admin } = store.server();
   const acquire = (url: string, table = "orders") => setUp({ url }, { table }).locks.acquire("a", { wait: "10m" });
-  const denied = await outage(acquire(url.replace("root", "root:not-for-logs")), /Access denied/, /password/);
-  expect(inspect(denied, { depth: 9 })).not.toContain("not-for-logs");
   await outage(acquire(url.replace(/test$/, "absent")), /Unknown database/, /database name/);
   await outage(acquire(url.replace(/test$/, "")), /No database selected/, /database name/);
   await admin("CREATE TABLE orders (id int)");

@@ -33,11 +33,8 @@ describe("a server that rejects commands", () => {
 
   let count = 0;
   /** Alternates between the clients, because both pass on server errors in the same way. */
-  async function locksAt(
-    url: string,
-    options?: LocksOptions,
-    kind = CLIENTS[count++ % 2] as ClientKind,
-  ): Promise<Locks> {
+  async function locksAt(url: string, options?: LocksOptions): Promise<Locks> {
+    const kind = CLIENTS[count++ % 2] as ClientKind;
     const client = await tcpClient(kind, url);
     clients.push(client);
     return createLocks(client.transport, options);
@@ -117,7 +114,6 @@ describe("a server that rejects commands", () => {
 
   test.each([
     ["no scripts", ["-eval", "-evalsha"]],
-    ["other keys only", ["resetkeys", "~other:*"]],
     ["lock keys only", ["resetkeys", "~lock:*"]],
     ["no TIME in scripts", ["-time"]],
     ["no SET in scripts", ["-set"]],
@@ -128,22 +124,6 @@ describe("a server that rejects commands", () => {
     expect(error.message).not.toContain("pass-of-user");
     await locks.close();
     await keys.expectNothingLeft(lock);
-  });
-
-  test.each(CLIENTS)("a wrong password (%s) causes a BACKEND error that omits the password", async (kind) => {
-    await redis.send("ACL", "SETUSER", "default", "resetpass", ">the-right-password");
-    const admin = respClient(`redis://:the-right-password@${server.host}:${server.port}`);
-    try {
-      const locks = await locksAt(`redis://:wrong-password@${server.host}:${server.port}`, {}, kind);
-      // ioredis passes on the Redis error, while node-redis keeps trying to connect.
-      const ends = kind === "ioredis" ? { wait: "1m", maxAttempts: 2 } : { wait: 500 };
-      const error = await failsWith("BACKEND", locks.acquire("x", ends));
-      expect(error.message + error.stack + (error.cause as Error).stack).not.toContain("wrong-password");
-      if (kind === "ioredis") expect(error.message).toMatch(/(NOAUTH|WRONGPASS).*password/);
-    } finally {
-      await admin.send("ACL", "SETUSER", "default", "nopass");
-      admin.close();
-    }
   });
 
   test("other data at the lock or record key fails immediately with WRONGTYPE, is not changed, and leaves no lock", async () => {

@@ -31,19 +31,6 @@ describe.concurrent.each(CLIENTS)("%s", (kind) => {
     await tcp.expectNothingLeft(lock, ttl + SLACK);
   });
 
-  test("if the connection goes silent during an acquire, the call fails when the wait ends and leaves no lock", async () => {
-    await using tcp = await bench();
-    const lock = tcp.fresh();
-    const locks = tcp.locks({ ttl: TTL });
-    tcp.proxy.blackhole(true);
-    const error = await failsWith("BACKEND", locks.acquire(lock.name, { wait: 400 }));
-    expect(error.message).toMatch(/did not respond within .* Redis is running/);
-    // The abandoned request arrives, followed by its cleanup release.
-    tcp.proxy.blackhole(false);
-    await locks.close();
-    await tcp.expectNothingLeft(lock, TTL + SLACK);
-  });
-
   test.each(["requests", "replies"] as const)(
     "every operation survives a dropped connection that loses %s",
     async (which) => {

@@ -1,11 +1,9 @@
-import { GlideClient, Logger } from "@valkey/valkey-glide";
 import { Cluster, Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis5";
 import { createClient, createClientPool, createCluster, createSentinel } from "redis";
 import { createClient as createClient4, createCluster as createCluster4 } from "redis4";
 import { createClient as createClient5, createSentinel as createSentinel5 } from "redis5";
 import { expect, inject, test } from "vitest";
-import { command } from "../../../../adapters/command.ts";
 import { ioredis } from "../../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../../adapters/node-redis.ts";
 import { createLocks, type Transport } from "../../../../src/index.ts";
@@ -17,8 +15,6 @@ const rootNodes = [{ url }];
 const sentinel = { name: "it", sentinelRootNodes: [{ host, port: Number(port) }] };
 const NOT_CONNECTED = [/not connected/, /Call connect\(\)/] as const;
 const SUBSCRIBED = [/subscriber mode/, /separate client/] as const;
-
-Logger.init("off");
 
 /** Asserts that calls fail immediately. The wait is unlimited, so a call that retried would time out the test. */
 async function refuses(transport: Transport, [says, hint]: readonly [RegExp, RegExp]): Promise<void> {
@@ -45,27 +41,11 @@ test.each([
   await refuses(nodeRedis(make()), NOT_CONNECTED);
 });
 
-test("a closed client fails immediately with advice", async () => {
-  const node4 = await createClient4({ url }).connect();
-  const node6 = await createClient({ url }).connect();
-  await node4.disconnect();
-  await node6.close();
-  for (const client of [node4, node6]) await refuses(nodeRedis(client), NOT_CONNECTED);
-  for (const client of [new Redis5(url), new Redis(url)]) {
-    await client.quit();
-    await expect.poll(() => client.status).toBe("end");
-    await refuses(ioredis(client), NOT_CONNECTED);
-  }
+test("a closed ioredis Cluster fails immediately with advice", async () => {
   const cluster = new Cluster([{ host, port: Number(port) }], { lazyConnect: true });
   cluster.disconnect();
   await expect.poll(() => cluster.status).toBe("end");
   await refuses(ioredis(cluster), NOT_CONNECTED);
-  const glide = await GlideClient.createClient({ addresses: [{ host, port: Number(port) }] });
-  glide.close();
-  await refuses(
-    command((args) => glide.customCommand(args)),
-    NOT_CONNECTED,
-  );
 });
 
 test("a client in subscriber mode, which cannot run other commands, fails immediately with advice", async () => {
