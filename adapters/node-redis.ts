@@ -26,6 +26,9 @@ import { resending } from "./support/resend.ts";
 
 export type { NodeRedisClient, NodeRedisCluster, NodeRedisSentinel };
 
+/** A pool does not expose its maximum, and the application may have grown it beyond our own concurrency. */
+const DEFAULT_POOL_SIZE = 100;
+
 /** Options for {@link nodeRedis}. */
 export interface NodeRedisOptions {
   /**
@@ -89,7 +92,8 @@ export function nodeRedis(
   const isSingle = "getMasterNode" in client ? "_execute" in client : !("masters" in client) && !!client.duplicate;
   checkReplicas("nodeRedis", replicas, !isSingle && "Use createClient() or createSentinel(), not a pool or a cluster");
   const plain = replicas ? replicated(client as NodeRedisClient, replicas) : over(client);
-  const transport: Transport = withDeleteIf(resending(plain, isSingle ? 1 : undefined));
+  const connections = isSingle ? 1 : "totalClients" in client ? DEFAULT_POOL_SIZE : undefined;
+  const transport: Transport = withDeleteIf(resending(plain, connections));
   transport.sharesProcess = true;
   if (!wakeups) return transport;
   if ("getMasterNode" in client)

@@ -8,9 +8,11 @@ const CODES =
 /** The messages of clients that have no code for it. */
 const MESSAGES: readonly RegExp[] = [
   // ioredis, node-redis and pg.
-  /^(Connection is closed|Socket closed unexpectedly|Connection terminated unexpectedly)/,
+  /^(Connection is closed|Socket closed unexpectedly|Disconnects client|Connection terminated unexpectedly)/,
   // MongoDB, which also fails the commands that were waiting for a connection.
   /^(connection \S+ to \S+ closed$|(Connection pool .* was cleared .*)?(read|write) E(CONNRESET|PIPE))/,
+  // Valkey GLIDE.
+  /^Received connection error `(Connection reset|Broken pipe|unexpected end of file)/i,
   // Deno.
   /^error (sending request.*(connection closed|end of file)|reading a body)/s,
   /^(error sending request.*)?(Connection reset by peer|Broken pipe) \(os error/s,

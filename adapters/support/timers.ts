@@ -15,6 +15,19 @@ export function within<T>(promise: Promise<T>, ms: number = DEFAULT_TIMEOUT): Pr
   return Promise.race([promise, late]).finally(() => clearTimeout(timer as number));
 }
 
+/** Aborts a request that takes more than `ms`, which also closes its connection. */
+export async function abortingAfter<T>(ms: number, request: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const controller = new AbortController();
+  const timer = setTimeout(() => controller.abort(), Math.min(ms, 2 ** 31 - 1));
+  try {
+    return await request(controller.signal);
+  } catch (error) {
+    throw controller.signal.aborted ? new Error(`no response within ${ms} ms`) : error;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
 export function unreferenced(timer: unknown): unknown {
   (timer as { unref?(): void }).unref?.();
   return timer;

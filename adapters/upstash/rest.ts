@@ -1,5 +1,6 @@
 import type { Wakeups } from "../../src/api/transport.ts";
 import { AdapterError } from "../../src/backend/adapter-error.ts";
+import { abortingAfter } from "../support/timers.ts";
 import { noStore, uniqueHeader } from "../support/uncached.ts";
 
 /** The subset of `fetch` that the adapter uses. The global `fetch` satisfies this type. */
@@ -81,28 +82,20 @@ export function rest(options: UpstashOptions): (command: string[]) => Promise<un
   const { url, token } = checked(options);
   const { timeout = 5000 } = options;
 
-  return async (command) => {
-    // Frameworks replace the global `fetch`, so look it up on each call. Workers throw if it is called as a method.
-    const send: Fetch = options.fetch ?? fetch;
-    const controller = new AbortController();
-    const timer = setTimeout(() => controller.abort(), Math.min(timeout, 2 ** 31 - 1));
-    try {
+  return (command) =>
+    abortingAfter(timeout, async (signal) => {
+      // Frameworks replace the global `fetch`, so look it up on each call. Workers throw if it is called as a method.
+      const send: Fetch = options.fetch ?? fetch;
       const response = await send(url, {
         method: "POST",
         headers: { authorization: `Bearer ${token}`, "content-type": "application/json", ...uniqueHeader() },
         body: JSON.stringify(command),
         redirect: "manual",
-        signal: controller.signal,
+        signal,
         ...noStore(),
       });
       return read(response.status, await response.text());
-    } catch (error) {
-      if (controller.signal.aborted) throw new AdapterError(`no response within ${timeout} ms`);
-      throw error;
-    } finally {
-      clearTimeout(timer);
-    }
-  };
+    });
 }
 
 function read(status: number, text: string): unknown {

@@ -1,3 +1,4 @@
+import { abortingAfter } from "../../support/timers.ts";
 import { noStore, uniqueSql } from "../../support/uncached.ts";
 import { codeOf } from "../errors.ts";
 import { type Client, type Connection, oneAtATime, outsideTransactions, type Query, yielding } from "../query.ts";
@@ -24,7 +25,7 @@ interface DataSource {
   createQueryRunner(): Queryable & { release(): Promise<void> };
 }
 
-/** After a failover, connections can stay silent for minutes. The pool replaces them after this many milliseconds. */
+/** After a failover, connections can stay silent for minutes. They are replaced after this many milliseconds. */
 const QUERY_TIMEOUT = 10_000;
 
 const NO_CONNECT_TIMEOUT =
@@ -74,10 +75,11 @@ export function postgresJs(sql: PostgresJs): Client {
 }
 
 export function neonHttp(sql: Queryable): Client {
-  return {
-    dialect: "postgres",
-    query: (text, values) => sql.query(uniqueSql(text), values, { fetchOptions: noStore() }).then(rowsOf),
-  };
+  const query: Query = (text, values) =>
+    abortingAfter(QUERY_TIMEOUT, (signal) =>
+      sql.query(uniqueSql(text), values, { fetchOptions: { ...noStore(), signal } }).then(rowsOf),
+    );
+  return { dialect: "postgres", query };
 }
 
 export function pglite(db: Queryable): Client {

@@ -17,7 +17,7 @@ const ADVICE: readonly Advice[] = [
   [/no such column/, Hint.otherTable],
   [/TOOBIG|too big/, Hint.tooLarge, "too-large"],
   [/readonly database/, "Open the file for writing"],
-  [/database (connection )?is not open|CLIENT_CLOSED/, Hint.closed],
+  [/database (connection )?is not open|CLIENT_CLOSED|Client is closed/, Hint.closed],
   [BUSY, "Another connection is writing to this file. Keep its transactions short", "transient"],
   [/D1 DB is overloaded/, "Send fewer queries to this database", "transient"],
   [/free tier daily/, "Wait until midnight UTC or upgrade to the paid plan", "permanent"],

@@ -4,8 +4,8 @@ import { inspect } from "node:util";
 import { assert, expect, vi } from "vitest";
 import { isLockError } from "../../../src/index.ts";
 import { failsWith, outcome } from "../../support/outcome.ts";
-import { type Bench, openBench, times } from "./bench.ts";
 import { type Client, type FaultName, ignore, type Refusal, SECRET, type Server } from "./entries.ts";
+import { type Fixture, openFixture, times } from "./fixture.ts";
 import type { Scale } from "./scales.ts";
 
 interface Cell {
@@ -32,38 +32,38 @@ const MAX_REPLAYED_CALLS = 10;
 const MAX_BYTES_PER_CALL = 5000;
 
 /** For the faults that end when a timeout does. */
-function openTimed({ client, server, scale }: Cell): Promise<Bench> {
+function openTimed({ client, server, scale }: Cell): Promise<Fixture> {
   const { responseTimeout, connectTimeout, commandTimeout, isLong } = scale;
   const options = { url: server.url, poolSize: POOL_SIZE, responseTimeout, connectTimeout, isScaled: !isLong };
-  return openBench(client, options, { commandTimeout });
+  return openFixture(client, options, { commandTimeout });
 }
 
 /** For the faults that need no timeout, which could then only fire because the machine is busy. */
-function openPatient({ client, scale }: Cell, url: string, poolSize?: number): Promise<Bench> {
+function openPatient({ client, scale }: Cell, url: string, poolSize?: number): Promise<Fixture> {
   const { patience, responseTimeout, connectTimeout } = scale;
   const timeouts = { responseTimeout: patience ?? responseTimeout, connectTimeout: patience ?? connectTimeout };
-  return openBench(client, { url, poolSize, ...timeouts, isScaled: !!patience }, { commandTimeout: patience });
+  return openFixture(client, { url, poolSize, ...timeouts, isScaled: !!patience }, { commandTimeout: patience });
 }
 
 async function silent(cell: Cell): Promise<void> {
-  await using bench = await openTimed(cell);
-  await bench.warm(CROWD);
+  await using fixture = await openTimed(cell);
+  await fixture.warm(CROWD);
   const ttl = Math.max(cell.scale.ttl, 3 * (cell.client.fixedTimeout ?? 0));
-  const lease = await bench.locks.acquire("job", { ttl, renew: true, wait: "1m" });
-  bench.proxy.forget();
-  await bench.renewal(lease);
+  const lease = await fixture.locks.acquire("job", { ttl, renew: true, wait: "1m" });
+  fixture.proxy.forget();
+  await fixture.renewal(lease);
 }
 
 async function stall(cell: Cell): Promise<void> {
   const { ttl, wait, stall } = cell.scale;
-  await using bench = await openTimed(cell);
-  const { locks, proxy } = bench;
-  await bench.warm(POOL_SIZE);
+  await using fixture = await openTimed(cell);
+  const { locks, proxy } = fixture;
+  await fixture.warm(POOL_SIZE);
   const lease = await locks.acquire("job", { ttl, renew: true, wait: "1m" });
   // The worst time is just before a renewal.
   await sleep(0.3 * ttl);
   proxy.blackhole(true);
-  const renewed = bench.renewal(lease);
+  const renewed = fixture.renewal(lease);
   // With this TTL, a lock that is left behind cannot expire unnoticed.
   const call = (index: number) => failsWith("BACKEND", locks.acquire(`late:${index}`, { wait, ttl: "10m" }));
   const stalled = Promise.all([times(STALLED_CALLS, call), sleep(stall)]).finally(() => proxy.blackhole(false));
@@ -82,8 +82,8 @@ async function stall(cell: Cell): Promise<void> {
 async function outage(cell: Cell): Promise<void> {
   const { wait, outage } = cell.scale;
   const { phases, callsPerPhase, ttl } = outage;
-  await using bench = await openTimed(cell);
-  const { locks, proxy } = bench;
+  await using fixture = await openTimed(cell);
+  const { locks, proxy } = fixture;
   const traffic = (phase: string, duration: number) =>
     times(callsPerPhase, async (index) => {
       await sleep((duration * index) / callsPerPhase);
@@ -91,12 +91,12 @@ async function outage(cell: Cell): Promise<void> {
       await failsWith("BACKEND", locks.acquire(name, { wait, ttl }));
       return name;
     });
-  await bench.warm(POOL_SIZE);
+  await fixture.warm(POOL_SIZE);
   await proxy.refuse();
   const ended = await traffic("early", phases[0]);
   await traffic("late", phases[1]);
 
-  const recorded = bench.record();
+  const recorded = fixture.record();
   await proxy.listen();
   await locks.request("recovered", { wait: "1m", commandTimeout: "30s" }, ignore);
   await sleep(SETTLE);
@@ -110,16 +110,16 @@ async function outage(cell: Cell): Promise<void> {
 }
 
 async function reset(cell: Cell, poolSize?: number): Promise<void> {
-  await using bench = await openPatient(cell, cell.server.url, poolSize);
-  const { locks, proxy } = bench;
-  await bench.warm(CROWD);
+  await using fixture = await openPatient(cell, cell.server.url, poolSize);
+  const { locks, proxy } = fixture;
+  await fixture.warm(CROWD);
   const { accepted } = proxy;
   proxy.resetOnUse();
   expect(await locks.request("job", { ifAvailable: true }, (lease) => lease?.held)).toBe(true);
   expect(proxy.accepted).toBeGreaterThan(accepted);
 }
 
-async function endsWait({ locks }: Bench, { advice, isRedis }: Server, refusal: Refusal): Promise<void> {
+async function endsWait({ locks }: Fixture, { advice, isRedis }: Server, refusal: Refusal): Promise<void> {
   const retried = new AbortController();
   function retry(): number {
     retried.abort();
@@ -140,20 +140,20 @@ async function endsWait({ locks }: Bench, { advice, isRedis }: Server, refusal: 
 
 async function wrongPassword(cell: Cell): Promise<void> {
   const url = Object.assign(new URL(cell.server.url), { password: `wrong-${SECRET}` });
-  await using bench = await openPatient(cell, url.href, POOL_SIZE);
-  await endsWait(bench, cell.server, "wrongPassword");
+  await using fixture = await openPatient(cell, url.href, POOL_SIZE);
+  await endsWait(fixture, cell.server, "wrongPassword");
 }
 
 async function missingPrivilege(cell: Cell): Promise<void> {
-  await using bench = await openPatient(cell, cell.server.restrictedUrl as string, POOL_SIZE);
-  await endsWait(bench, cell.server, "missingPrivilege");
+  await using fixture = await openPatient(cell, cell.server.restrictedUrl as string, POOL_SIZE);
+  await endsWait(fixture, cell.server, "missingPrivilege");
 }
 
 async function closedClient(cell: Cell): Promise<void> {
-  await using bench = await openPatient(cell, cell.server.url, POOL_SIZE);
-  await bench.warm(1);
-  await bench.closeClient();
-  await endsWait(bench, cell.server, "closedClient");
+  await using fixture = await openPatient(cell, cell.server.url, POOL_SIZE);
+  await fixture.warm(1);
+  await fixture.closeClient();
+  await endsWait(fixture, cell.server, "closedClient");
 }
 
 /** The slowest come first, so that the others run in the meantime. */

@@ -57,7 +57,7 @@ export const SQL_CLIENTS: Entry[] = [
   {
     name: "Neon over HTTP",
     server: "neon",
-    limits: { silent: LOSES_LOCK },
+    fixedTimeout: 10_000,
     exempt: { closedClient: "It has nothing to close." },
     open: async ({ url }) => ({ transport: database((await drivers()).neon(url)), close: ignore }),
   },

@@ -5,7 +5,7 @@ import { startTcpProxy, type TcpProxy } from "../../support/tcp-proxy.ts";
 import type { Client, ClientOptions } from "./entries.ts";
 
 /** One client behind its own proxy, and locks over it. */
-export interface Bench extends AsyncDisposable {
+export interface Fixture extends AsyncDisposable {
   locks: Locks;
   proxy: TcpProxy;
   closeClient(): Promise<unknown>;
@@ -21,7 +21,7 @@ export const times = <T>(length: number, work: (index: number) => Promise<T>): P
   Promise.all(Array.from({ length }, (_, index) => work(index)));
 
 /** `options.url` is the address of the server itself. */
-export async function openBench(client: Client, options: ClientOptions, defaults: LocksOptions): Promise<Bench> {
+export async function openFixture(client: Client, options: ClientOptions, defaults: LocksOptions): Promise<Fixture> {
   await using stack = new AsyncDisposableStack();
   const url = new URL(options.url);
   let recorded: Buffer[] | undefined;
