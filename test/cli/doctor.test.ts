@@ -2,10 +2,10 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { expect, inject, test } from "vitest";
 import { eviction, memory, parseInfo, persistence, replication, version } from "../../cli/doctor/redis-info.ts";
 import { clock, roundTrip } from "../../cli/doctor/timing.ts";
-import { until } from "../support/redis-process.ts";
 import { untilReplicating } from "../support/replication.ts";
 import { keysLike } from "../support/resp.ts";
 import { type RestServer, startRestServer } from "../support/rest-server.ts";
+import { until } from "../support/until.ts";
 import {
   ask,
   closedLater,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { until } from "../support/redis-process.ts";
 import { keysLike } from "../support/resp.ts";
+import { until } from "../support/until.ts";
 import { ask, expectFree, fresh, HERE, holderOf, holdfast, PREFIX, shared, start, startsProcesses } from "./support.ts";
 
 startsProcesses();

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { until } from "../support/redis-process.ts";
 import type { RedisServer } from "../support/redis-server.ts";
+import { until } from "../support/until.ts";
 import {
   COMMAND,
   expectFree,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { until } from "../support/redis-process.ts";
+import { until } from "../support/until.ts";
 import { fresh, PREFIX, shared, start, startsProcesses, wayTo } from "./support.ts";
 
 startsProcesses();

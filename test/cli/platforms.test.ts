@@ -2,7 +2,7 @@ import { execSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { processes, startedWith } from "../../cli/run/processes.ts";
-import { until } from "../support/redis-process.ts";
+import { until } from "../support/until.ts";
 import {
   COMMAND,
   fresh,

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { processes } from "../../cli/run/processes.ts";
 import { TERMINATING } from "../../cli/signals.ts";
 import { BUN } from "../support/bun.ts";
-import { until } from "../support/redis-process.ts";
+import { until } from "../support/until.ts";
 import {
   COMMAND,
   expectFree,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { until } from "../support/redis-process.ts";
+import { until } from "../support/until.ts";
 import {
   ask,
   expectFree,

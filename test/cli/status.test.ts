@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { matches } from "../../cli/lookup.ts";
-import { until } from "../support/redis-process.ts";
+import { until } from "../support/until.ts";
 import { ask, expectFree, fresh, HERE, holderOf, ownRedis, PREFIX, shared, start, startsProcesses } from "./support.ts";
 
 startsProcesses();

@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, inject, vi } from "vitest";
-import { until } from "../support/redis-process.ts";
 import { type RedisServer, startRedis } from "../support/redis-server.ts";
 import { type RespClient, respClient } from "../support/resp.ts";
 import { startTcpProxy, type TcpProxy, type Watch } from "../support/tcp-proxy.ts";
+import { until } from "../support/until.ts";
 import type { Line } from "./many.ts";
 
 export const COMMAND: string = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url));

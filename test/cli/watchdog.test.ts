@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { processes } from "../../cli/run/processes.ts";
 import { deadlineIn } from "../../cli/run/terminate.ts";
-import { until } from "../support/redis-process.ts";
+import { until } from "../support/until.ts";
 import {
   fresh,
   freshFile,

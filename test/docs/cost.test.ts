@@ -6,9 +6,9 @@ import { createLocks, type Locks, type LocksOptions, type LockTimeoutError, type
 import { type Quorum, quorum } from "../../src/quorum.ts";
 import { type SingleFlightOptions, singleFlight } from "../../src/single-flight.ts";
 import { outcome } from "../support/outcome.ts";
-import { until } from "../support/redis-process.ts";
 import { type RedisServer, startRedis } from "../support/redis-server.ts";
 import { type RestServer, startRestServer } from "../support/rest-server.ts";
+import { until } from "../support/until.ts";
 import { virtualClock } from "../support/virtual-clock.ts";
 import { read, tableUnder } from "./markdown.ts";
 

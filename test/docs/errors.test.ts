@@ -5,7 +5,7 @@ import { ioredis } from "../../adapters/ioredis.ts";
 import { memory } from "../../adapters/memory.ts";
 import { lostError } from "../../src/core/lost.ts";
 import { createLocks } from "../../src/index.ts";
-import { rejection } from "../support/bench.ts";
+import { rejection } from "../support/outcome.ts";
 import { startRedis } from "../support/redis-server.ts";
 import { read } from "./markdown.ts";
 

@@ -6,11 +6,11 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../src/index.ts";
 import { singleFlight } from "../../src/single-flight.ts";
-import { until } from "../support/redis-process.ts";
 import { startRedis } from "../support/redis-server.ts";
 import { askOnce, respClient, text } from "../support/resp.ts";
 import { type TcpClient, tcpClient } from "../support/tcp-clients.ts";
 import { startTcpProxy } from "../support/tcp-proxy.ts";
+import { until } from "../support/until.ts";
 import { blocksOf, read, tableUnder } from "./markdown.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "holdfast-rdb-"));

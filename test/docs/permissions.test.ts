@@ -6,10 +6,10 @@ import { nodeRedis } from "../../adapters/node-redis.ts";
 import { createLocks, isLockError, type LockEvent, type Transport } from "../../src/index.ts";
 import { singleFlight } from "../../src/single-flight.ts";
 import { outcome } from "../support/outcome.ts";
-import { until } from "../support/redis-process.ts";
 import { type RedisServer, startRedis } from "../support/redis-server.ts";
 import { type RespClient, respClient, text } from "../support/resp.ts";
 import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../support/tcp-clients.ts";
+import { until } from "../support/until.ts";
 import { read, tableUnder } from "./markdown.ts";
 
 const page = read("docs/redis.md");

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
-import { until } from "./redis-process.ts";
 import { keysLike, type RespClient, text } from "./resp.ts";
+import { until } from "./until.ts";
 
 /** The lock of one test: its name, its Redis key, and a predicate for the commands that use it. */
 export interface Subject {

@@ -2,9 +2,10 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { MongoClient } from "../backends/mongodb/driver.ts";
+import { freePort } from "./free-port.ts";
 import { getMongod } from "./mongod.ts";
-import { freePort, until } from "./redis-process.ts";
 import { type Supervised, supervise, supervisor } from "./supervisor.ts";
+import { until } from "./until.ts";
 
 export interface MongoServer extends Supervised {
   host: string;

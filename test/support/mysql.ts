@@ -5,8 +5,8 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { createConnection } from "../backends/database/mysql/driver.ts";
 import { onPath } from "./apt.ts";
+import { freePort } from "./free-port.ts";
 import { getMariadbd, getMysqld } from "./mysqld.ts";
-import { freePort } from "./redis-process.ts";
 import { type Supervised, supervise, supervisor } from "./supervisor.ts";
 
 export type MysqlFlavor = "MariaDB" | "MySQL" | `MySQL ${string}`;

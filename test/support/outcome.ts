@@ -16,6 +16,16 @@ export const outcome = <T>(call: Promise<T>): Promise<Outcome<T>> =>
     (error: unknown) => ({ error }),
   );
 
+/** Resolves to the error that the promise rejects with; rejects if the promise resolves. */
+export async function rejection(promise: Promise<unknown>): Promise<unknown> {
+  const outcome = await promise.then(
+    () => undefined,
+    (error: unknown) => ({ error }),
+  );
+  if (!outcome) throw new Error("expected a rejection");
+  return outcome.error;
+}
+
 /** Asserts that the call rejects with this error code, and returns the error. */
 export async function failsWith<Code extends keyof LockErrorByCode>(
   code: Code,

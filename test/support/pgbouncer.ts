@@ -4,8 +4,9 @@ import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { installWithApt, onPath } from "./apt.ts";
+import { freePort } from "./free-port.ts";
 import { answers, type PostgresServer, UNPRIVILEGED } from "./postgres.ts";
-import { freePort, until } from "./redis-process.ts";
+import { until } from "./until.ts";
 
 const find = () => onPath("pgbouncer") ?? ["/usr/sbin/pgbouncer"].find(existsSync);
 

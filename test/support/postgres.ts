@@ -6,8 +6,9 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { Client } from "pg";
 import { aptObstacle, installWithApt, onPath } from "./apt.ts";
+import { freePort } from "./free-port.ts";
 import { dockerAnswers } from "./redis-container.ts";
-import { freePort, until } from "./redis-process.ts";
+import { until } from "./until.ts";
 
 export interface PostgresServer {
   host: string;

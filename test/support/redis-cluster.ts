@@ -1,8 +1,9 @@
 import { startClusterContainer } from "./redis-container.ts";
-import { spawnRedis, until } from "./redis-process.ts";
+import { spawnRedis } from "./redis-process.ts";
 import type { RedisServer } from "./redis-server.ts";
 import { findPrivateRedis } from "./redis-source.ts";
 import { askOnce } from "./resp.ts";
+import { until } from "./until.ts";
 
 export interface ClusterNode {
   host: string;

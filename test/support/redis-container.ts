@@ -1,7 +1,8 @@
 import type { StartedTestContainer } from "testcontainers";
-import { freePort, until } from "./redis-process.ts";
+import { freePort } from "./free-port.ts";
 import type { RedisOptions, RedisServer } from "./redis-server.ts";
 import { askOnce } from "./resp.ts";
+import { until } from "./until.ts";
 
 // testcontainers is imported lazily because it loads a Docker client, which most runs never need.
 const IMAGE = "redis:7-alpine";

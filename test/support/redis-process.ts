@@ -1,12 +1,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp } from "node:fs/promises";
-import { createServer, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { freePort } from "./free-port.ts";
 import type { RedisOptions, RedisServer } from "./redis-server.ts";
 import { RespError, respClient, text } from "./resp.ts";
+import { until } from "./until.ts";
 
 // `read` returns when we write a line (Redis has exited) or when our end of the pipe closes. The kernel closes it even
 // after SIGKILL, when an exit handler would not run.
@@ -95,31 +96,4 @@ async function answers(server: RedisServer, child: ChildProcess): Promise<boolea
   } finally {
     client.close();
   }
-}
-
-/** Polls until `check` returns true. Rejects if it throws, or after `ms`. */
-export async function until(check: () => Promise<boolean>, otherwise: string, ms = 45_000): Promise<void> {
-  const deadline = performance.now() + ms;
-  while (!(await check())) {
-    if (performance.now() > deadline) throw new Error(`${otherwise} within ${ms} ms`);
-    await sleep(25);
-  }
-}
-
-/** Finds a free port below 32768, so that no outgoing connection can take it while its server restarts. */
-export async function freePort(offsets: number[] = [0]): Promise<number> {
-  for (let attempt = 0; attempt < 200; attempt++) {
-    const port = 11_000 + Math.floor(Math.random() * 10_000);
-    const free = await Promise.all(offsets.map((offset) => isFree(port + offset)));
-    if (free.every(Boolean)) return port;
-  }
-  throw new Error("found no free port between 11000 and 21000");
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const probe = createServer();
-    probe.once("error", () => resolve(false));
-    probe.listen(port, "127.0.0.1", () => probe.close(() => resolve(true)));
-  });
 }

@@ -1,7 +1,7 @@
-import { until } from "./redis-process.ts";
 import { type RedisServer, startRedis } from "./redis-server.ts";
 import { askOnce, respClient } from "./resp.ts";
 import { startTcpProxy, type TcpProxy } from "./tcp-proxy.ts";
+import { until } from "./until.ts";
 
 /** A primary and its replica, which replicates through a proxy so that a test can stall it. */
 export interface Pair {

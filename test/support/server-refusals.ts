@@ -1,8 +1,9 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { spawnRedis, until } from "./redis-process.ts";
+import { spawnRedis } from "./redis-process.ts";
 import type { RedisServer } from "./redis-server.ts";
 import { type RespClient, RespError, respClient, text } from "./resp.ts";
+import { until } from "./until.ts";
 
 const WRITES = "return redis.call('SET', KEYS[1], ARGV[1])";
 const WRITES_CAREFULLY = "return redis.pcall('SET', KEYS[1], ARGV[1])";

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "./redis-process.ts";
+import { until } from "./until.ts";
 
 export interface Supervised {
   pause(): Promise<void>;

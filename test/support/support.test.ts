@@ -4,12 +4,12 @@ import { existsSync } from "node:fs";
 import { Redis as Upstash } from "@upstash/redis";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { outcome } from "./outcome.ts";
-import { until } from "./redis-process.ts";
 import { type RedisServer, startRedis } from "./redis-server.ts";
 import { type RespClient, respClient } from "./resp.ts";
 import type { FaultKind, FaultOptions } from "./rest-faults.ts";
 import { type RestServer, startRestServer } from "./rest-server.ts";
 import { startTcpProxy } from "./tcp-proxy.ts";
+import { until } from "./until.ts";
 
 // Tests for the test utilities. If a fault did nothing, the tests that rely on it would pass without proving anything.
 let own: RedisServer;

@@ -1,6 +1,6 @@
 import type { Clock, Lease, Locks } from "../../src/index.ts";
-import type { QuorumBench } from "./quorum-bench.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
+import type { VirtualQuorum } from "./virtual-quorum.ts";
 import type { Treatment, Wire } from "./wire.ts";
 
 /** The server is down. This error does not say whether anything was executed before the connection failed. */
@@ -21,7 +21,7 @@ export function aborts({ clock }: { clock: VirtualClock }, { signal }: Lease): n
 }
 
 /** Simulates a client in a Worker. When a request ends, its timers never fire and code waiting on them hangs. */
-export function worker(all: QuorumBench): { wires: Wire[]; locks: Locks; endRequest(pause: number): Promise<void> } {
+export function worker(all: VirtualQuorum): { wires: Wire[]; locks: Locks; endRequest(pause: number): Promise<void> } {
   let over = false;
   const timer: Clock["timer"] = (ms, callback) => all.clock.timer(ms, () => over || callback());
   return {

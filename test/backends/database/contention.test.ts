@@ -8,8 +8,8 @@ import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { QUEUE, RECORD } from "../../../src/protocol/keys.ts";
 import { failsWith, outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { until } from "../../support/redis-process.ts";
-import { poolAt } from "./guard-bench.ts";
+import { until } from "../../support/until.ts";
+import { poolAt } from "./guard-fixture.ts";
 import { Interceptor, patientLocks, type Run } from "./support/intercept.ts";
 
 const server = await startPostgres();

@@ -11,7 +11,7 @@ import { database } from "../../../adapters/database.ts";
 import { BUN } from "../../support/bun.ts";
 import { outage, outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { poolAt } from "./guard-bench.ts";
+import { poolAt } from "./guard-fixture.ts";
 import { patientLocks } from "./support/intercept.ts";
 import { neonOver } from "./support/neon.ts";
 

@@ -3,10 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { database } from "../../../adapters/database.ts";
 import { startTcpProxy } from "../../support/tcp-proxy.ts";
 import { BUILDERS } from "./builders.ts";
-import { guardBench } from "./guard-bench.ts";
+import { guardFixture } from "./guard-fixture.ts";
 
 const url = process.argv[2] as string;
-const { pool, locks, close } = guardBench(url);
+const { pool, locks, close } = guardFixture(url);
 // A plain wrapper, because the behavior must not depend on which client the locks use.
 const store = database({ query: (text: string, values: string[]) => pool.query(text, values) });
 const ending = (call: Promise<unknown>) =>

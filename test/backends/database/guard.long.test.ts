@@ -7,8 +7,8 @@ import { shareTable, WORKLOADS } from "../../protocol/compat/shared-table.ts";
 import { failsWith } from "../../support/outcome.ts";
 import { startPgBouncer } from "../../support/pgbouncer.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { until } from "../../support/redis-process.ts";
-import { LEVELS, poolAt } from "./guard-bench.ts";
+import { until } from "../../support/until.ts";
+import { LEVELS, poolAt } from "./guard-fixture.ts";
 import { staleHolders } from "./stale-holders.ts";
 
 const server = await startPostgres();

@@ -15,12 +15,12 @@ import { quorum } from "../../../src/quorum.ts";
 import { read } from "../../docs/markdown.ts";
 import { failsWith } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { until } from "../../support/redis-process.ts";
-import { guardBench, LEVELS, type Level } from "./guard-bench.ts";
+import { until } from "../../support/until.ts";
+import { guardFixture, LEVELS, type Level } from "./guard-fixture.ts";
 import { staleHolders } from "./stale-holders.ts";
 
 const server = await startPostgres();
-const { pool, store, locks, expire, close } = guardBench(server.url);
+const { pool, store, locks, expire, close } = guardFixture(server.url);
 afterAll(() => close().finally(server.stop));
 
 let name = "";

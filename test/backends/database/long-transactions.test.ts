@@ -4,11 +4,11 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 import { latch } from "../../support/fault-plan.ts";
 import { outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { guardBench } from "./guard-bench.ts";
+import { guardFixture } from "./guard-fixture.ts";
 import { OPEN } from "./support/open.ts";
 
 const server = await startPostgres();
-const { pool, store, locks, expire, close } = guardBench(server.url);
+const { pool, store, locks, expire, close } = guardFixture(server.url);
 afterAll(() => close().finally(server.stop));
 
 test("maxHold removes a holder whose guarded transactions always overlap", async () => {

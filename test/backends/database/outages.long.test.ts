@@ -9,7 +9,7 @@ import { failsWith, noUnhandledRejections, outcome } from "../../support/outcome
 import { startPgBouncer } from "../../support/pgbouncer.ts";
 import { startPostgres } from "../../support/postgres.ts";
 import { startTcpProxy } from "../../support/tcp-proxy.ts";
-import { poolAt } from "./guard-bench.ts";
+import { poolAt } from "./guard-fixture.ts";
 import { hangCommits, sessionsOf } from "./support/stall.ts";
 
 noUnhandledRejections();

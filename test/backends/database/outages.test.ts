@@ -5,9 +5,9 @@ import { database } from "../../../adapters/database.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { noUnhandledRejections, outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { until } from "../../support/redis-process.ts";
 import { startTcpProxy } from "../../support/tcp-proxy.ts";
-import { poolAt } from "./guard-bench.ts";
+import { until } from "../../support/until.ts";
+import { poolAt } from "./guard-fixture.ts";
 import { hangCommits, sessionsOf } from "./support/stall.ts";
 
 noUnhandledRejections();

@@ -7,7 +7,7 @@ import { RECORD } from "../../../src/protocol/keys.ts";
 import { latch } from "../../support/fault-plan.ts";
 import { failsWith, noUnhandledRejections, outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { poolAt } from "./guard-bench.ts";
+import { poolAt } from "./guard-fixture.ts";
 
 noUnhandledRejections();
 const server = await startPostgres();

@@ -6,8 +6,8 @@ import { database } from "../../../adapters/database.ts";
 import { createLocks } from "../../../src/index.ts";
 import { outage } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { until } from "../../support/redis-process.ts";
 import { startTcpProxy } from "../../support/tcp-proxy.ts";
+import { until } from "../../support/until.ts";
 import { Clients } from "./support/open.ts";
 
 const server = await startPostgres("wal_level=logical", "max_connections=400");

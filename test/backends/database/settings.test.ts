@@ -7,7 +7,7 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import { read } from "../../docs/markdown.ts";
 import { outage } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { poolAt } from "./guard-bench.ts";
+import { poolAt } from "./guard-fixture.ts";
 import { patientLocks } from "./support/intercept.ts";
 
 // Nothing but a commit writes the log to disk during a test.

@@ -3,7 +3,7 @@ import { database } from "../../../adapters/database.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { outage } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { poolAt } from "./guard-bench.ts";
+import { poolAt } from "./guard-fixture.ts";
 import { patientLocks } from "./support/intercept.ts";
 
 // The standby has a lock table and one lease but replicates nothing, which simulates replication lag.

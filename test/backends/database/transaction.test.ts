@@ -16,13 +16,13 @@ import { database, type TransactionOf } from "../../../adapters/database.ts";
 import { type Lease, LockOptionsError } from "../../../src/index.ts";
 import { failsWith, outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/postgres.ts";
-import { until } from "../../support/redis-process.ts";
 import { startTcpProxy } from "../../support/tcp-proxy.ts";
+import { until } from "../../support/until.ts";
 import { BUILDERS } from "./builders.ts";
-import { guardBench, LEVELS } from "./guard-bench.ts";
+import { guardFixture, LEVELS } from "./guard-fixture.ts";
 
 const server = await startPostgres();
-const { pool, store, locks, expire, close } = guardBench(server.url);
+const { pool, store, locks, expire, close } = guardFixture(server.url);
 const clients = new Map(Object.entries(BUILDERS).map(([name, connect]) => [name, connect(server.url)]));
 afterAll(() => Promise.all([close(), ...[...clients.values()].map(({ end }) => end())]).finally(server.stop));
 await pool.query("CREATE TABLE notes (name text UNIQUE DEFERRABLE INITIALLY DEFERRED)");

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { seededRandom } from "../../support/random.ts";
-import { until } from "../../support/redis-process.ts";
+import { until } from "../../support/until.ts";
 import { fleet } from "./support/fleet.ts";
 
 const open = fleet("today");

@@ -1,19 +1,19 @@
 import { expect, test, vi } from "vitest";
-import { objectBench } from "./support/bench.ts";
+import { objectFixture } from "./support/fixture.ts";
 
-const bench = objectBench();
+const fixture = objectFixture();
 const LONG = { ttl: "10m", wait: "10m" } as const;
 
 /** Sets up a holder and an idle waiter for a lock. */
 async function contended(name: string) {
-  const { value: lease } = await bench.ask({ do: "acquire", name, options: LONG });
-  const waiter = bench.ask({ do: "acquire", name, options: LONG });
-  await vi.waitUntil(async () => (await bench.ask({ do: "query", name })).value.waiting === 1, { timeout: 60_000 });
+  const { value: lease } = await fixture.ask({ do: "acquire", name, options: LONG });
+  const waiter = fixture.ask({ do: "acquire", name, options: LONG });
+  await vi.waitUntil(async () => (await fixture.ask({ do: "query", name })).value.waiting === 1, { timeout: 60_000 });
   return { lease, waiter };
 }
 
 const evict = (name: string, webSockets: "close" | "hibernate") =>
-  bench.miniflare.unsafeEvictDurableObject("worker", "LocksObject", { name: `lock:${name}`, webSockets });
+  fixture.miniflare.unsafeEvictDurableObject("worker", "LocksObject", { name: `lock:${name}`, webSockets });
 
 test.concurrent.each(["hibernate", "close"] as const)(
   "an evicted object (sockets: %s) keeps its holder and its waiters",
@@ -21,12 +21,12 @@ test.concurrent.each(["hibernate", "close"] as const)(
     const name = `evicted-${sockets}`;
     const { lease, waiter } = await contended(name);
     await evict(name, sockets);
-    expect((await bench.ask({ do: "verify", name, lease })).value).toBe(true);
+    expect((await fixture.ask({ do: "verify", name, lease })).value).toBe(true);
     await evict(name, sockets);
-    expect((await bench.ask({ do: "release", name, lease })).value).toBe(true);
+    expect((await fixture.ask({ do: "release", name, lease })).value).toBe(true);
     const { value: next } = await waiter;
     expect(next.fence).toBeGreaterThan(lease.fence);
-    expect((await bench.ask({ do: "verify", name, lease: next })).value).toBe(true);
+    expect((await fixture.ask({ do: "verify", name, lease: next })).value).toBe(true);
   },
 );
 
@@ -34,19 +34,19 @@ test("a waiter whose socket is closed by a deployment keeps its position, and is
   const name = "cut";
   const { lease, waiter } = await contended(name);
   await evict(name, "close");
-  const later = bench.ask({ do: "acquire", name, options: LONG });
-  await vi.waitUntil(async () => (await bench.ask({ do: "query", name })).value.waiting === 2, { timeout: 60_000 });
-  await bench.ask({ do: "release", name, lease });
+  const later = fixture.ask({ do: "acquire", name, options: LONG });
+  await vi.waitUntil(async () => (await fixture.ask({ do: "query", name })).value.waiting === 2, { timeout: 60_000 });
+  await fixture.ask({ do: "release", name, lease });
   const { value: next, asked } = await waiter;
   expect(asked.filter((operation) => operation === "listen/1")).toHaveLength(2);
-  await bench.ask({ do: "release", name, lease: next });
+  await fixture.ask({ do: "release", name, lease: next });
   expect((await later).value.fence).toBeGreaterThan(next.fence);
 });
 
 test("repeated evictions preserve mutual exclusion, and every caller gets its turns", async () => {
   const name = "crowd";
   let over = false;
-  const crowd = bench.ask({ do: "crowd", name, callers: 10, options: { wait: "10m" } }).finally(() => {
+  const crowd = fixture.ask({ do: "crowd", name, callers: 10, options: { wait: "10m" } }).finally(() => {
     over = true;
   });
   for (let times = 0; !over; times++) {
@@ -63,18 +63,18 @@ test("repeated evictions preserve mutual exclusion, and every caller gets its tu
 
 test("an unused object clears its storage", async () => {
   const name = "unused";
-  const stored = async () => (await bench.ask({ do: "stored", name })).value;
+  const stored = async () => (await fixture.ask({ do: "stored", name })).value;
   const early = 300_000;
-  await bench.ask({ do: "clock", name, ahead: -early });
+  await fixture.ask({ do: "clock", name, ahead: -early });
   try {
     // With `fence: false`, no record outlives the lock.
-    const { value: lease } = await bench.ask({ do: "acquire", name, options: { ttl: "1s", fence: false } });
+    const { value: lease } = await fixture.ask({ do: "acquire", name, options: { ttl: "1s", fence: false } });
     expect(lease.token).toBeTypeOf("string");
     const { entries, alarm } = await stored();
     expect(entries).toEqual([[`lock:${name}`, [lease.token, expect.any(Number)]]]);
     expect(alarm).toBe(entries[0][1][1] + early);
   } finally {
-    await bench.ask({ do: "clock", name });
+    await fixture.ask({ do: "clock", name });
   }
   await vi.waitUntil(async () => !(await stored()).entries.length, { timeout: 60_000 });
   expect(await stored()).toEqual({ entries: [], alarm: null });

@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { durableObject } from "../../../adapters/durable-object.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { bench, lockKeys, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
 
 const API_LIMIT = new Error("Too many API requests by single worker invocation.");
 const DEPTH_LIMIT = new Error("Subrequest depth limit exceeded. This request recursed through Workers too many times.");
@@ -14,7 +15,7 @@ const OVERLOADED = Object.assign(new Error("Durable Object is overloaded. Too ma
 
 /** Locks whose nth request (from 1) fails with `error` if `fails(nth)` is true. `times` has each send time. */
 function failing(error: Error, fails: (nth: number) => boolean) {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const times: number[] = [];
   const object = durableObject({ idFromName: () => ({}), get: () => ({ fetch: () => Promise.reject(error) }) });
   const send: Transport["eval"] = (...args) => (fails(times.push(clock.monotonic())) ? object : store).eval(...args);

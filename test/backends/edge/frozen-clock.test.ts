@@ -2,8 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type MemoryTransport, memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks, isLockError, type Lease, type Locks, type Transport } from "../../../src/index.ts";
-import { rejection } from "../../support/bench.ts";
-import { outcome } from "../../support/outcome.ts";
+import { outcome, rejection } from "../../support/outcome.ts";
 import { type VirtualClock, virtualClock } from "../../support/virtual-clock.ts";
 import { wire } from "../../support/wire.ts";
 

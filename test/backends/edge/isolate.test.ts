@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { noUnhandledRejections } from "../../support/outcome.ts";
-import { until } from "../../support/redis-process.ts";
-import { edgeBench, isRelease } from "./support/bench.ts";
+import { until } from "../../support/until.ts";
+import { edgeFixture, isRelease } from "./support/fixture.ts";
 import { type Isolate, startEdgeRuntime } from "./support/isolate.ts";
 import type { Order } from "./workers/routes.ts";
 
 noUnhandledRejections();
-const bench = edgeBench();
+const fixture = edgeFixture();
 let edge: Pick<Isolate, "send">;
 beforeAll(async () => {
-  edge = await startEdgeRuntime(bench.address);
+  edge = await startEdgeRuntime(fixture.address);
 });
 afterAll(async () => {
-  const noted = await bench.isolate.log();
+  const noted = await fixture.isolate.log();
   expect(noted.filter((line) => line.startsWith("unhandled"))).toEqual([]);
 });
 
@@ -27,10 +27,10 @@ describe.each([
   ["edge-runtime", "memory"],
 ] as const)("concurrent requests in one %s isolate, with module-level locks over %s", (runtime, over) => {
   const send = (route: string, order: Order) =>
-    (runtime === "workerd" ? bench.isolate : edge).send(route, { over, ...order }).answer;
+    (runtime === "workerd" ? fixture.isolate : edge).send(route, { over, ...order }).answer;
 
   test("hold one lock in turn, while some abort with their own signal and some time out", async () => {
-    const { name } = bench.rest.fresh();
+    const { name } = fixture.rest.fresh();
     const { value: lease } = await send("pass", { name, options: { ttl: "10m" } });
     const quitters = times(3, () => send("hold", { name, options: { wait: "60s", retry }, abortAfter: 50 }));
     // Use maxAttempts, because on a busy machine a short wait could fail with BACKEND before the first reply.
@@ -49,7 +49,7 @@ describe.each([
   });
 
   test("share one singleFlight computation, and all get its result", async () => {
-    const { name } = bench.rest.fresh();
+    const { name } = fixture.rest.fresh();
     const answers = await Promise.all(times(20, () => send("flight", { name, hold: 300, options: { retry } })));
     expect(answers).toEqual(times(20, () => ({ value: { made: name, nth: 1 } })));
   });
@@ -57,10 +57,10 @@ describe.each([
 
 describe.each(["workerd", "edge-runtime"] as const)("in %s", (runtime) => {
   const send = (route: string, order: Order) =>
-    (runtime === "workerd" ? bench.isolate : edge).send(route, order).answer;
+    (runtime === "workerd" ? fixture.isolate : edge).send(route, order).answer;
 
   test("each request receives its own pub/sub message, and leaves no stream open", async () => {
-    const channels = times(5, () => bench.rest.fresh().key);
+    const channels = times(5, () => fixture.rest.fresh().key);
     for (const some of [channels.slice(0, 1), channels]) {
       const heard = await Promise.all(some.map((name) => send("listen", { name })));
       expect(heard).toEqual(some.map((name) => ({ value: `for ${name}` })));
@@ -68,16 +68,16 @@ describe.each(["workerd", "edge-runtime"] as const)("in %s", (runtime) => {
     // In workerd an abandoned stream closes with its request. In edge-runtime, requests share one lifetime, so it would
     // stay open.
     if (runtime === "workerd") await send("listen", { name: "left", hold: 1 });
-    await until(async () => bench.rest.server.streams.count === 0, "a stream is still open");
+    await until(async () => fixture.rest.server.streams.count === 0, "a stream is still open");
   });
 
   test("cleanup is passed to waitUntil", async () => {
-    const lock = bench.rest.fresh();
+    const lock = fixture.rest.fresh();
     const when = (command: string[]) => lock.about(command) && !isRelease(command);
-    bench.rest.server.faults.next("stall", { executed: true, when });
+    fixture.rest.server.faults.next("stall", { executed: true, when });
     const options = { wait: 0, ttl: "10m", commandTimeout: 1000 };
     expect((await send("hold", { name: lock.name, options, waitUntil: true })).error?.code).toBe("BACKEND");
-    if (runtime === "workerd") await bench.free(lock);
-    expect(await bench.rest.holder(lock)).toBeNull();
+    if (runtime === "workerd") await fixture.free(lock);
+    expect(await fixture.rest.holder(lock)).toBeNull();
   });
 });

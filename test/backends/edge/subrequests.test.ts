@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { createLocks, type Lease } from "../../../src/index.ts";
 import type { Subject } from "../../support/key-ring.ts";
-import { type RestBench, restBench } from "../../support/rest-bench.ts";
+import { type RestFixture, restFixture } from "../../support/rest-fixture.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
-import { isRelease } from "./support/bench.ts";
+import { isRelease } from "./support/fixture.ts";
 
-let rest: RestBench;
+let rest: RestFixture;
 beforeAll(async () => {
-  rest = await restBench(`${inject("redisPrefix")}subrequests:`, { redisUrl: inject("redisUrl") });
+  rest = await restFixture(`${inject("redisPrefix")}subrequests:`, { redisUrl: inject("redisUrl") });
 });
 afterAll(() => rest?.close());
 

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { type MongoServer, startMongoReplicaSet } from "../../support/mongodb.ts";
 import { noUnhandledRejections, outcome } from "../../support/outcome.ts";
-import { until } from "../../support/redis-process.ts";
 import { locksOver } from "../../support/stores/store.ts";
+import { until } from "../../support/until.ts";
 import { connect } from "./client.ts";
 
 noUnhandledRejections();

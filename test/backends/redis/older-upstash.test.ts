@@ -3,7 +3,7 @@ import { expect, inject, onTestFinished, test } from "vitest";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks } from "../../../src/index.ts";
 import { noUnhandledRejections } from "../../support/outcome.ts";
-import { restBench } from "../../support/rest-bench.ts";
+import { restFixture } from "../../support/rest-fixture.ts";
 
 noUnhandledRejections();
 
@@ -11,7 +11,7 @@ noUnhandledRejections();
 test("locks do not disturb the commands that the application pipelines through @upstash/redis 1.34", async () => {
   const prefix = `${inject("redisPrefix")}older-upstash:`;
   const [counter, greeting] = [`${prefix}counter`, `${prefix}greeting`];
-  const { server, redis, close } = await restBench(prefix, { redisUrl: inject("redisUrl") });
+  const { server, redis, close } = await restFixture(prefix, { redisUrl: inject("redisUrl") });
   onTestFinished(() => redis.send("DEL", counter, greeting).then(close));
   const client = new Redis({ url: server.url, token: server.token, enableAutoPipelining: true });
   await using locks = createLocks(upstash(client), { prefix });

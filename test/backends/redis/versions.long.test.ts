@@ -2,13 +2,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { bench, rejection } from "../../support/bench.ts";
 import { CLIENTS, REST } from "../../support/clients.ts";
 import { getWithConda } from "../../support/conda.ts";
 import { conforms } from "../../support/conformance.ts";
+import { rejection } from "../../support/outcome.ts";
 import { spawnRedis } from "../../support/redis-process.ts";
 import { ADVICE } from "../../support/refusal-advice.ts";
 import { refusalsOf } from "../../support/server-refusals.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { overRest } from "./over-rest.ts";
 
 /** The conda-forge packages that the suites run against, in addition to the installed server. */
@@ -30,7 +31,7 @@ async function understands(binary: string): Promise<void> {
   try {
     const said = Object.entries(await refusalsOf(binary, dir));
     const advised = said.map(async ([cause, words]) => {
-      const { locks, network } = bench();
+      const { locks, network } = virtualLocks();
       network.treat = () => ({ refuses: new Error(words) });
       const { message } = (await rejection(locks.tryAcquire("x"))) as Error;
       return message.endsWith(`. ${ADVICE[cause]?.advice}.`) ? [] : [`${cause}: ${message}`];

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { serveHttp } from "../../support/http.ts";
-import { until } from "../../support/redis-process.ts";
+import { until } from "../../support/until.ts";
 import { deployed } from "./support/deployed.ts";
 import { addCachedRoute, addEntryPoints } from "./support/next-fixtures.ts";
 import { addSamples } from "./support/next-samples.ts";

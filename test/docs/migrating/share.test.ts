@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { createLocks } from "../../../src/index.ts";
-import { bench } from "../../support/bench.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { read, tableUnder } from "../markdown.ts";
 
 /** Each library's default delay between attempts, given a random number. */
@@ -13,7 +13,7 @@ test.each(Object.entries(PAUSES))(
     const [, option = ""] = rows.find(([first]) => first === library) ?? [];
     const [, min, max] = /retry: { min: (\d+), max: (\d+) }/.exec(option) ?? [];
     const retry = { min: Number(min), max: Number(max) };
-    const { clock, store, network } = bench();
+    const { clock, store, network } = virtualLocks();
     network.treat = () => ({ arrives: 0.2 + clock.random(), answers: 0.2 + clock.random() });
     const polling = { set: network.set, eval: network.eval };
     const ours = createLocks(polling, { clock, retry, wait: Infinity });

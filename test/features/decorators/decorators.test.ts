@@ -1,16 +1,17 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import * as decorators from "../../../src/decorators.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { COMPILERS, evaluate } from "./compile.ts";
 import type { Invoices } from "./invoices.ts";
 
 describe.each(COMPILERS)("@locked compiled by %s", (_, compile) => {
-  let world: ReturnType<typeof bench>;
+  let world: ReturnType<typeof virtualLocks>;
   let Compiled: typeof Invoices;
   let invoices: Invoices;
   beforeEach(async () => {
-    world = bench();
+    world = virtualLocks();
     globalThis.invoiceLocks = world.locks;
     ({ Invoices: Compiled } = evaluate(await compile()));
     invoices = new Compiled(world.locks);
@@ -46,7 +47,7 @@ describe.each(COMPILERS)("@locked compiled by %s", (_, compile) => {
 
   test("the locks function is evaluated on every call", async () => {
     await invoices.close();
-    const { locks, events } = bench();
+    const { locks, events } = virtualLocks();
     globalThis.invoiceLocks = locks;
     await invoices.close();
     expect(events.filter(({ type }) => type === "acquired")).toHaveLength(1);
@@ -64,7 +65,7 @@ const { locked } = decorators;
 type Requesting = decorators.Requesting;
 
 test("only methods can be decorated", () => {
-  const { locks } = bench();
+  const { locks } = virtualLocks();
   const decorate = locked({ name: "x", locks }) as (...args: unknown[]) => unknown;
   const refused = expect.objectContaining({ code: "OPTIONS", message: expect.stringContaining("methods") });
   for (const kind of ["class", "getter", "field", "accessor"]) {
@@ -75,7 +76,7 @@ test("only methods can be decorated", () => {
 });
 
 test("invalid options throw when the class is defined if the locks are passed directly", () => {
-  const { locks } = bench();
+  const { locks } = virtualLocks();
   const refused = expect.objectContaining({ code: "OPTIONS" });
   expect(() => locked({ name: "x", locks, ttl: 5 })).toThrow(refused);
   expect(() => locked({ name: "", locks })).toThrow(refused);
@@ -84,7 +85,7 @@ test("invalid options throw when the class is defined if the locks are passed di
 });
 
 test("with ifAvailable, a call resolves to undefined without running while the lock is held", async () => {
-  const { locks, rival } = bench();
+  const { locks, rival } = virtualLocks();
   let runs = 0;
   const decorate = (through: Requesting) =>
     locked({ name: "tick", locks: through, ifAvailable: true })(async () => ++runs as number | undefined, {
@@ -105,7 +106,7 @@ test("with ifAvailable, a call resolves to undefined without running while the l
 });
 
 test("accepts locks from any copy of the package, including wrapped ones", async () => {
-  const { store, clock } = bench();
+  const { store, clock } = virtualLocks();
   const locks = createLocks(store, { clock });
   const names: string[] = [];
   const wrapped = {
@@ -126,7 +127,7 @@ describe("metadata that another decorator added to the method", () => {
     Object.defineProperty(marked, Symbol.for("hidden"), { value: "route" });
     return marked;
   };
-  const options = () => ({ name: "x", locks: bench().locks });
+  const options = () => ({ name: "x", locks: virtualLocks().locks });
   const legacy = (method: unknown) => {
     const descriptor = { value: method, configurable: true, writable: true };
     (locked(options()) as (...args: unknown[]) => void)({}, "tick", descriptor);

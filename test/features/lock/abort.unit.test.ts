@@ -1,12 +1,13 @@
 import { getEventListeners } from "node:events";
 import { expect, test } from "vitest";
-import { bench, lockKeys, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
 import { LOST_REPLY } from "../../support/wire.ts";
 
 const REASON = { why: "the user left" };
 
 test("aborting between attempts ends the wait immediately, releases the token and leaves nothing behind", async () => {
-  const { clock, locks, rival, network, store } = bench();
+  const { clock, locks, rival, network, store } = virtualLocks();
   const lease = await rival.acquire("x");
   const controller = new AbortController();
   const waiting = rejection(locks.acquire("x", { signal: controller.signal, retry: () => 5000 }));
@@ -33,7 +34,7 @@ test.each([
   ["still on its way to the server", { arrives: 1000 }],
 ])("aborting cleans up a request that is %s", async (_, treatment) => {
   const promises: Promise<unknown>[] = [];
-  const { clock, locks, network, store } = bench({ waitUntil: (promise) => void promises.push(promise) });
+  const { clock, locks, network, store } = virtualLocks({ waitUntil: (promise) => void promises.push(promise) });
   network.treat = ({ command }) => (command === "acquire" ? treatment : undefined);
   const controller = new AbortController();
   const waiting = rejection(locks.acquire("x", { signal: controller.signal }));
@@ -53,7 +54,7 @@ test.each([
 });
 
 test("once the lock is acquired, the signal has no effect and no listener remains on it", async () => {
-  const { clock, locks } = bench();
+  const { clock, locks } = virtualLocks();
   const controller = new AbortController();
   const lease = await locks.acquire("x", { signal: controller.signal });
   expect(getEventListeners(controller.signal, "abort")).toHaveLength(0);
@@ -64,7 +65,7 @@ test("once the lock is acquired, the signal has no effect and no listener remain
 });
 
 test("a thousand waits on one signal leave no listener", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   await rival.acquire("x");
   const { signal } = new AbortController();
   const waits = Array.from({ length: 1000 }, () => rejection(locks.acquire("x", { signal, wait: 0 })));

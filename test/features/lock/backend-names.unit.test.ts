@@ -7,7 +7,7 @@ import { createLocks, type Locks, type Transport } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
-import { rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 
 type Respond = () => Promise<never>;
 

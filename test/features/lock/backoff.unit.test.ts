@@ -1,13 +1,14 @@
 import { expect, test } from "vitest";
 import type { AcquireOptions } from "../../../src/index.ts";
 import { createLocks } from "../../../src/index.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 
 /**
  * Returns the delays in milliseconds between the attempts of a failing wait, with the random number fixed at `random`.
  */
 async function pauses(attempts: number, random: number, retry?: AcquireOptions["retry"]): Promise<number[]> {
-  const { clock, network, rival } = bench();
+  const { clock, network, rival } = virtualLocks();
   await rival.acquire("x", { ttl: "24h" });
   const locks = createLocks(network, { clock: { ...clock, random: () => random }, fair: false });
   const wait = locks.acquire("x", { wait: "12h", maxAttempts: attempts, retry });

@@ -1,12 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { LockBackendError, LockTimeoutError } from "../../../src/index.ts";
-import { bench, lockKeys, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { DOWN, LOADING } from "../../support/unit.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
 import { LOST_REPLY } from "../../support/wire.ts";
 
 describe("a wait that ends without the lock", () => {
   test("is a backend error if Redis never responded", async () => {
-    const { clock, locks, network } = bench();
+    const { clock, locks, network } = virtualLocks();
     network.treat = () => DOWN;
     const error = await clock.runUntilSettled(rejection(locks.acquire("x")));
     expect(error).toBeInstanceOf(LockBackendError);
@@ -15,7 +16,7 @@ describe("a wait that ends without the lock", () => {
 
   test("is a timeout if Redis reported another holder once, before or after the outage", async () => {
     for (const answered of [1, 6]) {
-      const { clock, locks, rival, network } = bench();
+      const { clock, locks, rival, network } = virtualLocks();
       await rival.acquire("x", { owner: "job 7" });
       network.treat = ({ command, nth }) => (command === "acquire" && nth !== answered ? DOWN : undefined);
       const began = clock.monotonic();
@@ -36,7 +37,7 @@ describe("a wait that is shorter than a round trip to Redis", () => {
   const SLOW = { arrives: 300, answers: 300 };
 
   test("is a backend error that says the wait was too short", async () => {
-    const { clock, locks, rival, network } = bench();
+    const { clock, locks, rival, network } = virtualLocks();
     await rival.acquire("x");
     network.treat = () => SLOW;
     const error = await clock.runUntilSettled(rejection(locks.acquire("x", { wait: 500 })));
@@ -44,7 +45,7 @@ describe("a wait that is shorter than a round trip to Redis", () => {
   });
 
   test("is a timeout if an earlier response reported another holder", async () => {
-    const { clock, locks, rival, network } = bench();
+    const { clock, locks, rival, network } = virtualLocks();
     await rival.acquire("x", { owner: "job 7" });
     network.treat = ({ nth }) => (nth > 1 ? SLOW : undefined);
     const error = await clock.runUntilSettled(rejection(locks.acquire("x", { wait: 500 })));
@@ -54,7 +55,7 @@ describe("a wait that is shorter than a round trip to Redis", () => {
 
 describe("tryAcquire", () => {
   test("returns null after one request, without sleeping, if the lock is held", async () => {
-    const { clock, locks, rival, network } = bench();
+    const { clock, locks, rival, network } = virtualLocks();
     await rival.acquire("x");
     const began = clock.monotonic();
     expect(await locks.tryAcquire("x")).toBe(null);
@@ -71,7 +72,7 @@ describe("tryAcquire", () => {
     ["the connection drops", { throws: new Error("socket hang up") }],
     ["the response is lost", LOST_REPLY],
   ])("rejects when %s, and leaves nothing behind", async (what, treatment) => {
-    const { clock, locks, network, store } = bench();
+    const { clock, locks, network, store } = virtualLocks();
     network.treat = ({ command }) => (command === "acquire" ? treatment : undefined);
     const error = await clock.runUntilSettled(rejection(locks.tryAcquire("x")));
     expect(error).toBeInstanceOf(LockBackendError);
@@ -87,7 +88,7 @@ describe("tryAcquire", () => {
 test.each(["NOSCRIPT No matching script. Please use EVAL.", "READONLY You can't write against a read only replica."])(
   "a transient error is retried: %s",
   async (text) => {
-    const { clock, locks, network } = bench();
+    const { clock, locks, network } = virtualLocks();
     network.treat = ({ nth }) => (nth <= 3 ? { refuses: new Error(text) } : undefined);
     expect((await clock.runUntilSettled(locks.acquire("x"))).held).toBe(true);
     expect(network.calls).toHaveLength(4);
@@ -98,7 +99,7 @@ test.each([
   ...["", "0", "-1", "1.5", "9007199254740993"].map((fence) => [["granted", 30_000, fence, "="]]),
   ...["soon", null, 1.5, -1].map((left) => [["granted", left, "1", "="]]),
 ])("a malformed response does not grant the lock: %j", async (says) => {
-  const { clock, locks, network, store } = bench();
+  const { clock, locks, network, store } = virtualLocks();
   network.treat = ({ command }) => (command === "acquire" ? { says } : undefined);
   expect(await rejection(locks.tryAcquire("x"))).toMatchObject({ code: "BACKEND" });
   await clock.advance(0);
@@ -108,7 +109,7 @@ test.each([
 
 test("list() retries a malformed page, then rejects with a backend error", async () => {
   for (const says of ["<html>502</html>", [], ["0", "=lock:x"], [["=0"]], null]) {
-    const { clock, locks, network } = bench();
+    const { clock, locks, network } = virtualLocks();
     network.treat = ({ command }) => (command === "scan" ? { says } : undefined);
     const next = locks.list()[Symbol.asyncIterator]().next();
     expect(await clock.runUntilSettled(rejection(next))).toMatchObject({ code: "BACKEND" });

@@ -1,14 +1,15 @@
 import { expect, test } from "vitest";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { DOWN, LOADING, sleep } from "../../support/unit.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 
 const cause = (text: string) => ({ code: "BACKEND", message: expect.stringContaining(text) });
 
 test.each(["request", "multi-key", "singleFlight"])(
   "a loss has the last failed renewal as its cause: %s",
   async (way) => {
-    const { clock, locks, network, events } = bench({ ttl: "9s", commandTimeout: "1s" });
+    const { clock, locks, network, events } = virtualLocks({ ttl: "9s", commandTimeout: "1s" });
     async function work(): Promise<void> {
       network.treat = () => DOWN;
       await sleep(clock, 4000);
@@ -26,7 +27,7 @@ test.each(["request", "multi-key", "singleFlight"])(
 );
 
 test("a loss after a renewal has succeeded again has no cause", async () => {
-  const { clock, locks, network, rival } = bench({ ttl: "9s" });
+  const { clock, locks, network, rival } = virtualLocks({ ttl: "9s" });
   const { signal } = await locks.acquire("x", { renew: true });
   network.treat = () => DOWN;
   await clock.advance(4000);
@@ -39,7 +40,7 @@ test("a loss after a renewal has succeeded again has no cause", async () => {
 });
 
 test.each([false, true])("a timeout has the last failure as its cause, unless it recovered: %s", async (recovers) => {
-  const { clock, locks, network, rival } = bench({ wait: "10s" });
+  const { clock, locks, network, rival } = virtualLocks({ wait: "10s" });
   await rival.acquire("x");
   const waiting = rejection(locks.acquire("x"));
   for (const treatment of [DOWN, LOADING, recovers ? undefined : LOADING]) {

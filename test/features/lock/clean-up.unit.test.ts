@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { bench, lockKeys, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE, LOST_REPLY, type Treatment } from "../../support/wire.ts";
 
 test.each<[string, Treatment]>([
@@ -7,7 +8,7 @@ test.each<[string, Treatment]>([
   ["gets a proxy's error page", { intercepted: "<html>502</html>" }],
   ["reaches a server that is still loading", { refuses: new Error("LOADING Redis is loading the dataset in memory") }],
 ])("a cleanup that %s is retried until it gets a response", async (_, treatment) => {
-  const { clock, locks, network, store, events } = bench({ commandTimeout: "1s" });
+  const { clock, locks, network, store, events } = virtualLocks({ commandTimeout: "1s" });
   network.treat = ({ command, nth }) =>
     command === "acquire" ? LOST_REPLY : command === "release" && nth <= 3 ? treatment : undefined;
   await clock.runUntilSettled(rejection(locks.tryAcquire("x")));

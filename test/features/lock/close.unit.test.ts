@@ -1,14 +1,15 @@
 import { describe, expect, test } from "vitest";
 import { createLocks, type Lease, LockClosedError } from "../../../src/index.ts";
-import { bench, lockKeys, rejection } from "../../support/bench.ts";
-import { inOrder, MODES, queueWorld } from "../../support/queue.ts";
+import { rejection } from "../../support/outcome.ts";
 import { DOWN, sleep } from "../../support/unit.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
+import { inOrder, MODES, virtualQueue } from "../../support/virtual-queue.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
 describe("close", () => {
   test("rejects pending and later calls, and leaves nothing behind", async () => {
-    const { clock, locks, rival, store, network } = bench();
+    const { clock, locks, rival, store, network } = virtualLocks();
     const held = await rival.acquire("x");
     const waits = [rejection(locks.acquire("x")), rejection(locks.request("x", () => "never"))];
     await clock.advance(1000);
@@ -36,7 +37,7 @@ describe("close", () => {
   });
 
   test("aborts the signals of held leases and releases them", async () => {
-    const { clock, locks, store, events } = bench();
+    const { clock, locks, store, events } = virtualLocks();
     const leases = [await locks.acquire("x", { renew: true }), await locks.acquire("y")];
     const signals = leases.map(({ signal }) => signal);
     await clock.runUntilSettled(locks.close());
@@ -50,7 +51,7 @@ describe("close", () => {
   test("settles within a few command timeouts if the backend never responds", async () => {
     const promises: Promise<unknown>[] = [];
     const waitUntil = (promise: Promise<unknown>) => void promises.push(promise);
-    const { clock, locks, network } = bench({ commandTimeout: "2s", waitUntil });
+    const { clock, locks, network } = virtualLocks({ commandTimeout: "2s", waitUntil });
     await locks.acquire("x", { ttl: "1h" });
     network.treat = () => BLACK_HOLE;
     const waiting = rejection(locks.acquire("y", { wait: "1h" }));
@@ -65,7 +66,7 @@ describe("close", () => {
   });
 
   test("ends an in-flight release after one command timeout", async () => {
-    const { clock, locks, network } = bench({ commandTimeout: "1s" });
+    const { clock, locks, network } = virtualLocks({ commandTimeout: "1s" });
     const lease = await locks.acquire("x", { ttl: "1h" });
     network.treat = () => DOWN;
     const released = rejection(lease.release());
@@ -89,7 +90,7 @@ describe("close", () => {
   });
 
   test("leaves no timer from a renewal that was in flight when its lease ended", async () => {
-    const { clock, locks, network } = bench();
+    const { clock, locks, network } = virtualLocks();
     await locks.acquire("x", { renew: true, ttl: "300ms", maxHold: 320 });
     network.treat = () => BLACK_HOLE;
     await clock.advance(290);
@@ -98,7 +99,7 @@ describe("close", () => {
   });
 
   test("leaves no timer from a renewal that outlasted the release because timers fired late", async () => {
-    const { clock, network } = bench();
+    const { clock, network } = virtualLocks();
     let lateness = 0;
     const timer: typeof clock.timer = (ms, callback) => clock.timer(ms + lateness, callback);
     const locks = createLocks(network, { clock: { ...clock, timer }, commandTimeout: "1s" });
@@ -116,7 +117,7 @@ describe("close", () => {
   test.each(["after", "during"])(
     "a restored lease that is verified %s close() is neither held nor renewed",
     async (when) => {
-      const { clock, locks, rival, network } = bench();
+      const { clock, locks, rival, network } = virtualLocks();
       const lease = locks.restore((await rival.acquire("x")).handOver(), { renew: true });
       network.treat = () => ({ arrives: 100 });
       const verified = when === "during" ? lease.verify() : undefined;
@@ -131,7 +132,7 @@ describe("close", () => {
 
 describe("close with many active leases", () => {
   test.each([70, 200])("ends and releases all %i leases, including those renewed many times", async (count) => {
-    const { clock, locks, store } = bench({ renew: true });
+    const { clock, locks, store } = virtualLocks({ renew: true });
     const leases: Lease[] = [];
     for (let n = 0; n < count; n++) {
       leases.push(await locks.acquire(`${n}`));
@@ -145,7 +146,7 @@ describe("close with many active leases", () => {
   });
 
   test("with grace waits for every callback, regardless of the age of its lease", async () => {
-    const { clock, locks, store } = bench();
+    const { clock, locks, store } = virtualLocks();
     const old = Array.from({ length: 60 }, (_, n) => locks.request(`old ${n}`, () => sleep(clock, 120_000)));
     await clock.advance(40_000);
     const young = Array.from({ length: 10 }, (_, n) => locks.request(`young ${n}`, () => sleep(clock, 1000)));
@@ -158,7 +159,7 @@ describe("close with many active leases", () => {
   });
 
   test("leaves a handed-over lease held, so that another process can restore it", async () => {
-    const { clock, locks, rival, store } = bench();
+    const { clock, locks, rival, store } = virtualLocks();
     const handedOver = (await locks.acquire("x", { renew: true })).handOver();
     await clock.runUntilSettled(locks.close());
     expect(lockKeys(store)).toEqual(["lock:x"]);
@@ -170,7 +171,7 @@ describe("close with many active leases", () => {
 describe.each(MODES)("%s: closing at any moment and then disconnecting the client", (way) => {
   test("never leaves the lock held by a waiter that was just handed it", async () => {
     for (let closes = 0; closes <= 60; closes += 3) {
-      const all = await queueWorld(way, { fair: undefined, renew: true });
+      const all = await virtualQueue(way, { fair: undefined, renew: true });
       const one = all.process();
       one.network.treat = () => ({ arrives: 5, answers: 5 });
       const calls = await inOrder(

@@ -1,13 +1,14 @@
 import { runInNewContext } from "node:vm";
 import { describe, expect, test, vi } from "vitest";
 import * as holdfast from "../../../src/index.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 
 const { isLockError, LockError } = holdfast;
 
 /** Triggers one error of each type through the public API. */
 async function everyError(): Promise<Record<holdfast.LockErrorCode, unknown>> {
-  const { clock, locks, rival, network } = bench();
+  const { clock, locks, rival, network } = virtualLocks();
   await rival.acquire("x", { owner: "rival" });
   const timeout = await clock.runUntilSettled(rejection(locks.acquire("x", { wait: "1s" })));
   const lost = await rejection(
@@ -93,7 +94,7 @@ test.each([
   ["a symbol as its message", { message: Symbol("m") }],
   ["a message getter that throws", unreadable],
 ])("a client error with %s is treated as a normal backend error, including during a renewal", async (_, thrown) => {
-  const { clock, locks, network, events } = bench();
+  const { clock, locks, network, events } = virtualLocks();
   const lease = await locks.acquire("x", { renew: true, ttl: "3s" });
   network.treat = () => ({ refuses: thrown });
   expect(await rejection(locks.tryAcquire("y"))).toMatchObject({ code: "BACKEND" });
@@ -103,7 +104,7 @@ test.each([
 });
 
 test("errors from an ended lease say how it ended", async () => {
-  const { locks } = bench();
+  const { locks } = virtualLocks();
   const released = await locks.acquire("x");
   await released.release();
   expect(await rejection(released.extend())).toMatchObject({ message: 'Lost lock "x": it was already released.' });

@@ -1,12 +1,13 @@
 import { expect, test } from "vitest";
-import { type Bench, bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { LOADING, sleep } from "../../support/unit.ts";
+import { type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
 const DENIED = { refuses: new Error("NOAUTH") };
 
 test("waiting, acquiring, renewing and releasing emit their events in order, with the right fields", async () => {
-  const { clock, locks, rival, events } = bench({ ttl: "9s", owner: "me" });
+  const { clock, locks, rival, events } = virtualLocks({ ttl: "9s", owner: "me" });
   const held = await rival.acquire("x");
   const waiting = locks.acquire("x", { renew: true, retry: () => 1000 });
   await clock.advance(2500);
@@ -25,7 +26,7 @@ test("waiting, acquiring, renewing and releasing emit their events in order, wit
 });
 
 test("a lost lock emits one lost event with the reason and the error, and no released event", async () => {
-  const { clock, locks, events } = bench({ owner: "me" });
+  const { clock, locks, events } = virtualLocks({ owner: "me" });
   const lease = await locks.acquire("x");
   await clock.advance(60_000);
   await lease.release();
@@ -39,7 +40,7 @@ test("a lost lock emits one lost event with the reason and the error, and no rel
 /**
  * Each failing operation, with the phase, elapsed milliseconds and attempt number of every event that it should emit.
  */
-const FAILURES: [string, (all: Bench) => Promise<void>, [during: string, ms: number, attempts: number][]][] = [
+const FAILURES: [string, (all: VirtualLocks) => Promise<void>, [during: string, ms: number, attempts: number][]][] = [
   [
     "acquire",
     async ({ locks, network, clock }) => {
@@ -87,7 +88,7 @@ const FAILURES: [string, (all: Bench) => Promise<void>, [during: string, ms: num
 ];
 
 test.each(FAILURES)("a failed event names the operation: %s", async (_, happen, expected) => {
-  const all = bench({ owner: "me" });
+  const all = virtualLocks({ owner: "me" });
   await happen(all);
   const error = expect.objectContaining({ code: "BACKEND", lockName: "x" });
   expect(all.events.filter(({ type, retrying }) => type === "failed" && !retrying)).toMatchObject(
@@ -96,7 +97,7 @@ test.each(FAILURES)("a failed event names the operation: %s", async (_, happen, 
 });
 
 test("request emits one lost event before rejecting if its release detects the loss", async () => {
-  const { locks, rival, events } = bench();
+  const { locks, rival, events } = virtualLocks();
   const error = await rejection(locks.request("x", () => rival.forceRelease("x")));
   expect(error).toMatchObject({ code: "LOST", reason: "taken", result: true });
   expect(events.map(({ type, reason }) => reason ?? type)).toEqual(["acquired", "taken"]);
@@ -105,7 +106,7 @@ test("request emits one lost event before rejecting if its release detects the l
 test.each(["max-hold", "closed"])(
   "a lock lost with reason %s is still released, and emits released",
   async (reason) => {
-    const { locks, clock, events } = bench();
+    const { locks, clock, events } = virtualLocks();
     const held = locks.request("x", { ttl: "5s", maxHold: "5s" }, () => sleep(clock, 6000));
     await clock.advance(1000);
     if (reason === "closed") await locks.close();
@@ -117,7 +118,7 @@ test.each(["max-hold", "closed"])(
 
 test("events are emitted synchronously", async () => {
   const order: string[] = [];
-  const { locks, clock } = bench({ onEvent: ({ type }) => void order.push(type) });
+  const { locks, clock } = virtualLocks({ onEvent: ({ type }) => void order.push(type) });
   await locks.request("x", () => void order.push("the callback"));
   order.push("the result");
   expect(order).toEqual(["acquired", "the callback", "released", "the result"]);
@@ -128,7 +129,7 @@ test("events are emitted synchronously", async () => {
 });
 
 test("operations that report directly to their caller emit no events, even if they fail", async () => {
-  const { locks, network, events } = bench();
+  const { locks, network, events } = virtualLocks();
   const lease = await locks.acquire("x");
   const asks = [
     () => lease.extend("1m"),
@@ -144,7 +145,7 @@ test("operations that report directly to their caller emit no events, even if th
 });
 
 test("a wait ended by an abort or by close() emits no further event, whether sleeping or in flight", async () => {
-  const { locks, rival, clock, network, events } = bench();
+  const { locks, rival, clock, network, events } = virtualLocks();
   await rival.acquire("x");
   network.treat = ({ nth }) => (nth > 2 ? { arrives: 1000 } : undefined);
   const aborted = () => {
@@ -178,7 +179,7 @@ test.each([
   const unhandled: unknown[] = [];
   const note = (reason: unknown) => unhandled.push(reason);
   process.on("unhandledRejection", note);
-  const { clock, locks, rival } = bench({ onEvent: onEvent as () => void });
+  const { clock, locks, rival } = virtualLocks({ onEvent: onEvent as () => void });
   const held = await rival.acquire("x");
   const waiting = locks.acquire("x", { renew: true });
   await clock.advance(1000);

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
-import { bench, lockKeys, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
 test("forceRelease gives up after one command timeout if the lock keeps changing holders", async () => {
-  const { clock, locks, rival, network } = bench({ commandTimeout: "1s" });
+  const { clock, locks, rival, network } = virtualLocks({ commandTimeout: "1s" });
   network.treat = ({ command }) => {
     // The lock gets a new holder between the query and the takeover.
     if (command === "force") void rival.forceRelease("x").then(() => rival.acquire("x"));
@@ -23,7 +24,7 @@ test.each([
   ["its release does not arrive", "release", BLACK_HOLE],
   ["the takeover is executed but its response is lost", "force", LOST_REPLY],
 ] as const)("forceRelease leaves no orphaned lock when %s", async (_, command, treatment) => {
-  const { clock, locks, rival, network, store } = bench({ commandTimeout: "1s" });
+  const { clock, locks, rival, network, store } = virtualLocks({ commandTimeout: "1s" });
   await rival.acquire("x", { ttl: "10m" });
   network.treat = (call) => (call.command === command ? treatment : undefined);
   expect(await clock.runUntilSettled(rejection(locks.forceRelease("x")))).toMatchObject({ code: "BACKEND" });
@@ -33,7 +34,7 @@ test.each([
 });
 
 test("the previous holder of a force-released lock is told that forceRelease may be the cause", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   const lease = await locks.acquire("x");
   await clock.runUntilSettled(rival.forceRelease("x"));
   expect(await clock.runUntilSettled(rejection(lease.extend()))).toMatchObject({

@@ -2,13 +2,13 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
-import { bench } from "../../support/bench.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 
 setFlagsFromString("--expose-gc");
 const gc: () => void = runInNewContext("gc");
 
 test("a destructured lease is renewed until maxHold, even after its object has been garbage collected", async () => {
-  const { clock, locks, rival } = bench({ ttl: "9s", maxHold: "1m" });
+  const { clock, locks, rival } = virtualLocks({ ttl: "9s", maxHold: "1m" });
   const { signal, object } = await locks
     .acquire("x", { renew: true })
     .then((lease) => ({ signal: lease.signal, object: new WeakRef(lease) }));

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { LocksOptions } from "../../../src/index.ts";
-import { bench } from "../../support/bench.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 
 const HOUR = 3_600_000;
 
@@ -11,7 +11,7 @@ test.each<[LocksOptions, LocksOptions]>([
   [{ ttl: "1s" }, { maxHold: "2s" }],
 ])("a lease with a long extension keeps it when restored: %o, restored with %o", async (defaults, options) => {
   for (const hours of [1, 24]) {
-    const { clock, locks, store } = bench(defaults);
+    const { clock, locks, store } = virtualLocks(defaults);
     const first = await locks.acquire("video");
     await first.extend(`${hours}h`);
     const lease = locks.restore(JSON.parse(JSON.stringify(first.handOver())), options);
@@ -27,7 +27,7 @@ test.each<[LocksOptions, LocksOptions]>([
 });
 
 test("a restored lease reports that its lock was stolen", async () => {
-  const { locks } = bench();
+  const { locks } = virtualLocks();
   const lease = locks.restore((await locks.acquire("video")).handOver());
   await locks.acquire("video", { steal: true });
   await expect(lease.extend()).rejects.toMatchObject({ code: "LOST", reason: "taken" });

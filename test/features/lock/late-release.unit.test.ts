@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { bench, lockKeys } from "../../support/bench.ts";
-import { queueWorld } from "../../support/queue.ts";
 import { DOWN } from "../../support/unit.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
+import { virtualQueue } from "../../support/virtual-queue.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
 test("the lock is released even if Redis refuses to store the result", async () => {
-  const { locks, network, store, events } = bench();
+  const { locks, network, store, events } = virtualLocks();
   const refuses = Object.assign(new Error("ERR max request size exceeded"), { definitive: true });
   network.treat = ({ command }) => (command === "land" ? { refuses } : undefined);
   expect(await singleFlight(locks, "x", { keep: "1m" }, () => "made")).toBe("made");
@@ -18,7 +18,7 @@ test("the lock is released even if Redis refuses to store the result", async () 
 });
 
 test("with pub/sub and fence: false, a release that is retried after a lost response returns true", async () => {
-  const { clock, process } = await queueWorld("listening together", { fair: undefined, fence: false });
+  const { clock, process } = await virtualQueue("listening together", { fair: undefined, fence: false });
   const { locks, network } = process();
   const lease = await locks.acquire("x");
   network.treat = ({ command, nth }) => (command === "line-release" && nth === 1 ? LOST_REPLY : undefined);
@@ -34,7 +34,7 @@ test.each([
 ])(
   "with a TTL of %s, request returns its result after one commandTimeout if Redis %s during the release",
   async (ttl, _, away) => {
-    const { clock, locks, store, network } = bench({ commandTimeout: "2s" });
+    const { clock, locks, store, network } = virtualLocks({ commandTimeout: "2s" });
     let returned = 0;
     const call = locks.request("x", { ttl }, async () => {
       network.treat = () => away;

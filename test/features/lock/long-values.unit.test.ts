@@ -4,7 +4,7 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { lockManager } from "../../../src/web-locks.ts";
-import { rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 
 const HUGE = "x".repeat(100_000);
 const locks = () => createLocks(memory());

@@ -1,19 +1,20 @@
 import { describe, expect, test } from "vitest";
 import { isLockError, type Lease, LockLostError } from "../../../src/index.ts";
-import { type Bench, bench, lockKeys, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { aborts } from "../../support/unit.ts";
+import { lockKeys, type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
 const HOUR = 3_600_000;
 
 /** Frees the lock without its holder knowing, as if the key had been lost. */
-async function lose({ rival }: Bench, lease: Lease): Promise<void> {
+async function lose({ rival }: VirtualLocks, lease: Lease): Promise<void> {
   expect(await rival.restore({ name: lease.name, token: lease.token }).release()).toBe(true);
 }
 
 describe("a lease reports its expiry synchronously", () => {
   test.each([[true], [false]])("after the event loop was blocked past its deadline (renew: %s)", async (renew) => {
-    const { clock, locks } = bench();
+    const { clock, locks } = virtualLocks();
     const lease = await locks.acquire("x", { renew });
     clock.block(29_690);
     expect([lease.held, lease.remaining() > 0]).toEqual([true, true]);
@@ -23,7 +24,7 @@ describe("a lease reports its expiry synchronously", () => {
   });
 
   test("after the wall clock jumps forward, even if it then jumps back", async () => {
-    const { clock, locks } = bench();
+    const { clock, locks } = virtualLocks();
     const lease = await locks.acquire("x");
     clock.jumpWall(HOUR);
     expect([lease.held, lease.remaining()]).toEqual([false, 0]);
@@ -34,7 +35,7 @@ describe("a lease reports its expiry synchronously", () => {
   });
 
   test("using the monotonic clock if the wall clock jumps back", async () => {
-    const { clock, locks } = bench();
+    const { clock, locks } = virtualLocks();
     const lease = await locks.acquire("x");
     const at = aborts({ clock }, lease);
     clock.jumpWall(-HOUR);
@@ -49,7 +50,7 @@ describe("the signal", () => {
   test.each([20, 100, 250, 1000, 30_000, 86_400_000])(
     "of an unrenewed lease of %d ms fires once, min(ttl / 10, 25) ms before the drift-adjusted deadline",
     async (ttl) => {
-      const { clock, locks, rival } = bench();
+      const { clock, locks, rival } = virtualLocks();
       const began = clock.monotonic();
       const lease = await locks.acquire("x", { ttl: `${ttl}ms` });
       const at: number[] = [];
@@ -67,7 +68,7 @@ describe("the signal", () => {
   );
 
   test("is already aborted if it is first read after the loss", async () => {
-    const { clock, locks } = bench();
+    const { clock, locks } = virtualLocks();
     const lease = await locks.acquire("x");
     await clock.advance(31_000);
     expect(lease.signal.aborted).toBe(true);
@@ -77,7 +78,7 @@ describe("the signal", () => {
 
 describe("the reason for a loss is", () => {
   test.each(["verify", "extend"])("reported immediately by %s", async (how) => {
-    const all = bench();
+    const all = virtualLocks();
     const lease = await all.locks.acquire("x");
     await all.rival.forceRelease("x");
     if (how === "verify") expect(await lease.verify()).toBe(false);
@@ -86,7 +87,7 @@ describe("the reason for a loss is", () => {
   });
 
   test("max-hold when automatic renewal ends, and the key is left to expire", async () => {
-    const all = bench();
+    const all = virtualLocks();
     const began = all.clock.monotonic();
     const lease = await all.locks.acquire("x", { ttl: "9s", maxHold: "60s", renew: true });
     const at = aborts(all, lease);
@@ -99,7 +100,7 @@ describe("the reason for a loss is", () => {
   });
 
   test("not max-hold without automatic renewal, or before an explicit extend runs out", async () => {
-    const all = bench();
+    const all = virtualLocks();
     const manual = await all.locks.acquire("x", { ttl: "30s", maxHold: "30s" });
     for (let turn = 0; turn < 10; turn++) {
       await all.clock.advance(20_000);
@@ -119,7 +120,7 @@ describe("the reason for a loss is", () => {
 
 describe("release", () => {
   test("of an expired lock returns false and never frees the next holder's lock", async () => {
-    const { clock, locks, rival } = bench();
+    const { clock, locks, rival } = virtualLocks();
     const lease = await locks.acquire("x");
     await clock.advance(31_000);
     const next = await rival.acquire("x");
@@ -130,7 +131,7 @@ describe("release", () => {
 
   test("returns true if it is retried after a lost response, or delivered twice", async () => {
     for (const treatment of [LOST_REPLY, { twice: true }]) {
-      const { clock, locks, network, store } = bench();
+      const { clock, locks, network, store } = virtualLocks();
       network.treat = ({ command, nth }) => (command === "release" && nth === 1 ? treatment : undefined);
       const lease = await locks.acquire("x");
       expect(await clock.runUntilSettled(lease.release())).toBe(true);
@@ -139,7 +140,7 @@ describe("release", () => {
   });
 
   test("works with fence: false, although reading the fencing token throws", async () => {
-    const { locks, store } = bench();
+    const { locks, store } = virtualLocks();
     const lease = await locks.acquire("x", { fence: false });
     expect(() => lease.fence).toThrow(/fence: false/);
     expect(await lease.release()).toBe(true);
@@ -148,7 +149,7 @@ describe("release", () => {
 });
 
 test("release cannot distinguish an unnoticed key deletion from its own duplicate, and returns true", async () => {
-  const all = bench();
+  const all = virtualLocks();
   const lease = await all.locks.acquire("x");
   await lose(all, lease);
   expect(await lease.release()).toBe(true);
@@ -159,7 +160,7 @@ test("release cannot distinguish an unnoticed key deletion from its own duplicat
 });
 
 test("verify() takes at most one commandTimeout, although it sends two commands for a deleted lock", async () => {
-  const { clock, locks, network, rival } = bench({ ttl: "1m", commandTimeout: "5s" });
+  const { clock, locks, network, rival } = virtualLocks({ ttl: "1m", commandTimeout: "5s" });
   const lease = await locks.acquire("a", { fence: false });
   await rival.forceRelease("a");
   network.treat = ({ nth }) => (nth === 1 ? { answers: 4000 } : BLACK_HOLE);

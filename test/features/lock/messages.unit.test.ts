@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE, type Treatment } from "../../support/wire.ts";
 
 const refused = (text: string, more: object = {}) => ({ refuses: Object.assign(new Error(text), more) });
@@ -18,7 +19,7 @@ const CASES: [string, Treatment, RegExp][] = [
 ];
 
 test.each(CASES)("%s: the message says what happened and what to do", async (_, treatment, expected) => {
-  const { clock, locks, network } = bench();
+  const { clock, locks, network } = virtualLocks();
   network.treat = () => treatment;
   const error = (await clock.runUntilSettled(rejection(locks.acquire("invoice:42", { wait: "2s" })))) as Error;
   expect(error).toMatchObject({ name: "LockBackendError", lockName: "invoice:42" });
@@ -29,7 +30,7 @@ test.each(CASES)("%s: the message says what happened and what to do", async (_, 
 });
 
 test.each([{}, { fence: false }])("errors use the backend's own name if it is not Redis (%o)", async (options) => {
-  const { clock, locks, network } = bench();
+  const { clock, locks, network } = virtualLocks();
   Object.assign(network, { server: "The Durable Object", treat: () => BLACK_HOLE });
   const error = (await clock.runUntilSettled(rejection(locks.acquire("x", { wait: "1m", ...options })))) as Error;
   expect(error.message).toMatch(
@@ -38,7 +39,7 @@ test.each([{}, { fence: false }])("errors use the backend's own name if it is no
 });
 
 test("a timeout names the holder, the time waited and what to do", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   await rival.acquire("invoice:42", { owner: "worker 7" });
   const error = (await clock.runUntilSettled(rejection(locks.acquire("invoice:42", { wait: "2s" })))) as Error;
   expect(error.message).toMatch(/\d{4} ms.*"invoice:42".*held.*"worker 7".*"wait".*later/);
@@ -50,7 +51,7 @@ test.each([
   ["max-hold", /maxHold.*extend/],
   ["closed", /close\(\)/],
 ])("a lost lock (%s) reports why, and what to check", async (reason, expected) => {
-  const { clock, locks, rival } = bench({ ttl: "9s" });
+  const { clock, locks, rival } = virtualLocks({ ttl: "9s" });
   const lease = await locks.acquire("invoice:42", { renew: reason !== "expired", maxHold: "30s" });
   if (reason === "taken") await rival.forceRelease("invoice:42");
   if (reason === "closed") await clock.runUntilSettled(locks.close());
@@ -61,7 +62,7 @@ test.each([
 });
 
 test("errors from other methods name the operation that failed", async () => {
-  const { clock, locks, network } = bench();
+  const { clock, locks, network } = virtualLocks();
   const lease = await locks.acquire("x");
   network.treat = () => ({ refuses: new Error("NOAUTH Authentication required.") });
   const asked: [() => Promise<unknown>, RegExp][] = [
@@ -77,7 +78,7 @@ test("errors from other methods name the operation that failed", async () => {
 });
 
 test("a final attempt that is cut short by the wait does not hide the error from earlier attempts", async () => {
-  const { clock, locks, network } = bench();
+  const { clock, locks, network } = virtualLocks();
   const end = clock.monotonic() + 2000;
   network.treat = ({ at }) =>
     at > end - 15 ? BLACK_HOLE : { refuses: new Error("READONLY You can't write against a read only replica.") };

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Locks } from "../../../src/index.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 
 /** The API without types, as it can be called from JavaScript or through a cast. */
 type Anything = Record<keyof Locks, (...args: unknown[]) => Promise<unknown>>;
@@ -52,14 +53,14 @@ test.each<[string, (locks: Anything) => unknown, RegExp]>([
   ["nothing to wrap", (locks) => locks.wrap({ name: "x" }, ran), /wrap\(\) must be a function, but got an object/],
   ["wrap without a name", (locks) => locks.wrap(ran), /^The lock name .* got undefined/],
 ])("%s is rejected with advice, and nothing is sent", async (_, call, message) => {
-  const { locks, network } = bench();
+  const { locks, network } = virtualLocks();
   const made = (async () => call(locks as unknown as Anything))();
   expect(await rejection(made)).toMatchObject({ code: "OPTIONS", message: expect.stringMatching(message) });
   expect(network.calls).toEqual([]);
 });
 
 test("a timeout points out a possible nested call if this process holds the lock", async () => {
-  const { clock, locks, rival } = bench({ wait: "1s" });
+  const { clock, locks, rival } = virtualLocks({ wait: "1s" });
   const itself = {
     code: "TIMEOUT",
     message: expect.stringMatching(/This process already holds the lock\. Locks are not reentrant/),
@@ -73,7 +74,7 @@ test("a timeout points out a possible nested call if this process holds the lock
 });
 
 test("a nested wait rejects with the signal's reason unchanged", async () => {
-  const { clock, locks } = bench();
+  const { clock, locks } = virtualLocks();
   const controller = new AbortController();
   const reason = await clock.runUntilSettled(
     locks.request("x", () => rejection(locks.acquire("x", { wait: "100ms" }))),
@@ -92,7 +93,7 @@ test("an unbound method is rejected as waitUntil, and validation does not call a
     }
   }
   const context = new Context();
-  const { locks } = bench();
+  const { locks } = virtualLocks();
   expect(() => locks.withOptions({ waitUntil: context.waitUntil })).toThrow(/without its object.* waitUntil: ctx/);
   let calls = 0;
   const waitUntil = () => void calls++;

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { LockOptionsError } from "../../../src/index.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 
 const TOKEN = `t${"a".repeat(22)}`;
 
@@ -8,14 +9,14 @@ test.each(["fence.7t5:", "queue.b0v5:", "result.qdb:", "shared.nla:"])(
   "a key that starts with %s is rejected",
   async (auxiliary) => {
     const refused = { code: "OPTIONS", message: expect.stringMatching(/fence\.7t5:/) };
-    expect(await rejection(bench({ prefix: "" }).locks.acquire(`${auxiliary}x`))).toMatchObject(refused);
-    expect(await rejection(bench({ prefix: auxiliary }).locks.acquire("x"))).toMatchObject({ code: "OPTIONS" });
-    await bench().locks.acquire(`${auxiliary}x`);
+    expect(await rejection(virtualLocks({ prefix: "" }).locks.acquire(`${auxiliary}x`))).toMatchObject(refused);
+    expect(await rejection(virtualLocks({ prefix: auxiliary }).locks.acquire("x"))).toMatchObject({ code: "OPTIONS" });
+    await virtualLocks().locks.acquire(`${auxiliary}x`);
   },
 );
 
 test("invalid arguments make async methods reject, and make factories and restore throw", async () => {
-  const { locks } = bench();
+  const { locks } = virtualLocks();
   const bad = { ttl: 30 };
   const lease = await locks.acquire("held");
   const promises = [
@@ -45,7 +46,7 @@ test("invalid arguments make async methods reject, and make factories and restor
 });
 
 test("a lease with a short TTL can be handed over and restored through JSON", async () => {
-  const { locks } = bench();
+  const { locks } = virtualLocks();
   const lease = await locks.acquire("x", { ttl: "250ms" });
   const restored = locks.restore(JSON.parse(JSON.stringify(lease.handOver())));
   expect(await restored.verify()).toBe(true);

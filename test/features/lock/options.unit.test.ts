@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type LocksOptions } from "../../../src/index.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 
 const DURATIONS = ["ttl", "wait", "commandTimeout", "maxHold", "minHold"];
 const OF_A_CALL = [...DURATIONS, "maxAttempts", "retry", "renew", "fair", "fence", "owner", "signal", "waitUntil"];
@@ -82,7 +83,7 @@ test.each([
 });
 
 test.each(OF_A_CALL)("%s: undefined counts as omitted, and does not override a createLocks default", async (name) => {
-  const { clock, locks, store } = bench({ ttl: "7s", [name]: name === "ttl" ? "7s" : undefined });
+  const { clock, locks, store } = virtualLocks({ ttl: "7s", [name]: name === "ttl" ? "7s" : undefined });
   await locks.acquire("x", { [name]: undefined });
   expect(store.entries().find(({ key }) => key === "lock:x")?.pttl).toBe(7000);
   expect(clock.pending.referenced).toBe(0);
@@ -98,7 +99,7 @@ describe("an unknown option", () => {
   });
 
   test("includes options that are valid only for createLocks or request", async () => {
-    const { locks, network } = bench();
+    const { locks, network } = virtualLocks();
     const own: object[] = [{ prefix: "x:" }, { clock: virtualClock() }, { onEvent: () => {} }];
     for (const options of own) {
       const [name = ""] = Object.keys(options);
@@ -132,7 +133,7 @@ test("options for exclusive and shared locking cannot be combined", () => {
 
 test("a call's options are validated together with the createLocks defaults", async () => {
   expect(refusal({ ttl: "1m", maxHold: "30s" })).toMatch(/"maxHold" .* at least 1m, but got ("30s"|30000)/);
-  const { locks, network } = bench({ maxHold: "1m" });
+  const { locks, network } = virtualLocks({ maxHold: "1m" });
   expect(await rejection(locks.acquire("x", { ttl: "2m" }))).toMatchObject({ code: "OPTIONS" });
   expect(network.calls).toEqual([]);
   // A TTL above 15 minutes raises the default maxHold.

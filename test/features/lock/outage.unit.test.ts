@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import type { LockEvent } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { type Bench, bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { LOADING } from "../../support/unit.ts";
+import { type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
 const FOREVER = { wait: Infinity, retry: () => 1000 };
@@ -12,13 +13,13 @@ const failuresIn = (events: LockEvent[]) =>
     .filter(({ during }) => during === "acquire")
     .map(({ ms, retrying = false, repeated = false }) => ({ seconds: Math.round(ms / 1000), retrying, repeated }));
 
-test.each<[string, (all: Bench) => Promise<unknown>]>([
+test.each<[string, (all: VirtualLocks) => Promise<unknown>]>([
   ["a lock", ({ locks }) => locks.request("x", FOREVER, () => "done")],
   ["a shared lock", ({ locks }) => locks.request("x", { ...FOREVER, mode: "shared" }, () => "done")],
   ["a multi-key lock", ({ locks }) => locks.request(["x", "y"], FOREVER, () => "done")],
   ["a single-flight call", ({ locks }) => singleFlight(locks, "x", { ...FOREVER, keep: "1m" }, () => "done")],
 ])("an endless wait for %s reports an outage immediately, and then every 30 s", async (_, call) => {
-  const all = bench();
+  const all = virtualLocks();
   all.network.treat = () => LOADING;
   const result = call(all);
   await all.clock.advance(70_000);
@@ -33,7 +34,7 @@ test.each<[string, (all: Bench) => Promise<unknown>]>([
 });
 
 test("a silent backend is reported after one command timeout, and again when the call rejects", async () => {
-  const { clock, locks, network, events } = bench({ commandTimeout: "5s" });
+  const { clock, locks, network, events } = virtualLocks({ commandTimeout: "5s" });
   network.treat = () => BLACK_HOLE;
   const error = await clock.runUntilSettled(rejection(locks.acquire("x", { wait: "20s" })));
   expect(failuresIn(events)).toEqual([
@@ -44,7 +45,7 @@ test("a silent backend is reported after one command timeout, and again when the
 });
 
 test("a queued caller reports each outage while it lasts, and a flapping backend at most every 30 s", async () => {
-  const { clock, locks, rival, network, events } = bench();
+  const { clock, locks, rival, network, events } = virtualLocks();
   const held = await rival.acquire("x", { ttl: "1h" });
   const waiting = locks.acquire("x", FOREVER);
   for (const seconds of [0, 10, 100]) {
@@ -60,7 +61,7 @@ test("a queued caller reports each outage while it lasts, and a flapping backend
 });
 
 test("a TTL that barely covers a round trip is reported while the call waits", async () => {
-  const { clock, locks, network, events } = bench({ ttl: "100ms" });
+  const { clock, locks, network, events } = virtualLocks({ ttl: "100ms" });
   network.treat = () => ({ answers: 98 });
   const waiting = rejection(locks.acquire("x", FOREVER));
   await clock.advance(1000);
@@ -72,7 +73,7 @@ test.each([
   ["mentions an outage that lasted until the end", Infinity, true],
   ["does not mention one that is over", 3000, false],
 ])("a timeout %s", async (_, lasts, isMentioned) => {
-  const { clock, locks, rival, network } = bench();
+  const { clock, locks, rival, network } = virtualLocks();
   await rival.acquire("x");
   const began = clock.monotonic();
   network.treat = ({ at }) => (at > began + 1000 && at < began + lasts ? LOADING : undefined);

@@ -7,7 +7,8 @@ import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { quorum } from "../../../src/quorum.ts";
-import { bench, lockKeys, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
 
 const coded = (code: string, message = code) => Object.assign(new Error(message), { code });
 const fetchFailed = (code: string) => new TypeError("fetch failed", { cause: coded(code) });
@@ -88,7 +89,7 @@ const TEMPORARY: [string, Transport, advice?: string][] = [
 
 /** Locks whose nth script (from 1) fails as it does on `broken` if `fails(nth)` is true. */
 function failing(broken: Transport, fails: (nth: number) => boolean) {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   let sent = 0;
   const transport: Transport = { set: store.set, eval: (...args) => (fails(++sent) ? broken : store).eval(...args) };
   return { clock, store, transport, locks: createLocks(transport, { clock, wait: "1h" }), sent: () => sent };
@@ -117,7 +118,7 @@ describe("a wait", () => {
     ["a permanent error", SYNTAX],
     ["an unreadable result", database({ query: async () => "text" })],
   ])("ends if a majority of a quorum has %s, but not a minority", async (_, broken) => {
-    const { clock, store } = bench();
+    const { clock, store } = virtualLocks();
     const bad = () => failing(broken, () => true).transport;
     const over = (...servers: Transport[]) => createLocks(quorum(servers, { maxTtl: 0 }), { clock, wait: "1m" });
     const began = clock.monotonic();
@@ -147,7 +148,7 @@ test("a query is not retried after a permanent error", async () => {
 });
 
 test("a last retry that runs out of time does not hide the earlier error", async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   let sent = 0;
   const run = () => (sent++ ? new Promise(() => {}) : Promise.reject(new Error("READONLY replica")));
   const error = await clock.runUntilSettled(

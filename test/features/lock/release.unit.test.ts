@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { createLocks } from "../../../src/index.ts";
-import { type Bench, bench, lockKeys, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { lockKeys, type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE, type Call, LOST_REPLY, type Treatment } from "../../support/wire.ts";
 
 /** Applies `treatment` to the first request only. */
@@ -13,7 +14,7 @@ function first(treatment: Treatment): (call: Call) => Treatment | undefined {
   };
 }
 
-function tokens({ network }: Bench, command: Call["command"]): string[] {
+function tokens({ network }: VirtualLocks, command: Call["command"]): string[] {
   return network.calls.filter((call) => call.command === command).map(({ token }) => token);
 }
 
@@ -24,7 +25,7 @@ describe("a grant whose response arrives too late", () => {
     ["slow request and response", { arrives: 500, answers: 490 }, true],
     ["slow response, with fence: false", { answers: 990 }, false],
   ])("is released, and the wait continues with a new token: %s", async (_, treatment, fence) => {
-    const all = bench({ ttl: "1s", fence });
+    const all = virtualLocks({ ttl: "1s", fence });
     all.network.treat = first(treatment);
     const lease = await all.clock.runUntilSettled(all.locks.acquire("x"));
     await all.clock.advance(0);
@@ -37,7 +38,7 @@ describe("a grant whose response arrives too late", () => {
   });
 
   test("does not delete the next acquisition if its release is delayed", async () => {
-    const all = bench({ ttl: "1s" });
+    const all = virtualLocks({ ttl: "1s" });
     const late = first({ answers: 990 });
     all.network.treat = (call) => (call.command === "release" ? { arrives: 700 } : late(call));
     const lease = await all.clock.runUntilSettled(all.locks.acquire("x", { retry: () => 100 }));
@@ -48,7 +49,7 @@ describe("a grant whose response arrives too late", () => {
   });
 
   test("causes a backend error if every response is late, and leaves nothing locked", async () => {
-    const all = bench({ ttl: "1s" });
+    const all = virtualLocks({ ttl: "1s" });
     all.network.treat = ({ command }) => (command === "acquire" ? { answers: 990 } : undefined);
     const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "5s" })));
     expect(error).toMatchObject({ code: "BACKEND" });
@@ -58,7 +59,7 @@ describe("a grant whose response arrives too late", () => {
   });
 
   test("causes a backend error in tryAcquire too", async () => {
-    const all = bench({ ttl: "1s" });
+    const all = virtualLocks({ ttl: "1s" });
     all.network.treat = first({ answers: 995 });
     expect(await all.clock.runUntilSettled(rejection(all.locks.tryAcquire("x")))).toMatchObject({ code: "BACKEND" });
     expect(lockKeys(all.store)).toEqual([]);
@@ -69,7 +70,7 @@ describe("retries and duplicates", () => {
   test.each([[true], [false]])(
     "an acquire whose response is lost is retried with the same token (fence: %s)",
     async (fence) => {
-      const all = bench({ fence, commandTimeout: "1s" });
+      const all = virtualLocks({ fence, commandTimeout: "1s" });
       all.network.treat = first(LOST_REPLY);
       const lease = await all.clock.runUntilSettled(all.locks.acquire("x"));
       expect(new Set([...tokens(all, "set"), ...tokens(all, "acquire")])).toEqual(new Set([lease.token]));
@@ -80,7 +81,7 @@ describe("retries and duplicates", () => {
   );
 
   test("a duplicated request is granted once, with one fencing token", async () => {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = () => ({ twice: true });
     const lease = await all.locks.acquire("x");
     expect((await all.rival.query("x")).holders[0]?.fence).toBe(lease.fence);
@@ -91,7 +92,7 @@ describe("retries and duplicates", () => {
 
 describe("a spent token", () => {
   test("is never reused, and the next attempt follows immediately with a new one", async () => {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = first({ intercepted: ["spent", -1, "", "="] });
     const began = all.clock.monotonic();
     const lease = await all.locks.acquire("x");
@@ -102,7 +103,7 @@ describe("a spent token", () => {
   });
 
   test("does not cause endless retries", async () => {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = () => ({ intercepted: ["spent", -1, "", "="], answers: 1 });
     const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s", maxAttempts: 20 })));
     expect(error).toMatchObject({ code: "BACKEND" });
@@ -110,7 +111,7 @@ describe("a spent token", () => {
   });
 
   test("locks nothing if its acquire arrives long after its cleanup", async () => {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = ({ command, nth }) => (command === "acquire" ? { arrives: 20_000 + nth } : undefined);
     const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s" })));
     expect(error).toMatchObject({ code: "BACKEND" });
@@ -121,14 +122,14 @@ describe("a spent token", () => {
 });
 
 describe("waitUntil", () => {
-  async function abandoned(all: Bench): Promise<void> {
+  async function abandoned(all: VirtualLocks): Promise<void> {
     all.network.treat = first(LOST_REPLY);
     await all.clock.runUntilSettled(rejection(all.locks.tryAcquire("x", { commandTimeout: "1s" })));
   }
 
   test("receives each cleanup if it is a function", async () => {
     const promises: Promise<unknown>[] = [];
-    const all = bench({ waitUntil: (promise) => void promises.push(promise) });
+    const all = virtualLocks({ waitUntil: (promise) => void promises.push(promise) });
     await abandoned(all);
     expect(promises).toHaveLength(1);
     await all.clock.runUntilSettled(Promise.all(promises));
@@ -146,14 +147,14 @@ describe("waitUntil", () => {
       }
     }
     const ctx = new Context();
-    const all = bench();
+    const all = virtualLocks();
     await abandoned({ ...all, locks: all.locks.withOptions({ waitUntil: ctx }) });
     expect(ctx.promises).toHaveLength(1);
   });
 
   test("receives promises that never reject, and that settle even if the backend never responds", async () => {
     const promises: Promise<unknown>[] = [];
-    const all = bench({ waitUntil: (promise) => void promises.push(promise) });
+    const all = virtualLocks({ waitUntil: (promise) => void promises.push(promise) });
     all.network.treat = () => BLACK_HOLE;
     await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s" })));
     await all.clock.runUntilSettled(Promise.all(promises));
@@ -170,7 +171,7 @@ describe("waitUntil", () => {
     ],
     ["rejects", () => Promise.reject(new Error("this request is over")) as never],
   ])("does not replace the call's error if it %s", async (_, waitUntil: () => void) => {
-    const all = bench({ waitUntil });
+    const all = virtualLocks({ waitUntil });
     all.network.treat = first(LOST_REPLY);
     const error = await all.clock.runUntilSettled(rejection(all.locks.tryAcquire("x")));
     expect(error).toMatchObject({ code: "BACKEND" });
@@ -180,7 +181,7 @@ describe("waitUntil", () => {
 
   test("receives a release that continues after its call has returned", async () => {
     const promises: Promise<unknown>[] = [];
-    const all = bench({ commandTimeout: "1s", waitUntil: (promise) => void promises.push(promise) });
+    const all = virtualLocks({ commandTimeout: "1s", waitUntil: (promise) => void promises.push(promise) });
     const call = all.locks.request("x", () => {
       all.network.treat = ({ nth }) => (nth < 3 ? BLACK_HOLE : undefined);
     });
@@ -193,7 +194,7 @@ describe("waitUntil", () => {
 
   test("receives the whole request() call, but not its error", async () => {
     const promises: Promise<unknown>[] = [];
-    const { clock, locks, store } = bench({ waitUntil: (promise) => void promises.push(promise) });
+    const { clock, locks, store } = virtualLocks({ waitUntil: (promise) => void promises.push(promise) });
     const call = rejection(
       locks.request("x", () => new Promise((_, reject) => clock.timer(50, () => reject("broken")))),
     );
@@ -203,7 +204,7 @@ describe("waitUntil", () => {
 
   test("is not called if there is nothing to clean up", async () => {
     const promises: unknown[] = [];
-    const all = bench({ waitUntil: (promise) => void promises.push(promise) });
+    const all = virtualLocks({ waitUntil: (promise) => void promises.push(promise) });
     await (await all.locks.acquire("x")).release();
     await all.rival.acquire("x");
     expect(await all.locks.tryAcquire("x")).toBe(null);
@@ -212,7 +213,7 @@ describe("waitUntil", () => {
 });
 
 test("a plain SET that ran twice is released if the script that follows it is rejected", async () => {
-  const all = bench({ fence: false, ttl: "1m" });
+  const all = virtualLocks({ fence: false, ttl: "1m" });
   all.network.treat = ({ command, nth }) => {
     if (command === "set") return { twice: true };
     if (command === "acquire" && nth === 1) return { refuses: new Error("OOM command not allowed") };
@@ -225,7 +226,7 @@ test("a plain SET that ran twice is released if the script that follows it is re
 });
 
 test("requests that arrive after their cleanup, such as after a script load, leave no queue entries", async () => {
-  const { clock, store, network } = bench();
+  const { clock, store, network } = virtualLocks();
   const locks = createLocks({ ...store, ...network, sharesProcess: true }, { clock, fence: false });
   await locks.acquire("x");
   network.treat = ({ command }) => ({ arrives: command === "line-acquire" ? 100 : 0 });

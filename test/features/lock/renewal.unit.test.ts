@@ -1,17 +1,17 @@
 import { describe, expect, test } from "vitest";
-import { type Bench, bench } from "../../support/bench.ts";
 import { aborts, DOWN } from "../../support/unit.ts";
+import { type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE, LOST_REPLY, type Treatment } from "../../support/wire.ts";
 
 const BROKEN: Treatment = { throws: new Error("socket hang up") };
 
-function extends_({ network }: Bench): number[] {
+function extends_({ network }: VirtualLocks): number[] {
   return network.calls.filter(({ command }) => command === "extend").map(({ at }) => at);
 }
 
 describe("renewal", () => {
   test("uses the longest TTL requested so far, and never shortens the lease", async () => {
-    const all = bench();
+    const all = virtualLocks();
     const lease = await all.locks.acquire("x", { ttl: "10s", renew: true });
     await lease.extend("60s");
     const until = lease.expiresAt;
@@ -25,7 +25,7 @@ describe("renewal", () => {
   });
 
   test("never overlaps another request for the same lease", async () => {
-    const all = bench();
+    const all = virtualLocks();
     let [now, most] = [0, 0];
     all.network.treat = () => ({ arrives: 1500, answers: 1500 });
     const slow = all.network.eval;
@@ -45,7 +45,7 @@ describe("renewal", () => {
     "with a TTL of %d ms sends at most four requests per TTL, regardless of failures",
     async (ttl) => {
       for (const treatment of [{}, DOWN, BROKEN, BLACK_HOLE, LOST_REPLY, { answers: ttl / 10 }]) {
-        const all = bench();
+        const all = virtualLocks();
         all.network.treat = ({ command }) => (command === "extend" ? treatment : undefined);
         await all.locks.acquire("x", { ttl: `${ttl}ms`, renew: true });
         const from = all.clock.monotonic();
@@ -69,7 +69,7 @@ describe("a renewal with an unknown outcome", () => {
     ["connection dropped", BROKEN],
     ["malformed response", { says: "<html>502</html>" }],
   ])("(%s) is retried, and the lease continues", async (_, treatment) => {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = ({ command, nth }) => (command === "extend" && nth <= 2 ? treatment : undefined);
     const lease = await all.locks.acquire("x", { renew: true });
     const at = aborts(all, lease);
@@ -79,7 +79,7 @@ describe("a renewal with an unknown outcome", () => {
   });
 
   test("is retried before the next regular renewal", async () => {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = ({ command, nth }) => (command === "extend" && nth === 1 ? DOWN : undefined);
     await all.locks.acquire("x", { renew: true });
     const began = all.clock.monotonic();
@@ -92,7 +92,7 @@ describe("a renewal with an unknown outcome", () => {
     ["connections refused", DOWN],
     ["responses lost", LOST_REPLY],
   ])("that never succeeds (%s) ends the lease at its deadline", async (_, treatment) => {
-    const all = bench();
+    const all = virtualLocks();
     const lease = await all.locks.acquire("x", { ttl: "10s", renew: true });
     const at = aborts(all, lease);
     all.network.treat = () => treatment;
@@ -106,7 +106,7 @@ describe("a renewal with an unknown outcome", () => {
   });
 
   test("ends the lease one TTL after the last successful renewal", async () => {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = ({ command, nth }) => (command === "extend" && nth > 1 ? BLACK_HOLE : undefined);
     const lease = await all.locks.acquire("x", { ttl: "9s", renew: true });
     const at = aborts(all, lease);
@@ -123,7 +123,7 @@ describe("a renewed lease expires as soon as either clock passes its deadline", 
   test.each([[[0]], [[-2 * MINUTE]], [[-2 * MINUTE, -HOUR]], [[-HOUR, 15_000, -2 * MINUTE, 15_000]]])(
     "after the wall clock jumps by %j ms and the machine sleeps for a minute",
     async (jumps) => {
-      const { clock, locks } = bench();
+      const { clock, locks } = virtualLocks();
       const lease = await locks.acquire("x", { renew: true });
       for (const jump of jumps) {
         clock.jumpWall(jump);
@@ -136,7 +136,7 @@ describe("a renewed lease expires as soon as either clock passes its deadline", 
   );
 
   test("after a renewal with the wall clock set back, followed by a sleep that only the wall clock sees", async () => {
-    const { clock, locks, network } = bench();
+    const { clock, locks, network } = virtualLocks();
     const lease = await locks.acquire("x", { renew: true });
     clock.jumpWall(-100_000);
     await clock.advance(11_000);

@@ -1,11 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { Lease } from "../../../src/index.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { DOWN, sleep } from "../../support/unit.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 
 describe("request passes on the callback's result or error", () => {
   test("even if the release fails, which is reported only to onEvent", async () => {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = ({ command }) =>
       command === "release" ? { refuses: new Error("NOAUTH Authentication required.") } : undefined;
     expect(await all.locks.request("x", () => "result")).toBe("result");
@@ -16,14 +17,14 @@ describe("request passes on the callback's result or error", () => {
   });
 
   test("if the callback releases the lock itself", async () => {
-    const all = bench();
+    const all = virtualLocks();
     expect(await all.locks.request("x", async (lease) => [await lease.release(), lease.held])).toEqual([true, false]);
     expect(all.network.sent("release")).toBe(1);
   });
 });
 
 test("if the callback throws the signal's reason, request rejects with that same object", async () => {
-  const { clock, locks } = bench();
+  const { clock, locks } = virtualLocks();
   let reason: unknown;
   const running = locks.request("x", { renew: false }, async ({ signal }) => {
     await sleep(clock, 60_000);
@@ -35,14 +36,14 @@ test("if the callback throws the signal's reason, request rejects with that same
 });
 
 test("ifAvailable never mistakes an outage for a held lock, and does not call the callback", async () => {
-  const all = bench();
+  const all = virtualLocks();
   all.network.treat = () => DOWN;
   const running = all.locks.request("x", { ifAvailable: true }, () => expect.unreachable());
   expect(await rejection(running)).toMatchObject({ code: "BACKEND" });
 });
 
 test("a wrapped function with ifAvailable does not run while another caller holds the lock", async () => {
-  const all = bench();
+  const all = virtualLocks();
   const tick = all.locks.wrap((at: number) => at, { name: "tick", ifAvailable: true });
   const held = await all.rival.acquire("tick");
   expect(await tick(1)).toBeUndefined();
@@ -53,7 +54,7 @@ test("a wrapped function with ifAvailable does not run while another caller hold
 });
 
 test("once request returns, the lease has ended and no requests or timers remain", async () => {
-  const all = bench();
+  const all = virtualLocks();
   let leaked: Lease | undefined;
   await all.clock.runUntilSettled(
     all.locks.request("x", async (lease) => {
@@ -69,7 +70,7 @@ test("once request returns, the lease has ended and no requests or timers remain
 });
 
 test("locks are not reentrant, and a nested call's timeout says that this process holds the lock", async () => {
-  const all = bench({ owner: "worker 7" });
+  const all = virtualLocks({ owner: "worker 7" });
   const running = all.locks.request("x", () => all.locks.request("x", { wait: "1s" }, () => "never"));
   expect(await all.clock.runUntilSettled(rejection(running))).toMatchObject({
     code: "TIMEOUT",

@@ -1,6 +1,7 @@
 import { inspect } from "node:util";
 import { describe, expect, test } from "vitest";
-import { type Bench, bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 import type { Call } from "../../support/wire.ts";
 
 const PASSWORD = "hunter2-of-redis";
@@ -48,7 +49,7 @@ function shown(value: unknown): string {
   return parts.join("\n");
 }
 
-function secretsIn(value: unknown, all: Bench): string[] {
+function secretsIn(value: unknown, all: VirtualLocks): string[] {
   const text = shown(value);
   const tokens = all.network.calls.map(({ token }) => token.slice(0, 23)).filter((token) => /^t[\w-]{22}$/.test(token));
   return [PASSWORD, BEARER, ...tokens].filter((secret) => text.includes(secret));
@@ -58,7 +59,7 @@ const command = (call: Call) => `evalsha 5b1f 2 lock:x fence.7t5:lock:x ${call.a
 
 describe.each(Object.entries(LEAKS))("a client error that contains secrets %s", (_, leak) => {
   test("does not leak them through an error, its cause, its stack, its JSON or an event", async () => {
-    const all = bench({ owner: "worker 7", ttl: "5s", commandTimeout: "1s" });
+    const all = virtualLocks({ owner: "worker 7", ttl: "5s", commandTimeout: "1s" });
     const errors: unknown[] = [];
     const note = async (promise: Promise<unknown>) => errors.push(await all.clock.runUntilSettled(rejection(promise)));
 
@@ -89,7 +90,7 @@ describe.each(Object.entries(LEAKS))("a client error that contains secrets %s", 
 
 test("a malformed response does not leak a token, whole or truncated", async () => {
   for (let filler = 0; filler < 90; filler += 7) {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = (call) => ({ says: [`${"x".repeat(filler)} ${call.token}`, call.token] });
     const error = await rejection(all.locks.tryAcquire("x"));
     const text = shown(error) + shown(all.events);
@@ -100,14 +101,14 @@ test("a malformed response does not leak a token, whole or truncated", async () 
 });
 
 test("a redacted error keeps the lock name, the error code and the host", async () => {
-  const all = bench();
+  const all = virtualLocks();
   all.network.treat = () => ({ refuses: new Error(`connect ETIMEDOUT redis://default:${PASSWORD}@db.example:6379`) });
   const error = await rejection(all.locks.tryAcquire("invoice:42"));
   expect((error as Error).message).toMatch(/"invoice:42".*ETIMEDOUT.*db\.example:6379/);
 });
 
 test("a logged lease shows its name, owner, mode and deadline, but never its token", async () => {
-  const { locks } = bench();
+  const { locks } = virtualLocks();
   const lease = await locks.acquire("x", { owner: "worker 7", renew: true });
   expect(lease.signal.aborted).toBe(false);
   const { expiresAt } = lease;

@@ -1,12 +1,13 @@
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks, type Timer } from "../../../src/index.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
 test("a wait keeps the process alive, both between attempts and with a command in flight", async () => {
-  const { clock, locks, rival, network } = bench();
+  const { clock, locks, rival, network } = virtualLocks();
   await rival.acquire("x");
   const waiting = locks.acquire("x", { retry: () => 1000 });
   await clock.advance(500);
@@ -21,7 +22,7 @@ test("a wait keeps the process alive, both between attempts and with a command i
 });
 
 test("an awaited release keeps the process alive, but a background cleanup does not", async () => {
-  const { clock, locks, network } = bench();
+  const { clock, locks, network } = virtualLocks();
   const lease = await locks.acquire("x");
   network.treat = () => BLACK_HOLE;
   const released = rejection(lease.release());

@@ -1,10 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { type AcquireOptions, LockTimeoutError } from "../../../src/index.ts";
-import { type Bench, bench, lockKeys, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { lockKeys, type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
 /** Runs an acquire that fails. Returns its error, its duration, and when each attempt was sent. */
-async function fail({ clock, locks, network }: Bench, options: AcquireOptions) {
+async function fail({ clock, locks, network }: VirtualLocks, options: AcquireOptions) {
   const began = clock.monotonic();
   const error = await clock.runUntilSettled(rejection(locks.acquire("x", options)));
   const took = clock.monotonic() - began;
@@ -12,8 +13,8 @@ async function fail({ clock, locks, network }: Bench, options: AcquireOptions) {
   return { error, took, attempts };
 }
 
-async function heldByRival(options: AcquireOptions = {}, seed = 1): Promise<Bench> {
-  const all = bench({}, seed);
+async function heldByRival(options: AcquireOptions = {}, seed = 1): Promise<VirtualLocks> {
+  const all = virtualLocks({}, seed);
   await all.rival.acquire("x", options);
   return all;
 }
@@ -24,7 +25,7 @@ describe("a wait is bounded", () => {
     ["every response is lost", LOST_REPLY],
     ["every response takes 700 ms", { answers: 700, says: ["busy", -1, "", "="] }],
   ])("by its duration when %s", async (_, treatment) => {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = () => treatment;
     const { took, attempts } = await fail(all, { wait: "3s", commandTimeout: "1s" });
     expect(took).toBeGreaterThan(2000);
@@ -33,13 +34,13 @@ describe("a wait is bounded", () => {
   });
 
   test("by one commandTimeout when wait is 0", async () => {
-    const all = bench();
+    const all = virtualLocks();
     all.network.treat = () => BLACK_HOLE;
     expect(await fail(all, { wait: 0, commandTimeout: "2s" })).toMatchObject({ took: 2000, attempts: [0] });
   });
 
   test("by maxAttempts, even when wait is Infinity", async () => {
-    const hung = bench();
+    const hung = virtualLocks();
     hung.network.treat = () => BLACK_HOLE;
     const { took, attempts } = await fail(hung, {
       wait: Number.POSITIVE_INFINITY,
@@ -76,7 +77,7 @@ describe("retry timing", () => {
   });
 
   test("a waiter picks up the new expiry if the holder extends the lock", async () => {
-    const all = bench();
+    const all = virtualLocks();
     const held = await all.rival.acquire("x", { ttl: "2s" });
     const began = all.clock.monotonic();
     const waiting = all.locks.acquire("x", { wait: "1h", retry: () => 3_600_000 });
@@ -130,7 +131,7 @@ describe("retry timing", () => {
   ])(
     "a retry function that throws (last outcome: %s) ends the wait and leaves nothing behind",
     async (_, treatment) => {
-      const all = bench();
+      const all = virtualLocks();
       all.network.treat = ({ command }) => (command === "acquire" ? treatment : undefined);
       const mistake = new Error("in the caller's code");
       const retry = () => {
@@ -163,7 +164,7 @@ describe("a slow first response", () => {
   ])(
     "(%i ms) does not shorten a wait of %i ms, so a lock released after %i ms is acquired",
     async (slow, wait, freed) => {
-      const { clock, locks, rival, network } = bench();
+      const { clock, locks, rival, network } = virtualLocks();
       const holder = await rival.acquire("x", { ttl: "1m" });
       network.treat = ({ nth }) =>
         nth === 1 ? { arrives: slow / 2, answers: slow / 2 } : { arrives: 10, answers: 10 };
@@ -173,7 +174,7 @@ describe("a slow first response", () => {
   );
 
   test("does not shorten the wait if a blocked event loop caused it", async () => {
-    const { clock, locks, rival, network } = bench();
+    const { clock, locks, rival, network } = virtualLocks();
     const holder = await rival.acquire("x", { ttl: "1m" });
     network.treat = () => ({ arrives: 1 });
     clock.timer(250, () => void holder.release());

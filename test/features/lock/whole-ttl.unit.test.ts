@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { AcquireOptions, Lease } from "../../../src/index.ts";
-import { type Mode, type Process, type QueueWorld, queueWorld } from "../../support/queue.ts";
 import { sleep } from "../../support/unit.ts";
+import { type Mode, type Process, type VirtualQueue, virtualQueue } from "../../support/virtual-queue.ts";
 
 /** How a caller acquires the lock "x": how it learns of a release, the previous holder, and what it requests. */
 interface Grant {
@@ -27,9 +27,9 @@ const GRANTS: Record<string, Grant> = {
 /** Runs `work` with a 30 s lock that was acquired in the given way. */
 async function granted<T>(
   { way, before, names = ["x"], options }: Grant,
-  work: (lease: Lease, all: QueueWorld, caller: Process) => Promise<T>,
+  work: (lease: Lease, all: VirtualQueue, caller: Process) => Promise<T>,
 ): Promise<T> {
-  const all = await queueWorld(way, { fair: undefined, ttl: "30s" });
+  const all = await virtualQueue(way, { fair: undefined, ttl: "30s" });
   const caller = all.process();
   const { locks } = before === "the same process" ? caller : all.process();
   const holder = before === "nobody" ? undefined : await locks.acquire("x");

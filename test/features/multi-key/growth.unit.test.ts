@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Hold } from "../../../src/core/hold.ts";
-import { bench, lockKeys } from "../../support/bench.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
 
 const KEYS = 300;
 
 test("a multi-key lock takes three requests per key, and its release visits each key once", async () => {
-  const { locks, store, network } = bench();
+  const { locks, store, network } = virtualLocks();
   let requests = 0;
   network.treat = () => void requests++;
   const stopRenewing = vi.spyOn(Hold.prototype, "stopRenewing");

@@ -4,13 +4,14 @@ import { platformClock } from "../../../src/api/clock.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { JOIN } from "../../../src/protocol/lock-scripts.ts";
 import { quorum } from "../../../src/quorum.ts";
-import { bench, lockKeys, rejection } from "../../support/bench.ts";
-import { queueWorld } from "../../support/queue.ts";
+import { rejection } from "../../support/outcome.ts";
 import { sleep } from "../../support/unit.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
+import { virtualQueue } from "../../support/virtual-queue.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
 test("acquires all locks or none, in a fixed order, ignoring duplicate names", async () => {
-  const { locks, store, clock } = bench({ wait: "1s" });
+  const { locks, store, clock } = virtualLocks({ wait: "1s" });
   const lease = await locks.acquire(["b", "a", "b"]);
   expect([lease.name, lease.names]).toEqual(["b", ["b", "a"]]);
   expect(lockKeys(store).sort()).toEqual(["lock:a", "lock:b"]);
@@ -25,7 +26,7 @@ test("acquires all locks or none, in a fixed order, ignoring duplicate names", a
 });
 
 test("callers that list the same names in different orders do not deadlock", async () => {
-  const { locks, clock } = bench();
+  const { locks, clock } = virtualLocks();
   const turns: string[] = [];
   const callers = [
     ["a", "b", "c"],
@@ -43,7 +44,7 @@ test("callers that list the same names in different orders do not deadlock", asy
 });
 
 test("the lease has one fencing token, which is above earlier tokens and below later ones for every name", async () => {
-  const { locks, rival, store } = bench();
+  const { locks, rival, store } = virtualLocks();
   // Simulate a node whose clock was once ahead.
   const ahead = 4_102_444_800_000_000;
   const first = await locks.acquire("b");
@@ -60,7 +61,7 @@ test("the lease has one fencing token, which is above earlier tokens and below l
 });
 
 test("the lease is lost if any of its locks is lost", async () => {
-  const { locks, rival, clock, store } = bench();
+  const { locks, rival, clock, store } = virtualLocks();
   const lease = await locks.acquire(["a", "b"], { renew: true });
   const { signal } = lease;
   await rival.forceRelease("b");
@@ -76,7 +77,7 @@ test("the lease is lost if any of its locks is lost", async () => {
 });
 
 test("acquired locks stay held while the call waits for the rest, and the lease starts once all are held", async () => {
-  const { locks, rival, clock, events } = bench({ wait: "5m" });
+  const { locks, rival, clock, events } = virtualLocks({ wait: "5m" });
   const other = await rival.acquire("b", { ttl: "2m" });
   const wait = locks.acquire(["a", "b"], { ttl: "10s" });
   await clock.advance(60_000);
@@ -93,7 +94,7 @@ test("acquired locks stay held while the call waits for the rest, and the lease 
 });
 
 test("a call ends on timeout or abort, even if the backend does not respond to the release of its partial locks", async () => {
-  const { locks, rival, clock, network } = bench();
+  const { locks, rival, clock, network } = virtualLocks();
   await rival.acquire("b", { ttl: "1m" });
   const abort = new AbortController();
   const calls = [{ wait: "2s" }, { wait: "30s", signal: abort.signal }].map(async (options) => {
@@ -112,7 +113,7 @@ test("a call ends on timeout or abort, even if the backend does not respond to t
 });
 
 test("maxHold does not apply while the call is still waiting for other locks", async () => {
-  const { locks, rival, clock, events } = bench({ wait: "1m" });
+  const { locks, rival, clock, events } = virtualLocks({ wait: "1m" });
   const other = await rival.acquire("b", { ttl: "1m" });
   const wait = locks.acquire(["a", "b"], { ttl: "2s", maxHold: "5s" });
   await clock.advance(20_000);
@@ -123,7 +124,7 @@ test("maxHold does not apply while the call is still waiting for other locks", a
 });
 
 test("minHold does not apply if the call fails to acquire every lock", async () => {
-  const { locks, rival, clock, store } = bench({ minHold: "50s" });
+  const { locks, rival, clock, store } = virtualLocks({ minHold: "50s" });
   await rival.acquire("b", { ttl: "1m" });
   expect(await locks.tryAcquire(["a", "b"])).toBe(null);
   expect(lockKeys(store)).toEqual(["lock:b"]);
@@ -135,7 +136,7 @@ test("minHold does not apply if the call fails to acquire every lock", async () 
 });
 
 test("invalid and unsupported uses are rejected with the reason", async () => {
-  const { locks, network } = bench();
+  const { locks, network } = virtualLocks();
   expect(await rejection(locks.acquire([]))).toMatchObject({ code: "OPTIONS", message: /names is empty/ });
   expect(await rejection(locks.acquire(["a", ""]))).toMatchObject({ code: "OPTIONS" });
   expect(await rejection(locks.acquire(["a", "b"], { limit: 2 }))).toMatchObject({ message: /one name only/ });
@@ -148,7 +149,7 @@ test("invalid and unsupported uses are rejected with the reason", async () => {
 });
 
 test.each(["close", "abort"])("a wait ended by %s releases the locks that it already holds", async (how) => {
-  const { locks, rival, clock, store } = bench();
+  const { locks, rival, clock, store } = virtualLocks();
   const other = await rival.acquire("b", { ttl: "1m" });
   const controller = new AbortController();
   const wait = rejection(locks.acquire(["a", "b"], { signal: controller.signal }));
@@ -165,7 +166,7 @@ test.each(["close", "abort"])("a wait ended by %s releases the locks that it alr
 });
 
 test("a lock that is lost while waiting for another is reacquired within the same wait", async () => {
-  const { locks, rival, clock } = bench({ wait: "1m" });
+  const { locks, rival, clock } = virtualLocks({ wait: "1m" });
   const other = await rival.acquire("b", { ttl: "2m" });
   const wait = locks.acquire(["a", "b"]);
   await clock.advance(1000);
@@ -181,7 +182,7 @@ test("a lock that is lost while waiting for another is reacquired within the sam
 });
 
 test("a lock acquired after a notification counts immediately, without being released and queued for again", async () => {
-  const all = await queueWorld("listening together", { fair: undefined });
+  const all = await virtualQueue("listening together", { fair: undefined });
   const [holder, caller] = [all.process(), all.process()];
   const held = await holder.locks.acquire("x");
   const both = caller.locks.acquire(["a", "x"]);
@@ -194,7 +195,7 @@ test("a lock acquired after a notification counts immediately, without being rel
 });
 
 test("a lost lease keeps its other locks for at most one TTL", async () => {
-  const { locks, rival, clock } = bench();
+  const { locks, rival, clock } = virtualLocks();
   const lease = await locks.acquire(["a", "b"], { renew: true, maxHold: Infinity });
   await rival.forceRelease("a");
   await clock.advance(15_000);
@@ -204,7 +205,7 @@ test("a lost lease keeps its other locks for at most one TTL", async () => {
 });
 
 test("a late duplicate of the JOIN request does not shorten an extended lease", async () => {
-  const { rival, clock, store } = bench();
+  const { rival, clock, store } = virtualLocks();
   const sent: Parameters<typeof store.eval>[] = [];
   const remember: typeof store.eval = (...request) => {
     sent.push(request);
@@ -221,7 +222,7 @@ test("a late duplicate of the JOIN request does not shorten an extended lease", 
 });
 
 test("extend() rejects if one lock expires while the response for another is in flight", async () => {
-  const { locks, network, clock } = bench();
+  const { locks, network, clock } = virtualLocks();
   const lease = await locks.acquire(["a", "b"], { renew: true });
   network.treat = ({ token }) => (token === lease.token ? { refuses: new Error("LOADING") } : undefined);
   await clock.advance(26_000);
@@ -235,7 +236,7 @@ test("extend() rejects if one lock expires while the response for another is in 
 });
 
 test("a multi-key lease is not returned if it is about to expire", async () => {
-  const { locks, network, clock } = bench({ ttl: 1000 });
+  const { locks, network, clock } = virtualLocks({ ttl: 1000 });
   network.treat = ({ command, nth }) =>
     command === "extend" ? BLACK_HOLE : command === "join" && nth <= 2 ? { answers: 955 } : undefined;
   const call = locks.acquire(["a", "b"]);
@@ -248,7 +249,7 @@ test("a multi-key lease is not returned if it is about to expire", async () => {
 });
 
 test("close() leaves no timers from JOIN requests", async () => {
-  const { locks, network, clock } = bench();
+  const { locks, network, clock } = virtualLocks();
   network.treat = ({ command, nth }) =>
     command === "join" ? (nth === 1 ? { refuses: new Error("LOADING") } : BLACK_HOLE) : undefined;
   const call = rejection(locks.acquire(["a", "b"]));

@@ -4,7 +4,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { diagnostics } from "../../../src/diagnostics.ts";
 import type { LockEvent } from "../../../src/index.ts";
 import { blocksOf, read } from "../../docs/markdown.ts";
-import { bench } from "../../support/bench.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 
 type Listener = (event: LockEvent) => void;
 
@@ -19,7 +19,7 @@ async function everyEvent(onEvent: (event: LockEvent) => void): Promise<LockEven
     onEvent(event);
     events.push(event);
   };
-  const { locks, rival, clock, network } = bench({ onEvent: both });
+  const { locks, rival, clock, network } = virtualLocks({ onEvent: both });
   const held = await rival.acquire("x");
   await locks.tryAcquire("x");
   await held.release();

@@ -16,7 +16,7 @@ import {
 } from "@opentelemetry/sdk-trace-base";
 import { type Clock, createLocks, type Locks, type LocksOptions } from "../../../src/index.ts";
 import { type InstrumentOptions, instrument } from "../../../src/otel.ts";
-import { type Bench, bench } from "../../support/bench.ts";
+import { type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 
 /** One data point of a metric. */
 export interface Point {
@@ -30,7 +30,7 @@ export interface Point {
 }
 
 /** Locks on a virtual clock, instrumented with the real OpenTelemetry SDK and in-memory exporters. */
-export interface Watched extends Bench {
+export interface Watched extends VirtualLocks {
   tracer: Tracer;
   /** The SDK's providers, which an application would register globally. */
   providers: { tracers: BasicTracerProvider; meters: MeterProvider };
@@ -51,7 +51,7 @@ export function useContext(enabled = true): void {
 }
 
 export function watched(options: LocksOptions = {}, instrumentation: InstrumentOptions = {}): Watched {
-  const all = bench();
+  const all = virtualLocks();
   const spanExporter = new InMemorySpanExporter();
   const tracers = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spanExporter)] });
   const metricExporter = new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE);

@@ -1,6 +1,6 @@
 import { SpanStatusCode, trace } from "@opentelemetry/api";
 import { expect, test } from "vitest";
-import { rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { idOf, parentOf } from "./sdk.ts";
 import { watching, withOpenTelemetry } from "./watching.ts";
 

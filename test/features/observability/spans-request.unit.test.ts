@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { locked } from "../../../src/decorators.ts";
 import { respond } from "../../../src/respond.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 import { idOf, parentOf, useContext, type Watched } from "./sdk.ts";
 import { watching, withOpenTelemetry } from "./watching.ts";

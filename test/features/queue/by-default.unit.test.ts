@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { LocksOptions } from "../../../src/index.ts";
-import { inOrder, type Mode, queueWorld } from "../../support/queue.ts";
+import { inOrder, type Mode, virtualQueue } from "../../support/virtual-queue.ts";
 
 /** Options for callers that do not set `fair`. */
 const DEFAULT = { fair: undefined };
@@ -8,7 +8,7 @@ const NOPERM = new Error("NOPERM User app has no permissions to access one of th
 
 /** Sets up a holder and a waiter that has already waited for `ms` milliseconds. */
 async function waited(ms: number, way: Mode, its: Mode = way, options: LocksOptions = {}) {
-  const all = await queueWorld(way, DEFAULT);
+  const all = await virtualQueue(way, DEFAULT);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process(options, its);
   const wait = waiter.locks.acquire("x");
@@ -34,7 +34,7 @@ describe("with pub/sub, a caller that finds the lock held", () => {
   });
 
   test("resumes before a releasing caller in the same process, whose next steps could delay it", async () => {
-    const all = await queueWorld("listening together", DEFAULT);
+    const all = await virtualQueue("listening together", DEFAULT);
     const { locks } = all.process({ renew: true });
     const first = await locks.acquire("x");
     const order: string[] = [];
@@ -53,7 +53,7 @@ describe("with pub/sub, a caller that finds the lock held", () => {
   });
 
   test("retries immediately if it is notified before the response that says it is queued", async () => {
-    const all = await queueWorld("listening together", DEFAULT);
+    const all = await virtualQueue("listening together", DEFAULT);
     const waiter = all.process({ renew: true });
     const others = all.process();
     // The process stays subscribed for a while after its first wait.
@@ -77,7 +77,7 @@ describe("with pub/sub, a caller that finds the lock held", () => {
 });
 
 test("a waiter subscribed on another cluster node keeps its turn, although PUBLISH does not count it", async () => {
-  const all = await queueWorld("listening together", DEFAULT);
+  const all = await virtualQueue("listening together", DEFAULT);
   const holder = await all.process().locks.acquire("x");
   const far = all.process();
   far.network.nodes = () => [far.network];
@@ -101,7 +101,7 @@ describe("a polling caller", () => {
   test.each([5, 50])(
     "in a queue of %i is served in order, within one polling interval plus 25 ms per waiter",
     async (count) => {
-      const all = await queueWorld("polling", { ...DEFAULT, wait: "10s" });
+      const all = await virtualQueue("polling", { ...DEFAULT, wait: "10s" });
       const holder = await all.process({}, "listening together").locks.acquire("x");
       const turns = Array.from({ length: count }, (_, at) => all.turn(all.process(), `${at}`, 1));
       await all.clock.advance(3000);
@@ -124,7 +124,7 @@ describe("a polling caller", () => {
   });
 
   test("with fair: true sends fewer than six requests per acquisition among ten contenders", async () => {
-    const all = await queueWorld("polling");
+    const all = await virtualQueue("polling");
     const processes = Array.from({ length: 10 }, () => all.process());
     const loops = processes.map(async (process) => {
       process.network.treat = () => ({ arrives: 10, answers: 10 });
@@ -135,7 +135,7 @@ describe("a polling caller", () => {
   });
 
   test("is not starved by callers that acquire the lock whenever it is free", async () => {
-    const all = await queueWorld("listening together", DEFAULT);
+    const all = await virtualQueue("listening together", DEFAULT);
     const busy = all.process();
     let over = false;
     const pause = (ms: number) => new Promise<void>((resolve) => all.clock.timer(ms, resolve));
@@ -161,7 +161,7 @@ describe("a polling caller", () => {
 });
 
 test("a process without permission to use the queue polls, and tries the queue only once a second", async () => {
-  const all = await queueWorld("listening together", DEFAULT);
+  const all = await virtualQueue("listening together", DEFAULT);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process();
   waiter.network.treat = ({ command }) => (/^line-/.test(command) ? { refuses: NOPERM } : undefined);
@@ -180,7 +180,7 @@ test.each([
   [true, ["line-acquire", "acquire"]],
   [false, ["set", "line-acquire", "acquire"]],
 ])("with fence: %s, a caller that is denied access to the queue sends one extra request", async (fence, sent) => {
-  const all = await queueWorld("listening together", DEFAULT);
+  const all = await virtualQueue("listening together", DEFAULT);
   await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process();
   waiter.network.treat = ({ command }) => (command === "line-acquire" ? { refuses: NOPERM } : undefined);

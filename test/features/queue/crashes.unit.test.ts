@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Lease } from "../../../src/index.ts";
-import { inOrder, MODES, type Mode, queueWorld } from "../../support/queue.ts";
+import { inOrder, MODES, type Mode, virtualQueue } from "../../support/virtual-queue.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
 /** The longest time that a crashed waiter may delay the others, in milliseconds. */
@@ -16,7 +16,7 @@ describe.each(MODES)("%s: crashed waiters cost one queue entry expiry, plus one 
     [1, 40_000],
     [20, 30_000],
   ])("%i crashed after waiting for %i ms", async (count, waited) => {
-    const all = await queueWorld(way, { renew: true });
+    const all = await virtualQueue(way, { renew: true });
     const holder = await all.process().locks.acquire("x", { ttl: "10s" });
     const processes = Array.from({ length: count + 1 }, () => all.process());
     const calls = processes.map((each) => () => each.locks.acquire("x"));
@@ -33,7 +33,7 @@ describe.each(MODES)("%s: crashed waiters cost one queue entry expiry, plus one 
 test.each([0, 1000, 2500, 4000])(
   "a waiter that crashed %i ms before the release delays the next one only for the rest of its 3 s",
   async (ago) => {
-    const all = await queueWorld("listening together", { fair: undefined });
+    const all = await virtualQueue("listening together", { fair: undefined });
     const holder = await all.process().locks.acquire("x", { ttl: "1m" });
     const dies = all.process();
     const [, next] = await inOrder(all.clock, [() => dies.locks.acquire("x"), () => all.process().locks.acquire("x")]);
@@ -47,7 +47,7 @@ test.each([0, 1000, 2500, 4000])(
 );
 
 test.each(MODES)("%s: a waiter that stalls during a handoff is next once it resumes", async (way) => {
-  const all = await queueWorld(way);
+  const all = await virtualQueue(way);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const stalled = all.process({ commandTimeout: "500ms" });
   const turns = await inOrder(all.clock, [

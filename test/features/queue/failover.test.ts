@@ -6,10 +6,10 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Locks, type Transport } from "../../../src/index.ts";
 import { type Connect, LISTENERS } from "../../support/clients.ts";
 import { noUnhandledRejections } from "../../support/outcome.ts";
-import { until } from "../../support/redis-process.ts";
 import { startRedis } from "../../support/redis-server.ts";
 import { askOnce } from "../../support/resp.ts";
 import { startTcpProxy } from "../../support/tcp-proxy.ts";
+import { until } from "../../support/until.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 noUnhandledRejections();

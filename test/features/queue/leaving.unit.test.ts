@@ -1,13 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { type AcquireOptions, createLocks, type Lease } from "../../../src/index.ts";
-import { bench, rejection } from "../../support/bench.ts";
-import { inOrder, MODES, type Process, type QueueWorld, queueWorld } from "../../support/queue.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
+import { inOrder, MODES, type Process, type VirtualQueue, virtualQueue } from "../../support/virtual-queue.ts";
 import { wire } from "../../support/wire.ts";
 
 const ENOUGH = new Error("not wanted any more");
 
 /** Queues three waiters behind a holder. The middle one will give up. */
-async function three(all: QueueWorld, middle: AcquireOptions) {
+async function three(all: VirtualQueue, middle: AcquireOptions) {
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const leaver = all.process();
   const calls = [
@@ -29,7 +30,7 @@ const REASONS: [string, AcquireOptions, object, ((leaver: Process) => Promise<vo
 
 describe.each(MODES)("%s: a waiter leaves the queue", (way) => {
   test.each(REASONS)("%s", async (_, options, reason, happens) => {
-    const all = await queueWorld(way);
+    const all = await virtualQueue(way);
     const { holder, leaver, waits } = await three(all, options);
     const happened = happens?.(leaver);
     await expect(all.clock.runUntilSettled(waits[1])).rejects.toMatchObject(reason);
@@ -48,7 +49,7 @@ describe.each(MODES)("%s: a waiter leaves the queue", (way) => {
   });
 
   test("when its retry function throws", async () => {
-    const all = await queueWorld(way);
+    const all = await virtualQueue(way);
     await all.process().locks.acquire("x", { ttl: "1h" });
     const mistake = () => {
       throw ENOUGH;
@@ -59,7 +60,7 @@ describe.each(MODES)("%s: a waiter leaves the queue", (way) => {
   });
 
   test("when it is aborted, and passes on a lock that was handed to it in the meantime", async () => {
-    const all = await queueWorld(way, { renew: true });
+    const all = await virtualQueue(way, { renew: true });
     const controller = new AbortController();
     const { holder, leaver, waits } = await three(all, { signal: controller.signal });
     await holder.release();
@@ -81,7 +82,7 @@ describe.each(MODES)("%s: a waiter leaves the queue", (way) => {
 });
 
 test("a caller leaves the queue if its client sent the request twice and Redis rejected the second", async () => {
-  const { clock, store, locks, rival, network } = bench({ fair: true, maxAttempts: 1 });
+  const { clock, store, locks, rival, network } = virtualLocks({ fair: true, maxAttempts: 1 });
   await rival.acquire("x");
   network.treat = ({ command }) => (command === "line-acquire" ? { throws: new Error("LOADING") } : undefined);
   await clock.runUntilSettled(rejection(locks.acquire("x")));
@@ -90,7 +91,7 @@ test("a caller leaves the queue if its client sent the request twice and Redis r
 });
 
 test("a waiter that got the lock while the queue was denied removes its entry when it releases", async () => {
-  const { clock, store, rival } = bench();
+  const { clock, store, rival } = virtualLocks();
   const network = wire(store, clock);
   const locks = createLocks({ ...network, wakeups: store.wakeups! }, { clock, fence: false });
   await rival.acquire("x", { ttl: "1500ms" });

@@ -1,4 +1,4 @@
-import { until } from "../../support/redis-process.ts";
+import { until } from "../../support/until.ts";
 
 /** Records received messages, and lets a test wait for a specific one. */
 export interface Ear {

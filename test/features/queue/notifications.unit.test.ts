@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { Lease } from "../../../src/index.ts";
-import { covered, inOrder, type Process, type QueueWorld, queueWorld } from "../../support/queue.ts";
+import { covered, inOrder, type Process, type VirtualQueue, virtualQueue } from "../../support/virtual-queue.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
 const LISTENING = ["listening", "listening together"] as const;
 
 interface Pair {
-  all: QueueWorld;
+  all: VirtualQueue;
   holder: Lease;
   waiter: Process;
   wait: Promise<Lease>;
@@ -14,7 +14,7 @@ interface Pair {
 
 /** Sets up a holder and a waiter that will be notified 600 ms after its last poll. */
 async function pair(way: (typeof LISTENING)[number], options: object = {}): Promise<Pair> {
-  const all = await queueWorld(way, { renew: true, ...options });
+  const all = await virtualQueue(way, { renew: true, ...options });
   const holder = await all.process().locks.acquire("x", { ttl: "1m", renew: false });
   const waiter = all.process();
   const [wait] = await inOrder(all.clock, [() => waiter.locks.acquire("x")]);
@@ -92,7 +92,7 @@ describe.each(LISTENING)("%s", (way) => {
   });
 
   test("a waiter retries once subscribed, so it does not miss a release that happened before then", async () => {
-    const all = await queueWorld(way, { renew: true });
+    const all = await virtualQueue(way, { renew: true });
     const holder = await all.process().locks.acquire("x", { ttl: "1m" });
     const waiter = all.process();
     const { wakeups } = waiter.network;
@@ -134,7 +134,7 @@ describe("several waiters in one process", () => {
   });
 
   test("stay subscribed for 30 s after the last wait, or until close()", async () => {
-    const all = await queueWorld("listening together", { renew: true });
+    const all = await virtualQueue("listening together", { renew: true });
     let refused = 1;
     const listening = new Set<string>();
     function ear(): Process {
@@ -200,7 +200,7 @@ describe("several waiters in one process", () => {
  * and the next waiter in the queue.
  */
 async function handedOver() {
-  const all = await queueWorld("listening", { renew: true });
+  const all = await virtualQueue("listening", { renew: true });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const dies = all.process();
   await inOrder(all.clock, [() => dies.locks.acquire("x", { owner: "second" })]);

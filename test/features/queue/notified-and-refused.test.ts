@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { QUEUE_ACQUIRE } from "../../../src/protocol/queue-scripts.ts";
-import { until } from "../../support/redis-process.ts";
 import { type RedisServer, startRedis } from "../../support/redis-server.ts";
 import { type RespClient, RespError, respClient } from "../../support/resp.ts";
+import { until } from "../../support/until.ts";
 
 let server: RedisServer;
 let redis: RespClient;

@@ -1,11 +1,18 @@
 import { describe, expect, test } from "vitest";
 import type { LocksOptions } from "../../../src/index.ts";
-import { inOrder, MODES, type Mode, type Process, type QueueWorld, queueWorld } from "../../support/queue.ts";
+import {
+  inOrder,
+  MODES,
+  type Mode,
+  type Process,
+  type VirtualQueue,
+  virtualQueue,
+} from "../../support/virtual-queue.ts";
 
 const NAMES = [..."abcdefgh"];
 
 /** Queues all callers in order, round-robin across `count` processes. Resolves when each has held the lock. */
-async function everyone(all: QueueWorld, count: number, hold?: number): Promise<Process[]> {
+async function everyone(all: VirtualQueue, count: number, hold?: number): Promise<Process[]> {
   const processes = Array.from({ length: count }, () => all.process());
   const turn = (who: string, index: number) => () => all.turn(processes[index % count] as Process, who, hold);
   await all.clock.runUntilSettled(Promise.all(await inOrder(all.clock, NAMES.map(turn))));
@@ -19,7 +26,7 @@ describe.each(MODES)("%s", (way) => {
     [{ ttl: "2s" }, 1500],
     [{ ttl: "100ms" }, 250],
   ])("waiters are served in FIFO order, within and across processes: %o, held for %i ms", async (options, hold) => {
-    const all = await queueWorld(way, { renew: true, ...options });
+    const all = await virtualQueue(way, { renew: true, ...options });
     await everyone(all, 3, hold);
     expect(all.served).toEqual(NAMES);
     await all.expectNoKeys();
@@ -27,7 +34,7 @@ describe.each(MODES)("%s", (way) => {
   });
 
   test("a release within minHold does not hand off the lock, and the order is preserved", async () => {
-    const all = await queueWorld(way, { minHold: "2s", ttl: "3s" });
+    const all = await virtualQueue(way, { minHold: "2s", ttl: "3s" });
     const began = all.clock.monotonic();
     const turns = await inOrder(
       all.clock,
@@ -41,7 +48,7 @@ describe.each(MODES)("%s", (way) => {
   });
 
   test("the first waiter acquires the lock within one poll after its key is deleted", async () => {
-    const all = await queueWorld(way);
+    const all = await virtualQueue(way);
     const holder = await all.process().locks.acquire("x", { ttl: "1h" });
     const turns = await inOrder(
       all.clock,
@@ -62,7 +69,7 @@ test.each<[Mode, number]>([
   ["listening together", 100],
   ["listening together", 700],
 ])("%s: a lock with a minHold of %i ms is granted as soon as it is free", async (way, minHold) => {
-  const all = await queueWorld(way, { minHold });
+  const all = await virtualQueue(way, { minHold });
   const began = all.clock.monotonic();
   await everyone(all, 3, 5);
   // Seven holders each keep the lock for minHold before the last one acquires it.
@@ -79,7 +86,7 @@ test.each<[Mode, number, number]>([
 ])(
   "%s: a handoff is immediate and takes one request, or none within a process: %i processes",
   async (way, count, most) => {
-    const all = await queueWorld(way, { renew: true });
+    const all = await virtualQueue(way, { renew: true });
     const began = all.clock.monotonic();
     const processes = await everyone(all, count, 5);
     // Eight consecutive holds, starting one millisecond after the first call.
@@ -90,14 +97,14 @@ test.each<[Mode, number, number]>([
 );
 
 test("nothing is published when no waiter is subscribed", async () => {
-  const all = await queueWorld("polling");
+  const all = await virtualQueue("polling");
   const bystander = all.process({}, "listening together");
   await everyone(all, 8);
   expect(bystander.messages).toEqual([]);
 });
 
 test("query() reports the number of waiters without an extra request", async () => {
-  const all = await queueWorld("polling");
+  const all = await virtualQueue("polling");
   const { locks, network } = all.process();
   expect(await locks.query("x")).toMatchObject({ held: false, waiting: 0 });
   await all.process().locks.acquire("x", { ttl: "1h" });

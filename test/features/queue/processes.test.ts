@@ -6,9 +6,9 @@ import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { CLIENTS, type Connected } from "../../support/clients.ts";
 import { noUnhandledRejections } from "../../support/outcome.ts";
-import { until } from "../../support/redis-process.ts";
 import { type RespClient, respClient } from "../../support/resp.ts";
 import { type RestServer, startRestServer } from "../../support/rest-server.ts";
+import { until } from "../../support/until.ts";
 import type { Order, Said } from "./waiter.ts";
 
 /** Longer than any step here takes, even on a busy machine. */

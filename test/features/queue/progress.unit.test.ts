@@ -1,11 +1,11 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type LocksOptions } from "../../../src/index.ts";
-import { inOrder, type QueueWorld, queueWorld } from "../../support/queue.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
+import { inOrder, type VirtualQueue, virtualQueue } from "../../support/virtual-queue.ts";
 
 /** A process whose requests take `latency` milliseconds in each direction. */
-function remote(all: QueueWorld, latency: number, options?: LocksOptions) {
+function remote(all: VirtualQueue, latency: number, options?: LocksOptions) {
   const process = all.process(options);
   process.network.treat = () => ({ arrives: latency, answers: latency });
   return process;
@@ -18,7 +18,7 @@ test.each<[string, LocksOptions, LocksOptions]>([
   ["callers of a semaphore", { limit: 2 }, { limit: 2 }],
   ["callers of a semaphore, if it is exclusive", { limit: 2 }, {}],
 ])("a default polling caller is not starved by fair polling %s", async (_, theirs, its) => {
-  const all = await queueWorld("polling");
+  const all = await virtualQueue("polling");
   let isOver = false;
   const loops = [1, 2, 3, 4].map(async () => {
     const process = remote(all, 1);
@@ -40,7 +40,7 @@ test.each([
 ])(
   "50 fair polling callers with limit $limit finish within $within ms after one holder took $hold ms",
   async ({ hold, limit, within }) => {
-    const all = await queueWorld("polling");
+    const all = await virtualQueue("polling");
     const holder = await all.process().locks.acquire("x", { ttl: "1m" });
     const callers = Array.from({ length: 50 }, () => () => all.turn(remote(all, 5), "quick", 5, { limit }));
     const turns = await inOrder(all.clock, callers);
@@ -53,7 +53,7 @@ test.each([
 );
 
 test("20 fair polling callers that hold the lock for 2 s each send fewer than 30 requests each", async () => {
-  const all = await queueWorld("polling");
+  const all = await virtualQueue("polling");
   const processes = Array.from({ length: 20 }, () => remote(all, 5));
   await all.clock.runUntilSettled(Promise.all(processes.map((process) => all.turn(process, "slow", 2000))));
   expect(processes.flatMap(({ network }) => network.calls).length / 20).toBeLessThan(30);
@@ -62,7 +62,7 @@ test("20 fair polling callers that hold the lock for 2 s each send fewer than 30
 test.each([1, 2])(
   "behind 2,000 expired entries, waiters with limit %i are delayed by only one heartbeat",
   async (limit) => {
-    const all = await queueWorld("listening together");
+    const all = await virtualQueue("listening together");
     const holder = await all.process().locks.acquire("x");
     const [doomed, living] = [all.process(), all.process()];
     const abort = new AbortController();
@@ -83,7 +83,7 @@ test.each([1, 2])(
 );
 
 test("a shared waiter that is restored ahead of an earlier exclusive one in its process is admitted", async () => {
-  const all = await queueWorld("listening together");
+  const all = await virtualQueue("listening together");
   await all.process().locks.acquire("x", { mode: "shared", ttl: "1m" });
   const { locks, network } = all.process();
   const abort = new AbortController();

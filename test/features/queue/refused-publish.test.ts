@@ -2,9 +2,9 @@ import { Redis } from "ioredis";
 import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type LockEvent } from "../../../src/index.ts";
-import { until } from "../../support/redis-process.ts";
 import { startRedis } from "../../support/redis-server.ts";
 import { askOnce } from "../../support/resp.ts";
+import { until } from "../../support/until.ts";
 
 test.each([
   ["-publish", 1],

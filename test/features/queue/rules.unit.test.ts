@@ -1,15 +1,15 @@
 /** Without these rules the heartbeat would still serve every waiter, so the tests measure time and requests. */
 import { expect, test, vi } from "vitest";
 import type { AcquireOptions, Wakeups } from "../../../src/index.ts";
-import { inOrder, type Mode, type QueueWorld, queueWorld } from "../../support/queue.ts";
+import { inOrder, type Mode, type VirtualQueue, virtualQueue } from "../../support/virtual-queue.ts";
 
 async function held(options: AcquireOptions = {}, way?: Mode) {
-  const all = await queueWorld("listening together", { fair: undefined });
+  const all = await virtualQueue("listening together", { fair: undefined });
   const process = all.process({}, way);
   return { all, process, holder: await process.locks.acquire("x", { ttl: "1m", ...options }) };
 }
 
-async function timeUntil({ clock }: QueueWorld, wait: Promise<unknown> | undefined): Promise<number> {
+async function timeUntil({ clock }: VirtualQueue, wait: Promise<unknown> | undefined): Promise<number> {
   const began = clock.monotonic();
   await clock.runUntilSettled(wait!);
   return clock.monotonic() - began;

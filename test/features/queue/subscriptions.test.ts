@@ -13,10 +13,10 @@ import { createLocks, type Transport, type Wakeups } from "../../../src/index.ts
 import { read } from "../../docs/markdown.ts";
 import { type Connect, LISTENERS } from "../../support/clients.ts";
 import { noUnhandledRejections } from "../../support/outcome.ts";
-import { until } from "../../support/redis-process.ts";
 import { startRedis } from "../../support/redis-server.ts";
 import { type RespClient, respClient, text } from "../../support/resp.ts";
 import { startTcpProxy } from "../../support/tcp-proxy.ts";
+import { until } from "../../support/until.ts";
 import { ear } from "./listener.ts";
 
 vi.setConfig({ testTimeout: 60_000 });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { LockBackendError } from "../../../src/index.ts";
-import { rejection } from "../../support/bench.ts";
-import { holdersOf, only, type QuorumBench, quorumBench, treat } from "../../support/quorum-bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { DOWN, LOADING } from "../../support/unit.ts";
+import { holdersOf, only, treat, type VirtualQuorum, virtualQuorum } from "../../support/virtual-quorum.ts";
 import { BLACK_HOLE, type Treatment } from "../../support/wire.ts";
 
 /** Makes another caller hold the lock on these servers. */
-async function taken({ members }: QuorumBench, ...stores: number[]): Promise<void> {
+async function taken({ members }: VirtualQuorum, ...stores: number[]): Promise<void> {
   for (const store of stores)
     await members[store]?.set("lock:x", `t${"a".repeat(22)} worker 7`, { nx: true, px: 600_000 });
 }
@@ -15,7 +15,7 @@ const isTaken = expect.stringMatching(/worker 7$/);
 
 describe("a lock is acquired", () => {
   test("as soon as a majority grants it, without waiting for slower servers", async () => {
-    const all = quorumBench({ stores: 5 });
+    const all = virtualQuorum({ stores: 5 });
     treat(all, { answers: 10 }, BLACK_HOLE, { answers: 20 }, { answers: 900 }, { answers: 15 });
     const began = all.clock.monotonic();
     const lease = await all.clock.runUntilSettled(all.locks.acquire("x"));
@@ -32,7 +32,7 @@ describe("a lock is acquired", () => {
     ["grants without a fencing token", only("quorum-acquire", { says: ["granted", 30_000, "", "="] })],
     ["throws synchronously", undefined],
   ])("even if a minority %s", async (how, treatment) => {
-    const all = quorumBench();
+    const all = virtualQuorum();
     treat(all, treatment);
     if (how.startsWith("throws"))
       all.wires[0]!.eval = () => {
@@ -45,7 +45,7 @@ describe("a lock is acquired", () => {
   });
 
   test("for the time that a majority has left, counted from the start of the last round", async () => {
-    const all = quorumBench({ ttl: "10s" });
+    const all = virtualQuorum({ ttl: "10s" });
     treat(all, { arrives: 100, answers: 100 }, { arrives: 100, answers: 100 }, BLACK_HOLE);
     const lease = await all.clock.runUntilSettled(all.locks.acquire("x"));
     // Granted at 100 ms. The fencing token is sent at 200, reads the remaining TTL at 300, and is confirmed at 400.
@@ -53,7 +53,7 @@ describe("a lock is acquired", () => {
   });
 
   test("only if it has not expired by the time all rounds complete", async () => {
-    const all = quorumBench({ ttl: "1s", over: { timeout: "1s" } });
+    const all = virtualQuorum({ ttl: "1s", over: { timeout: "1s" } });
     treat(all, { answers: 490 }, { answers: 490 }, BLACK_HOLE);
     const error = await all.clock.runUntilSettled(rejection(all.locks.tryAcquire("x")));
     expect(error).toMatchObject({ code: "BACKEND" });
@@ -64,7 +64,7 @@ describe("a lock is acquired", () => {
 
 describe("an attempt fails as soon as a majority is impossible", () => {
   test("even if a server hangs", async () => {
-    const all = quorumBench();
+    const all = virtualQuorum();
     await all.rival.acquire("x");
     treat(all, undefined, BLACK_HOLE, undefined);
     const began = all.clock.monotonic();
@@ -76,7 +76,7 @@ describe("an attempt fails as soon as a majority is impossible", () => {
     ["refuses connections", DOWN],
     ["hangs", BLACK_HOLE],
   ])("as busy if a minority %s and another caller holds a server that is needed", async (_, treatment) => {
-    const all = quorumBench();
+    const all = virtualQuorum();
     await taken(all, 1);
     treat(all, treatment);
     const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s" })));
@@ -86,7 +86,7 @@ describe("an attempt fails as soon as a majority is impossible", () => {
   });
 
   test("as busy if one server is held and another fails between granting and storing the fencing token", async () => {
-    const all = quorumBench();
+    const all = virtualQuorum();
     await taken(all, 0);
     treat(all, undefined, undefined, only("quorum-raise", DOWN));
     expect(await all.locks.tryAcquire("x")).toBe(null);
@@ -95,7 +95,7 @@ describe("an attempt fails as soon as a majority is impossible", () => {
   });
 
   test("as an outage, with each server's error, if too many fail before the fencing token is stored", async () => {
-    const all = quorumBench();
+    const all = virtualQuorum();
     treat(all, only("quorum-raise", DOWN), DOWN, undefined);
     const error = await rejection(all.locks.tryAcquire("x"));
     expect(error).toMatchObject({ code: "BACKEND", errors: [{ position: 0 }, { position: 1 }] });
@@ -107,7 +107,7 @@ describe("an attempt fails as soon as a majority is impossible", () => {
     ["the second of three", [1, 2, 3], 2001],
     ["the first of two", [1, 5, 0], 1001],
   ])("and is retried as soon as enough servers are free: %s", async (_, seconds, after) => {
-    const all = quorumBench({ retry: () => 60_000 });
+    const all = virtualQuorum({ retry: () => 60_000 });
     for (const [index, member] of all.members.entries())
       if (seconds[index]) await member.set("lock:x", "foreign", { nx: true, px: seconds[index] * 1000 });
     const began = all.clock.monotonic();
@@ -123,7 +123,7 @@ describe("an attempt fails as soon as a majority is impossible", () => {
   ])(
     "with servers %i and %i of five held and three failing: an outage if the failures come first, otherwise busy",
     async (...stores) => {
-      const all = quorumBench({ stores: 5, ttl: "10s" });
+      const all = virtualQuorum({ stores: 5, ttl: "10s" });
       await taken(all, ...stores);
       const late = [10, 20, 30, 40, 50].map((arrives) => ({ arrives }));
       treat(all, ...late.map((each, index) => (stores.includes(index) ? each : { ...each, ...LOADING })));
@@ -140,7 +140,7 @@ test.each([
   [4, 3, {}],
   [5, 3, {}],
 ])("with %i servers, %i must grant the lock: %o", async (stores, enough, over) => {
-  const all = quorumBench({ stores, over });
+  const all = virtualQuorum({ stores, over });
   const fail = (count: number) => treat(all, ...Array<Treatment>(count).fill(DOWN), undefined);
   fail(stores - enough);
   const lease = await all.locks.acquire("x");
@@ -153,7 +153,7 @@ test.each([
 });
 
 test("the votes are counted before a short wait times out, so each server's error has its position", async () => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   treat(all, BLACK_HOLE, DOWN);
   const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { wait: "1s" })));
   expect((error as LockBackendError).errors).toMatchObject([
@@ -168,7 +168,7 @@ test.each([
   ["", 0],
   [", and the event loop was blocked", 3000],
 ])("a token that is being released is not reused, even if its attempt times out meanwhile%s", async (_, blocked) => {
-  const all = quorumBench({ ttl: "10s", over: { timeout: "800ms" }, commandTimeout: "1s", retry: () => 5 });
+  const all = virtualQuorum({ ttl: "10s", over: { timeout: "800ms" }, commandTimeout: "1s", retry: () => 5 });
   // One server grants but is slow to release, one is slow to report that it is held, and one hangs.
   await taken(all, 1);
   treat(all, only("quorum-release", { arrives: 900 }), { arrives: 700 }, BLACK_HOLE);
@@ -184,7 +184,7 @@ test.each([
 });
 
 test("an event reports an unavailable server once per outage", async () => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   const failures = async () => {
     all.events.length = 0;
     for (const name of ["x", "y"]) await all.clock.runUntilSettled(all.locks.request(name, () => {}));

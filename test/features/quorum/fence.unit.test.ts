@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { counters, holdersOf, only, quorumBench, treat } from "../../support/quorum-bench.ts";
 import { DOWN } from "../../support/unit.ts";
+import { counters, holdersOf, only, treat, virtualQuorum } from "../../support/virtual-quorum.ts";
 
 test("a fencing token exceeds an earlier one from a server with a fast clock, even if that server is down", async () => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   all.members[0]!.ahead = 3_600_000;
   treat(all, undefined, undefined, DOWN);
   const first = await all.locks.acquire("x");
@@ -14,7 +14,7 @@ test("a fencing token exceeds an earlier one from a server with a fast clock, ev
 });
 
 test("query reports the lease's fencing token, even if a server voted late with a larger counter", async () => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   all.members[0]!.ahead = 60_000;
   treat(all, only("quorum-acquire", { arrives: 5 }));
   const lease = await all.locks.acquire("x");
@@ -26,7 +26,7 @@ test("query reports the lease's fencing token, even if a server voted late with 
 });
 
 test("a restored lease has the time that a majority has left, and repairs the lock with its fencing token", async () => {
-  const all = quorumBench({ ttl: "3s" });
+  const all = virtualQuorum({ ttl: "3s" });
   treat(all, DOWN);
   const lease = await all.locks.acquire("x");
   await all.clock.advance(1000);
@@ -41,7 +41,7 @@ test("a restored lease has the time that a majority has left, and repairs the lo
 });
 
 test("a delayed write of a fencing token does not affect a later acquisition", async () => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   // All three servers grant. The first one grants last, and receives the agreed fencing token much later, twice.
   treat(all, ({ command }) => (command === "quorum-acquire" ? { arrives: 1 } : { arrives: 10_000, twice: true }));
   const first = await all.locks.acquire("x");
@@ -57,7 +57,7 @@ test("a delayed write of a fencing token does not affect a later acquisition", a
 });
 
 test.each([1, 3])("one round is enough if a majority already has the same counter: %i servers", async (stores) => {
-  const all = quorumBench({ stores });
+  const all = virtualQuorum({ stores });
   for (const member of all.members) member.ahead = 0;
   await all.locks.acquire("x");
   for (const { calls } of all.wires) expect(calls.map(({ command }) => command)).toEqual(["quorum-acquire"]);

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { LockBackendError, LockSnapshot, Locks } from "../../../src/index.ts";
-import { rejection } from "../../support/bench.ts";
-import { holdersOf, quorumBench, treat } from "../../support/quorum-bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { DOWN } from "../../support/unit.ts";
+import { holdersOf, treat, virtualQuorum } from "../../support/virtual-quorum.ts";
 import { BLACK_HOLE, type Call } from "../../support/wire.ts";
 
 async function collect(locks: Locks): Promise<LockSnapshot[]> {
@@ -12,7 +12,7 @@ async function collect(locks: Locks): Promise<LockSnapshot[]> {
 }
 
 test("query reports the majority's holder, with the lease's fencing token and the time that a majority has left", async () => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   for (const [index, member] of all.members.entries()) member.ahead = index * 10;
   const lease = await all.locks.acquire("x", { owner: "worker 7" });
   await all.clock.advance(1000);
@@ -23,7 +23,7 @@ test("query reports the majority's holder, with the lease's fencing token and th
 });
 
 test("query reports an outage, never a free lock, if the unavailable servers could change the result", async () => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   await all.members[0]?.set("lock:x", "foreign", { nx: true, px: 30_000 });
   treat(all, undefined, DOWN, undefined);
   const error = await all.clock.runUntilSettled(rejection(all.locks.query("x")));
@@ -31,7 +31,7 @@ test("query reports an outage, never a free lock, if the unavailable servers cou
 });
 
 test("list returns the locks that a majority holds, even if the first server has none of them", async () => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   treat(all, DOWN);
   await all.locks.acquire("x");
   treat(all);
@@ -40,7 +40,7 @@ test("list returns the locks that a majority holds, even if the first server has
 });
 
 test("list rejects with each server's error and a hint if a majority is down", async () => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   treat(all, DOWN, undefined, { refuses: new Error("NOPERM this user has no permissions") });
   const error = (await all.clock.runUntilSettled(rejection(collect(all.locks)))) as LockBackendError;
   expect(error).toMatchObject({ code: "BACKEND", errors: [{ position: 0 }, { position: 2 }] });
@@ -55,7 +55,7 @@ test.each([
   ["hangs", BLACK_HOLE],
   ["refuses connections", DOWN],
 ])("forceRelease frees a lock held by a majority even if one server %s", async (_, treatment) => {
-  const all = quorumBench({ ttl: "2m" });
+  const all = virtualQuorum({ ttl: "2m" });
   const lease = await all.rival.acquire("x", { ttl: "2m" });
   treat(all, treatment);
   expect(await all.clock.runUntilSettled(all.locks.forceRelease("x"))).toBe(true);
@@ -65,7 +65,7 @@ test.each([
 });
 
 test("forceRelease continues from a partial takeover if the lock changes holders, and leaves nothing behind", async () => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   const [, ...others] = all.members;
   for (const [index, member] of all.members.entries())
     await member.set("lock:x", `holder ${index}`, { nx: true, px: 600_000 });

@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { type QuorumOptions, quorum } from "../../../src/quorum.ts";
-import { rejection } from "../../support/bench.ts";
-import { quorumBench } from "../../support/quorum-bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualQuorum } from "../../support/virtual-quorum.ts";
 
 const one = memory();
 const three = [one, memory(), memory()];
@@ -39,7 +39,7 @@ test("accepts any quorum size from a majority up, and exposes it", () => {
 
 describe("unsupported options are rejected with the reason, before anything is sent", () => {
   test("fair", async () => {
-    const all = quorumBench();
+    const all = virtualQuorum();
     expect(await rejection(all.locks.acquire("x", { fair: true } as object))).toMatchObject({
       code: "OPTIONS",
       message: expect.stringMatching(/"fair".*cannot agree on an order/),
@@ -52,7 +52,7 @@ describe("unsupported options are rejected with the reason, before anything is s
     ["as a number", { ttl: 11_000 }],
     ["through minHold, which raises the TTL", { minHold: "11s" }],
   ])("a TTL above maxTtl: %s", async (_, options) => {
-    const all = quorumBench({ ttl: "10s", over: { maxTtl: "10s" } });
+    const all = virtualQuorum({ ttl: "10s", over: { maxTtl: "10s" } });
     const error = await rejection(all.locks.acquire("x", options));
     expect(error).toMatchObject({
       code: "OPTIONS",
@@ -63,7 +63,7 @@ describe("unsupported options are rejected with the reason, before anything is s
   });
 
   test("an extend above maxTtl, which leaves the lease unchanged", async () => {
-    const all = quorumBench({ ttl: "10s", over: { maxTtl: "10s" } });
+    const all = virtualQuorum({ ttl: "10s", over: { maxTtl: "10s" } });
     const lease = await all.locks.acquire("x");
     await expect(lease.extend("11s")).rejects.toMatchObject({ code: "OPTIONS" });
     expect(lease.held).toBe(true);
@@ -72,7 +72,7 @@ describe("unsupported options are rejected with the reason, before anything is s
 
   test("the TTL is not limited if maxTtl is unset or 0", async () => {
     for (const over of [{}, { maxTtl: 0 }]) {
-      const all = quorumBench({ over });
+      const all = virtualQuorum({ over });
       await (await all.locks.acquire("x", { ttl: "24h" })).release();
     }
   });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { lockKeys, rejection } from "../../support/bench.ts";
-import { noUnhandledRejections } from "../../support/outcome.ts";
-import { holdersOf, only, type QuorumBench, quorumBench, treat } from "../../support/quorum-bench.ts";
+import { noUnhandledRejections, rejection } from "../../support/outcome.ts";
 import { LOADING, worker } from "../../support/unit.ts";
+import { lockKeys } from "../../support/virtual-locks.ts";
+import { holdersOf, only, treat, type VirtualQuorum, virtualQuorum } from "../../support/virtual-quorum.ts";
 import { BLACK_HOLE, LOST_REPLY, type Treatment } from "../../support/wire.ts";
 
 noUnhandledRejections();
@@ -10,8 +10,8 @@ noUnhandledRejections();
 const names = (count: number) => Array.from({ length: count }, (_, index) => `n${index}`);
 
 /** Another caller holds these locks on two of the three servers, so only the third server grants them. */
-async function outvoted(which = ["x"], options: object = {}): Promise<QuorumBench> {
-  const all = quorumBench(options);
+async function outvoted(which = ["x"], options: object = {}): Promise<VirtualQuorum> {
+  const all = virtualQuorum(options);
   for (const member of all.members.slice(0, 2))
     for (const name of which) await member.set(`lock:${name}`, "foreign", { nx: true, px: 600_000 });
   return all;
@@ -21,7 +21,7 @@ async function outvoted(which = ["x"], options: object = {}): Promise<QuorumBenc
  * The third server hangs for `until` ms while 70 outvoted locks are requested, which leaves more pending releases than
  * the client tracks.
  */
-async function hungWithMore(until: number, options: object = {}): Promise<QuorumBench> {
+async function hungWithMore(until: number, options: object = {}): Promise<VirtualQuorum> {
   const all = await outvoted(names(70), options);
   const began = all.clock.monotonic();
   treat(all, undefined, undefined, ({ at }) => ({ arrives: until - (at - began) }));
@@ -29,7 +29,7 @@ async function hungWithMore(until: number, options: object = {}): Promise<Quorum
   return all;
 }
 
-const given = ({ wires }: Pick<QuorumBench, "wires">) => wires.map((wire) => wire.sent("quorum-release"));
+const given = ({ wires }: Pick<VirtualQuorum, "wires">) => wires.map((wire) => wire.sent("quorum-release"));
 
 describe("the partial grants of a failed attempt are released", () => {
   test("before it ends, so that they do not block the next attempt", async () => {
@@ -72,7 +72,7 @@ describe("the partial grants of a failed attempt are released", () => {
 
 describe("pending releases for a server that is down", () => {
   test("are retried for 64 tokens at a time, and the rest are left to expire", async () => {
-    const all = quorumBench();
+    const all = virtualQuorum();
     treat(all, BLACK_HOLE);
     const leases = await Promise.all(names(200).map((name) => all.locks.acquire(name)));
     await Promise.all(leases.map((lease) => lease.release()));
@@ -119,7 +119,7 @@ describe("pending releases for a server that is down", () => {
 
 test("a release does not wait for slow servers, and passes only unfinished work to waitUntil", async () => {
   const handed: Promise<unknown>[] = [];
-  const all = quorumBench({ waitUntil: (promise) => void handed.push(promise) });
+  const all = virtualQuorum({ waitUntil: (promise) => void handed.push(promise) });
   const quick = await all.locks.acquire("x");
   await all.clock.advance(0);
   expect(await quick.release()).toBe(true);
@@ -136,7 +136,7 @@ test("a release does not wait for slow servers, and passes only unfinished work 
 });
 
 test("a server's confirmed release still counts if the server loses its data before the retry", async () => {
-  const all = quorumBench({ over: { quorum: 3 } });
+  const all = virtualQuorum({ over: { quorum: 3 } });
   const lease = await all.locks.acquire("x");
   treat(all, undefined, ({ command, nth }) => (command === "quorum-release" && nth === 1 ? LOST_REPLY : undefined));
   const released = lease.release();
@@ -152,7 +152,7 @@ describe("close", () => {
     ["every response is lost", LOST_REPLY],
     ["every response is late", { answers: 7000 }],
   ])("finishes within a few command timeouts even if %s", async (_, treatment) => {
-    const all = quorumBench({ ttl: "10s", renew: true });
+    const all = virtualQuorum({ ttl: "10s", renew: true });
     const lease = await all.locks.acquire("x");
     treat(all, treatment, treatment, treatment);
     const waiting = rejection(all.locks.acquire("y"));
@@ -192,7 +192,7 @@ test.each([
   ["while the fencing token is being stored", { answers: 100 }, 150],
   ["while partial grants are being released", { arrives: 100 }, 150],
 ])("an abort %s rejects immediately and leaves nothing locked", async (what, slow, at) => {
-  const all = quorumBench();
+  const all = virtualQuorum();
   if (what.includes("being released"))
     for (const member of all.members.slice(0, 2)) await member.set("lock:x", "foreign", { nx: true, px: 1 });
   treat(all, slow, slow, slow);
@@ -210,7 +210,7 @@ test.each([
 });
 
 test("a wait keeps the process alive, but renewals and cleanups do not", async () => {
-  const all = quorumBench({ renew: true });
+  const all = virtualQuorum({ renew: true });
   const lives = async (seconds: number, expected: boolean) => {
     for (let second = 0; second < seconds; second++) {
       expect(all.clock.pending.referenced > 0, `after ${second} s`).toBe(expected);

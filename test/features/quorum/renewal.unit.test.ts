@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { rejection } from "../../support/bench.ts";
-import { holdersOf, only, type QuorumBench, quorumBench, treat } from "../../support/quorum-bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { DOWN, LOADING } from "../../support/unit.ts";
+import { holdersOf, only, treat, type VirtualQuorum, virtualQuorum } from "../../support/virtual-quorum.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
 /** Deletes the lock on these servers, and makes another caller hold it there. */
-async function take({ members }: QuorumBench, ...stores: number[]): Promise<void> {
+async function take({ members }: VirtualQuorum, ...stores: number[]): Promise<void> {
   for (const store of stores) {
     await members[store]?.remove("x");
     await members[store]?.set("lock:x", "another", { nx: true, px: 60_000 });
@@ -14,7 +14,7 @@ async function take({ members }: QuorumBench, ...stores: number[]): Promise<void
 
 describe("a lease is renewed", () => {
   test("for the time that a majority has left, counted from before the first request", async () => {
-    const all = quorumBench({ ttl: "3s", over: { timeout: "2s" } });
+    const all = virtualQuorum({ ttl: "3s", over: { timeout: "2s" } });
     const lease = await all.locks.acquire("x");
     treat(all, undefined, DOWN, only("quorum-extend", { arrives: 1000 }));
     await all.clock.advance(1000);
@@ -23,7 +23,7 @@ describe("a lease is renewed", () => {
   });
 
   test("by a bare majority, even if another caller holds the other servers", async () => {
-    const all = quorumBench({ ttl: "3s", renew: true });
+    const all = virtualQuorum({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     await take(all, 1);
     await all.clock.advance(9000);
@@ -36,12 +36,12 @@ describe("a lease is renewed", () => {
 });
 
 describe("a lease is lost", () => {
-  test.each<[string, (all: QuorumBench) => unknown, string]>([
+  test.each<[string, (all: VirtualQuorum) => unknown, string]>([
     ["taken by force on one server and deleted on another", ({ members }) => members[0]?.force("x", 60_000), "taken"],
     ["held by another caller on one server and deleted on another", (all) => take(all, 0), "taken"],
     ["deleted on two servers", ({ members }) => members[0]?.remove("x"), "deleted"],
   ])("with the right reason if it is %s", async (_, happens, reason) => {
-    const all = quorumBench({ ttl: "3s", renew: true });
+    const all = virtualQuorum({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     await happens(all);
     await all.members[1]?.remove("x");
@@ -50,7 +50,7 @@ describe("a lease is lost", () => {
   });
 
   test("as soon as a majority is impossible, even if the other servers hang", async () => {
-    const all = quorumBench({ ttl: "3s", renew: true, stores: 5 });
+    const all = virtualQuorum({ ttl: "3s", renew: true, stores: 5 });
     const lease = await all.locks.acquire("x");
     await take(all, 0, 1, 2);
     treat(all, undefined, undefined, undefined, BLACK_HOLE, BLACK_HOLE);
@@ -59,7 +59,7 @@ describe("a lease is lost", () => {
   });
 
   test("only at its deadline if a majority is unavailable, and each failed renewal names the servers", async () => {
-    const all = quorumBench({ ttl: "3s", renew: true });
+    const all = virtualQuorum({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     treat(all, DOWN, BLACK_HOLE);
     await all.clock.advance(2942);
@@ -72,7 +72,7 @@ describe("a lease is lost", () => {
   });
 
   test("even if a single server has extended it", async () => {
-    const all = quorumBench({ ttl: "3s" });
+    const all = virtualQuorum({ ttl: "3s" });
     const lease = await all.locks.acquire("x");
     treat(all, undefined, DOWN, DOWN);
     const failed = rejection(lease.extend("1m"));
@@ -87,7 +87,7 @@ describe("a lease is lost", () => {
 
 describe("a release", () => {
   test("is retried if a majority does not respond, and returns true once it does", async () => {
-    const all = quorumBench({ ttl: "10s" });
+    const all = virtualQuorum({ ttl: "10s" });
     const lease = await all.locks.acquire("x");
     treat(all, DOWN, LOST_REPLY, undefined);
     const released = lease.release();
@@ -99,7 +99,7 @@ describe("a release", () => {
   });
 
   test("returns false if a majority was taken by force, and true if only a minority was", async () => {
-    const all = quorumBench();
+    const all = virtualQuorum();
     for (const forced of [1, 2]) {
       const lease = await all.locks.acquire("x");
       for (const member of all.members.slice(0, forced)) await member.force("x", 1000);
@@ -109,7 +109,7 @@ describe("a release", () => {
   });
 
   test("rejects with each server's error if none responds before the deadline", async () => {
-    const all = quorumBench({ ttl: "3s" });
+    const all = virtualQuorum({ ttl: "3s" });
     const lease = await all.locks.acquire("x");
     treat(all, BLACK_HOLE, DOWN, BLACK_HOLE);
     const error = await all.clock.runUntilSettled(rejection(lease.release()));
@@ -120,7 +120,7 @@ describe("a release", () => {
 });
 
 test("a server whose release is retried honors minHold like the others", async () => {
-  const all = quorumBench({ minHold: "60s" });
+  const all = virtualQuorum({ minHold: "60s" });
   const lease = await all.locks.acquire("x");
   treat(all, ({ command, nth }) => (command === "quorum-release" && nth === 1 ? LOADING : undefined));
   expect(await lease.release()).toBe(true);

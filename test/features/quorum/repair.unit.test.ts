@@ -1,22 +1,22 @@
 import { describe, expect, test } from "vitest";
 import type { Lease } from "../../../src/index.ts";
+import { DOWN, worker } from "../../support/unit.ts";
 import {
   counters,
   holdersOf,
   only,
-  type QuorumBench,
-  type QuorumBenchOptions,
-  quorumBench,
   treat,
-} from "../../support/quorum-bench.ts";
-import { DOWN, worker } from "../../support/unit.ts";
+  type VirtualQuorum,
+  type VirtualQuorumOptions,
+  virtualQuorum,
+} from "../../support/virtual-quorum.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 
-const repairs = ({ wires }: QuorumBench) => wires.map((wire) => wire.sent("quorum-repair"));
+const repairs = ({ wires }: VirtualQuorum) => wires.map((wire) => wire.sent("quorum-repair"));
 
 /** Creates a lease that is missing from the first server, which was down during the acquisition and is now back up. */
-async function withoutFirst(options: QuorumBenchOptions): Promise<{ all: QuorumBench; lease: Lease }> {
-  const all = quorumBench(options);
+async function withoutFirst(options: VirtualQuorumOptions): Promise<{ all: VirtualQuorum; lease: Lease }> {
+  const all = virtualQuorum(options);
   treat(all, DOWN);
   const lease = await all.locks.acquire("x");
   treat(all);
@@ -34,7 +34,7 @@ test.each([true, false])("a renewal restores the lock on a server that was down 
 
 describe("the lock is not restored on a server", () => {
   test("if the lease has lost its majority", async () => {
-    const all = quorumBench({ ttl: "3s", renew: true });
+    const all = virtualQuorum({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     for (const member of all.members.slice(0, 2)) member.lose();
     await all.clock.advance(1000);
@@ -44,7 +44,7 @@ describe("the lock is not restored on a server", () => {
   });
 
   test("if the lease had expired by the time the server responded", async () => {
-    const all = quorumBench({ ttl: "3s", renew: true });
+    const all = virtualQuorum({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     all.members[0]?.lose();
     treat(all, ...[20, 10, 10].map((answers) => only("quorum-extend", { answers })));
@@ -56,7 +56,7 @@ describe("the lock is not restored on a server", () => {
   });
 
   test("where it was taken by force", async () => {
-    const all = quorumBench({ ttl: "3s", renew: true });
+    const all = virtualQuorum({ ttl: "3s", renew: true });
     const lease = await all.locks.acquire("x");
     await all.members[0]?.force("x", 500);
     await all.clock.advance(2000);
@@ -90,7 +90,7 @@ describe("a delayed repair", () => {
   });
 
   test("does not undo the release on a server where the lock had been deleted", async () => {
-    const all = quorumBench({ ttl: "6s" });
+    const all = virtualQuorum({ ttl: "6s" });
     const lease = await all.locks.acquire("x");
     treat(all, only("quorum-repair", { arrives: 2000 }));
     await all.members[0]?.remove("x");
@@ -118,7 +118,7 @@ describe("a delayed repair", () => {
   );
 
   test("does not block a release forever if its Worker request has ended", async () => {
-    const all = quorumBench({ ttl: "60s" });
+    const all = virtualQuorum({ ttl: "60s" });
     const { wires, locks, endRequest } = worker(all);
     treat({ wires }, DOWN);
     const lease = await locks.acquire("x");

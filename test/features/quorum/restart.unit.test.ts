@@ -1,17 +1,17 @@
 import { describe, expect, test } from "vitest";
 import type { LockBackendError } from "../../../src/index.ts";
-import { rejection } from "../../support/bench.ts";
-import { holdersOf, type Member, type QuorumBench, quorumBench } from "../../support/quorum-bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { holdersOf, type Member, type VirtualQuorum, virtualQuorum } from "../../support/virtual-quorum.ts";
 
 const [A, B] = ["a", "b"].map((letter) => letter.repeat(40)) as [string, string];
 
 /** Makes every server report its uptime, starting at one hour. */
-function talkative(all: QuorumBench): QuorumBench {
+function talkative(all: VirtualQuorum): VirtualQuorum {
   for (const member of all.members) starts(all, member, A, 3600);
   return all;
 }
 
-function starts({ clock }: QuorumBench, member: Member | undefined, id: string, uptime = 0): void {
+function starts({ clock }: VirtualQuorum, member: Member | undefined, id: string, uptime = 0): void {
   const began = clock.monotonic() - uptime * 1000;
   if (member) member.run = () => [id, Math.floor((clock.monotonic() - began) / 1000)];
 }
@@ -21,7 +21,7 @@ describe("a server that restarted empty", () => {
     ["the call's TTL", {}, 10_000],
     ["maxTtl if that is set", { maxTtl: "1m" }, 60_000],
   ])("gets a vote after %s, plus one second because the uptime may be overstated", async (_, over, after) => {
-    const all = talkative(quorumBench({ ttl: "10s", over }));
+    const all = talkative(virtualQuorum({ ttl: "10s", over }));
     for (const member of all.members.slice(0, 2)) starts(all, member, B);
     const error = (await rejection(all.locks.tryAcquire("x"))) as LockBackendError;
     const message = "it started 0 s ago and may have lost a lock";
@@ -35,7 +35,7 @@ describe("a server that restarted empty", () => {
   });
 
   test("is detected by a client that saw its previous run ID, even if its clock was set forward", async () => {
-    const all = talkative(quorumBench({ ttl: "10s" }));
+    const all = talkative(virtualQuorum({ ttl: "10s" }));
     await all.locks.request("x", () => {});
     await all.clock.advance(1000);
     for (const member of all.members.slice(0, 2)) starts(all, member, B, 7200);
@@ -47,7 +47,7 @@ describe("a server that restarted empty", () => {
 });
 
 test("different run IDs from the nodes of a cluster are not mistaken for a restart", async () => {
-  const all = talkative(quorumBench());
+  const all = talkative(virtualQuorum());
   let calls = 0;
   for (const [index, member] of all.members.entries()) {
     member.run = () => [++calls % 2 ? A : B, 3600];

@@ -5,10 +5,10 @@ import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks, type Locks, type LocksOptions, type Transport } from "../../../src/index.ts";
 import { type QuorumOptions, quorum } from "../../../src/quorum.ts";
 import { failsWith, noUnhandledRejections, outcome } from "../../support/outcome.ts";
-import { until } from "../../support/redis-process.ts";
 import { decoded } from "../../support/resp.ts";
 import { startRestServer } from "../../support/rest-server.ts";
 import type { TcpClient } from "../../support/tcp-clients.ts";
+import { until } from "../../support/until.ts";
 import { type Patience, patience } from "./patience.ts";
 import { type RealStores, realStores } from "./stores.ts";
 

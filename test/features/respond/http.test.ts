@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bundle } from "../../backends/edge/support/bundle.ts";
 import { BUN } from "../../support/bun.ts";
 import { type HttpServer, serveHttp } from "../../support/http.ts";
-import { until } from "../../support/redis-process.ts";
+import { until } from "../../support/until.ts";
 import { handle } from "./chat.ts";
 
 const WORKER = `

@@ -9,7 +9,8 @@
 import { expect, test, vi } from "vitest";
 import type { Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { fleet, KEEP, settle, sleep } from "./support.ts";
 
 const not = (refused: unknown) => (kept: unknown) => kept !== refused;
@@ -21,7 +22,7 @@ test.each([
 ] as const)(
   "200 callers that reject a token cause one refresh, and all get the new token: %s",
   async (_, processes, share) => {
-    const { clock, store } = bench();
+    const { clock, store } = virtualLocks();
     const all = fleet(processes, store, clock);
     const at = (index: number) => all[index % processes] as Locks;
     await singleFlight(at(0), "x", KEEP, () => "revoked");
@@ -35,7 +36,7 @@ test.each([
 );
 
 test("accept adds no requests for an acceptable cached result, and is not called for the caller's own result", async () => {
-  const { locks, network } = bench();
+  const { locks, network } = virtualLocks();
   const accept = vi.fn(async () => true);
   expect(await singleFlight(locks, "x", { ...KEEP, accept }, () => 1)).toBe(1);
   expect(accept).not.toHaveBeenCalled();
@@ -45,7 +46,7 @@ test("accept adds no requests for an acceptable cached result, and is not called
 });
 
 test("a result that another caller computes before the retry is offered to accept first", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   await singleFlight(rival, "x", KEEP, () => "revoked");
   const accept = async (kept: string) => {
     if (kept === "revoked") await singleFlight(rival, "x", { ...KEEP, fresh: true }, () => "new");
@@ -57,7 +58,7 @@ test("a result that another caller computes before the retry is offered to accep
 });
 
 test.each([true, false])("a single wait limits the call, however many results it rejects: share %j", async (share) => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const [locks, ...others] = fleet(8, store, clock) as [Locks, ...Locks[]];
   const compute = () => sleep(clock, 1000);
   const theirs = others.map((each) => singleFlight(each, "x", { keep: 0, wait: "1m" }, compute));
@@ -72,7 +73,7 @@ test.each([true, false])("a single wait limits the call, however many results it
 });
 
 test("a caller that shares a wait with a rejecting caller gets the cached result immediately", async () => {
-  const { clock, locks } = bench();
+  const { clock, locks } = virtualLocks();
   const options = { ...KEEP, share: true } as const;
   await singleFlight(locks, "x", options, () => "old");
   const now = clock.monotonic();
@@ -86,7 +87,7 @@ test("a caller that shares a wait with a rejecting caller gets the cached result
 });
 
 test('onFailure: "fail": all callers that rejected the same result fail if the next computation fails', async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const all = fleet(5, store, clock) as [Locks, ...Locks[]];
   await singleFlight(all[0], "x", KEEP, () => "revoked");
   const refresh = vi.fn(() => sleep(clock, 100).then(() => Promise.reject(new Error("the provider is down"))));
@@ -103,7 +104,7 @@ test('onFailure: "fail": all callers that rejected the same result fail if the n
 });
 
 test("if accept throws, the caller gets that error and the result stays cached", async () => {
-  const { locks } = bench();
+  const { locks } = virtualLocks();
   await singleFlight(locks, "x", KEEP, () => "kept");
   const broken = new Error("broken");
   const accept = () => {

@@ -1,10 +1,11 @@
 import { expect, test, vi } from "vitest";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { fleet, KEEP, resultOf, sleep, together } from "./support.ts";
 
 test("a call within keep gets the cached result, and a later call computes again", async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const [one, two] = fleet(2, store, clock) as [never, never];
   let count = 0;
   const flight = (locks: never) => singleFlight(locks, "rates", KEEP, () => ++count);
@@ -17,7 +18,7 @@ test("a call within keep gets the cached result, and a later call computes again
 });
 
 test("keep can be derived from the result, and 0 caches nothing", async () => {
-  const { locks, store } = bench();
+  const { locks, store } = virtualLocks();
   const token = { access: "t", expires_in: 90 };
   await singleFlight(locks, "token", { keep: ({ expires_in }) => (expires_in - 30) * 1000 }, () => token);
   expect(resultOf(store, "token")?.pttl).toBe(60_000);
@@ -30,7 +31,7 @@ test.each([
   ["a fraction of a millisecond", 3_539_123.4, 3_539_123],
   ["more than 30 days", 60 * 86_400_000, 30 * 86_400_000],
 ])("a keep function may return %s without losing the computed result", async (_, life, pttl) => {
-  const { locks, store } = bench();
+  const { locks, store } = virtualLocks();
   expect(await singleFlight(locks, "token", { keep: () => life }, () => "t")).toBe("t");
   expect(resultOf(store, "token")?.pttl).toBe(pttl);
 });
@@ -39,14 +40,14 @@ test.each([
   ["for 40 ms", { keep: "40ms", retry: { min: 1000 } }],
   ["for 2 s, set by a function", { keep: () => 2000, retry: { min: 6000, max: 6000, jitter: 0 }, wait: "1m" }],
 ])("waiters do not sleep through the time for which the result is cached: %s", async (_, options) => {
-  const world = bench();
+  const world = virtualLocks();
   const compute = vi.fn(() => sleep(world.clock, 7000));
   await together(6, world, options, compute);
   expect(compute).toHaveBeenCalledTimes(1);
 });
 
 test("the computation receives a renewed lease with a fencing token and a signal", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   const seen = clock.runUntilSettled(
     singleFlight(locks, "long", { keep: "1m", ttl: "2s" }, async (lease) => {
       await sleep(clock, 20_000);
@@ -59,7 +60,7 @@ test("the computation receives a renewed lease with a fencing token and a signal
 });
 
 test("the computing caller's result goes through encode and decode like every other caller's", async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const [one, two] = fleet(2, store, clock) as [never, never];
   const made = { at: new Date(0), list: [1] };
   const flight = (locks: never) => singleFlight(locks, "made", KEEP, () => made);
@@ -87,7 +88,7 @@ test.each([
   ["a number", 0],
   ["an array", [1, [], {}]],
 ])("%s is a valid result", async (_, value) => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   for (const locks of fleet(2, store, clock)) {
     expect(await singleFlight(locks, "value", KEEP, () => value)).toEqual(value);
   }
@@ -107,13 +108,13 @@ test.each<[string, object, object]>([
   ],
   ["has an invalid keep", { keep: () => Number.NaN }, { code: "OPTIONS", message: expect.stringContaining("keep") }],
 ])("a result that %s is not cached", async (_, options, error) => {
-  const { locks, store } = bench();
+  const { locks, store } = virtualLocks();
   expect(await rejection(singleFlight(locks, "bad", { ...KEEP, ...options }, () => 1))).toMatchObject(error);
   expect(store.entries().map(({ key }) => key)).toEqual(["fence.7t5:lock:bad"]);
 });
 
 test("singleFlight and a lock with the same name exclude each other", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   const lease = await rival.acquire("name");
   expect(await rejection(singleFlight(locks, "name", { keep: "1m", wait: 0 }, () => 1))).toMatchObject({
     code: "TIMEOUT",
@@ -124,7 +125,7 @@ test("singleFlight and a lock with the same name exclude each other", async () =
 });
 
 test("with fair: true as the default, singleFlight bypasses the queue, which continues afterward", async () => {
-  const { clock, locks } = bench({ fair: true });
+  const { clock, locks } = virtualLocks({ fair: true });
   const lease = await locks.acquire("name", { ttl: "1s" });
   const waiting = locks.acquire("name");
   await clock.advance(1001);

@@ -2,13 +2,13 @@
 import { expect, test, vi } from "vitest";
 import { createLocks, type Locks, type Transport, type Wakeups } from "../../../src/index.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
-import { type Bench, bench, lockKeys } from "../../support/bench.ts";
+import { lockKeys, type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 import { fleet, KEEP, settle, sleep } from "./support.ts";
 
 const CALLERS = 100;
 
 /** Returns an adapter with pub/sub, on which each request and each response takes `ms` milliseconds. */
-function remote({ store, network }: Bench, ms: number, wakeups = store.wakeups as Wakeups): Transport {
+function remote({ store, network }: VirtualLocks, ms: number, wakeups = store.wakeups as Wakeups): Transport {
   network.treat = () => ({ arrives: ms, answers: ms });
   return { ...network, wakeups };
 }
@@ -26,7 +26,7 @@ const CALLS: Record<string, (locks: Locks) => Promise<unknown>> = {
 test.each(Object.keys(CALLS).flatMap((call) => [[call, false] as const, [call, true] as const]))(
   "%s costs each caller a few requests and messages (sharesProcess: %s)",
   async (call, sharesProcess) => {
-    const world = bench();
+    const world = virtualLocks();
     const { clock, network, store } = world;
     let messages = 0;
     const listen: Wakeups["listen"] = (channel, onMessage) =>
@@ -45,7 +45,7 @@ test.each(Object.keys(CALLS).flatMap((call) => [[call, false] as const, [call, t
 test.each([false, true])(
   "a result reaches all queued callers in one round trip (sharesProcess: %s)",
   async (shares) => {
-    const world = bench();
+    const world = virtualLocks();
     const { clock, store } = world;
     const locks = createLocks({ ...remote(world, 10), sharesProcess: shares }, { clock });
     let runs = 0;
@@ -65,7 +65,7 @@ test.each([false, true])(
 );
 
 test("a caller that arrives while others are queued is notified when the last of them gives up", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, store } = world;
   const controller = new AbortController();
   // This adapter's callers queue immediately, and are slow to learn that the lock is reserved for them.
@@ -82,7 +82,7 @@ test("a caller that arrives while others are queued is notified when the last of
 });
 
 test("a queued caller whose lock is taken just after the handover queues again", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, network, rival } = world;
   const locks = createLocks({ ...remote(world, 10), sharesProcess: true }, { clock });
   let runs = 0;
@@ -96,7 +96,7 @@ test("a queued caller whose lock is taken just after the handover queues again",
 });
 
 test("a failure resumes only one of the callers that share a wait", async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const timer = vi.fn(clock.timer);
   const locks = createLocks({ ...store, sharesProcess: true }, { clock: { ...clock, timer } });
   const compute = vi.fn(fail);
@@ -109,7 +109,7 @@ test("a failure resumes only one of the callers that share a wait", async () => 
 });
 
 test("the next caller computes if the one whose turn it is has just been aborted", async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   // One run for each point at which the abort can come, counted in microtasks after the failure.
   for (let turns = 0; turns < 60; turns++) {
     const locks = createLocks({ ...store, sharesProcess: true }, { clock, prefix: `${turns}:` });
@@ -132,7 +132,7 @@ test("the next caller computes if the one whose turn it is has just been aborted
 });
 
 test("callers that share a computation take over if it releases its lease and then throws", async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const locks = createLocks({ ...store, sharesProcess: true }, { clock });
   const began = clock.monotonic();
   const later = () => singleFlight(locks, "x", KEEP, () => sleep(clock, 200).then(() => clock.monotonic() - began));
@@ -147,7 +147,7 @@ test("callers that share a computation take over if it releases its lease and th
 });
 
 test("separate processes compute in turn without waiting for a heartbeat", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock } = world;
   const began = clock.monotonic();
   const processes = fleet(20, { ...remote(world, 1), sharesProcess: true }, clock);

@@ -7,11 +7,12 @@
 import { expect, test, vi } from "vitest";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { fleet, KEEP, resultOf, sleep } from "./support.ts";
 
 test("deleteResult makes the next call compute again, and does nothing if no result is cached", async () => {
-  const { clock, locks, rival, store, network } = bench();
+  const { clock, locks, rival, store, network } = virtualLocks();
   await deleteResult(locks, "x");
   expect(await singleFlight(rival, "x", { ...KEEP, encode: () => "not JSON", decode: String }, () => 1)).toBe(
     "not JSON",
@@ -24,7 +25,7 @@ test("deleteResult makes the next call compute again, and does nothing if no res
 });
 
 test("deleteResult also discards the result of a running computation that read the old data", async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const [one, two, three] = fleet(3, store, clock) as [Locks, Locks, Locks];
   let data = "old";
   const compute = vi.fn(async () => {
@@ -42,7 +43,7 @@ test("deleteResult also discards the result of a running computation that read t
 });
 
 test("deleteResult keeps a newer result", async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const [one, two, three] = fleet(3, store, clock) as [Locks, Locks, Locks];
   const compute = vi.fn(() => sleep(clock, 1000).then(() => compute.mock.calls.length));
   const options = { ...KEEP, fresh: true, retry: { min: 1, max: 1 } } as const;
@@ -55,7 +56,7 @@ test("deleteResult keeps a newer result", async () => {
 });
 
 test("callers that share a wait in the same process do not treat a deletion as their result", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   const lease = await rival.acquire("x");
   const deleting = deleteResult(locks, "x");
   const flights = [true, false].map((fresh) => singleFlight(locks, "x", { ...KEEP, fresh, share: true }, () => "made"));
@@ -65,7 +66,7 @@ test("callers that share a wait in the same process do not treat a deletion as t
 });
 
 test("deleteResult rejects if its wait times out or its locks argument is invalid", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   await rival.acquire("x");
   const error = await clock.runUntilSettled(rejection(deleteResult(locks, "x", { wait: "1s" })));
   expect(error).toMatchObject({ code: "TIMEOUT" });
@@ -75,7 +76,7 @@ test("deleteResult rejects if its wait times out or its locks argument is invali
 test.each(["deleteResult", "a fresh run"])(
   "a call after %s does not join a read that was sent earlier",
   async (how) => {
-    const { clock, locks, rival, network } = bench();
+    const { clock, locks, rival, network } = virtualLocks();
     const read = () => singleFlight(locks, "x", { ...KEEP, share: true }, () => "new");
     await singleFlight(rival, "x", KEEP, () => "old");
     network.treat = () => ({ answers: 100 });
@@ -89,7 +90,7 @@ test.each(["deleteResult", "a fresh run"])(
 );
 
 test("deleteResult rejects if Redis does not confirm the deletion", async () => {
-  const { clock, locks, rival, network } = bench();
+  const { clock, locks, rival, network } = virtualLocks();
   await singleFlight(rival, "x", KEEP, () => "old");
   network.treat = ({ command }) => (command === "land" ? { arrives: Infinity } : undefined);
   await expect(clock.runUntilSettled(deleteResult(locks, "x"))).rejects.toMatchObject({
@@ -99,7 +100,7 @@ test("deleteResult rejects if Redis does not confirm the deletion", async () => 
 });
 
 test("a fresh run whose result is too large deletes the older one", async () => {
-  const { locks, network } = bench();
+  const { locks, network } = virtualLocks();
   await singleFlight(locks, "x", KEEP, () => "old");
   const refuses = new Error("ERR max request size exceeded");
   network.treat = ({ args }) => (args.at(-1)?.includes("large") ? { refuses } : undefined);
@@ -110,7 +111,7 @@ test("a fresh run whose result is too large deletes the older one", async () => 
 test.each(["release", "handOver"] as const)(
   "a call after deleteResult does not share a computation that ended its lease with %s()",
   async (method) => {
-    const { clock, store } = bench();
+    const { clock, store } = virtualLocks();
     const locks = createLocks({ ...store, sharesProcess: true }, { clock, ttl: "1s" });
     const old = singleFlight(locks, "x", KEEP, async (lease) => {
       await lease[method]();

@@ -13,14 +13,15 @@
 import { describe, expect, test, vi } from "vitest";
 import type { Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { LOST_REPLY } from "../../support/wire.ts";
 import { fleet, KEEP, settle, sleep } from "./support.ts";
 
 const FRESH = { ...KEEP, fresh: true } as const;
 
 /** Creates a computation that takes `ms` milliseconds and records when each run starts. */
-function runs({ clock }: Pick<ReturnType<typeof bench>, "clock">, ms = 1000) {
+function runs({ clock }: Pick<ReturnType<typeof virtualLocks>, "clock">, ms = 1000) {
   const began: number[] = [];
   const run = vi.fn(async () => {
     const mine = began.push(clock.monotonic());
@@ -31,7 +32,7 @@ function runs({ clock }: Pick<ReturnType<typeof bench>, "clock">, ms = 1000) {
 }
 
 test("a fresh call ignores the cached result, which other callers keep getting in the meantime", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, store } = world;
   const [one, two, three] = fleet(3, store, clock) as [Locks, Locks, Locks];
   const { run } = runs(world);
@@ -44,7 +45,7 @@ test("a fresh call ignores the cached result, which other callers keep getting i
 });
 
 test("a fresh call ignores a run that started earlier, and one new run serves all callers that arrived during it", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, store } = world;
   const { run } = runs(world);
   const [first, ...others] = fleet(20, store, clock) as [Locks, ...Locks[]];
@@ -57,7 +58,7 @@ test("a fresh call ignores a run that started earlier, and one new run serves al
 });
 
 test("a fresh call ignores a run that ends between two of its requests", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, locks, rival, network } = world;
   const { run } = runs(world);
   const under = singleFlight(rival, "x", KEEP, run);
@@ -68,7 +69,7 @@ test("a fresh call ignores a run that ends between two of its requests", async (
 });
 
 test("a fresh call ignores an earlier run even if its first response is lost", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, locks, rival, network } = world;
   const { began, run } = runs(world, 4000);
   const under = singleFlight(rival, "x", KEEP, run);
@@ -81,7 +82,7 @@ test("a fresh call ignores an earlier run even if its first response is lost", a
 });
 
 test("if the computing caller crashes, the next one computes after its TTL", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, store } = world;
   const { run } = runs(world);
   const [dead, ...others] = fleet(4, store, clock) as [Locks, ...Locks[]];
@@ -96,7 +97,7 @@ describe("a run that fails", () => {
 
   /** One run is in progress when the other callers arrive. It fails, and so does the next run if `both` is set. */
   async function failing(onFailure: "retry" | "fail", both: boolean) {
-    const { clock, store } = bench();
+    const { clock, store } = virtualLocks();
     const [first, ...others] = fleet(5, store, clock) as [Locks, ...Locks[]];
     const run = vi.fn(async () => {
       const mine = run.mock.calls.length;
@@ -125,7 +126,7 @@ describe("a run that fails", () => {
   });
 
   test("leaves the older result cached for callers without these options", async () => {
-    const { clock, locks, rival } = bench();
+    const { clock, locks, rival } = virtualLocks();
     await singleFlight(rival, "x", KEEP, () => "old");
     expect(await rejection(singleFlight(locks, "x", FRESH, () => Promise.reject(BROKEN)))).toBe(BROKEN);
     await clock.advance(10);
@@ -134,7 +135,7 @@ describe("a run that fails", () => {
 });
 
 test("a fresh run with keep: 0 deletes the older result", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   await singleFlight(rival, "x", KEEP, () => "old");
   expect(await singleFlight(locks, "x", { keep: 0, fresh: true }, () => "unkept")).toBe("unkept");
   await clock.advance(2);
@@ -145,7 +146,7 @@ describe("fresh calls that share a wait in one process", () => {
   const SHARED = { ...FRESH, share: true } as const;
 
   test("are all served by a run that starts after them, and send about one request each", async () => {
-    const world = bench();
+    const world = virtualLocks();
     const { clock, locks, network } = world;
     const { began, run } = runs(world);
     const calls: Promise<number>[] = [];
@@ -163,7 +164,7 @@ describe("fresh calls that share a wait in one process", () => {
   });
 
   test("do not delay a caller without fresh", async () => {
-    const world = bench();
+    const world = virtualLocks();
     const { clock, locks } = world;
     const { run } = runs(world);
     await clock.runUntilSettled(singleFlight(locks, "x", SHARED, run));
@@ -176,7 +177,7 @@ describe("fresh calls that share a wait in one process", () => {
   });
 
   test("never get the result of a run that another process started before the call", async () => {
-    const world = bench();
+    const world = virtualLocks();
     const { clock, locks, rival } = world;
     const { began, run } = runs(world);
     // Run 1 is in progress when the first local caller arrives, and run 2 when the second one does.
@@ -194,7 +195,7 @@ describe("fresh calls that share a wait in one process", () => {
   });
 
   test("time out after wait, or immediately with wait: 0", async () => {
-    const world = bench();
+    const world = virtualLocks();
     const { clock, locks, rival } = world;
     await rival.acquire("x", { ttl: "1h" });
     const began = clock.monotonic();

@@ -1,12 +1,13 @@
 import { expect, test, vi } from "vitest";
 import { createLocks, type Lease, type Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 import { fleet, KEEP, resultOf, settle, sleep } from "./support.ts";
 
 test("if the lease expires during the computation, the result is not cached but is attached to the LOST error", async () => {
-  const { clock, locks, store, network } = bench();
+  const { clock, locks, store, network } = virtualLocks();
   const flight = singleFlight(locks, "x", { ...KEEP, ttl: "2s", renew: false }, () => {
     clock.block(2500);
     return "too late";
@@ -18,7 +19,7 @@ test("if the lease expires during the computation, the result is not cached but 
 });
 
 test("the result is not cached if the lock was taken without this process noticing", async () => {
-  const { locks, rival, store, network } = bench();
+  const { locks, rival, store, network } = virtualLocks();
   const flight = singleFlight(locks, "x", KEEP, async () => {
     await rival.forceRelease("x");
     return "forced";
@@ -29,7 +30,7 @@ test("the result is not cached if the lock was taken without this process notici
 });
 
 test("the result is not cached after close() or maxHold, even though Redis still holds the lock", async () => {
-  const { clock, locks, store, network } = bench();
+  const { clock, locks, store, network } = virtualLocks();
   const options = { ...KEEP, ttl: "2s", maxHold: "4s" } as const;
   const long = singleFlight(locks, "x", options, () => sleep(clock, 4500));
   expect(await clock.runUntilSettled(rejection(long))).toMatchObject({ code: "LOST", reason: "max-hold" });
@@ -43,7 +44,7 @@ test("the result is not cached after close() or maxHold, even though Redis still
 });
 
 test("a stale computation does not overwrite a later one, whenever its request arrives", async () => {
-  const { clock, locks, rival, store, network } = bench();
+  const { clock, locks, rival, store, network } = virtualLocks();
   // The result is sent in time, but stays in flight for longer than the lock's TTL.
   network.treat = ({ command }) => (command === "land" ? { arrives: 10_000 } : undefined);
   const stale = singleFlight(locks, "x", { ...KEEP, ttl: "2s" }, () => "stale");
@@ -57,7 +58,7 @@ test("a stale computation does not overwrite a later one, whenever its request a
 });
 
 test("a late duplicate request neither extends a cached result nor restores an expired one", async () => {
-  const { clock, locks, store, network } = bench();
+  const { clock, locks, store, network } = virtualLocks();
   const sends = vi.spyOn(network, "eval");
   expect(await singleFlight(locks, "x", KEEP, () => "first")).toBe("first");
   const again = () => store.eval(...sends.mock.lastCall!);
@@ -70,7 +71,7 @@ test("a late duplicate request neither extends a cached result nor restores an e
 });
 
 test("a result whose confirmation is lost is stored once and returned to its caller", async () => {
-  const { clock, locks, store, network } = bench();
+  const { clock, locks, store, network } = virtualLocks();
   network.treat = ({ command, nth }) => (command === "land" && nth === 1 ? LOST_REPLY : undefined);
   const compute = vi.fn(() => "made");
   expect(await clock.runUntilSettled(singleFlight(locks, "x", KEEP, compute))).toBe("made");
@@ -83,7 +84,7 @@ test("a result whose confirmation is lost is stored once and returned to its cal
 });
 
 test("the caller gets its result even if it could not be stored in Redis", async () => {
-  const { clock, locks, events, network } = bench();
+  const { clock, locks, events, network } = virtualLocks();
   network.treat = ({ command }) => (command === "land" ? BLACK_HOLE : undefined);
   expect(await clock.runUntilSettled(singleFlight(locks, "x", KEEP, () => "made"))).toBe("made");
   await clock.advance(30_000);
@@ -91,7 +92,7 @@ test("the caller gets its result even if it could not be stored in Redis", async
 });
 
 test("a request that got no response is cleaned up after another caller's result arrives", async () => {
-  const { clock, locks, rival, store, network } = bench();
+  const { clock, locks, rival, store, network } = virtualLocks();
   network.treat = ({ command, nth }) => (command === "flight-acquire" && nth === 1 ? { ...BLACK_HOLE } : undefined);
   const late = singleFlight(locks, "x", { ...KEEP, commandTimeout: "1s" }, () => "mine");
   await singleFlight(rival, "x", KEEP, () => "theirs");
@@ -103,7 +104,7 @@ test("a request that got no response is cleaned up after another caller's result
 });
 
 test("the error for a malformed response does not leak the result", async () => {
-  const { clock, locks, network, rival } = bench();
+  const { clock, locks, network, rival } = virtualLocks();
   await singleFlight(rival, "x", KEEP, () => "hush");
   network.treat = ({ command }) =>
     command === "flight-acquire" ? { says: ["kept", -1, "not a fence", '="hush"'] } : undefined;
@@ -115,7 +116,7 @@ test("the error for a malformed response does not leak the result", async () => 
 test.each(["release", "handOver"] as const)(
   "a computation that ends its lease with %s serves its caller and those sharing its wait, but is not cached",
   async (end) => {
-    const { clock, store } = bench();
+    const { clock, store } = virtualLocks();
     const [one, two] = fleet(2, store, clock) as [Locks, Locks];
     const compute = vi.fn(async (lease: Lease) => {
       await lease[end]();
@@ -135,7 +136,7 @@ test.each(["release", "handOver"] as const)(
 );
 
 test("minHold keeps the lock held, and the cached result is still served", async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const [one, two] = fleet(2, store, clock) as [never, never];
   const options = { ...KEEP, minHold: "50s" } as const;
   expect(await singleFlight(one, "x", options, () => 1)).toBe(1);

@@ -3,13 +3,14 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { SingleFlightError, singleFlight } from "../../../src/single-flight.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { virtualClock } from "../../support/virtual-clock.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 import { fleet, KEEP, resultOf, sleep } from "./support.ts";
 
 test("a plain request does not read, store or delete a cached result", async () => {
-  const { locks, store } = bench();
+  const { locks, store } = virtualLocks();
   expect(await locks.request("x", () => "mine")).toBe("mine");
   expect(resultOf(store, "x")).toBeUndefined();
   expect(await singleFlight(locks, "x", KEEP, () => "kept")).toBe("kept");
@@ -18,7 +19,7 @@ test("a plain request does not read, store or delete a cached result", async () 
 });
 
 test("if the computing caller crashes, the lock stays held for its TTL and then the next waiter computes", async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const [dead, next] = fleet(2, store, clock) as [never, never];
   const began = clock.monotonic();
   void singleFlight(dead, "x", { ...KEEP, ttl: "5s", renew: false }, () => new Promise(() => {})).catch(() => {});
@@ -30,7 +31,7 @@ test("if the computing caller crashes, the lock stays held for its TTL and then 
 });
 
 test.each(["unavailable", "rejecting commands"])("nothing is computed without the lock: Redis is %s", async (how) => {
-  const { clock, locks, network } = bench();
+  const { clock, locks, network } = virtualLocks();
   network.treat = () => (how === "unavailable" ? BLACK_HOLE : { refuses: new Error("NOAUTH") });
   const compute = vi.fn();
   for (const share of [true, false]) {
@@ -41,7 +42,7 @@ test.each(["unavailable", "rejecting commands"])("nothing is computed without th
 });
 
 test('onFailure: "fail": waiters poll at least once a second, so that none misses the failure', async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const [one, ...others] = fleet(4, store, clock) as [never, never, never, never];
   const options = {
     keep: "1h",
@@ -65,7 +66,7 @@ test.each<[string, (args: readonly unknown[]) => string]>([
   ["a custom client", (args) => `READONLY: ${args.join(" ")}`],
   ["a client that quotes arguments", (args) => `READONLY: ${JSON.stringify(args)}`],
 ])("events never contain a result, even if %s includes the command in its errors", async (_, says) => {
-  const { clock, locks, network, events } = bench();
+  const { clock, locks, network, events } = virtualLocks();
   await singleFlight(locks, "x", KEEP, () => "hush");
   await singleFlight(locks, "x", KEEP, () => "other");
   network.treat = ({ command: sent, args }) => (sent === "land" ? { refuses: new Error(says(args)) } : undefined);

@@ -7,7 +7,7 @@ import { createLocks, type Locks, type Transport } from "../../../src/index.ts";
 import { FLIGHT_STORE as LEAVE, FLIGHT_QUERY as PEEK } from "../../../src/protocol/flight-scripts.ts";
 import { channelOf } from "../../../src/protocol/keys.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
-import { rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 import { type RedisServer, startRedis } from "../../support/redis-server.ts";
 import { type RestServer, startRestServer } from "../../support/rest-server.ts";
 

@@ -2,23 +2,23 @@
 import { expect, test, vi } from "vitest";
 import { createLocks, type Locks, type Transport, type Wakeups } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { type Bench, bench, lockKeys } from "../../support/bench.ts";
+import { lockKeys, type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 import { fleet, KEEP, sleep } from "./support.ts";
 
 /** Returns an adapter with pub/sub, on which each request and each response takes `ms` milliseconds. */
-function away({ store, network }: Bench, ms: number, wakeups: Partial<Wakeups> = {}): Transport {
+function away({ store, network }: VirtualLocks, ms: number, wakeups: Partial<Wakeups> = {}): Transport {
   network.treat = () => ({ arrives: ms, answers: ms });
   return { ...network, wakeups: { ...(store.wakeups as Wakeups), ...wakeups } };
 }
 
 /** Another process computes for `ms` milliseconds. Its result is the time at which it finishes. */
-function computeElsewhere({ store, clock }: Bench, ms: number): Promise<number> {
+function computeElsewhere({ store, clock }: VirtualLocks, ms: number): Promise<number> {
   const compute = () => sleep(clock, ms).then(() => clock.monotonic());
   return singleFlight(createLocks(store, { clock }), "x", { ...KEEP, fresh: true }, compute);
 }
 
 /** Returns the milliseconds between the next result being stored and a waiting caller receiving it. */
-async function delayOf(world: Bench, locks: Locks, ms: number): Promise<number> {
+async function delayOf(world: VirtualLocks, locks: Locks, ms: number): Promise<number> {
   const { clock } = world;
   const began = clock.monotonic();
   void computeElsewhere(world, ms);
@@ -28,7 +28,7 @@ async function delayOf(world: Bench, locks: Locks, ms: number): Promise<number> 
 }
 
 test("100 callers get the result one round trip after it is stored, and send one request per second", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, network, store } = world;
   const landed = computeElsewhere(world, 3000);
   const calls = fleet(100, away(world, 25), clock).map((locks) => singleFlight(locks, "x", KEEP, () => 0));
@@ -41,14 +41,14 @@ test("100 callers get the result one round trip after it is stored, and send one
 
 test("the lock is free once all calls have returned, whenever the result is stored", async () => {
   for (let ms = 1; ms < 80; ms += 3) {
-    const world = bench();
+    const world = virtualLocks();
     expect(await delayOf(world, createLocks(away(world, 10), { clock: world.clock }), ms)).toBeLessThanOrEqual(30);
     expect(lockKeys(world.store)).toEqual([]);
   }
 });
 
 test("a cache under steady load is computed once per expiry", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock } = world;
   const compute = vi.fn(() => sleep(clock, 25));
   const until = clock.monotonic() + 10_000;
@@ -63,7 +63,7 @@ test("a cache under steady load is computed once per expiry", async () => {
 });
 
 test("each of many fresh calls finishes within two runs", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock } = world;
   const triggers = fleet(3, { ...away(world, 1), sharesProcess: true }, clock).flatMap((locks) =>
     Array.from({ length: 100 }, async () => {
@@ -78,7 +78,7 @@ test("each of many fresh calls finishes within two runs", async () => {
 });
 
 test("a notification that overtakes the response still wakes its caller", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, network } = world;
   const locks = createLocks({ ...away(world, 0), sharesProcess: true }, { clock });
   await delayOf(world, locks, 500);
@@ -89,7 +89,7 @@ test("a notification that overtakes the response still wakes its caller", async 
 });
 
 test("a subscription that silently receives nothing costs one heartbeat, and is then replaced", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, store } = world;
   const listen = vi.fn((store.wakeups as Wakeups).listen);
   const unsubscribe = vi.fn();
@@ -102,7 +102,7 @@ test("a subscription that silently receives nothing costs one heartbeat, and is 
 test.each(["throws", "releases its lease", "loses its lock by force", "is granted after its caller gave up"])(
   "if the computation %s, the next caller computes without waiting for a heartbeat",
   async (how) => {
-    const world = bench();
+    const world = virtualLocks();
     const { clock, store, network, rival } = world;
     const transport = away(world, 0, { interval: 30_000 });
     const controller = new AbortController();
@@ -123,7 +123,7 @@ test.each(["throws", "releases its lease", "loses its lock by force", "is grante
 );
 
 test("the caller polls if it waits for a plain lock, whose release does not notify it", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, store } = world;
   const freed = clock.monotonic() + 5000;
   void createLocks(store, { clock }).request("x", () => sleep(clock, 5000));
@@ -133,7 +133,7 @@ test("the caller polls if it waits for a plain lock, whose release does not noti
 });
 
 test.each(["30 s", "close()"])("a shared subscription ends after %s", async (how) => {
-  const world = bench();
+  const world = virtualLocks();
   const unsubscribe = vi.fn();
   const listen: Wakeups["listen"] = (...args) =>
     (world.store.wakeups as Wakeups).listen(...args).then(() => unsubscribe);

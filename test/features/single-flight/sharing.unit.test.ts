@@ -7,14 +7,15 @@ import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks } from "../../../src/index.ts";
 import { SingleFlightError, singleFlight } from "../../../src/single-flight.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 import { settle, sleep } from "./support.ts";
 
 const SHARED = { keep: "1m", share: true } as const;
 
 test("sharing callers send only one caller's requests, and each gets its own copy of the result", async () => {
-  const { clock, locks, network } = bench();
+  const { clock, locks, network } = virtualLocks();
   const compute = vi.fn(async () => {
     await sleep(clock, 2000);
     return { list: [1] };
@@ -29,7 +30,7 @@ test("sharing callers send only one caller's requests, and each gets its own cop
 });
 
 test("calls are not shared across names, prefixes or backends", async () => {
-  const { clock, locks } = bench();
+  const { clock, locks } = virtualLocks();
   const compute = vi.fn(() => sleep(clock, 10));
   const other = createLocks(memory({ clock }), { clock, prefix: "other:" });
   await settle(clock, [
@@ -42,7 +43,7 @@ test("calls are not shared across names, prefixes or backends", async () => {
 });
 
 test("without share each caller sends its own requests, which is the default except for TCP clients", async () => {
-  const { clock, locks, network } = bench();
+  const { clock, locks, network } = virtualLocks();
   const calls = Array.from({ length: 5 }, () => singleFlight(locks, "x", { keep: "1m" }, () => sleep(clock, 200)));
   await settle(clock, calls);
   expect(network.sent("flight-acquire")).toBeGreaterThanOrEqual(9);
@@ -57,7 +58,7 @@ test("without share each caller sends its own requests, which is the default exc
 });
 
 test("calls are shared by default if the adapter sets sharesProcess, and a caller can opt out", async () => {
-  const { clock, network } = bench();
+  const { clock, network } = virtualLocks();
   const locks = createLocks({ ...network, sharesProcess: true }, { clock });
   const five = (share?: boolean) =>
     settle(
@@ -72,7 +73,7 @@ test("calls are shared by default if the adapter sets sharesProcess, and a calle
 });
 
 test("if the leading caller gives up, one of the others takes over", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   const lease = await rival.acquire("x");
   const controller = new AbortController();
   const compute = vi.fn(() => "made");
@@ -87,7 +88,7 @@ test("if the leading caller gives up, one of the others takes over", async () =>
 });
 
 test("a caller that joined still honors its own signal, its own wait and close()", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   const flight = singleFlight(rival, "x", { keep: "1m" }, () => sleep(clock, 60_000));
   await clock.advance(0);
   const leader = rejection(singleFlight(locks, "x", { ...SHARED, wait: "1m" }, vi.fn()));
@@ -113,7 +114,7 @@ test.each([
   ["a timeout that names the current holder", { arrives: 40, answers: 40 }, { code: "TIMEOUT", holder: "rival" }],
   ["a backend error during an outage", BLACK_HOLE, { code: "BACKEND" }],
 ])("a caller that joined, however long its wait, finally rejects with %s", async (_, treatment, reason) => {
-  const { clock, locks, rival, network } = bench();
+  const { clock, locks, rival, network } = virtualLocks();
   await rival.acquire("x", { ttl: "1h", owner: "rival" });
   network.treat = () => treatment;
   const waits = ["1m", "4s"].map((wait) => singleFlight(locks, "x", { ...SHARED, wait }, vi.fn()));
@@ -121,7 +122,7 @@ test.each([
 });
 
 test("after a failure, callers that joined retry in turn or reject with it as the cause, depending on onFailure", async () => {
-  const { clock, locks } = bench();
+  const { clock, locks } = virtualLocks();
   const broken = new Error("broken");
   const compute = vi.fn(async () => {
     await sleep(clock, 100);
@@ -145,7 +146,7 @@ test("after a failure, callers that joined retry in turn or reject with it as th
 });
 
 test("a failure in another process fails the callers that joined before it, and a later caller computes", async () => {
-  const { clock, locks, rival } = bench();
+  const { clock, locks, rival } = virtualLocks();
   const options = { ...SHARED, onFailure: "fail" } as const;
   const compute = vi.fn(() => "made");
   const theirs = rejection(
@@ -165,7 +166,7 @@ test("a failure in another process fails the callers that joined before it, and 
 });
 
 test("a result from a lost lease is not shared with other callers", async () => {
-  const { clock, locks } = bench();
+  const { clock, locks } = virtualLocks();
   const compute = vi.fn(() => {
     if (compute.mock.calls.length === 1) clock.block(40_000);
     return compute.mock.calls.length;
@@ -178,7 +179,7 @@ test("a result from a lost lease is not shared with other callers", async () => 
 });
 
 test("a computation that never ends stops blocking other callers once its lease is lost", async () => {
-  const { clock, locks, rival, network } = bench();
+  const { clock, locks, rival, network } = virtualLocks();
   const hung = vi.fn(() => new Promise<string>(() => {}));
   void singleFlight(locks, "x", { ...SHARED, maxHold: "4s", ttl: "4s" }, hung);
   await clock.advance(0);
@@ -197,7 +198,7 @@ test("a computation that never ends stops blocking other callers once its lease 
 });
 
 test("a lost computation that finishes late does not disrupt the sharing of the next one", async () => {
-  const { clock, locks, network } = bench();
+  const { clock, locks, network } = virtualLocks();
   let end = (_: string) => {};
   const compute = vi.fn(async () => {
     if (compute.mock.calls.length === 1) return new Promise<string>((resolve) => (end = resolve));
@@ -216,7 +217,7 @@ test("a lost computation that finishes late does not disrupt the sharing of the 
 });
 
 test("wait: 0 does not wait for a computation in the same process either", async () => {
-  const { clock, locks } = bench();
+  const { clock, locks } = virtualLocks();
   const first = singleFlight(locks, "x", SHARED, () => sleep(clock, 500));
   await clock.advance(0);
   const now = clock.now();

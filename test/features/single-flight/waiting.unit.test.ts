@@ -1,7 +1,8 @@
 import { expect, test, vi } from "vitest";
 import { isLockError, type Locks } from "../../../src/index.ts";
 import { SingleFlightError, singleFlight } from "../../../src/single-flight.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import { fleet, KEEP, resultOf, settle, sleep, together } from "./support.ts";
 
 const BROKEN = new Error("the source is down");
@@ -18,7 +19,7 @@ function failing(clock: Parameters<typeof sleep>[0], times: number) {
 }
 
 test("a failed computation rejects with its original error and is not cached, so the next waiter computes", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const compute = failing(world.clock, 2);
   const ends = await together(6, world, KEEP, compute);
   expect(compute).toHaveBeenCalledTimes(3);
@@ -28,7 +29,7 @@ test("a failed computation rejects with its original error and is not cached, so
 });
 
 test('onFailure: "fail": waiters reject without computing', async () => {
-  const world = bench();
+  const world = virtualLocks();
   const compute = failing(world.clock, 1);
   const ends = await together(6, world, { keep: "1m", onFailure: "fail" }, compute);
   expect(compute).toHaveBeenCalledTimes(1);
@@ -42,7 +43,7 @@ test('onFailure: "fail": waiters reject without computing', async () => {
 });
 
 test('onFailure: "fail": a caller that arrives after the failure computes again', async () => {
-  const { clock, store } = bench();
+  const { clock, store } = virtualLocks();
   const [one, two, three] = fleet(3, store, clock) as [never, never, never];
   const compute = failing(clock, 1);
   const flight = (locks: never) => singleFlight(locks, "x", { keep: "1m", onFailure: "fail" }, compute);
@@ -54,7 +55,7 @@ test('onFailure: "fail": a caller that arrives after the failure computes again'
 test.each(["kept", "taken"])(
   'onFailure: "fail": a caller that arrives after the failure ignores it even if the lock is %s',
   async (how) => {
-    const { clock, store } = bench();
+    const { clock, store } = virtualLocks();
     const [one, two, three, four] = fleet(4, store, clock) as [Locks, Locks, Locks, Locks];
     const compute = failing(clock, 1);
     const options = { keep: "1m", onFailure: "fail", minHold: how === "kept" ? "3s" : 0 } as const;
@@ -85,14 +86,14 @@ test.each([
   [{ keep: "1m", fence: false }, /does not support fence: false/],
   [{ keep: "1m", fair: true }, /remove the option/],
 ])("invalid options are rejected: %j", async (options, message) => {
-  const { locks, network } = bench();
+  const { locks, network } = virtualLocks();
   const call = singleFlight(locks, "x", options as never, () => 1);
   expect(await rejection(call)).toMatchObject({ code: "OPTIONS", message: expect.stringMatching(message) });
   expect(network.calls).toEqual([]);
 });
 
 test("an invalid name, computation or locks argument is rejected", async () => {
-  const { locks } = bench();
+  const { locks } = virtualLocks();
   const code = "OPTIONS";
   expect(await rejection(singleFlight(locks, "", KEEP, () => 1))).toMatchObject({ code });
   expect(await rejection(singleFlight(locks, "x", KEEP, 1 as never))).toMatchObject({ code });
@@ -102,7 +103,7 @@ test("an invalid name, computation or locks argument is rejected", async () => {
 });
 
 /** Starts another caller's computation, which takes `ms` milliseconds. */
-function elsewhere({ clock, rival }: ReturnType<typeof bench>, ms: number): Promise<string> {
+function elsewhere({ clock, rival }: ReturnType<typeof virtualLocks>, ms: number): Promise<string> {
   return singleFlight(rival, "x", KEEP, async () => {
     await sleep(clock, ms);
     return "theirs";
@@ -110,7 +111,7 @@ function elsewhere({ clock, rival }: ReturnType<typeof bench>, ms: number): Prom
 }
 
 test("a call that exceeds wait rejects with TIMEOUT, without computing or leaving anything behind", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, locks, network } = world;
   const theirs = elsewhere(world, 20_000);
   await clock.advance(0);
@@ -124,7 +125,7 @@ test("a call that exceeds wait rejects with TIMEOUT, without computing or leavin
 });
 
 test("an abort ends the wait with the signal's reason, and the cleanup is passed to waitUntil", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, locks } = world;
   void elsewhere(world, 20_000);
   await clock.advance(0);
@@ -142,7 +143,7 @@ test("an abort ends the wait with the signal's reason, and the cleanup is passed
 test("singleFlight polls with the same delays and number of requests as acquire", async () => {
   const sent: number[][] = [];
   for (const waiting of ["acquire", "singleFlight"] as const) {
-    const world = bench();
+    const world = virtualLocks();
     const { clock, locks, network } = world;
     await world.rival.acquire("x", { ttl: "1h" });
     const call =
@@ -155,7 +156,7 @@ test("singleFlight polls with the same delays and number of requests as acquire"
 });
 
 test("a computing caller emits acquired, and a caller that receives another's result emits only waiting", async () => {
-  const world = bench();
+  const world = virtualLocks();
   const { clock, locks, events } = world;
   const theirs = elsewhere(world, 1000);
   await clock.advance(0);

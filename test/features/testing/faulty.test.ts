@@ -6,7 +6,8 @@ import { createLocks, type LockEvent, type Transport } from "../../../src/index.
 import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { type FaultyRequest, faulty, virtualClock } from "../../../src/testing.ts";
-import { lockKeys, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { lockKeys } from "../../support/virtual-locks.ts";
 
 /** An error that the library does not retry. */
 const REFUSED = Object.assign(new Error("NOAUTH"), { definitive: true });

@@ -3,7 +3,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing.ts";
-import { rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
 
 afterEach(() => void vi.useRealTimers());
 

@@ -3,11 +3,12 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { lockManager } from "../../../src/web-locks.ts";
-import { type Bench, bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 
 /** Sets up what the Web Locks API does not cover: other machines, and a Redis that can be unavailable. */
-function world(): Bench & { here: LockManager; there: LockManager; never: Promise<never> } {
-  const all = bench();
+function world(): VirtualLocks & { here: LockManager; there: LockManager; never: Promise<never> } {
+  const all = virtualLocks();
   const there = lockManager(all.rival, { clientId: "there" });
   return { ...all, here: lockManager(all.locks), there, never: new Promise(() => {}) };
 }

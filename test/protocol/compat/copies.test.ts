@@ -5,7 +5,8 @@ import { database } from "../../../adapters/database.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { LockTimeoutError } from "../../../src/index.ts";
 import { SingleFlightError } from "../../../src/single-flight.ts";
-import { bench, rejection } from "../../support/bench.ts";
+import { rejection } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
 import * as fourth from "./released/8a1e511.js";
 import { RELEASED, today, type Version } from "./versions.ts";
 
@@ -53,7 +54,7 @@ const other = {
 };
 
 test("single-flight calls from two copies share one computation, also through the other copy's tracing", async () => {
-  const { locks, clock } = bench();
+  const { locks, clock } = virtualLocks();
   const traced = other.instrument().traced(locks);
   expect(other.singleFlight).not.toBe(today.singleFlight);
   let runs = 0;
@@ -70,7 +71,7 @@ test("single-flight calls from two copies share one computation, also through th
 });
 
 test("the other copy's errors are instances of this copy's classes, and keep their explanations", async () => {
-  const { locks, clock, rival } = bench();
+  const { locks, clock, rival } = virtualLocks();
   const call = (name: string, compute: () => unknown, over = locks) =>
     rejection(other.singleFlight(over, name, { keep: 0, wait: "1s", onFailure: "fail" }, compute));
   await rival.acquire("held");

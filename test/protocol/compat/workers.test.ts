@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { fleet } from "../../backends/durable-object/support/fleet.ts";
 import type { Visit } from "../../backends/durable-object/workers/visitors.ts";
-import { until } from "../../support/redis-process.ts";
+import { until } from "../../support/until.ts";
 
 const VERSIONS = ["today", "d8d891c"] as const;
 const open = fleet(...VERSIONS);

@@ -7,12 +7,12 @@ import { runInNewContext } from "node:vm";
 import { createLocks, isLockError, type Locks } from "../../../src/index.ts";
 import { CLIENTS, REST } from "../../support/clients.ts";
 import { seededRandom } from "../../support/random.ts";
-import { until } from "../../support/redis-process.ts";
 import { startRedis } from "../../support/redis-server.ts";
 import { type RespClient, respClient } from "../../support/resp.ts";
 import { type RestServer, startRestServer } from "../../support/rest-server.ts";
 import { tcpClient } from "../../support/tcp-clients.ts";
 import { startTcpProxy } from "../../support/tcp-proxy.ts";
+import { until } from "../../support/until.ts";
 
 const WAITERS = 100;
 const LOCKS = 12;

@@ -1,10 +1,11 @@
 // A primary, its replicas and a Sentinel, which can fail over any number of times.
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
-import { freePort, until } from "../redis-process.ts";
+import { freePort } from "../free-port.ts";
 import { startRedis } from "../redis-server.ts";
 import { askOnce, decoded, RespError, respClient } from "../resp.ts";
 import { startSentinel } from "../sentinel.ts";
+import { until } from "../until.ts";
 
 export interface Deployment {
   sentinelPort: number;

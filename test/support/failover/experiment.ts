@@ -6,7 +6,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "../redis-process.ts";
+import { until } from "../until.ts";
 import { Counter } from "./counter.ts";
 import { type Deployment, startDeployment } from "./deployment.ts";
 import { type Setup, TTL } from "./worker.ts";

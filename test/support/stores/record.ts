@@ -1,6 +1,6 @@
 import { createLocks, type Lease, type Locks, type Transport } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { until } from "../redis-process.ts";
+import { until } from "../until.ts";
 
 /** Stores one lock of each kind, for the sample of a row format. `first` holds the lock that has a waiter. */
 export async function record(transport: Transport): Promise<{ locks: Locks; held: Lease; first: Lease }> {

@@ -4,7 +4,7 @@ import { Pool } from "pg";
 import { serveHttp } from "../../../support/http.ts";
 import { startMysql } from "../../../support/mysql.ts";
 import { answers, startPostgres } from "../../../support/postgres.ts";
-import { until } from "../../../support/redis-process.ts";
+import { until } from "../../../support/until.ts";
 import { neonConfig } from "../../database/support/drivers.ts";
 import { respondAsNeon } from "../../database/support/neon.ts";
 import { storageFolder } from "../../durable-object/support/site.ts";

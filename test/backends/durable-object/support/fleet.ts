@@ -4,7 +4,7 @@ import { build } from "esbuild";
 import { Miniflare } from "miniflare";
 import { afterAll, beforeAll } from "vitest";
 import type { LockSnapshot } from "../../../../src/index.ts";
-import { until } from "../../../support/redis-process.ts";
+import { until } from "../../../support/until.ts";
 import { type Call, call } from "../../edge/support/isolate.ts";
 import type { Reply, Steps, Visit } from "../workers/visitors.ts";
 import { storageFolder } from "./site.ts";

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { createLocks } from "../../../../src/index.ts";
+import { freePort } from "../../../support/free-port.ts";
 import { noUnhandledRejections, outage } from "../../../support/outcome.ts";
-import { freePort } from "../../../support/redis-process.ts";
 import { startRedis } from "../../../support/redis-server.ts";
 import { CLIENTS, tcpClient } from "../../../support/tcp-clients.ts";
 

@@ -4,9 +4,9 @@ import { quorum } from "../../../../src/quorum.ts";
 import { singleFlight } from "../../../../src/single-flight.ts";
 import { type Connected, LISTENERS } from "../../../support/clients.ts";
 import { noUnhandledRejections, outage } from "../../../support/outcome.ts";
-import { until } from "../../../support/redis-process.ts";
 import { type RedisServer, startRedis } from "../../../support/redis-server.ts";
 import { type RespClient, respClient } from "../../../support/resp.ts";
+import { until } from "../../../support/until.ts";
 
 noUnhandledRejections();
 

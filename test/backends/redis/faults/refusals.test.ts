@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { read } from "../../../docs/markdown.ts";
-import { bench, rejection } from "../../../support/bench.ts";
+import { rejection } from "../../../support/outcome.ts";
 import { ADVICE } from "../../../support/refusal-advice.ts";
+import { virtualLocks } from "../../../support/virtual-locks.ts";
 
 /** Error messages and the versions that sent them, recorded by `record-refusals.ts`. */
 const RECORDED: Record<string, Record<string, string[]>> = JSON.parse(
@@ -44,7 +45,7 @@ describe.each(Object.entries(ADVICE))("%s", (cause, { advice, isRetryable: passe
     expect(words).not.toEqual([]);
     expect(page).toContain(`\`${advice}.\``);
     for (const text of words) {
-      const { clock, locks, network } = bench({ wait: "1h" });
+      const { clock, locks, network } = virtualLocks({ wait: "1h" });
       network.treat = ({ nth }) => (passes && nth > 3 ? undefined : { refuses: new Error(text) });
       const began = clock.monotonic();
       if (passes) {
@@ -65,7 +66,7 @@ describe.each(Object.entries(ADVICE))("%s", (cause, { advice, isRetryable: passe
 
 test("error messages omit the script details that surround the server's error", async () => {
   for (const said of Object.values(RECORDED).flatMap((words) => Object.keys(words))) {
-    const { locks, network } = bench();
+    const { locks, network } = virtualLocks();
     network.treat = () => ({ refuses: new Error(said) });
     const { message } = (await rejection(locks.tryAcquire("x"))) as Error;
     expect(message).not.toMatch(/@user_script|script: |call to f_|-[A-Z]{3}/);

@@ -6,14 +6,14 @@ import { upstash } from "../../../../adapters/upstash.ts";
 import { subscribe } from "../../../../adapters/upstash-subscribe.ts";
 import { createLocks } from "../../../../src/index.ts";
 import { failsWith, noUnhandledRejections } from "../../../support/outcome.ts";
-import { type RestBench, restBench } from "../../../support/rest-bench.ts";
+import { type RestFixture, restFixture } from "../../../support/rest-fixture.ts";
 
 const prefix = `${inject("redisPrefix")}serverless:`;
 const PATIENT = { prefix, ttl: "5m", commandTimeout: "1m" } as const;
-let rest: RestBench;
+let rest: RestFixture;
 noUnhandledRejections();
 beforeAll(async () => {
-  rest = await restBench(prefix, { redisUrl: inject("redisUrl") });
+  rest = await restFixture(prefix, { redisUrl: inject("redisUrl") });
 });
 afterEach(() => vi.unstubAllGlobals());
 afterAll(() => rest.close());

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, inject, test } from "vitest";
 import type { Lease } from "../../../../src/index.ts";
 import { failsWith, noUnhandledRejections, outcome, SLACK } from "../../../support/outcome.ts";
-import { tcpBench } from "../../../support/tcp-bench.ts";
 import { CLIENTS } from "../../../support/tcp-clients.ts";
+import { tcpFixture } from "../../../support/tcp-fixture.ts";
 
 const TTL = 1500;
 const lost = (lease: Lease) => new Promise((resolve) => lease.signal.addEventListener("abort", resolve));
@@ -11,10 +11,10 @@ const lost = (lease: Lease) => new Promise((resolve) => lease.signal.addEventLis
 noUnhandledRejections();
 
 describe.concurrent.each(CLIENTS)("%s", (kind) => {
-  const bench = () => tcpBench(kind, inject("redisUrl"), `${inject("redisPrefix")}tcp-${kind}:`);
+  const fixture = () => tcpFixture(kind, inject("redisUrl"), `${inject("redisPrefix")}tcp-${kind}:`);
 
   test("if the connection goes silent while the lock is held, the signal fires and request settles", async () => {
-    await using tcp = await bench();
+    await using tcp = await fixture();
     const lock = tcp.fresh();
     // Long enough for two failed renewals, even on a busy machine.
     const ttl = 4 * TTL;
@@ -34,7 +34,7 @@ describe.concurrent.each(CLIENTS)("%s", (kind) => {
   test.each(["requests", "replies"] as const)(
     "every operation survives a dropped connection that loses %s",
     async (which) => {
-      await using tcp = await bench();
+      await using tcp = await fixture();
       const lock = tcp.fresh();
       const locks = tcp.locks();
       /** Drops the connection while the proxy is holding back the request or its reply. */
@@ -63,7 +63,7 @@ describe.concurrent.each(CLIENTS)("%s", (kind) => {
   );
 
   test("with constantly dropped connections, ten contenders all get the lock and never overlap", async () => {
-    await using tcp = await bench();
+    await using tcp = await fixture();
     const lock = tcp.fresh();
     const locks = tcp.locks({ ttl: "20s", wait: "1m", retry: { min: 5, max: 30 } });
     let running = true;

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, expect, inject, test, vi } from "vitest
 import { type UpstashOptions, upstash } from "../../../../adapters/upstash.ts";
 import { type AcquireOptions, createLocks } from "../../../../src/index.ts";
 import { failsWith, noUnhandledRejections, outcome } from "../../../support/outcome.ts";
-import { type RestBench, restBench } from "../../../support/rest-bench.ts";
+import { type RestFixture, restFixture } from "../../../support/rest-fixture.ts";
 
 const url = "https://eu1-calm-cod-1234.upstash.io";
 const token = "AXsdASQgM2Y-secret";
@@ -11,14 +11,14 @@ const FLAG = "#!lua flags=allow-key-locking\n";
 
 noUnhandledRejections();
 const prefix = `${inject("redisPrefix")}upstash:`;
-let rest: RestBench;
-let stock: RestBench;
-let older: RestBench;
+let rest: RestFixture;
+let stock: RestFixture;
+let older: RestFixture;
 beforeAll(async () => {
   const redisUrl = inject("redisUrl");
-  rest = await restBench(prefix, { redisUrl, token });
-  stock = await restBench(prefix, { redisUrl, keyLocking: "refuse", delex: false });
-  older = await restBench(prefix, { redisUrl, keyLocking: "refuse as 6.2", delex: false });
+  rest = await restFixture(prefix, { redisUrl, token });
+  stock = await restFixture(prefix, { redisUrl, keyLocking: "refuse", delex: false });
+  older = await restFixture(prefix, { redisUrl, keyLocking: "refuse as 6.2", delex: false });
 });
 afterEach(() => vi.unstubAllGlobals());
 afterAll(() => Promise.all([rest, stock, older].map((each) => each.close())));
@@ -94,7 +94,7 @@ test.each(["own", "sdk"] as const)("a script's error is found inside Upstash's t
 });
 
 /** Runs a lock through its whole lifecycle, including every kind of query. */
-async function lifeOf({ locks, fresh }: RestBench, fence: boolean) {
+async function lifeOf({ locks, fresh }: RestFixture, fence: boolean) {
   const { name } = fresh();
   const all = locks({ fence, owner: "life" });
   const lease = await all.acquire(name);

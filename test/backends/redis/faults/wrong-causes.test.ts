@@ -8,7 +8,7 @@ import { redisSubscriptions } from "../../../../adapters/redis/subscriptions.ts"
 import { createLocks, type Locks, type Transport } from "../../../../src/index.ts";
 import { quorum } from "../../../../src/quorum.ts";
 import { singleFlight } from "../../../../src/single-flight.ts";
-import { rejection } from "../../../support/bench.ts";
+import { rejection } from "../../../support/outcome.ts";
 
 const prefix = `${inject("redisPrefix")}causes:`;
 const redis = new Redis(inject("redisUrl"));

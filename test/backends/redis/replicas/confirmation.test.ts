@@ -2,10 +2,10 @@ import { describe, type TestContext, test } from "vitest";
 import { createLocks, type LocksOptions } from "../../../../src/index.ts";
 import { deleteResult, singleFlight } from "../../../../src/single-flight.ts";
 import { failsWith, noUnhandledRejections, outage } from "../../../support/outcome.ts";
-import { until } from "../../../support/redis-process.ts";
 import { startPair, startReplica, untilReplicating } from "../../../support/replication.ts";
 import { askOnce } from "../../../support/resp.ts";
 import { startTcpProxy } from "../../../support/tcp-proxy.ts";
+import { until } from "../../../support/until.ts";
 import { CLIENTS, KINDS, type Kind } from "./clients.ts";
 
 noUnhandledRejections();

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { describe, type TestContext, test } from "vitest";
 import { createLocks, type Locks } from "../../../../src/index.ts";
 import { noUnhandledRejections, outage } from "../../../support/outcome.ts";
-import { until } from "../../../support/redis-process.ts";
 import { type RedisOptions, type RedisServer, startRedis } from "../../../support/redis-server.ts";
 import { startPair, startReplica, untilReplicating } from "../../../support/replication.ts";
 import { askOnce } from "../../../support/resp.ts";
 import { startTcpProxy } from "../../../support/tcp-proxy.ts";
+import { until } from "../../../support/until.ts";
 import { CLIENTS, KINDS, type Kind } from "./clients.ts";
 
 noUnhandledRejections();

@@ -8,7 +8,7 @@ import { type RestServer, type RestServerOptions, startRestServer } from "./rest
 /** The REST client: the built-in one, or `@upstash/redis` with or without our adapter. */
 export type Caller = "own" | "sdk" | "bare sdk";
 
-export interface RestBench extends KeyRing {
+export interface RestFixture extends KeyRing {
   server: RestServer;
   /** A direct connection to Redis that bypasses the REST server. */
   redis: RespClient;
@@ -18,7 +18,7 @@ export interface RestBench extends KeyRing {
 }
 
 /** Locks over REST, with access to the Redis behind them. Each lock from `fresh()` has unique keys. */
-export async function restBench(prefix: string, options: RestServerOptions): Promise<RestBench> {
+export async function restFixture(prefix: string, options: RestServerOptions): Promise<RestFixture> {
   const server = await startRestServer(options);
   const redis = respClient(options.redisUrl);
   const { url, token } = server;

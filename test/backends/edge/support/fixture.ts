@@ -1,17 +1,17 @@
 import { afterAll, beforeAll, inject } from "vitest";
 import type { Subject } from "../../../support/key-ring.ts";
-import { until } from "../../../support/redis-process.ts";
-import { type RestBench, restBench } from "../../../support/rest-bench.ts";
+import { type RestFixture, restFixture } from "../../../support/rest-fixture.ts";
 import type { RestRequest } from "../../../support/rest-server.ts";
+import { until } from "../../../support/until.ts";
 import { type Isolate, type Rest, startIsolate } from "./isolate.ts";
 
 /** A workerd isolate, the REST server that it calls, and the Redis behind that server. */
-export interface EdgeBench {
+export interface EdgeFixture {
   /** Waits until the lock is held. */
   held(lock: Subject): Promise<void>;
   /** Waits until the lock is free. */
   free(lock: Subject): Promise<void>;
-  rest: RestBench;
+  rest: RestFixture;
   /** The REST server's URL and token, and the key prefix. */
   address: Rest;
   isolate: Isolate;
@@ -23,24 +23,24 @@ export interface EdgeBench {
 const TIME_LIMIT = 45_000;
 
 /** Call this at the top of a test file. The result is populated before the tests run. */
-export function edgeBench(): EdgeBench {
-  const bench = {} as EdgeBench;
+export function edgeFixture(): EdgeFixture {
+  const fixture = {} as EdgeFixture;
   const prefix = `${inject("redisPrefix")}edge:`;
   beforeAll(async () => {
-    bench.rest = await restBench(prefix, { redisUrl: inject("redisUrl") });
-    const { url, token } = bench.rest.server;
-    bench.address = { url, token, prefix };
-    bench.isolate = await startIsolate(bench.address);
-    const isFree = async (lock: Subject) => (await bench.rest.holder(lock)) === null;
-    bench.held = (lock) => until(async () => !(await isFree(lock)), "nobody has the lock", TIME_LIMIT);
-    bench.free = (lock) => until(() => isFree(lock), "the lock is not free", TIME_LIMIT);
-    bench.sent = ({ about }) => bench.rest.server.requests.filter(({ command }) => about(command));
+    fixture.rest = await restFixture(prefix, { redisUrl: inject("redisUrl") });
+    const { url, token } = fixture.rest.server;
+    fixture.address = { url, token, prefix };
+    fixture.isolate = await startIsolate(fixture.address);
+    const isFree = async (lock: Subject) => (await fixture.rest.holder(lock)) === null;
+    fixture.held = (lock) => until(async () => !(await isFree(lock)), "nobody has the lock", TIME_LIMIT);
+    fixture.free = (lock) => until(() => isFree(lock), "the lock is not free", TIME_LIMIT);
+    fixture.sent = ({ about }) => fixture.rest.server.requests.filter(({ command }) => about(command));
   });
   afterAll(async () => {
-    await bench.isolate?.close();
-    await bench.rest?.close();
+    await fixture.isolate?.close();
+    await fixture.rest?.close();
   });
-  return bench;
+  return fixture;
 }
 
 /** Whether a command is a release: `DELEX`, or the equivalent script. */

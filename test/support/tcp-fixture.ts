@@ -4,13 +4,13 @@ import { respClient } from "./resp.ts";
 import { type ClientKind, tcpClient } from "./tcp-clients.ts";
 import { startTcpProxy, type TcpProxy } from "./tcp-proxy.ts";
 
-export interface TcpBench extends KeyRing, AsyncDisposable {
+export interface TcpFixture extends KeyRing, AsyncDisposable {
   proxy: TcpProxy;
   locks(options?: LocksOptions): Locks;
 }
 
 /** Locks on a client that reaches Redis through a fault-injecting proxy. */
-export async function tcpBench(kind: ClientKind, redisUrl: string, prefix: string): Promise<TcpBench> {
+export async function tcpFixture(kind: ClientKind, redisUrl: string, prefix: string): Promise<TcpFixture> {
   const { hostname, port, username, password } = new URL(redisUrl);
   const proxy = await startTcpProxy(Number(port || 6379), hostname);
   const url = Object.assign(new URL(proxy.url), { username, password });

@@ -22,7 +22,7 @@ export interface Process {
 }
 
 /** Processes that compete for the same lock, on one virtual clock. */
-export interface QueueWorld {
+export interface VirtualQueue {
   clock: VirtualClock;
   store: MemoryTransport;
   process(options?: LocksOptions, mode?: Mode): Process;
@@ -42,7 +42,7 @@ export interface QueueWorld {
   expectNoKeys(): Promise<void>;
 }
 
-export async function queueWorld(mode: Mode = "polling", defaults: LocksOptions = {}): Promise<QueueWorld> {
+export async function virtualQueue(mode: Mode = "polling", defaults: LocksOptions = {}): Promise<VirtualQueue> {
   const clock = virtualClock();
   let ahead = 0;
   const store = memory({ clock: { now: () => clock.now() + ahead } });
@@ -83,7 +83,7 @@ export async function queueWorld(mode: Mode = "polling", defaults: LocksOptions 
     return one;
   }
 
-  const all: QueueWorld = {
+  const all: VirtualQueue = {
     clock,
     store,
     process,
@@ -131,7 +131,7 @@ export async function inOrder<T>(clock: VirtualClock, begin: (() => Promise<T>)[
 }
 
 /** True if the key lives at least until the lease's own deadline. */
-export function covered({ clock, lock }: QueueWorld, lease: Lease): boolean {
+export function covered({ clock, lock }: VirtualQueue, lease: Lease): boolean {
   const { value, pttl } = lock() ?? { value: "", pttl: 0 };
   return value.replace(/^\?/, "") === lease.token && pttl >= lease.expiresAt - clock.now();
 }

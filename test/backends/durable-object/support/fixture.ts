@@ -4,7 +4,7 @@ import type { Answer, Order } from "../workers/locks.ts";
 import { startWorker, storageFolder } from "./site.ts";
 
 /** A Worker and its objects, shared by all tests in a file. */
-export interface ObjectBench {
+export interface ObjectFixture {
   miniflare: Miniflare;
   /** Sends an order to the Worker and returns its response. */
   ask(order: Order): Promise<Answer>;
@@ -12,12 +12,12 @@ export interface ObjectBench {
   restart(): Promise<void>;
 }
 
-export function objectBench(): ObjectBench {
+export function objectFixture(): ObjectFixture {
   let storage: ReturnType<typeof storageFolder>;
-  const bench: ObjectBench = {
+  const fixture: ObjectFixture = {
     miniflare: undefined as never,
     async ask(order) {
-      const response = await bench.miniflare.dispatchFetch("http://worker/", {
+      const response = await fixture.miniflare.dispatchFetch("http://worker/", {
         method: "POST",
         body: JSON.stringify(order),
       });
@@ -26,17 +26,17 @@ export function objectBench(): ObjectBench {
       return JSON.parse(text) as Answer;
     },
     async restart() {
-      await bench.miniflare.dispose();
-      bench.miniflare = await startWorker("locks", { storage: storage.path });
+      await fixture.miniflare.dispose();
+      fixture.miniflare = await startWorker("locks", { storage: storage.path });
     },
   };
   beforeAll(async () => {
     storage = storageFolder();
-    bench.miniflare = await startWorker("locks", { storage: storage.path });
+    fixture.miniflare = await startWorker("locks", { storage: storage.path });
   });
   afterAll(async () => {
-    await bench.miniflare?.dispose();
+    await fixture.miniflare?.dispose();
     storage?.remove();
   });
-  return bench;
+  return fixture;
 }

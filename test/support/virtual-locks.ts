@@ -4,7 +4,7 @@ import { type VirtualClock, virtualClock } from "./virtual-clock.ts";
 import { type Wire, wire } from "./wire.ts";
 
 /** Locks on an in-memory backend behind a simulated network, all on one virtual clock. */
-export interface Bench {
+export interface VirtualLocks {
   clock: VirtualClock;
   store: MemoryTransport;
   network: Wire;
@@ -14,7 +14,7 @@ export interface Bench {
   events: LockEvent[];
 }
 
-export function bench(options: LocksOptions = {}, seed = 1): Bench {
+export function virtualLocks(options: LocksOptions = {}, seed = 1): VirtualLocks {
   const clock = virtualClock(seed);
   const store = memory({ clock });
   const network = wire(store, clock);
@@ -22,16 +22,6 @@ export function bench(options: LocksOptions = {}, seed = 1): Bench {
   const locks = createLocks(network, { clock, onEvent: (event) => void events.push(event), ...options });
   const rival = createLocks({ set: store.set, eval: store.eval }, { clock });
   return { clock, store, network, locks, rival, events };
-}
-
-/** Resolves to the error that the promise rejects with; rejects if the promise resolves. */
-export async function rejection(promise: Promise<unknown>): Promise<unknown> {
-  const outcome = await promise.then(
-    () => undefined,
-    (error: unknown) => ({ error }),
-  );
-  if (!outcome) throw new Error("expected a rejection");
-  return outcome.error;
 }
 
 /** The lock keys in this store, excluding the record keys. */

@@ -23,7 +23,7 @@ export interface Member extends Transport {
 }
 
 /** Locks on a quorum of in-memory stores, each behind its own simulated network, all on one virtual clock. */
-export interface QuorumBench {
+export interface VirtualQuorum {
   clock: VirtualClock;
   members: Member[];
   /** The network between `locks` and each store. */
@@ -36,7 +36,7 @@ export interface QuorumBench {
   client(options?: LocksOptions): { wires: Wire[]; locks: Locks };
 }
 
-export interface QuorumBenchOptions extends LocksOptions {
+export interface VirtualQuorumOptions extends LocksOptions {
   stores?: number;
   over?: QuorumOptions;
 }
@@ -70,7 +70,7 @@ function member(clock: VirtualClock, ahead: number): Member {
   return self;
 }
 
-export function quorumBench({ stores = 3, over, ...options }: QuorumBenchOptions = {}): QuorumBench {
+export function virtualQuorum({ stores = 3, over, ...options }: VirtualQuorumOptions = {}): VirtualQuorum {
   const clock = virtualClock();
   const members = Array.from({ length: stores }, (_, index) => member(clock, index));
   const events: LockEvent[] = [];
@@ -91,7 +91,10 @@ export function quorumBench({ stores = 3, over, ...options }: QuorumBenchOptions
 }
 
 /** Sets how each store's network treats requests, by position. Without a treatment, requests are delivered. */
-export function treat({ wires }: Pick<QuorumBench, "wires">, ...how: (Treatment | Wire["treat"] | undefined)[]): void {
+export function treat(
+  { wires }: Pick<VirtualQuorum, "wires">,
+  ...how: (Treatment | Wire["treat"] | undefined)[]
+): void {
   for (const [index, each] of wires.entries()) {
     const treatment = how[index];
     each.treat = typeof treatment === "function" ? treatment : () => treatment;
@@ -104,12 +107,12 @@ export function only(command: Call["command"], treatment: Treatment): Wire["trea
 }
 
 /** The value of the lock key in each store; `""` where it is free. */
-export function holdersOf({ members }: Pick<QuorumBench, "members">, name = "x"): string[] {
+export function holdersOf({ members }: Pick<VirtualQuorum, "members">, name = "x"): string[] {
   return members.map(({ data }) => data.entries().find(({ key }) => key === `lock:${name}`)?.value ?? "");
 }
 
 /** The fence counter in each store. */
-export function counters({ members }: Pick<QuorumBench, "members">, name = "x"): number[] {
+export function counters({ members }: Pick<VirtualQuorum, "members">, name = "x"): number[] {
   return members.map(({ data }) => {
     const record = data.entries().find(({ key }) => key === `fence.7t5:lock:${name}`)?.value ?? "0";
     return Number.parseInt(record, 10);

@@ -9,7 +9,7 @@ export const poolAt = (connectionString: string, max = 10): Pool =>
   new Pool({ connectionString, max }).on("error", () => {});
 
 /** Locks that expire only when a test says so, and a separate pool for the application. */
-export interface GuardBench {
+export interface GuardFixture {
   pool: Pool;
   store: DatabaseTransport;
   locks: Locks;
@@ -21,7 +21,7 @@ export interface GuardBench {
   close(): Promise<unknown>;
 }
 
-export function guardBench(url: string): GuardBench {
+export function guardFixture(url: string): GuardFixture {
   const [pool, own] = [poolAt(url), poolAt(url, 2)];
   const store = database(own);
   const locks = createLocks(store, { prefix: "lock:", ttl: "5m", wait: "1m", commandTimeout: "30s", renew: false });
