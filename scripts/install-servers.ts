@@ -1,14 +1,15 @@
-// Installs the programs that `npm test -- --all` needs and that are missing. MongoDB comes from conda-forge, and
-// the others need root on Debian or Ubuntu.
+// Installs the programs that are named as arguments, if they are missing. MongoDB comes from conda-forge, and the
+// others need root on Debian or Ubuntu.
 import { installWithApt } from "../test/support/apt.ts";
 import { getMongod } from "../test/support/mongod.ts";
 import { missingPrograms } from "../test/support/prerequisites.ts";
 
-await getMongod();
-const missing = await missingPrograms();
+const names = process.argv.slice(2);
+if (names.includes("MongoDB")) await getMongod();
+const missing = await missingPrograms(names);
 if (missing) {
   const outcome = await installWithApt(...missing.packages);
-  const stillMissing = await missingPrograms();
+  const stillMissing = await missingPrograms(names);
   if (stillMissing) {
     console.error(`${stillMissing.advice}\n(${outcome})`);
     process.exitCode = 1;

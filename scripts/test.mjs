@@ -1,43 +1,57 @@
 // `npm test` runs each check and suite, even after one fails, and prints the totals on the last line. By default it
-// needs only Node.js. CI adds `--all`, and `npm run test:long` adds `--long`. Other arguments are passed to vitest:
-// `npm test -- -t "name of a test"`.
+// needs only Node.js. `npm test -- sql cli` runs those areas of test/areas.ts, `--all` runs every area, and
+// `npm run test:long` adds `--long`. Other arguments are passed to vitest: `npm test -- sql -t "name of a test"`.
 import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { getPriority, setPriority, tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { AREAS } from "../test/areas.ts";
 import { missingPrograms } from "../test/support/prerequisites.ts";
 import { shareRedis } from "../test/support/redis-server.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const long = process.argv.includes("--long");
-const all = process.argv.includes("--all");
-const vitestArgs = process.argv.slice(2).filter((arg) => arg !== "--long" && arg !== "--all");
+const args = process.argv.slice(2);
+const long = args.includes("--long");
+const words = args.filter((arg) => arg !== "--long" && arg !== "--all");
+const firstOption = words.findIndex((word) => !Object.hasOwn(AREAS, word));
+const vitestArgs = firstOption < 0 ? [] : words.splice(firstOption);
+/** Empty for the short run. */
+const areas = words.length === 0 && (long || args.includes("--all")) ? Object.keys(AREAS) : words;
+const short = areas.length === 0;
 const scratch = mkdtempSync(join(tmpdir(), "holdfast-test-"));
 // Hundreds of processes run the same sources, so they share a compile cache.
-const env = { ...process.env, NODE_COMPILE_CACHE: join(scratch, "compiled"), HOLDFAST_LONG: long ? "1" : "" };
+const env = {
+  ...process.env,
+  NODE_COMPILE_CACHE: join(scratch, "compiled"),
+  HOLDFAST_LONG: long ? "1" : "",
+  HOLDFAST_SHORT: short ? "1" : "",
+};
 
 // A step runs one file with Node.js. `needs` names a step that must succeed first, and `shown` streams the output.
 // `report` is the option that makes it write { passed, failed, notes } to a file. Without one, it counts as one test.
-// `timed` steps have tests that depend on a real clock, so the other steps get a lower priority.
+// `timed` steps have tests that depend on a real clock, so the other steps get a lower priority. A step with an `area`
+// runs only with that area.
 const build = { name: "build", run: ["tsup/dist/cli-default.js", "--silent"] };
 const vitest = {
   name: "vitest",
   run: [
     "vitest/vitest.mjs",
     "run",
-    `--reporter=${all || long ? "default" : "minimal"}`,
+    `--reporter=${short ? "minimal" : "default"}`,
     "--reporter=json",
+    ...areas.map((area) => `--project=${area}`),
     ...vitestArgs,
   ],
   report: "--outputFile.json",
   read: readVitest,
   needs: "build",
-  shown: true,
+  shown: !short,
   timed: true,
 };
 const simulation = (name, ...args) => ({
   name: `simulation, ${name}`,
+  area: "core",
   run: ["./test/protocol/simulation/main.ts", "--quiet", ...args],
   report: "--report",
 });
@@ -46,60 +60,58 @@ const attw = ["--pack", ".", "--profile", "node16", "--no-emoji", "--no-definite
 
 const lint = {
   name: "lint",
+  area: "lint",
   run: ["@biomejs/biome/bin/biome", "check", "--error-on-warnings", "--max-diagnostics=none", "."],
 };
 const imports = {
   name: "imports",
+  area: "lint",
   run: ["dependency-cruiser/bin/dependency-cruiser.mjs", "src", "adapters", "cli", "test", "demo", "bench", "scripts"],
 };
-const size = { name: "size", run: ["./scripts/size.mjs"], needs: "build", print: true };
-const chosenSeeds = { name: "simulation", run: ["./test/protocol/simulation/short.ts"], report: "--report" };
-/** The folders with their own packages, which only `--all` and `--long` need. */
-const FOLDERS = [
-  "docs/.vitepress",
-  "test/backends/database",
-  "test/backends/mongodb",
-  "test/docs/examples",
-  "test/docs/migrating",
-  "test/docs/nestjs",
-  "test/extras",
-  "test/package/npm",
-  "test/package/runtimes",
-  ...(long ? ["test/backends/oldest"] : []),
-];
-const PREPARE = [
-  { name: "servers", run: ["./scripts/install-servers.ts"] },
-  { name: "packages", run: ["./scripts/setup.mjs", ...FOLDERS] },
-];
+const size = { name: "size", area: "package", run: ["./scripts/size.mjs"], needs: "build", print: true };
+const chosenSeeds = {
+  name: "simulation",
+  area: "core",
+  run: ["./test/protocol/simulation/short.ts"],
+  report: "--report",
+};
 const SHORT = [
   build,
   lint,
   imports,
-  { ...vitest, run: [...vitest.run, "--config=vitest.short.config.ts"], shown: false },
+  vitest,
   { name: "types", run: ["typescript7/bin/tsc", "--noEmit", "--project", "tsconfig.source.json"] },
   size,
   chosenSeeds,
 ];
-// The CPU-bound steps run alongside vitest's first files, which mostly wait.
-const ALL = [
+const CHECKS = [
+  { name: "types", area: "lint", run: ["typescript7/bin/tsc", "--noEmit", "--singleThreaded"] },
   lint,
   imports,
-  vitest,
-  { name: "types", run: ["typescript7/bin/tsc", "--noEmit", "--singleThreaded"] },
-  { name: "package, publint", run: [extra("publint/src/cli.js"), "--strict"], needs: "build" },
-  { name: "package, attw", run: [extra("@arethetypeswrong/cli/dist/index.js"), ...attw], needs: "build" },
+  chosenSeeds,
+  { name: "package, publint", area: "package", run: [extra("publint/src/cli.js"), "--strict"], needs: "build" },
+  {
+    name: "package, attw",
+    area: "package",
+    run: [extra("@arethetypeswrong/cli/dist/index.js"), ...attw],
+    needs: "build",
+  },
   size,
+];
+const TIMED = [
   {
     name: "runtimes",
+    area: "package",
     run: ["./test/package/runtimes/run.ts"],
     report: "--json",
     needs: "build",
     print: true,
     timed: true,
   },
+  vitest,
 ];
 const LONG = [
-  { name: "types, TypeScript 6", run: ["typescript/bin/tsc", "--noEmit"] },
+  { name: "types, TypeScript 6", area: "lint", run: ["typescript/bin/tsc", "--noEmit"] },
   vitest,
   simulation("one Redis", "--seeds", "1500"),
   simulation("mostly 3 servers", "--stores", "3,3,3,5", "--from", "40000", "--seeds", "800"),
@@ -108,9 +120,9 @@ const LONG = [
   simulation("contended", "--seeds", "100000", "--contended"),
   simulation("several holders", "--seeds", "100000", "--sharing"),
   simulation("quorum", "--seeds", "100000", "--stores", "3,5"),
-  { name: "soak, in which nothing grows", run: ["./test/protocol/soak/main.ts", "120"] },
-  { name: "mutants", run: ["./test/protocol/mutants/main.ts"], report: "--report" },
+  { name: "soak, in which nothing grows", area: "redis", run: ["./test/protocol/soak/main.ts", "120"] },
 ].map((step) => ({ ...step, shown: true }));
+const mutants = { name: "mutants", run: ["./test/protocol/mutants/main.ts"], report: "--report", shown: true };
 
 /** The duration in seconds of each step and each vitest file, by name. */
 const times = { parts: new Map(), files: new Map() };
@@ -240,7 +252,7 @@ async function runAll(steps, atOnce) {
 
 /** Runs what needs only the root's packages, on a real Redis if there is one. Returns what was left out. */
 async function runShort() {
-  const rest = "To also test PostgreSQL, the CLI, the docs, and every client and runtime: npm test -- --all";
+  const rest = `To test more, run npm test -- --all, or npm test -- AREA with ${Object.keys(AREAS).join(", ")}.`;
   const redis = await shareRedis().catch((error) => error);
   if (redis instanceof Error) {
     await runAll(SHORT, 2);
@@ -252,28 +264,43 @@ async function runShort() {
   return rest;
 }
 
-async function runEverything() {
-  if (process.platform !== "linux") console.log("The CLI tests will fail here, because they need Linux.");
-  const missing = await missingPrograms();
+const neededBy = (kind) => [...new Set(areas.flatMap((area) => AREAS[area][kind]))];
+
+function isChosen(step) {
+  if (step.name === vitest.name) return neededBy("files").length > 0;
+  return areas.includes(step.area);
+}
+
+async function runAreas() {
+  if (process.platform !== "linux" && areas.includes("cli"))
+    console.log("The CLI tests will fail here, because they need Linux.");
+  const missing = await missingPrograms(neededBy("programs"));
   if (missing && !missing.canInstall) {
     console.log(missing.advice);
     total.failed = 1;
     return;
   }
-  // These two need only the root's packages, so they run while the rest is installed.
-  const simulated = long ? undefined : run(chosenSeeds);
-  await runAll([...PREPARE, build], 3);
+  const packages = [...neededBy("packages"), ...(long ? ["test/backends/oldest"] : [])];
+  const preparation = [
+    { name: "servers", run: ["./scripts/install-servers.ts", ...neededBy("programs")] },
+    { name: "packages", run: ["./scripts/setup.mjs", ...packages] },
+  ];
+  await runAll([...preparation, build], 3);
   // The preparation is not a test.
-  const prepared = PREPARE.filter(({ name }) => ended.get(name)).length;
+  const prepared = preparation.filter(({ name }) => ended.get(name)).length;
   total.passed -= prepared;
-  if (prepared === PREPARE.length) await (long ? runAll(LONG, 1) : runAll(ALL, 2));
-  await simulated;
+  if (prepared < preparation.length) return;
+  if (!long) await runAll(CHECKS.filter(isChosen), 2);
+  // One at a time, because a starved test on a real clock can fail.
+  await runAll((long ? LONG : TIMED).filter(isChosen), 1);
+  // Their killers are in every area.
+  if (long && words.length === 0) await run(mutants);
   printSlowest("parts", 4);
   printSlowest("files", 10);
 }
 
-if (all || long) await runEverything();
-else console.log(await runShort());
+if (short) console.log(await runShort());
+else await runAreas();
 rmSync(scratch, { recursive: true });
 console.log(`${total.passed} passed, ${total.failed} failed`);
 process.exitCode = total.failed > 0 ? 1 : 0;

@@ -22,7 +22,12 @@ jobs:
         with:
           node-version: 20
       - run: npm test
-  all:
+  area:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The areas in test/areas.ts.
+        area: [lint, core, redis, sql, mongodb, workers, cli, package, docs]
     runs-on: ubuntu-latest
     # The job runs as root on Debian, so the tests can install their servers.
     container: node:24-bookworm
@@ -34,4 +39,4 @@ jobs:
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
-      - run: .ci/run
+      - run: npm test -- ${{ matrix.area }}

@@ -7,7 +7,7 @@ import { installedWithConda, installWithConda } from "./conda.ts";
 const run = promisify(execFile);
 
 export const MONGOD_ADVICE: string =
-  "The full test suite needs MongoDB. Put mongod on PATH, or install micromamba (https://mamba.readthedocs.io) " +
+  "These tests need MongoDB. Put mongod on PATH, or install micromamba (https://mamba.readthedocs.io) " +
   "or Docker, with which the tests download it.";
 
 export function installedMongod(): string | undefined {

@@ -13,18 +13,21 @@ interface Program {
   isAvailable(): unknown;
 }
 
-const PROGRAMS: Program[] = [
+export type ProgramName = "Redis" | "PostgreSQL" | "MariaDB" | "MongoDB" | "Chromium" | "openssl";
+
+/** Debian has no package for MongoDB. */
+const PROGRAMS: Record<Exclude<ProgramName, "MongoDB">, Program> = {
   // Docker is no substitute, because Sentinels and replicas must reach each other at the addresses that the tests use.
-  { apt: ["redis-server"], brew: "redis", isAvailable: () => onPath("redis-server") },
-  {
+  Redis: { apt: ["redis-server"], brew: "redis", isAvailable: () => onPath("redis-server") },
+  PostgreSQL: {
     apt: ["postgresql"],
     brew: "postgresql",
     isAvailable: () => installedPostgres() ?? (aptObstacle() && dockerAnswers()),
   },
-  { apt: MARIADB_PACKAGES, brew: "mariadb", isAvailable: installedMariadbd },
-  { apt: ["chromium"], brew: "google-chrome", isAvailable: installedChromium },
-  { apt: ["openssl"], brew: "openssl", isAvailable: () => onPath("openssl") },
-];
+  MariaDB: { apt: MARIADB_PACKAGES, brew: "mariadb", isAvailable: installedMariadbd },
+  Chromium: { apt: ["chromium"], brew: "google-chrome", isAvailable: installedChromium },
+  openssl: { apt: ["openssl"], brew: "openssl", isAvailable: () => onPath("openssl") },
+};
 
 export interface Missing {
   /** The Debian packages that provide the programs. */
@@ -34,19 +37,19 @@ export interface Missing {
   advice: string;
 }
 
-/** The programs that `npm test -- --all` needs and that this machine lacks, if any. */
-export async function missingPrograms(): Promise<Missing | undefined> {
+/** Those of the programs that this machine lacks, if any. */
+export async function missingPrograms(names: readonly string[]): Promise<Missing | undefined> {
   const missing: Program[] = [];
-  for (const program of PROGRAMS) if (!(await program.isAvailable())) missing.push(program);
-  // Debian has no package for MongoDB.
-  const others = (await canGetMongod()) ? [] : [MONGOD_ADVICE];
+  for (const [name, program] of Object.entries(PROGRAMS))
+    if (names.includes(name) && !(await program.isAvailable())) missing.push(program);
+  const others = !names.includes("MongoDB") || (await canGetMongod()) ? [] : [MONGOD_ADVICE];
   if (missing.length + others.length === 0) return undefined;
   const packages = missing.flatMap(({ apt }) => apt);
   const command =
     process.platform === "darwin"
       ? `brew install ${missing.map(({ brew }) => brew).join(" ")}`
       : `sudo apt-get install ${packages.join(" ")}`;
-  const advice = `The full test suite needs programs that are missing: ${packages.join(", ")}. Run:\n  ${command}`;
+  const advice = `These tests need programs that are missing: ${packages.join(", ")}. Run:\n  ${command}`;
   return {
     packages,
     canInstall: !aptObstacle() && others.length === 0,

@@ -3,6 +3,6 @@ process.env.FUZZ_TIMES ??= "5";
 process.env.FUZZ_SEED ??= "random";
 
 await import("./arguments.test.ts");
-await import("./replies.test.ts");
+await import("./replies.unit.test.ts");
 
 export {};

@@ -1,6 +1,4 @@
-import { Redis } from "ioredis";
-import { expect, inject, test } from "vitest";
-import { ioredis } from "../../../adapters/ioredis.ts";
+import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type LockEvent, type Transport } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
@@ -175,30 +173,6 @@ test("faulty() covers every node of a cluster, and works with a class-based adap
 test("a release is always a single request, even if the adapter has deleteIf", async () => {
   const network = faulty({ ...memory(), deleteIf: () => expect.unreachable() });
   expect(await (await createLocks(network).acquire("x")).release()).toBe(true);
-});
-
-test("fail, hang and loseReply behave the same with a real Redis as with memory()", async () => {
-  const redis = new Redis(inject("redisUrl"));
-  try {
-    const network = faulty(ioredis(redis));
-    const prefix = `${inject("redisPrefix")}faulty:`;
-    const locks = createLocks(network, { prefix });
-    const lease = await locks.acquire("x");
-    network.next("fail", { on: "release", error: REFUSED });
-    expect(await rejection(lease.extend("1m").then(() => lease.release()))).toMatchObject(OUTAGE);
-    expect(await redis.exists(`${prefix}x`)).toBe(1);
-    await locks.forceRelease("x");
-    network.next("hang", { on: "acquire" });
-    expect(await rejection(locks.tryAcquire("x", { commandTimeout: "30ms" }))).toMatchObject(OUTAGE);
-    expect(await redis.exists(`${prefix}x`)).toBe(0);
-    network.next("loseReply", { on: "acquire", error: REFUSED });
-    expect(await rejection(locks.tryAcquire("x"))).toMatchObject(OUTAGE);
-    expect(await redis.exists(`${prefix}x`)).toBe(1);
-    await locks.forceRelease("x");
-    await locks.close();
-  } finally {
-    redis.disconnect();
-  }
 });
 
 test.each([

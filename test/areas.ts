@@ -1,0 +1,69 @@
+// The areas of the suite. Each is a vitest project, an argument of `npm test`, and a job in .github/workflows/ci.yml.
+import type { ProgramName } from "./support/prerequisites.ts";
+
+export interface Area {
+  /** Globs for its test files, relative to this folder. A file belongs to the first area that matches it. */
+  files: string[];
+  /** The programs that its tests start. */
+  programs: ProgramName[];
+  /** The folders whose packages it needs, in addition to the root's. */
+  packages: string[];
+  /** The servers that its files share. */
+  shares?: ("redis" | "cluster")[];
+}
+
+const EXTRAS = "test/extras";
+const SQL = "test/backends/database";
+const MONGODB = "test/backends/mongodb";
+const RUNTIMES = "test/package/runtimes";
+const NPM = "test/package/npm";
+const NESTJS = "test/docs/nestjs";
+const DOCS = ["docs/.vitepress", "test/docs/examples", "test/docs/migrating", NESTJS];
+
+export const AREAS: Record<string, Area> = {
+  // The type checker reads every test, and so needs every package.
+  lint: { files: [], programs: [], packages: [EXTRAS, SQL, MONGODB, RUNTIMES, NPM, ...DOCS] },
+  core: {
+    files: [
+      "{features,protocol}/**/*.unit",
+      "features/testing/*",
+      "backends/memory/*",
+      "protocol/simulation/*",
+      "protocol/model/*small-scope*",
+    ],
+    programs: [],
+    packages: [],
+  },
+  sql: {
+    files: ["backends/database/**/*", "backends/*/sql*", "protocol/compat/table"],
+    programs: ["PostgreSQL", "MariaDB", "openssl"],
+    packages: [SQL, EXTRAS],
+  },
+  mongodb: { files: ["backends/mongodb/*", "backends/*/mongodb*"], programs: ["MongoDB"], packages: [MONGODB] },
+  workers: {
+    files: ["backends/{durable-object,edge}/*", "protocol/compat/{objects,workers}"],
+    programs: ["Redis"],
+    packages: [EXTRAS],
+    shares: ["redis"],
+  },
+  cli: {
+    files: ["cli/*", "protocol/compat/command"],
+    programs: ["Redis", "PostgreSQL", "MariaDB", "MongoDB", "openssl"],
+    packages: [EXTRAS, SQL, MONGODB],
+    shares: ["redis", "cluster"],
+  },
+  package: {
+    files: ["package/**/*", "features/{decorators,respond}/*"],
+    programs: ["Redis", "Chromium"],
+    packages: [EXTRAS, RUNTIMES, NPM, NESTJS],
+    shares: ["redis"],
+  },
+  docs: {
+    files: ["docs/**/*"],
+    programs: ["Redis", "PostgreSQL", "MariaDB", "MongoDB", "Chromium"],
+    packages: [EXTRAS, SQL, MONGODB, RUNTIMES, ...DOCS],
+    shares: ["redis", "cluster"],
+  },
+  // Takes every other file, so that none is left out.
+  redis: { files: ["**/*"], programs: ["Redis"], packages: [EXTRAS], shares: ["redis", "cluster"] },
+};
