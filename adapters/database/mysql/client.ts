@@ -43,8 +43,7 @@ export function mysql2(given: Mysql2Pool): Client {
       pool.release(connection);
       return rows;
     } catch (error) {
-      // mysql2 would keep a connection whose server has become a replica.
-      if (isReadOnly(error)) connection.destroy();
+      if (isUnusable(error)) pool.replace(connection);
       else connection.release();
       if (codeOf(error) === "ER_DUP_ENTRY") return [];
       throw error;
@@ -61,6 +60,12 @@ export function mysql2(given: Mysql2Pool): Client {
   };
 }
 
+/** Whether the connection has failed, or its server has become a replica or left its cluster, which mysql2 ignores. */
+function isUnusable(error: unknown): boolean {
+  const { sqlState = "08" } = Object(error);
+  return !(error instanceof AdapterError) && (sqlState.startsWith("08") || isReadOnly(error));
+}
+
 /** Hex literals mean the same in every character set and SQL mode, and need no prepared statement. */
 function inline(text: string, [...values]: string[]): string {
   return text.replace(/`[^`]*`|\?/g, (match) => (match === "?" ? `x'${hexOf(values.shift() as string)}'` : match));
@@ -72,9 +77,8 @@ async function send(connection: PoolConnection, sql: string): Promise<unknown> {
   });
   return within(response, QUERY_TIMEOUT).catch((error) => {
     const { message, code, sqlState } = error;
-    if (!sqlState) connection.destroy();
     // Leave out the tokens: the driver's error has the statement, and the message of a syntax error quotes part of it.
-    throw Object.assign(new Error(message.replace(/ near '.*/s, "")), { code });
+    throw Object.assign(new Error(message.replace(/ near '.*/s, "")), { code, sqlState });
   });
 }
 

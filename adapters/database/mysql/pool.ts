@@ -3,13 +3,14 @@ export interface PoolConnection {
   query(options: object, callback: (error: unknown, result: unknown) => void): unknown;
   release(): void;
   destroy(): void;
+  stream?: { destroy(): void };
 }
 
 /** The part of a mysql2 pool that the adapter uses, in its callback form. */
 export interface Mysql2Pool {
   config: { connectionLimit: number; connectionConfig: { database?: string } };
   getConnection(callback: (error: unknown, connection: PoolConnection) => void): void;
-  on(event: "release" | "enqueue", listener: (connection: PoolConnection) => void): unknown;
+  on(event: "connection" | "release" | "enqueue", listener: (connection: PoolConnection) => void): unknown;
 }
 
 export interface Checkout {
@@ -23,12 +24,14 @@ const watched = new WeakMap<Mysql2Pool, WatchedPool>();
 
 /**
  * Knows which connections the application has used. Asking the server whether a transaction is open takes a round trip,
- * which a pool that is dedicated to the locks can save.
+ * which a pool that is dedicated to the locks can save. Also knows which connections are older than the last failure.
  */
 export class WatchedPool {
   readonly #pool: Mysql2Pool;
   #untouched = new WeakSet<PoolConnection>();
   #releasing: PoolConnection | undefined;
+  /** The connections that were opened since one had to be replaced. Undefined until then. */
+  #recent: WeakSet<PoolConnection> | undefined;
 
   static of(pool: Mysql2Pool): WatchedPool {
     const known = watched.get(pool) ?? new WatchedPool(pool);
@@ -38,6 +41,7 @@ export class WatchedPool {
 
   private constructor(pool: Mysql2Pool) {
     this.#pool = pool;
+    pool.on("connection", (connection) => this.#recent?.add(connection));
     pool.on("release", (connection) => {
       if (connection === this.#releasing) this.#untouched.add(connection);
       else this.#untouched.delete(connection);
@@ -48,12 +52,28 @@ export class WatchedPool {
     });
   }
 
-  checkOut(): Promise<Checkout> {
-    return new Promise((resolve, reject) => {
-      this.#pool.getConnection((error, connection) =>
-        error ? reject(error) : resolve({ connection, isUntouched: this.#untouched.delete(connection) }),
-      );
-    });
+  async checkOut(): Promise<Checkout> {
+    for (;;) {
+      const checkout = await new Promise<Checkout>((resolve, reject) => {
+        this.#pool.getConnection((error, connection) =>
+          error ? reject(error) : resolve({ connection, isUntouched: this.#untouched.delete(connection) }),
+        );
+      });
+      if (this.#isRecent(checkout.connection)) return checkout;
+      this.replace(checkout.connection);
+    }
+  }
+
+  /** Closes a connection. The older ones follow when they are next used, because each could cost another timeout. */
+  replace(connection: PoolConnection): void {
+    if (this.#isRecent(connection)) this.#recent = new WeakSet();
+    connection.destroy();
+    // That only half-closes the socket, which keeps the process alive if the server never responds.
+    connection.stream?.destroy();
+  }
+
+  #isRecent(connection: PoolConnection): boolean {
+    return this.#recent?.has(connection) ?? true;
   }
 
   /** Returns a connection whose session is known to commit each statement. */

@@ -83,13 +83,20 @@ export const SQL_CLIENTS: Entry[] = [
     limits: { silent: LOSES_LOCK },
     open: async ({ url }) => overTurso((await drivers()).createTursoCompatClient(tursoAt(url))),
   },
-  {
-    name: "mysql2",
+  mysql2("mysql2"),
+  // Unlike the others, it recovers from silent connections with any pool.
+  mysql2("mysql2 with a pool of ten", 10),
+];
+
+function mysql2(name: string, connectionLimit?: number): (typeof SQL_CLIENTS)[number] {
+  return {
+    name,
+    row: "mysql2",
     server: "mysql",
     fixedTimeout: 10_000,
     async open({ url, poolSize }) {
       const { createPool } = await import("../../database/mysql/driver.ts");
-      return overPool(createPool({ uri: url, connectionLimit: poolSize }));
+      return overPool(createPool({ uri: url, connectionLimit: connectionLimit ?? poolSize }));
     },
-  },
-];
+  };
+}
