@@ -105,7 +105,7 @@ describe("vercel-edge-next", () => {
 
   test("concurrent requests to separate instances generate the summary once, at the documented cost", async () => {
     const summarizer = await outside(({ path }) => ({ body: `summary of ${path}` }));
-    // next.long.test.ts builds and serves the example with Next.js itself.
+    // next.test.ts builds and serves the example with Next.js itself.
     writeFileSync(join(app.folder, "after.js"), "export const after = () => {};");
     await build({
       entryPoints: [join(app.folder, "app/api/articles/[id]/summary/route.ts")],

@@ -7,47 +7,21 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { serveHttp } from "../../support/http.ts";
 import { until } from "../../support/until.ts";
 import { deployed } from "./support/deployed.ts";
-import { addCachedRoute, addEntryPoints } from "./support/next-fixtures.ts";
+import { builtExample, LONG, next, QUIET } from "./support/next.ts";
+import { addCachedRoute } from "./support/next-fixtures.ts";
 import { addSamples } from "./support/next-samples.ts";
 import { outside } from "./support/outside.ts";
-import { NODE, run, type Service, serve } from "./support/run.ts";
+import { run, type Service, serve } from "./support/run.ts";
 
-const app = deployed("vercel-edge-next", { whole: true });
-const next = (...args: string[]) => [NODE, "node_modules/next/dist/bin/next", ...args];
-const QUIET = { NEXT_TELEMETRY_DISABLED: "1" };
-const LONG = { timeout: 600_000 };
-
-const instance = (env: Record<string, string>) =>
-  serve(app.folder, next("start", "--hostname", "127.0.0.1"), { ...QUIET, ...app.upstash, ...env });
-const manifest = (name: string) =>
-  JSON.parse(readFileSync(join(app.folder, `.next/server/${name}-manifest.json`), "utf8"));
+const { app, instance, manifest } = builtExample();
 
 const textOf = async (url: string, init?: RequestInit) => (await fetch(url, init)).text();
 const page = ({ url }: Service) => textOf(`${url}/report`);
 const route = ({ url }: Service) => textOf(`${url}/api/sync`, { method: "POST" });
 function action({ url }: Service): Promise<string> {
-  const [id = ""] = Object.keys(manifest("server-reference").node);
+  const [id = ""] = Object.keys(manifest("server-reference").node ?? {});
   return textOf(`${url}/form`, { method: "POST", headers: { "next-action": id }, body: "[]" });
 }
-
-test("Next.js builds the examples for the Node runtime without their environment variables", LONG, async () => {
-  addSamples(app.folder);
-  addEntryPoints(app.folder);
-  expect(await run(app.folder, next("build"), QUIET)).toMatch(/Cache Components/i);
-  expect(manifest("middleware").functions).toEqual({});
-  expect(Object.keys(manifest("middleware").middleware)).toEqual(["/"]);
-});
-
-test("the example generates its summary once", LONG, async () => {
-  const summarizer = await outside(({ path }) => ({ body: `summary of ${path}` }));
-  const service = await instance({ SUMMARIZER_URL: summarizer.url });
-  const ask = () => fetch(`${service.url}/api/articles/1/summary`, { method: "POST" }).then((answer) => answer.json());
-  const answers = (await Promise.all([ask(), ask(), ask()])) as { made: boolean }[];
-  expect(answers.map(({ made }) => made).sort()).toEqual([false, false, true]);
-  service.kill("SIGTERM");
-  // Next.js exits with 143 (128 + SIGTERM) after it has finished the requests in flight.
-  expect(await service.ended).toMatchObject({ code: 143, signal: null });
-});
 
 test("the example streams one reply at a time, and saves it even if the client disconnects", LONG, async () => {
   let finish = () => {};

@@ -1,0 +1,36 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { deployed } from "./deployed.ts";
+import { addEntryPoints } from "./next-fixtures.ts";
+import { addSamples } from "./next-samples.ts";
+import { NODE, run, type Service, serve } from "./run.ts";
+
+export const next = (...args: string[]): string[] => [NODE, "node_modules/next/dist/bin/next", ...args];
+export const QUIET: Record<string, string> = { NEXT_TELEMETRY_DISABLED: "1" };
+export const LONG: { timeout: number } = { timeout: 600_000 };
+
+interface BuiltExample {
+  app: ReturnType<typeof deployed>;
+  instance(env: Record<string, string>): Promise<Service>;
+  manifest(name: string): Record<string, object>;
+}
+
+/** Adds the test that builds the example app together with the code in docs/nextjs.md. Later tests can serve it. */
+export function builtExample(): BuiltExample {
+  const app = deployed("vercel-edge-next", { whole: true });
+  const manifest: BuiltExample["manifest"] = (name) =>
+    JSON.parse(readFileSync(join(app.folder, `.next/server/${name}-manifest.json`), "utf8"));
+
+  test("Next.js builds the examples for the Node runtime without their environment variables", LONG, async () => {
+    addSamples(app.folder);
+    addEntryPoints(app.folder);
+    expect(await run(app.folder, next("build"), QUIET)).toMatch(/Cache Components/i);
+    expect(manifest("middleware").functions).toEqual({});
+    expect(Object.keys(manifest("middleware").middleware ?? {})).toEqual(["/"]);
+  });
+
+  const instance: BuiltExample["instance"] = (env) =>
+    serve(app.folder, next("start", "--hostname", "127.0.0.1"), { ...QUIET, ...app.upstash, ...env });
+  return { app, instance, manifest };
+}
