@@ -114,7 +114,10 @@ test("of several clients that race for a lock, one gets it", async () => {
 
 test("a result that is too large reaches its caller, and the lock is released without it", async () => {
   const errors: string[] = [];
-  const locks = locksOver(setUp(), { ttl: "10m", onEvent: ({ error }) => error && errors.push(error.message) });
+  const locks = locksOver(setUp(), {
+    ttl: "10m",
+    onEvent: ({ error, retrying }) => error && !retrying && errors.push(error.message),
+  });
   // Fewer characters than the limit has bytes.
   const large = "€".repeat(6_000_000);
   expect((await singleFlight(locks, "page", { keep: "10m" }, () => large)).length).toBe(large.length);

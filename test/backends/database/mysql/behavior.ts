@@ -178,7 +178,9 @@ export function managesItsTable({ server }: Store<MysqlServer>): void {
     onTestFinished(async () => void (await server().admin("SET GLOBAL max_allowed_packet = DEFAULT")));
     await server().admin("SET GLOBAL max_allowed_packet = 102400");
     const errors: string[] = [];
-    const { locks } = setUp(server(), { locks: { onEvent: ({ error }) => error && errors.push(error.message) } });
+    const { locks } = setUp(server(), {
+      locks: { onEvent: ({ error, retrying }) => error && !retrying && errors.push(error.message) },
+    });
     const [large, fitting] = ["€".repeat(20_000), "€".repeat(16_000)];
     expect(await singleFlight(locks, "page", { keep: "10m" }, () => large)).toBe(large);
     expect(errors).toEqual([expect.stringMatching(/^.{0,300}max_allowed_packet.*a smaller result/)]);

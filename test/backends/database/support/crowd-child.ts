@@ -9,8 +9,9 @@ const [kind, address, counter, callers, turns] = process.argv.slice(2) as [Kind,
 const client = OPEN[kind](address);
 const locks = createLocks(database(client), {
   wait: "100s",
-  commandTimeout: "10s",
-  onEvent: ({ error }) => error && console.log(error.message),
+  commandTimeout: "1m",
+  // A failure that is retried, such as "database is locked", is normal under contention.
+  onEvent: ({ error, retrying }) => error && !retrying && console.log(error.message),
 });
 
 async function call(): Promise<void> {

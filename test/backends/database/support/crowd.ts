@@ -8,7 +8,7 @@ import { storageFolder } from "../../durable-object/support/site.ts";
 import type { Kind } from "./open.ts";
 
 /**
- * Runs one process per client, all on one lock. Asserts that no update is lost, no request fails, and every process
+ * Runs one process per client, all on one lock. Asserts that no update is lost, no call fails, and every process
  * exits on its own.
  */
 export async function takeTurns(

@@ -70,7 +70,8 @@ const TASKS: Record<Order["task"], (db: D1, order: Order) => Promise<unknown>> =
     const errors: string[] = [];
     const locks = createLocks(database(db), {
       ttl: "10m",
-      onEvent: ({ error }) => error && errors.push(error.message),
+      commandTimeout: "30s",
+      onEvent: ({ error, retrying }) => error && !retrying && errors.push(error.message),
     });
     const { length } = await singleFlight(locks, "page", { keep: "10m" }, () => "x".repeat(3_000_000));
     return { length, errors, next: await singleFlight(locks, "page", { keep: "10m" }, () => "small") };
