@@ -41,8 +41,8 @@ const WAYS: Record<string, () => Promise<Answer>> = {
   },
   "A wait and the release that ends it": async () => {
     const lease = await held("waited");
-    const waiter = fixture.ask({ do: "acquire", name: "waited", options });
-    await expect.poll(async () => (await fixture.ask({ do: "query", name: "waited" })).value.waiting).toBe(1);
+    const waiter = fixture.ask({ do: "acquire", name: "waited", options, paused: true });
+    await fixture.subscribed("waited");
     const released = await fixture.ask({ do: "release", name: "waited", lease });
     // `written` covers all objects until the waiter has the lock, so it already includes the release.
     const { asked, written } = await waiter;

@@ -8,19 +8,24 @@ const LONG = { ttl: "10m", wait: "10m" } as const;
 async function contended(name: string) {
   const { value: lease } = await fixture.ask({ do: "acquire", name, options: LONG });
   const waiter = fixture.ask({ do: "acquire", name, options: LONG });
-  await vi.waitUntil(async () => (await fixture.ask({ do: "query", name })).value.waiting === 1, { timeout: 60_000 });
+  await fixture.subscribed(name);
   return { lease, waiter };
 }
 
+/**
+ * An eviction that coincides with a waiter's reconnect can fail after 30 s with "it still has active references", and
+ * Miniflare blocks this process until then. So a test that needs it to succeed first waits until its waiters are idle.
+ */
 const evict = (name: string, webSockets: "close" | "hibernate") =>
   fixture.miniflare.unsafeEvictDurableObject("worker", "LocksObject", { name: `lock:${name}`, webSockets });
 
-test.concurrent.each(["hibernate", "close"] as const)(
+test.each(["hibernate", "close"] as const)(
   "an evicted object (sockets: %s) keeps its holder and its waiters",
   async (sockets) => {
     const name = `evicted-${sockets}`;
     const { lease, waiter } = await contended(name);
     await evict(name, sockets);
+    if (sockets === "close") await fixture.subscribed(name, 2);
     expect((await fixture.ask({ do: "verify", name, lease })).value).toBe(true);
     await evict(name, sockets);
     expect((await fixture.ask({ do: "release", name, lease })).value).toBe(true);
@@ -35,7 +40,8 @@ test("a waiter whose socket is closed by a deployment keeps its position, and is
   const { lease, waiter } = await contended(name);
   await evict(name, "close");
   const later = fixture.ask({ do: "acquire", name, options: LONG });
-  await vi.waitUntil(async () => (await fixture.ask({ do: "query", name })).value.waiting === 2, { timeout: 60_000 });
+  // The first waiter subscribes twice, and the later one once.
+  await fixture.subscribed(name, 3);
   await fixture.ask({ do: "release", name, lease });
   const { value: next, asked } = await waiter;
   expect(asked.filter((operation) => operation === "listen/1")).toHaveLength(2);

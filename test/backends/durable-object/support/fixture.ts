@@ -1,5 +1,6 @@
 import type { Miniflare } from "miniflare";
 import { afterAll, beforeAll } from "vitest";
+import { until } from "../../../support/until.ts";
 import type { Answer, Order } from "../workers/locks.ts";
 import { startWorker, storageFolder } from "./site.ts";
 
@@ -8,6 +9,8 @@ export interface ObjectFixture {
   miniflare: Miniflare;
   /** Sends an order to the Worker and returns its response. */
   ask(order: Order): Promise<Answer>;
+  /** Resolves when the lock's waiters have subscribed `times` times in total, and have gone back to sleep. */
+  subscribed(name: string, times?: number): Promise<void>;
   /** Kills workerd and restarts it with the same storage. */
   restart(): Promise<void>;
 }
@@ -25,6 +28,8 @@ export function objectFixture(): ObjectFixture {
       if (!response.ok) throw new Error(text);
       return JSON.parse(text) as Answer;
     },
+    subscribed: (name, times = 1) =>
+      until(async () => (await fixture.ask({ do: "subscriptions", name })).value >= times, "no waiter subscribed"),
     async restart() {
       await fixture.miniflare.dispose();
       fixture.miniflare = await startWorker("locks", { storage: storage.path });

@@ -4,6 +4,7 @@ import { durableObject, type LocksNamespace } from "../../../../adapters/durable
 import { type AcquireOptions, createLocks, isLockError, type SerializedLease } from "../../../../src/index.ts";
 import { singleFlight } from "../../../../src/single-flight.ts";
 import { lockManager } from "../../../../src/web-locks.ts";
+import { virtualClock } from "../../../support/virtual-clock.ts";
 
 /** An operation that a test asks the Worker to perform. */
 export interface Order {
@@ -22,6 +23,7 @@ export interface Order {
     | "fly"
     | "fail"
     | "platform"
+    | "subscriptions"
     | "stored"
     | "age"
     | "clock";
@@ -32,9 +34,10 @@ export interface Order {
   length?: number;
   callers?: number;
   keep?: string;
-  /** For "clock": the offset in milliseconds, and the speed factor. */
+  /** For "clock": the offset in milliseconds. */
   ahead?: number;
-  speed?: number;
+  /** Whether the call gets a clock that never advances. It then sends the same requests however slow the machine is. */
+  paused?: boolean;
 }
 
 export interface Answer {
@@ -48,17 +51,10 @@ export interface Answer {
 }
 
 const now = Date.now.bind(Date);
-const timer = setTimeout;
 
-/** Shifts or speeds up the clock of this isolate, including its objects. */
-function setClock(ahead = 0, speed = 1): void {
-  const began = now();
-  Date.now = () => began + ahead + Math.floor((now() - began) * speed);
-  Object.defineProperty(globalThis, "performance", {
-    value: { now: () => (now() - began) * speed },
-    configurable: true,
-  });
-  globalThis.setTimeout = ((run: () => void, ms = 0) => timer(run, ms / speed)) as typeof setTimeout;
+/** Shifts the clock of this isolate, including its objects. */
+function setClock(ahead = 0): void {
+  Date.now = () => now() + ahead;
 }
 
 let written = 0;
@@ -126,16 +122,25 @@ export class LocksObject extends NamedObject {
   }
 }
 
-/** Wraps a binding to record the operations sent through it. */
-function noting({ idFromName, get }: LocksNamespace, binding: LocksNamespace, asked: string[]): LocksNamespace {
+/** For each lock, how often a waiter has subscribed and then got a response to the request that checks what it missed. */
+const subscriptions = new Map<string, number>();
+
+/** Wraps a binding to record the operations sent through it, and the subscriptions of the lock `name`. */
+function noting(binding: LocksNamespace, name: string, asked: string[]): LocksNamespace {
+  let hasJustSubscribed = false;
   return {
-    idFromName: (name) => idFromName.call(binding, name),
+    idFromName: (key) => binding.idFromName(key),
     get(id, options) {
-      const stub = get.call(binding, id, options);
+      const stub = binding.get(id, options);
       return {
-        fetch(url, init) {
+        async fetch(url, init) {
           asked.push(new URL(url).pathname.slice(1));
-          return stub.fetch(url, init);
+          const catchesUp = hasJustSubscribed;
+          hasJustSubscribed = false;
+          const response = await stub.fetch(url, init);
+          if (response.webSocket) hasJustSubscribed = true;
+          if (catchesUp) subscriptions.set(name, (subscriptions.get(name) ?? 0) + 1);
+          return response;
         },
       };
     },
@@ -148,7 +153,8 @@ export default {
     const { name, options, lease } = order;
     const asked: string[] = [];
     const before = written;
-    const locks = createLocks(durableObject(noting(env.LOCKS, env.LOCKS, asked)));
+    const clock = order.paused ? virtualClock() : undefined;
+    const locks = createLocks(durableObject(noting(env.LOCKS, name, asked)), { clock });
     const inspect = async () =>
       (await env.LOCKS.get(env.LOCKS.idFromName(`lock:${name}`)).fetch(`http://object/${order.do}`)).json();
 
@@ -162,7 +168,7 @@ export default {
           locks.request(name, options ?? {}, async ({ fence }) => {
             fences.push(fence);
             most = Math.max(most, ++inside);
-            await new Promise((resolve) => timer(resolve, 5));
+            await new Promise((resolve) => setTimeout(resolve, 5));
             inside--;
           });
         await Promise.all(
@@ -197,9 +203,10 @@ export default {
           throw new Error("the origin is down");
         }),
       platform: () => lockManager(locks).request(name, (lock) => lock?.name),
+      subscriptions: () => subscriptions.get(name) ?? 0,
       stored: inspect,
       age: inspect,
-      clock: () => setClock(order.ahead, order.speed),
+      clock: () => setClock(order.ahead),
     };
     try {
       const value = await does[order.do]();
