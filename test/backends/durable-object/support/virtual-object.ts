@@ -1,0 +1,77 @@
+import { onTestFinished, vi } from "vitest";
+import { NamedObject } from "../../../../adapters/durable-object/object.ts";
+import type { ObjectState, Socket } from "../../../../adapters/durable-object/platform.ts";
+import { durableObject, type LocksResponse } from "../../../../adapters/durable-object.ts";
+import { createLocks, type Locks, type Timer } from "../../../../src/index.ts";
+import { sleep } from "../../../support/unit.ts";
+import { type VirtualClock, virtualClock } from "../../../support/virtual-clock.ts";
+
+/** The real adapter and the real object of one lock, on a simulated platform where a round trip takes 2 ms. */
+export interface VirtualObject {
+  clock: VirtualClock;
+  /** One invocation of a Worker. `sent` lists the operations that it has sent to the object. */
+  invocation(): { locks: Locks; sent: string[] };
+}
+
+export function virtualObject(): VirtualObject {
+  const clock = virtualClock();
+  // The object reads the platform's clock.
+  const now = vi.spyOn(Date, "now").mockImplementation(() => clock.now());
+  onTestFinished(() => now.mockRestore());
+
+  const entries = new Map<string, unknown>();
+  const channels = new Map<Socket, string>();
+  let alarm: Timer | undefined;
+  const object: NamedObject = new NamedObject({
+    storage: {
+      kv: {
+        get: (key) => entries.get(key),
+        put: (key, value) => void entries.set(key, value),
+        delete: (key) => entries.delete(key),
+        list: () => entries,
+      },
+      transactionSync: (run) => run(),
+      getAlarm: async () => null,
+      async setAlarm(at) {
+        alarm?.cancel();
+        alarm = clock.timer(at - clock.now(), () => void object.alarm());
+      },
+      deleteAlarm: async () => alarm?.cancel(),
+      deleteAll: async () => entries.clear(),
+    },
+    blockConcurrencyWhile: (run) => run(),
+    acceptWebSocket() {},
+    getWebSockets: (tag) => [...channels].filter(([, channel]) => channel === tag).map(([socket]) => socket),
+  } satisfies ObjectState);
+
+  /** Replaces the object's own route, because Node.js has no `WebSocketPair`. One socket serves as both ends. */
+  function listen(channel: string): LocksResponse {
+    const events = new EventTarget();
+    const socket: Socket = {
+      readyState: 1,
+      accept() {},
+      send: (data) => void clock.timer(1, () => events.dispatchEvent(new MessageEvent("message", { data }))),
+      close: () => void channels.delete(socket),
+      addEventListener: (type, listener) => events.addEventListener(type, (event) => listener(event as MessageEvent)),
+    };
+    channels.set(socket, channel);
+    return { status: 101, json: async () => null, webSocket: socket };
+  }
+
+  function invocation() {
+    const sent: string[] = [];
+    async function fetch(url: string, { body = "" }: { body?: string } = {}): Promise<LocksResponse> {
+      const { pathname, searchParams } = new URL(url);
+      sent.push(pathname.slice(1));
+      await sleep(clock, 1);
+      const channel = searchParams.get("channel");
+      const response = channel ? listen(channel) : await object.fetch({ url, json: async () => JSON.parse(body) });
+      await sleep(clock, 1);
+      return response as LocksResponse;
+    }
+    const transport = durableObject({ idFromName: () => ({}), get: () => ({ fetch }) });
+    return { sent, locks: createLocks(transport, { clock, wait: "1m" }) };
+  }
+
+  return { clock, invocation };
+}
