@@ -95,7 +95,8 @@ describe.concurrent("when the client disconnects", () => {
 
   test("during a single-flight computation, the other callers send their own requests and get a result", async () => {
     const { name, about } = fixture.rest.fresh();
-    const order = { name, hold: 1000, options: { ttl: "2s", retry } };
+    // The next computation must not lose its lock if workerd stalls.
+    const order = { name, hold: 1000, options: { ttl: "8s", wait: "1m", retry } };
     const first = fixture.isolate.send("flight", order);
     await until(async () => (await fixture.isolate.log()).includes(`computing ${name}`), "nobody computes");
     const others = [1, 2, 3].map(() => send("flight", order));

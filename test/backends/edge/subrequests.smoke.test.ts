@@ -38,7 +38,9 @@ test.each(["busy", "badGateway", "stall"] as const)(
       rest.server.faults.always(trouble, { executed: true, when });
     }
     const cleanUps: Promise<unknown>[] = [];
-    const options = { maxAttempts: 6, wait: "10m", retry: { min: 5, max: 20 }, commandTimeout: 1000 };
+    // Short only where the test waits for the timeout.
+    const commandTimeout = trouble === "stall" ? 1000 : 30_000;
+    const options = { maxAttempts: 6, wait: "10m", retry: { min: 5, max: 20 }, commandTimeout };
     const waitUntil = (cleanUp: Promise<unknown>) => void cleanUps.push(cleanUp);
     const code = trouble === "busy" ? "TIMEOUT" : "BACKEND";
     await expect(rest.locks({ ...options, waitUntil }).acquire(lock.name)).rejects.toMatchObject({ code });
