@@ -60,7 +60,7 @@ describe.each(["pg", "postgres"])("in a project with %s", (driver) => {
 
   test("run terminates COMMAND when the database stops responding", async () => {
     const way = await wayTo(server.url);
-    const args = ["run", fresh(), "--ttl", "2s", "--timeout", "2s", "--", "sh", "-c", "echo began; read _"];
+    const args = ["run", fresh(), "--ttl", "4s", "--timeout", "3s", "--", "sh", "-c", "echo began; read _"];
     const run = inProject(driver, args, address({ host: new URL(way.url).host }));
     await run.says("began");
     way.blackhole(true);

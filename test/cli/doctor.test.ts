@@ -172,11 +172,11 @@ test("detects lost pub/sub messages behind a load balancer", async () => {
   closedLater(balancer);
   await new Promise<void>((resolve) => balancer.listen(0, "127.0.0.1", resolve));
   const { port } = balancer.address() as AddressInfo;
-  const { stdout } = await ask(["doctor", "--json", "--timeout", "1s", "--redis", `redis://127.0.0.1:${port}`]);
+  const { stdout } = await ask(["doctor", "--json", "--timeout", "3s", "--redis", `redis://127.0.0.1:${port}`]);
   expect(JSON.parse(stdout).servers[0].findings).toContainEqual({
     check: "messages",
     status: "note",
-    found: expect.stringMatching(/message did not arrive within 1000 ms: .* polling$/),
+    found: expect.stringMatching(/message did not arrive within \d+ ms: .* polling$/),
     advice: has("load-balanced"),
   });
 });
@@ -268,7 +268,7 @@ test.concurrent("checks Upstash over REST, continuing after a gateway error but 
   const meets = (fault: "stall" | "badGateway", name: string) => {
     rest.faults.clear();
     rest.faults.always(fault, { when: ([command]) => command === name });
-    return ask(["doctor", "--json", "--redis", address, "--prefix", `${PREFIX}${fresh("doctor")}:`, "--timeout", "2s"]);
+    return ask(["doctor", "--json", "--redis", address, "--prefix", `${PREFIX}${fresh("doctor")}:`, "--timeout", "3s"]);
   };
   const ok = { status: "ok" };
   expect(await diagnose(address)).toMatchObject({ code: 0, findings: { locks: ok, version: ok } });

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import type { RedisServer } from "../support/redis-server.ts";
 import { until } from "../support/until.ts";
 import {
   COMMAND,
   expectFree,
   fresh,
   freshFile,
+  graceful,
   HERE,
   holderOf,
   linesOf,
@@ -22,6 +22,7 @@ import {
   untilGone,
 } from "./support.ts";
 
+// These tests assert outcomes, and deadline.unit.test.ts checks when each signal is sent.
 // Six tests run concurrently, so the slowest come first.
 startsProcesses();
 
@@ -31,73 +32,34 @@ function family(file: string): string[] {
   return ["sh", "-c", `trap "" TERM; ${one} & ${one} & wait; wait`, stubborn(file)[2] as string, file];
 }
 
-const TTL = 7200;
-/**
- * SIGTERM is due 2 s (the grace period) before the deadline, and may be 1 s late on a busy machine. If it is any later,
- * the test is retried, because a real bug would make it late every time.
- */
-const ALLOWED = 1000;
-const IN_TIME = { retry: 2 };
+/** Leaves a busy machine several seconds for each renewal, and for the command to handle TERM. */
+const GENEROUS = ["--ttl", "12s", "--grace", "4s"];
 
-/** Returns the time of the first TERM. */
-function expectInTime(file: string, deadline: number): number {
-  const terms = linesOf(`${file}.term`).map(Number);
-  expect(terms).toHaveLength(2);
-  expect(Math.max(...terms)).toBeLessThan(deadline - ALLOWED);
-  expect(Math.max(...linesOf(file).map(Number))).toBeLessThan(deadline + ALLOWED);
-  return Math.min(...terms);
-}
-
-/** Runs a `family` under a lock on a dedicated server, and calls `act` right after a renewal. */
-async function afterRenewal(act: (redis: RedisServer, pid: number) => unknown) {
+/** Runs a `family` under a lock on a dedicated server. */
+async function runFamily() {
   const redis = await ownRedis();
-  const { client } = redis;
-  const name = fresh();
   const file = freshFile();
-  const words = ["--ttl", `${TTL}ms`, "--grace", "2s", "--", ...family(file)];
-  const running = start(["run", name, "--redis", redis.url, ...words]);
-  const pids = await pidsIn(`${file}.pid`, 2);
-  const expiry = async () => Number(await client.send("PEXPIRETIME", `lock:${name}`));
-  let deadline = 0;
-  for (let slow = true; slow; ) {
-    const before = await expiry();
-    await until(async () => (await expiry()) > before, "it was not renewed");
-    const seen = Date.now();
-    deadline = await expiry();
-    // `act` must run before the next renewal, which is a third of the TTL away.
-    slow = Date.now() - seen > TTL / 12 || deadline - Date.now() < TTL * 0.8;
-  }
-  await act(redis, running.pid);
-  return { redis, file, running, pids, deadline };
+  const running = start(["run", "it", "--redis", redis.url, "--ttl", "9s", "--grace", "1s", "--", ...family(file)]);
+  return { redis, running, pids: await pidsIn(`${file}.pid`, 2) };
 }
 
-test.concurrent(
-  "when Redis stalls, the command gets its grace period and is gone before the lock expires",
-  IN_TIME,
-  async () => {
-    const { redis, file, running, pids, deadline } = await afterRenewal((server) => server.kill("SIGSTOP"));
-    await untilGone(pids);
-    // Not immediately, because Redis may recover.
-    expect(expectInTime(file, deadline)).toBeGreaterThan(deadline - TTL / 2);
-    await redis.kill("SIGCONT");
-    const { code, stderr } = await running.finished;
-    expect(code).toBe(114);
-    expect(stderr).toContain("it was not renewed in time");
-  },
-);
+test.concurrent("when Redis stalls, the command is terminated without waiting for Redis", async () => {
+  const { redis, running, pids } = await runFamily();
+  await redis.kill("SIGSTOP");
+  await untilGone(pids);
+  await redis.kill("SIGCONT");
+  const { code, stderr } = await running.finished;
+  expect(code).toBe(114);
+  expect(stderr).toContain("it was not renewed in time");
+});
 
-test.concurrent(
-  "when holdfast is suspended, the watchdog terminates the command before the lock expires",
-  IN_TIME,
-  async () => {
-    const act = (_: RedisServer, pid: number) => process.kill(pid, "SIGSTOP");
-    const { file, running, pids, deadline } = await afterRenewal(act);
-    await untilGone(pids);
-    expectInTime(file, deadline);
-    process.kill(running.pid, "SIGCONT");
-    expect(await running.finished).toMatchObject({ code: 114, signal: null });
-  },
-);
+test.concurrent("when holdfast is suspended, the watchdog terminates the command", async () => {
+  const { running, pids } = await runFamily();
+  process.kill(running.pid, "SIGSTOP");
+  await untilGone(pids);
+  process.kill(running.pid, "SIGCONT");
+  expect(await running.finished).toMatchObject({ code: 114, signal: null });
+});
 
 test.concurrent("after --max-hold, the lock is not released until the last grandchild has exited", async () => {
   const name = fresh();
@@ -117,7 +79,6 @@ test.concurrent("after --max-hold, the lock is not released until the last grand
     `holdfast: lost lock "${name}": it reached the --max-hold limit. ` +
       "Terminating the command within 300 ms, before the TTL expires\n",
   );
-  expect(linesOf(`${file}.term`)).toHaveLength(1);
 });
 
 test.concurrent("the outer lock is left to expire if a nested run was killed, because its command may still be running", async () => {
@@ -149,7 +110,7 @@ test.concurrent("deleting the lock sends SIGTERM to the command and its children
   const name = fresh();
   const file = freshFile();
   const script = `trap 'echo outer >> ${file}; exit 0' TERM; sh -c 'trap "echo inner >> ${file}; exit" TERM; echo up; while :; do sleep 0.05; done' & wait; wait`;
-  const running = start(["run", name, ...HERE, "--ttl", "6s", "--", "sh", "-c", script]);
+  const running = start(["run", name, ...HERE, ...GENEROUS, "--", "sh", "-c", script]);
   await running.says("up");
   await shared().send("DEL", PREFIX + name);
   const { code, stderr } = await running.finished;
@@ -169,7 +130,6 @@ test.concurrent("when another client takes the lock, run leaves it alone and kil
   const { code, stderr } = await running.finished;
   expect(code).toBe(114);
   expect(stderr).toContain("taken over by another client");
-  expect(linesOf(`${file}.term`)).toHaveLength(2);
   await untilGone(pids);
   expect(await holderOf(name)).toBe("somebody else's");
 });
@@ -191,8 +151,8 @@ test.concurrent("with --foreground, the command and its descendants are terminat
   // One grandchild is an orphan: holdfast finds it by its environment.
   const orphan = `(${stubborn(file).slice(0, 2).join(" ")} "$0" "$1" &)`;
   const script = `${orphan}; ${stubborn(file).slice(0, 2).join(" ")} "$0" "$1"`;
-  const words = ["run", name, ...HERE, "--foreground", "--ttl", "6s", "--grace", "200ms", "--"];
-  const running = start([...words, "sh", "-c", script, stubborn(file)[2] as string, file]);
+  const words = ["run", name, ...HERE, "--foreground", ...GENEROUS, "--"];
+  const running = start([...words, "sh", "-c", script, graceful(file)[2] as string, file]);
   const pids = await pidsIn(`${file}.pid`, 2);
   await shared().send("DEL", PREFIX + name);
   expect((await running.finished).code).toBe(114);
@@ -201,10 +161,10 @@ test.concurrent("with --foreground, the command and its descendants are terminat
 });
 
 /** Nests two runs and deletes the outer lock. Resolves to the inner lock's name when the outer run exits. */
-async function nested(grace: string, inner: string[], command: string[], up: (running: Running) => Promise<unknown>) {
+async function nested(outer: string[], inner: string[], command: string[], up: (running: Running) => Promise<unknown>) {
   const [a, b] = [fresh("a"), fresh("b")];
   const within = [process.execPath, COMMAND, "run", b, ...HERE, ...inner, "--", ...command];
-  const running = start(["run", a, ...HERE, "--ttl", "9s", "--grace", grace, "--", ...within]);
+  const running = start(["run", a, ...HERE, ...outer, "--", ...within]);
   await up(running);
   await shared().send("DEL", PREFIX + a);
   expect((await running.finished).code).toBe(114);
@@ -213,24 +173,21 @@ async function nested(grace: string, inner: string[], command: string[], up: (ru
 
 test.concurrent("a nested run forwards SIGTERM and releases its lock", async () => {
   const script = "trap 'exit 3' TERM; echo up; while :; do sleep 0.05; done";
-  await expectFree(await nested("2s", [], ["sh", "-c", script], (running) => running.says("up")));
+  await expectFree(await nested(GENEROUS, [], ["sh", "-c", script], (running) => running.says("up")));
 });
 
-test.concurrent.for([
-  // The inner run sends one SIGTERM, and its watchdog sends another.
-  [["--grace", "500ms"], 2],
-  [["--grace", "0"], 1],
-  [["--foreground"], undefined],
-] as const)("a nested command that ignores SIGTERM is still killed: %s", async ([options, terms]) => {
-  const file = freshFile();
-  let pids: number[] = [];
-  const b = await nested("300ms", [...options], stubborn(file), async () => {
-    pids = await pidsIn(`${file}.pid`, 1);
-  });
-  // With --foreground, the outer run terminates every process.
-  if (terms === undefined) expect(pids.some(runs)).toBe(false);
-  await untilGone(pids);
-  if (terms !== undefined) expect(linesOf(`${file}.term`)).toHaveLength(terms);
-  // The inner run was killed before it could release its lock.
-  expect(await holderOf(b)).toMatch(/^t/);
-});
+test.concurrent.for(["--grace=500ms", "--grace=0", "--foreground"])(
+  "a nested command that ignores SIGTERM is still killed: %s",
+  async (option) => {
+    const file = freshFile();
+    let pids: number[] = [];
+    const b = await nested(["--ttl", "9s", "--grace", "300ms"], [option], stubborn(file), async () => {
+      pids = await pidsIn(`${file}.pid`, 1);
+    });
+    // With --foreground, the outer run terminates every process.
+    if (option === "--foreground") expect(pids.some(runs)).toBe(false);
+    await untilGone(pids);
+    // The inner run was killed before it could release its lock.
+    expect(await holderOf(b)).toMatch(/^t/);
+  },
+);

@@ -65,12 +65,12 @@ test.concurrent.for([
 
 test.concurrent("the lock is renewed for as long as the command runs", async () => {
   const name = fresh();
-  const words = ["--ttl", "3s", "--grace", "100ms", "--owner", "nightly", "--", "sh", "-c", "echo up; read -r _"];
+  const words = ["--ttl", "6s", "--grace", "0", "--owner", "nightly", "--", "sh", "-c", "echo up; read -r _"];
   const running = start(["run", name, ...HERE, ...words]);
   await running.says("up");
   const token = await holderOf(name);
   expect(token).toMatch(/ nightly$/);
-  await sleep(4000);
+  await sleep(6500);
   expect(await holderOf(name)).toBe(token);
   running.child.stdin?.end("go on\n");
   expect(await running.finished).toMatchObject({ code: 0, stderr: "" });

@@ -223,8 +223,8 @@ test("multiple URLs form a quorum, which tolerates an unresponsive server and ex
   const [first, second, third] = [await ownRedis(), await ownRedis(), await ownRedis()];
   const all = [first.url, second.url, third.url];
   // A server that has just started may have lost a lock, so the quorum waits before it counts that server.
-  const words = ["--ttl", "4s", "--wait", "30s", "--timeout", "3s", "--", "sh", "-c", "echo up; read -r _; exit 6"];
-  const running = start(to(all, ["run", "it", ...words]));
+  const options = ["--ttl", "6s", "--grace", "0", "--wait", "1m", "--timeout", "3s"];
+  const running = start(to(all, ["run", "it", ...options, "--", "sh", "-c", "echo up; read -r _; exit 6"]));
   await running.says("up");
   await third.kill("SIGSTOP");
   const busy = await ask(to(all, ["lock", "it", "2s", "--wait", "0", "--timeout", "3s"]));

@@ -72,7 +72,8 @@ test.concurrent("a signal reaches grandchildren, and the lock is released after 
   const name = fresh();
   const file = freshFile();
   const inner = `trap "while [ ! -s ${file} ]; do sleep 0.05; done; exit" TERM; echo up; while :; do sleep 0.05; done`;
-  const running = start(["run", name, ...HERE, "--", "sh", "-c", `sh -c '${inner}' & echo $$; wait`]);
+  const words = ["--ttl", "10m", "--grace", "1m", "--", "sh", "-c", `echo $$; sh -c '${inner}' & wait`];
+  const running = start(["run", name, ...HERE, ...words]);
   await running.says("up");
   const command = Number(/^\d+$/m.exec(running.out())?.[0]);
   process.kill(running.pid, "SIGTERM");

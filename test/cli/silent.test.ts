@@ -116,18 +116,21 @@ test.concurrent("an acquisition that gets no response fails after --wait and war
 
 /** Pauses Redis while the CLI is waiting for a held lock, then interrupts the wait. */
 async function interrupted(command: string, ...options: string[]) {
-  const { url, client, kill } = await ownRedis();
+  const { url, client } = await ownRedis();
   await client.send("SET", "lock:it", "somebody else's", "PX", "60000");
   const run = command === "run" ? ["--", "sleep", "60"] : [];
   const running = start([command, "it", ...options, "--redis", url, "--wait", "forever", ...run]);
   const asked = async () => /cmdstat_evalsha?:calls=/.test(String(await client.send("INFO", "commandstats")));
   await until(asked, "the CLI did not request the lock");
-  // The lock expires while Redis is paused.
-  await client.send("PEXPIRE", "lock:it", "500");
-  await kill("SIGSTOP");
-  await sleep(600);
+  // One transaction, so that the CLI cannot acquire the free lock before the pause.
+  await client.send("MULTI");
+  await client.send("DEL", "lock:it");
+  await client.send("CLIENT", "PAUSE", "600000", "WRITE");
+  await client.send("EXEC");
+  const hangs = async () => String(await client.send("INFO", "clients")).includes("blocked_clients:1");
+  await until(hangs, "the CLI did not request the lock again");
   running.child.kill("SIGINT");
-  return { ...running, client, goOn: () => kill("SIGCONT") };
+  return { ...running, client, goOn: () => client.send("CLIENT", "UNPAUSE") };
 }
 
 test.concurrent.for([["run"], ["lock", TTL]])(

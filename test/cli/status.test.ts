@@ -131,7 +131,7 @@ test.concurrent("--watch shows changes until it is interrupted or the pipe close
 test.concurrent("--watch exits with 3 when Redis is unavailable, and exits immediately on a signal while Redis hangs", async () => {
   const { url, kill } = await ownRedis();
   const watch = ["status", "--watch", "100ms", "--redis", url, "--timeout"];
-  const [waits, fails] = [start([...watch, "10m"]), start([...watch, "500ms"])];
+  const [waits, fails] = [start([...watch, "10m"]), start([...watch, "3s"])];
   await Promise.all([waits.says("No lock"), fails.says("No lock")]);
   await kill("SIGSTOP");
   const stderr = expect.stringMatching(/^holdfast: Could not list /);

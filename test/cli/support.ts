@@ -244,3 +244,11 @@ export const STUBBORN = `
 export function stubborn(file: string): string[] {
   return [process.execPath, "-e", STUBBORN, file];
 }
+
+/**
+ * Like `stubborn`, but it exits after logging TERM. Use it with a long grace period to check that TERM arrives, because
+ * on a busy machine a short one can end before the handler runs.
+ */
+export function graceful(file: string): string[] {
+  return [process.execPath, "-e", `process.on("SIGTERM", () => setImmediate(process.exit));${STUBBORN}`, file];
+}

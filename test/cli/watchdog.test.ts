@@ -8,6 +8,7 @@ import { until } from "../support/until.ts";
 import {
   fresh,
   freshFile,
+  graceful,
   HERE,
   holderOf,
   holdfast,
@@ -64,7 +65,7 @@ test.concurrent("a process that leaves the session keeps running without the loc
 async function held() {
   const name = fresh();
   const file = freshFile();
-  const running = start(["run", name, ...HERE, "--ttl", "10m", "--grace", "300ms", "--", ...stubborn(file)]);
+  const running = start(["run", name, ...HERE, "--ttl", "10m", "--grace", "1m", "--", ...graceful(file)]);
   const [command] = (await pidsIn(`${file}.pid`, 1)) as [number];
   const watchdog = processes().find(({ pid, parent }) => parent === running.pid && pid !== command)?.pid as number;
   return { running, name, file, command, watchdog };
@@ -96,14 +97,14 @@ test.concurrent("holdfast warns when the watchdog is killed, and the command the
   await shared().send("DEL", PREFIX + name);
 });
 
-/** Starts a watchdog that knows about a command but not its process ID. */
+/** Starts a watchdog. `announce` tells it about a command, but not its process ID. */
 function watchdogWithoutPid(ms: number) {
   const token = randomBytes(16).toString("hex");
   const watchdog = spawn(process.execPath, [WATCHDOG], { stdio: ["pipe", "ignore", "ignore"] });
   const gone = new Promise((resolve) => watchdog.once("exit", resolve));
   const command = { leads: true, mark: `HOLDFAST_TOKEN=${token}`, session: 0, grace: 100, margin: 100 };
-  watchdog.stdin.write(`${JSON.stringify({ command, deadline: deadlineIn(ms) })}\n`);
-  return { watchdog, gone, token };
+  const announce = () => watchdog.stdin.write(`${JSON.stringify({ command, deadline: deadlineIn(ms) })}\n`);
+  return { watchdog, gone, token, announce };
 }
 
 test.concurrent.for([
@@ -112,10 +113,12 @@ test.concurrent.for([
 ] as const)(
   "the watchdog terminates the command even if run is %s before sending its process ID",
   async ([how, ms]) => {
-    const { watchdog, gone, token } = watchdogWithoutPid(ms);
+    const { watchdog, gone, token, announce } = watchdogWithoutPid(ms);
     const file = freshFile();
     const { finished } = launch(stubborn(file), { HOLDFAST_TOKEN: token });
     await pidsIn(`${file}.pid`, 1);
+    // Any earlier, the deadline could pass before the command has installed its TERM handler.
+    announce();
     if (how === "killed") watchdog.stdin.end();
     expect((await finished).signal).toBe("SIGKILL");
     await gone;
@@ -124,7 +127,8 @@ test.concurrent.for([
 );
 
 test.concurrent("the watchdog exits if no command was started", async () => {
-  const { watchdog, gone } = watchdogWithoutPid(600_000);
+  const { watchdog, gone, announce } = watchdogWithoutPid(600_000);
+  announce();
   watchdog.stdin.end();
   expect(await gone).toBe(0);
 });
