@@ -23,6 +23,11 @@ const SIMULATION = "simulation: ";
 /** The timeout for a killer in milliseconds, because some bugs make it hang. */
 const LONGEST = 300_000;
 
+/** What a copy needs to run the tests and to build the CLI. */
+const COPIED = "src adapters cli scripts test docs package.json tsconfig.json tsup.config.ts vitest.config.ts".split(
+  " ",
+);
+
 const sources = ["src", "adapters"].flatMap((folder) =>
   readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".ts") && !path.startsWith("conformance"))
@@ -59,14 +64,16 @@ function read(entry: string): Mutant {
 function copyTree(): string {
   const dir = mkdtempSync(join(tmpdir(), "holdfast-mutants-"));
   const filter = (path: string) => !["node_modules", "dist", ".git"].includes(basename(path));
-  for (const part of ["src", "adapters", "test", "docs", "package.json", "tsconfig.json", "vitest.config.ts"])
-    cpSync(join(ROOT, part), join(dir, part), { recursive: true, filter });
+  for (const part of COPIED) cpSync(join(ROOT, part), join(dir, part), { recursive: true, filter });
   for (const folder of [".", "test", "test/backends/database", "test/backends/mongodb"])
     symlinkSync(join(ROOT, folder, "node_modules"), join(dir, folder, "node_modules"));
   // Some bugs make a test hang.
   const config = `import base from "./vitest.config.ts";
     export default { ...base, cacheDir: "./.cache", test: { ...base.test, testTimeout: 30_000 } };`;
   writeFileSync(join(dir, "mutants.config.ts"), config);
+  const cliOnly = `import configs from "./tsup.config.ts";
+    export default configs.filter(({ outDir }) => outDir === "dist/cli");`;
+  writeFileSync(join(dir, "cli.config.ts"), cliOnly);
   return dir;
 }
 
@@ -87,6 +94,20 @@ function execute(dir: string, args: string[]): Promise<string> {
       resolve(output);
     });
   });
+}
+
+const isInCli = ({ changed }: Mutant) => [...changed.keys()].some((file) => file.startsWith("cli/"));
+
+/** Builds `dist`, which most tests of the CLI run. A silent build only prints errors. */
+async function build(dir: string, config: string): Promise<void> {
+  const output = await execute(dir, [
+    "node_modules/tsup/dist/cli-default.js",
+    "--silent",
+    "--no-dts",
+    "--config",
+    config,
+  ]);
+  if (output) console.log(output);
 }
 
 /** Runs the killers, or all tests in `folders`. Maps each test to its failure message, or to "" if it passed. */
@@ -117,9 +138,11 @@ async function run(dir: string, killers: string[], folders?: string[]): Promise<
 }
 
 /** Applies the mutant and returns the tests or seeds that detect it, with their failure messages. */
-async function judge(dir: string, { killer, changed }: Mutant): Promise<string[]> {
+async function judge(dir: string, mutant: Mutant): Promise<string[]> {
+  const { killer, changed } = mutant;
   for (const [file, text] of changed) writeFileSync(join(dir, file), text);
   try {
+    if (isInCli(mutant)) await build(dir, "cli.config.ts");
     if (killer.startsWith(SIMULATION) && !folders.length) {
       const output = await execute(dir, ["test/protocol/mutants/worlds.ts", killer.slice(SIMULATION.length)]);
       return output.match(/^seed \d+ breaks .*/gm) ?? [];
@@ -131,6 +154,7 @@ async function judge(dir: string, { killer, changed }: Mutant): Promise<string[]
       .map((each) => each.join("\n    "));
   } finally {
     for (const file of changed.keys()) cpSync(join(ROOT, file), join(dir, file));
+    if (isInCli(mutant)) await build(dir, "cli.config.ts");
   }
 }
 
@@ -185,6 +209,8 @@ function noteMovedSeed({ name, killer }: Mutant, [first = ""]: string[]): void {
 
 for (const mutant of chosen) if (mutant.stale) verdict(mutant, false, mutant.stale);
 let waiting = chosen.filter(({ stale }) => !stale);
+// The CLI imports the built library.
+if (waiting.some(isInCli)) await Promise.all(copies.map((dir) => build(dir, "tsup.config.ts")));
 const killers = waiting.map(({ killer }) => killer).filter((killer) => !killer.startsWith(SIMULATION));
 if (killers.length && !values.find) {
   // A killer proves nothing if it does not exist or if it also fails without its mutant.
