@@ -1,4 +1,5 @@
 import { QUEUE, RECORD } from "../../src/protocol/keys.ts";
+import { SortedSet } from "../ports/sorted-set.ts";
 import type { Store } from "../ports/store.ts";
 import { type Change, type Entry, HOUR, type Row, type State } from "./row.ts";
 
@@ -27,6 +28,8 @@ export class Draft implements Store {
   #kind: Change["kind"] | undefined;
   /** Entries that a script reads instead of the stored ones. */
   #overrides: State = {};
+  /** The sorted sets in use by key, each with a TTL once it has to be stored. A batch of steps parses each one once. */
+  readonly #sorted = new Map<string, { value: SortedSet; px?: number }>();
 
   constructor(lock: string, row: Row) {
     this.#lock = lock;
@@ -41,7 +44,13 @@ export class Draft implements Store {
   }
 
   get isChanged(): boolean {
+    this.#storeSorted();
     return !!this.#kind;
+  }
+
+  /** Makes the row be written durably, even if nothing in it has changed. */
+  touch(): void {
+    if (this.#kind !== "grant") this.#kind = "durable";
   }
 
   get isHeld(): boolean {
@@ -61,9 +70,11 @@ export class Draft implements Store {
 
   /** Runs a script that reads `overrides` instead of the stored entries, and undoes it if it grants the lock. */
   runUnlessItGrants(script: Script, overrides: State = {}): { reply: unknown } | undefined {
+    this.#storeSorted();
     const [entries, messages, kind, fence] = [new Map(this.#entries), [...this.#messages], this.#kind, this.#fence];
     this.#overrides = overrides;
     const result = this.run(script);
+    this.#storeSorted();
     this.#overrides = {};
     if (this.#kind !== "grant") return result;
     [this.#entries, this.#messages, this.#kind, this.#fence] = [entries, messages, kind, fence];
@@ -71,6 +82,7 @@ export class Draft implements Store {
   }
 
   change(): Change {
+    this.#storeSorted();
     const live = [...this.#entries].filter(([prefix]) => this.#live(prefix));
     return {
       from: this.#row,
@@ -112,17 +124,34 @@ export class Draft implements Store {
     if (this.get(key) === value && this.pttl(key) === px) return;
     const prefix = this.#prefixOf(key);
     this.#entries.set(prefix, [value, this.now + px]);
-    if (prefix !== QUEUE && this.#kind !== "grant") this.#kind = "durable";
+    if (prefix !== QUEUE) this.touch();
     this.#kind ??= "lazy";
   }
 
+  getSorted(key: string): SortedSet {
+    const sorted = this.#sorted.get(key) ?? { value: new SortedSet(this.get(key)) };
+    this.#sorted.set(key, sorted);
+    return sorted.value;
+  }
+
+  setSorted(key: string, value: SortedSet, px: number): void {
+    this.#sorted.set(key, { value, px });
+  }
+
+  #storeSorted(): void {
+    const sorted = [...this.#sorted];
+    this.#sorted.clear();
+    for (const [key, { value, px }] of sorted) if (px !== undefined) this.set(key, JSON.stringify(value), px);
+  }
+
   delete(key: string): void {
+    this.#sorted.delete(key);
     if (this.#entries.delete(this.#prefixOf(key))) this.#kind ??= "lazy";
   }
 
   pttl(key: string): number {
     const entry = this.#live(this.#prefixOf(key));
-    return entry ? entry[1] - this.now : -2;
+    return this.#sorted.get(key)?.px ?? (entry ? entry[1] - this.now : -2);
   }
 
   prolong(key: string, px: number): void {

@@ -8,7 +8,7 @@ import {
 } from "../../src/protocol/formats.ts";
 import { channelOf } from "../../src/protocol/keys.ts";
 import { ID, ID_LENGTH, idOf, isFlight, ownerOf } from "../../src/protocol/token.ts";
-import type { Store } from "./store.ts";
+import { readSorted, type Store } from "./store.ts";
 
 /**
  * The JavaScript port of a Lua script. `keys` are the lock key, the record key and any other keys that the script uses.
@@ -171,14 +171,8 @@ const found: ScriptPort = (data, [lock, record], [whole]) => {
 
 export const query: ScriptPort = (data, keys, args) => {
   const answer = found(data, keys, args) as unknown[];
-  return keys[2] ? [...answer, waitersIn(data, keys[2])] : answer;
+  return keys[2] ? [...answer, readSorted(data, keys[2]).countUpTo(MAX_ENTRY_SCORE)] : answer;
 };
-
-/** Counts the entries of a wait queue, which is stored as JSON. */
-function waitersIn(data: Store, line: string): number {
-  const members: [string, number][] = JSON.parse(data.get(line) ?? "[]");
-  return members.filter(([, score]) => score <= MAX_ENTRY_SCORE).length;
-}
 
 /** The library only sends patterns that consist of an escaped prefix and `*`. */
 export const prefixOf = (pattern = ""): string => pattern.slice(0, -1).replace(/\\(.)/gs, "$1");

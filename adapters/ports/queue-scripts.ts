@@ -165,7 +165,8 @@ export class QueueScript {
   #slack(address: string, ttl: number): number {
     const { queueSlack } = this.#data;
     if (!queueSlack) return 0;
-    const others = this.queue.members.slice(this.queue.length).filter(([member]) => member !== address).length;
+    const { members, length } = this.queue;
+    const others = members.size - length - (members.score(address) === undefined ? 0 : 1);
     return Math.max(0, Math.min(others * queueSlack, MAX_ENTRY_TTL - ttl));
   }
 }
