@@ -64,7 +64,7 @@ END IF;
 END $holdfast$`,
     ],
     read: `SELECT ${rowColumns(TIME)} FROM (SELECT) AS one LEFT JOIN ${table} ON key = $1::text`,
-    list: `SELECT key FROM ${table} WHERE starts_with(key, $1::text) AND expires >= ${NOW}`,
+    list: `SELECT key FROM ${table} WHERE starts_with(key, $1::text) AND expires >= (SELECT ${NOW})`,
     // Read-splitting proxies send an UPDATE to the primary, and a standby rejects it.
     onPrimary,
     reserve: (reservation) => {
