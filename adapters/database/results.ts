@@ -60,6 +60,7 @@ export function parseRow(row: unknown): Row & { isApplied: boolean } {
     version: parseInteger(version),
     reservedAt: parseInteger(revision),
     fence: parseInteger(fence),
+    lives: Number(Object(row).lives),
     state: parseState(state),
     isApplied: parseInteger(applied) === 1,
   };

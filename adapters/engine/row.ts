@@ -8,6 +8,8 @@ export interface Row {
   reservedAt: number;
   /** The fencing token that guards compare with. 0 lets no guard pass. */
   fence: number;
+  /** When the row may be deleted, in milliseconds since 1970, if the store reads that. */
+  lives?: number;
   /** What Redis would store under each key of the lock, by key prefix. */
   state: State;
 }
@@ -17,7 +19,7 @@ export type State = Record<string, Entry>;
 
 /** A write that succeeds only if the row still has the version and the reservation that were read. */
 export interface Change {
-  from: Pick<Row, "version" | "reservedAt">;
+  from: Pick<Row, "version" | "reservedAt" | "lives">;
   version: number;
   fence: number;
   /** When the lock expires and when the row may be deleted, in milliseconds since 1970. */

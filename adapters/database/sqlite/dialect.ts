@@ -30,9 +30,12 @@ export function sqlite(name = "holdfast_locks"): Dialect {
   const columns = "version, revision, fence, expires, lives, state";
   const written = "RETURNING 'written' AS outcome";
   const insert = `INSERT INTO ${table} (${columns}, key) VALUES (?, 0, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING ${written}`;
-  const update = `UPDATE ${table} SET (${columns}) = (?, 0, ?, ?, ?, ?) WHERE key = ? AND version = ? AND revision = ? ${written}`;
+  const update = (set: string) =>
+    `UPDATE ${table} SET ${set} WHERE key = ? AND version = ? AND revision = ? ${written}`;
+  const updateAll = update(`(${columns}) = (?, 0, ?, ?, ?, ?)`);
+  const updateUnindexed = update("(version, revision, fence, expires, state) = (?, 0, ?, ?, ?)");
   const row = `${NOW} * 1000 AS time, coalesce(version, 0) AS version, coalesce(revision, 0) AS revision,
-  coalesce(fence, 0) AS fence, coalesce(state, '{}') AS state, 0 AS applied`;
+  coalesce(fence, 0) AS fence, coalesce(state, '{}') AS state, 0 AS applied, lives`;
   return {
     errors,
     schema: `${create.join(";\n")};\n`,
@@ -46,8 +49,11 @@ export function sqlite(name = "holdfast_locks"): Dialect {
 WHERE key = ? AND (abs(${NOW} - abs(revision)) >= ${RESERVATION_TTL} ${orOrdinary}) RETURNING ${row}`;
     },
     write: (key, { from, version, fence, expires, lives, state }) => {
-      const values = [version, fence, expires, lives, JSON.stringify(state), key].map(String);
-      return from.version ? [update, [...values, `${from.version}`, `${from.reservedAt}`]] : [insert, values];
+      // SQLite rewrites the index entry of every column that is set, and D1 bills that as another row.
+      const isIndexKept = !!from.version && from.lives === lives;
+      const values = [version, fence, expires, ...(isIndexKept ? [] : [lives]), JSON.stringify(state), key].map(String);
+      if (!from.version) return [insert, values];
+      return [isIndexKept ? updateUnindexed : updateAll, [...values, `${from.version}`, `${from.reservedAt}`]];
     },
     list: `SELECT key FROM ${table} WHERE instr(key, ?) = 1 AND expires >= ${NOW}`,
     sweep: `DELETE FROM ${table} WHERE key IN (SELECT key FROM ${table} WHERE lives < ${NOW} LIMIT 100)`,
