@@ -1,6 +1,7 @@
 import { Draft } from "./draft.ts";
-import { isReserved, type Reservation } from "./row.ts";
-import type { Step } from "./step.ts";
+import type { HeldRows } from "./held-rows.ts";
+import { isReserved, type Reservation, type Row } from "./row.ts";
+import { isConfirming, isRelease, type Step } from "./step.ts";
 import type { RowStore, StepResult } from "./store.ts";
 
 /**
@@ -12,23 +13,48 @@ import type { RowStore, StepResult } from "./store.ts";
  */
 export async function attempt(
   store: RowStore,
+  held: HeldRows,
   lock: string,
   steps: Step[],
   reservation: Reservation | undefined,
 ): Promise<StepResult[] | undefined> {
+  const alone = steps.length === 1 && !reservation ? steps[0] : undefined;
+  const fastPath = alone && store.fastPath?.(lock, alone);
+  const remembered = steps.some(isRelease) && held.take(lock);
+  const released = remembered && alone && !fastPath && (await releaseFrom(remembered, store, lock, alone));
+  if (released) return [released];
+
+  const readAt = Date.now();
   const reserved = reservation && (await store.reserve(lock, reservation));
-  const fastPath = steps.length === 1 && !reservation ? store.fastPath?.(lock, steps[0] as Step) : undefined;
   const isInspection = steps.every((step) => step.isInspection);
   const row = reserved ?? (await (fastPath?.() ?? store.read(lock, { isInspection })));
   if ("reply" in row) return [row];
 
   const draft = new Draft(lock, row);
-  const results = steps.map(({ script }) => draft.run(script));
+  const results = steps.map((step) => {
+    const result = draft.run(step.script);
+    // A retry may have read its own earlier write, which some servers show before a replica has confirmed it.
+    if (isConfirming(step, result.reply)) draft.touch();
+    return result;
+  });
   // A reserved row is written even if nothing has changed, because that ends the reservation.
   if (!draft.isChanged && !reserved) return results;
   if (!reserved && isReserved(row)) return undefined;
 
-  const outcome = await store.write(lock, draft.change());
+  const change = draft.change();
+  const outcome = await store.write(lock, change);
   if (outcome === "blocked") return store.whileBlocked?.({ lock, steps, row, isReserved: !!reserved });
-  return outcome === "written" ? results : undefined;
+  if (outcome !== "written") return undefined;
+  held.remember(lock, row, change, readAt);
+  return results;
+}
+
+/** Releases a lock without reading its row. Resolves to undefined if the step has not taken effect. */
+async function releaseFrom(row: Row, store: RowStore, lock: string, step: Step): Promise<StepResult | undefined> {
+  const draft = new Draft(lock, row);
+  const result = draft.run(step.script);
+  const change = draft.change();
+  // The row's time is old, so the step must only free the lock, and set no expiry.
+  if (draft.isHeld || change.kind !== "lazy") return undefined;
+  return (await store.write(lock, change)) === "written" ? result : undefined;
 }

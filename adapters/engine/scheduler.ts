@@ -2,6 +2,7 @@ import { AdapterError, detailsOf } from "../../src/backend/adapter-error.ts";
 import { Resender } from "../support/resend.ts";
 import { attempt } from "./attempt.ts";
 import { backoff, MAX_TRIES, pause } from "./backoff.ts";
+import { HeldRows } from "./held-rows.ts";
 import { Limiter, Priority } from "./limiter.ts";
 import type { Reservation } from "./row.ts";
 import type { Step } from "./step.ts";
@@ -59,6 +60,7 @@ export class Scheduler {
   readonly #store: RowStore;
   readonly #limiter: Limiter;
   readonly #resender: Resender;
+  readonly #held = new HeldRows();
   /** The batch that new steps on each row join. Undefined in a Worker, where one request cannot work for another. */
   readonly #batches: Map<string, Batch> | undefined;
   /** The tokens whose last request has not been sent. */
@@ -148,7 +150,9 @@ export class Scheduler {
     batch.running = {};
     try {
       const steps = jobs.map((job) => job.step);
-      const results = await this.#resender.send(() => attempt(this.#store, lock, steps, reservationFor(jobs)));
+      const results = await this.#resender.send(() =>
+        attempt(this.#store, this.#held, lock, steps, reservationFor(jobs)),
+      );
       const retries: Job[] = [];
       for (const [index, job] of jobs.entries()) {
         const result = results?.[index];

@@ -50,3 +50,13 @@ export function setStep(key: string, token: string, ttl: number): Step {
   const args = [token, `${ttl}`];
   return { name: "set", args, script: (store) => set(store, [key, ""], args), priority: Priority.request, token };
 }
+
+export const isRelease = ({ priority }: Step): boolean => priority === Priority.release;
+
+/** Whether this reply grants a lock or gives it a new TTL. `verify` is an extension without a TTL. */
+export function isConfirming({ name, args }: Step, reply: unknown): boolean {
+  const outcome = Array.isArray(reply) && reply[0];
+  if (outcome !== "held" || name === "set") return outcome === "granted";
+  const { kind } = SIGNATURES[name];
+  return kind === "acquire" || (kind === "extend" && !!readArguments(name, args).ttl);
+}

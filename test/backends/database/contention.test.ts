@@ -85,14 +85,15 @@ describe.each([
   test("other steps wait for a reservation, with or without the fast path", async () => {
     const { spy, slow, fast } = setUp();
     await fast.request(name, () => {});
-    async function waitsForReservation<T>(step: () => Promise<T>): Promise<T> {
-      spy.reset((count) => setRevision(count < 5 ? Date.now() : 0));
+    async function waitsForReservation<T>(step: () => Promise<T>, refusedWrites = 0): Promise<T> {
+      spy.reset((count) => setRevision(count < 5 + refusedWrites ? Date.now() : 0));
       const result = await step();
-      expect([spy.statements.length, spy.writes]).toEqual([6, 1]);
+      expect([spy.statements.length, spy.writes]).toEqual([6 + refusedWrites, 1 + refusedWrites]);
       return result;
     }
     const lease = await waitsForReservation(() => slow.acquire(name));
-    await waitsForReservation(() => lease.release());
+    // Without a fast path, a release starts with a write.
+    await waitsForReservation(() => lease.release(), table === SQLITE.table ? 1 : 0);
   });
 
   test("a reservation expires, and its stalled owner then overwrites nothing", async () => {

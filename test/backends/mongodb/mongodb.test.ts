@@ -67,7 +67,7 @@ test("a lock expires by the server's clock, whatever the client's clock and time
   expect(acquired).toBeLessThanOrEqual(Date.now());
 });
 
-test("an uncontended cycle takes two majority reads and two writes, and inspecting locks creates nothing", async () => {
+test("an uncontended cycle takes one majority read and two writes, and inspecting locks creates nothing", async () => {
   const { locks, client, db, name } = setUp({ monitorCommands: true });
   expect([await namesIn(locks), (await locks.query("a")).held]).toEqual([[], false]);
   expect(await db.listCollections({ name }).toArray()).toEqual([]);
@@ -75,7 +75,7 @@ test("an uncontended cycle takes two majority reads and two writes, and inspecti
   const commands: string[] = [];
   client.on("commandStarted", ({ command }) => commands.push(command.readConcern?.level ?? "write"));
   await locks.request("a", () => {});
-  expect(commands).toEqual(["majority", "write", "majority", "write"]);
+  expect(commands).toEqual(["majority", "write", "write"]);
 });
 
 test("expired documents are removed, even if the first attempt to create the index failed", async () => {

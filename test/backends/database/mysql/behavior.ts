@@ -52,14 +52,14 @@ export function worksWithEveryPool({ server }: Store<MysqlServer>): void {
     }
   });
 
-  test("an uncontended cycle takes four statements on a dedicated pool", async () => {
+  test("an uncontended cycle takes three statements on a dedicated pool", async () => {
     const { locks, pool } = setUp(server());
     const statements = async () => Number(Object(await pool.query("SHOW STATUS LIKE 'Questions'"))[0][0].Value);
     await locks.request("a", () => {});
     const before = await statements();
     for (let cycle = 0; cycle < 5; cycle++) await locks.request("a", () => {});
     // Counting is a statement too, and makes the adapter check the connection once.
-    expect((await statements()) - before - 2).toBe(5 * 4);
+    expect((await statements()) - before - 2).toBe(5 * 3);
   });
 }
 

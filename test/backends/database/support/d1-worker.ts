@@ -10,7 +10,7 @@ interface D1 {
 }
 
 export interface Order {
-  task: "suite" | "batches" | "largeResult" | "session";
+  task: "suite" | "batches" | "largeResult" | "session" | "billed";
   only?: string;
   fair?: boolean;
   name?: string;
@@ -64,6 +64,28 @@ const TASKS: Record<Order["task"], (db: D1, order: Order) => Promise<unknown>> =
     const verified = [await lease.verify()];
     await createLocks(database(db)).forceRelease("session");
     return { verified: [...verified, await lease.verify()], unbatchedReads };
+  },
+
+  /** The queries and the rows written for each of three locks on a name that already has a row. */
+  async billed(db) {
+    const bills: { queries: number; rows: number }[] = [];
+    let bill = { queries: 0, rows: 0 };
+    const all = async (text: string, values: string[]) => {
+      const result = await Object(db.prepare(text))
+        .bind(...values)
+        .all();
+      bill.queries++;
+      bill.rows += result.meta.rows_written;
+      return result;
+    };
+    const prepare = (text: string) => ({ bind: (...values: string[]) => ({ all: () => all(text, values) }) });
+    const locks = createLocks(database({ prepare, batch() {} }), { commandTimeout: "30s" });
+    while (bills.length < 4) {
+      await locks.request("billed", () => {});
+      bills.push(bill);
+      bill = { queries: 0, rows: 0 };
+    }
+    return bills.slice(1);
   },
 
   async largeResult(db) {

@@ -1,0 +1,15 @@
+import { expect, test } from "vitest";
+import { failsWith, noUnhandledRejections } from "../../../support/outcome.ts";
+import { serverOf, setUp } from "./setup.ts";
+
+noUnhandledRejections();
+const { server } = serverOf("MariaDB", "--log-bin=binlog", "--rpl-semi-sync-master-timeout=3600000");
+
+test("a lock is not granted while its write is visible, but no replica has confirmed it", async () => {
+  const { locks } = setUp(server(), { pool: { connectionLimit: 4 }, locks: { commandTimeout: "2s" } });
+  await locks.request("job", { wait: "1m" }, () => {});
+  await server().admin("SET GLOBAL rpl_semi_sync_master_enabled = 1");
+  await failsWith("BACKEND", locks.acquire("job", { wait: "8s" }));
+  await server().admin("SET GLOBAL rpl_semi_sync_master_enabled = 0");
+  expect(await locks.request("job", { wait: "1m" }, (lease) => lease.held)).toBe(true);
+});
