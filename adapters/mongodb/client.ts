@@ -35,6 +35,8 @@ export class Client {
   readonly #client: MongoDatabase | MongooseConnection;
   /** Undefined until the server has been asked. */
   #isStandalone: boolean | undefined;
+  /** Whether the last response had a cluster time. */
+  #hadTime = false;
 
   constructor(client: MongoDatabase | MongooseConnection) {
     const { command, asPromise } = Object(client);
@@ -49,8 +51,11 @@ export class Client {
   /** Resolves to the command's response. */
   async send<Response>(command: object): Promise<Response> {
     const response = await within(this.#run(command), TIMEOUT).catch((error) => Promise.reject(explained(error)));
-    // Only a replica set sends this, and a standalone server can be converted to one.
-    if (Object(response).operationTime) this.#isStandalone = false;
+    // A standalone server sends no time. It can be converted to a replica set, and back.
+    const hasTime = !!Object(response).operationTime;
+    if (hasTime) this.#isStandalone = false;
+    else if (this.#hadTime) this.#isStandalone = undefined;
+    this.#hadTime = hasTime;
     return response as Response;
   }
 

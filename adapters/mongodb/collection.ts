@@ -3,7 +3,8 @@ import { type Change, RESERVATION_TTL, type Reservation, type Row } from "../eng
 import type { Outcome, RowStore } from "../engine/store.ts";
 import { unusable } from "../support/errors.ts";
 import { type Client, TIMEOUT } from "./client.ts";
-import { Code, codeOf } from "./errors.ts";
+import { Code, codeOf, isDenied } from "./errors.ts";
+import { type ClusterTime, LastWrite } from "./last-write.ts";
 
 /** The fields of a lock's document that a step reads. */
 interface Stored {
@@ -21,6 +22,12 @@ const MAJORITY = { w: "majority", j: true, wtimeout: TIMEOUT };
 /** A standalone server confirms a majority write before it is in the journal, even with `j`, so a crash can lose it. */
 const JOURNALED = { w: 1, j: true };
 
+/** In milliseconds. Shorter than our own timeout, so that we learn of a server that is waiting for a time in vain. */
+const READ_LIMIT = TIMEOUT - 1000;
+
+/** A filter that matches no document. */
+const NO_VERSION = { version: -1 };
+
 /** In bytes. A document may have 16 MiB, and the rest is for the other fields and the command. */
 const MAX_STATE = 15_000_000;
 
@@ -33,6 +40,7 @@ export class Collection implements RowStore {
   readonly #name: string;
   /** The locks on a standalone server whose last write may be visible although it is not in the journal yet. */
   readonly #unconfirmed = new Set<string>();
+  readonly #lastWrite = new LastWrite(() => this.#replace("", NO_VERSION, {}, MAJORITY));
   #needsIndex = true;
 
   constructor(client: Client, name: string) {
@@ -49,7 +57,7 @@ export class Collection implements RowStore {
     ]);
     if (!result) throw unusable("this sharded cluster has no such database", "Create a collection in it first");
     // A standalone server ignores the read concern. This write matches nothing, but waits for the journal.
-    if (this.#unconfirmed.has(lock)) await this.#replace(lock, { version: -1 }, {}, JOURNALED);
+    if (this.#unconfirmed.has(lock)) await this.#replace(lock, NO_VERSION, {}, JOURNALED);
     return rowOf(result.found[0], result.now);
   }
 
@@ -103,7 +111,7 @@ export class Collection implements RowStore {
 
   async #replace(lock: string, filter: { version: number }, document: object, writeConcern: object): Promise<Outcome> {
     try {
-      const { value } = await this.#client.send<{ value: object | null }>({
+      const { value, operationTime } = await this.#client.send<{ value: object | null; operationTime?: ClusterTime }>({
         findAndModify: this.#name,
         query: { _id: bytesOf(lock), ...filter },
         update: document,
@@ -113,23 +121,27 @@ export class Collection implements RowStore {
         fields: { _id: 1 },
         writeConcern,
       });
+      this.#lastWrite.onConfirmed(operationTime);
       return value ? "written" : "conflict";
     } catch (error) {
-      if (codeOf(error) === Code.unauthorized) this.#unconfirmed.delete(lock);
+      if (isDenied(error)) this.#unconfirmed.delete(lock);
       if (codeOf(error) === Code.duplicateKey) return "conflict";
       throw error;
     }
   }
 
   async #aggregate<Result>(pipeline: object[]): Promise<Result[]> {
-    const { cursor } = await this.#client.send<{ cursor: { firstBatch: Result[] } }>({
-      aggregate: this.#name,
-      pipeline,
-      // Larger than any result, so that the server closes the cursor.
-      cursor: { batchSize: PAGE + 1 },
-      // A retried acquisition that finds its own write reports success, so it must not see one that a failover can undo.
-      readConcern: { level: "majority" },
-    });
+    const { cursor } = await this.#lastWrite.readAfter((afterClusterTime) =>
+      this.#client.send<{ cursor: { firstBatch: Result[] } }>({
+        aggregate: this.#name,
+        pipeline,
+        // Larger than any result, so that the server closes the cursor.
+        cursor: { batchSize: PAGE + 1 },
+        // A retried acquisition that finds its own write reports success, so it must not see one that a failover can undo.
+        readConcern: { level: "majority", ...(afterClusterTime && { afterClusterTime }) },
+        maxTimeMS: READ_LIMIT,
+      }),
+    );
     return cursor.firstBatch;
   }
 
@@ -138,8 +150,7 @@ export class Collection implements RowStore {
     this.#needsIndex = false;
     const indexes = [{ name: "lives_1", key: { lives: 1 }, expireAfterSeconds: 0 }];
     await this.#client.send({ createIndexes: this.#name, indexes, writeConcern: MAJORITY }).catch((error) => {
-      const code = codeOf(error);
-      this.#needsIndex = code !== Code.unauthorized && code !== Code.indexOptionsConflict;
+      this.#needsIndex = !isDenied(error) && codeOf(error) !== Code.indexOptionsConflict;
     });
   }
 }

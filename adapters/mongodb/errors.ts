@@ -5,6 +5,9 @@ import { permanent, unusable } from "../support/errors.ts";
 export const Code = {
   unauthorized: 13,
   authenticationFailed: 18,
+  illegalOperation: 20,
+  maxTimeExpired: 50,
+  invalidOptions: 72,
   indexOptionsConflict: 85,
   documentValidationFailure: 121,
   duplicateKey: 11000,
@@ -12,6 +15,9 @@ export const Code = {
 
 /** Returns the server's error code, also from an error that `explained` has wrapped. */
 export const codeOf = (error: unknown): unknown => Object(error).code ?? Object(error).marks?.code;
+
+/** Whether the user lacks a privilege. */
+export const isDenied = (error: unknown): boolean => codeOf(error) === Code.unauthorized;
 
 /** Adds advice to the errors that a retry does not fix. */
 export function explained(error: unknown): unknown {

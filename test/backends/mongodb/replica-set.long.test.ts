@@ -7,6 +7,7 @@ import { noUnhandledRejections, outage } from "../../support/outcome.ts";
 import { conforms } from "../../support/stores/conforms.ts";
 import { locksOver } from "../../support/stores/store.ts";
 import { connect, HOSTILE } from "./client.ts";
+import { expectOwnWrites } from "./own-writes.ts";
 
 noUnhandledRejections();
 let set: MongoReplicaSet;
@@ -45,6 +46,11 @@ test.each([
   const primary = `127.0.0.1:${set.members[0]?.port}`;
   expect([...sent]).toEqual([`${primary} read majority`, `${primary} write majority true`]);
 });
+
+test.each([{}, HOSTILE, { useBigInt64: true }, { promoteLongs: false }])(
+  "a holder keeps its lock if the majority snapshot is older than the grant (%#)",
+  (options) => expectOwnWrites(connect(set.url, options).client),
+);
 
 test("a direct connection works with the primary, and never reads from a secondary", async () => {
   const [primary, secondary] = set.members.map(({ url }) => locksOver(connect(url, { directConnection: true })));

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe } from "vitest";
+import { afterAll, beforeAll, describe, test } from "vitest";
 import { mongodb } from "../../../adapters/mongodb.ts";
 import { getWithConda } from "../../support/conda.ts";
 import { type MongoServer, startMongoFrom } from "../../support/mongodb.ts";
@@ -11,6 +11,7 @@ import { conforms } from "../../support/stores/conforms.ts";
 import type { Connection } from "../../support/stores/store.ts";
 import { until } from "../../support/until.ts";
 import { connect } from "../mongodb/client.ts";
+import { expectOwnWrites } from "../mongodb/own-writes.ts";
 import { oldest } from "./packages.ts";
 import { PASSWORD, SERVERS, withLogin } from "./servers.ts";
 
@@ -52,5 +53,11 @@ describe.each(SERVERS.MongoDB)("MongoDB %s", (version) => {
     describe.each(Object.entries(CLIENTS))("with %s", (_, open) =>
       conforms(() => open(`${withLogin(server.url, "app")}?authSource=admin`), { only: SHORT_SUITE }),
     );
+
+    if (args.includes("--replSet"))
+      test("the oldest driver reads its own writes", async () => {
+        const url = `${withLogin(server.url, "app")}?authSource=admin`;
+        await expectOwnWrites(await oldest("mongodb").MongoClient.connect(url));
+      });
   });
 });

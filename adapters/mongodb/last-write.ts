@@ -1,0 +1,56 @@
+import { Code, codeOf, isDenied } from "./errors.ts";
+
+/** The part of a BSON timestamp that every driver has. */
+export interface ClusterTime {
+  greaterThan(other: ClusterTime): boolean;
+}
+
+/** How a server that has not reached a time responds: as a standalone server, by refusing it, or after waiting for it. */
+const NOT_REACHED: readonly unknown[] = [Code.illegalOperation, Code.invalidOptions, Code.maxTimeExpired];
+
+/**
+ * Keeps reads from being older than the last confirmed write. Up to MongoDB 8.0, a majority read on a new primary can
+ * otherwise miss it (SERVER-53813), and a held lock would look deleted.
+ */
+export class LastWrite {
+  readonly #writeNothing: () => Promise<unknown>;
+  /** Undefined before the first write, and on a standalone server. */
+  #time: ClusterTime | undefined;
+  /** How often the time was forgotten, and how many of those an empty write has made up for. */
+  #forgotten = 0;
+  #recovered = 0;
+
+  /** `writeNothing` sends a majority write that matches nothing, and reports it to `onConfirmed` like any other. */
+  constructor(writeNothing: () => Promise<unknown>) {
+    this.#writeNothing = writeNothing;
+  }
+
+  onConfirmed(time: ClusterTime | undefined): void {
+    if (time && !this.#time?.greaterThan(time)) this.#time = time;
+  }
+
+  /** Runs a read, which must send the time that it is given as `afterClusterTime`. */
+  async readAfter<Result>(read: (time: ClusterTime | undefined) => Promise<Result>): Promise<Result> {
+    const time = await this.#currentTime();
+    try {
+      return await read(time);
+    } catch (error) {
+      if (!time || !NOT_REACHED.includes(codeOf(error))) throw error;
+      // This may be another cluster or a restored backup, which would fail every read from now on.
+      this.#time = undefined;
+      this.#forgotten++;
+      return read(await this.#currentTime());
+    }
+  }
+
+  /** A deposed primary is also behind. Only the real one can confirm a write, whose time then covers all earlier ones. */
+  async #currentTime(): Promise<ClusterTime | undefined> {
+    while (this.#recovered < this.#forgotten) {
+      const forgotten = this.#forgotten;
+      // A user who may not write cannot renew a lock, but may still inspect one.
+      await this.#writeNothing().catch((error) => isDenied(error) || Promise.reject(error));
+      this.#recovered = Math.max(this.#recovered, forgotten);
+    }
+    return this.#time;
+  }
+}

@@ -1,0 +1,72 @@
+import { expect, onTestFinished, test } from "vitest";
+import { mongodb } from "../../../adapters/mongodb.ts";
+import { type MongoServer, startMongo, startMongoReplicaSet } from "../../support/mongodb.ts";
+import { noUnhandledRejections } from "../../support/outcome.ts";
+import { locksOver } from "../../support/stores/store.ts";
+import { until } from "../../support/until.ts";
+import { MongoClient } from "./driver.ts";
+
+noUnhandledRejections();
+
+interface Command {
+  findAndModify?: string;
+  writeConcern?: object;
+}
+
+function clientOf({ url }: { url: string }): MongoClient {
+  const client = new MongoClient(url);
+  onTestFinished(() => client.close());
+  return client;
+}
+
+async function started(...args: string[]): Promise<MongoServer> {
+  const server = await startMongo(...args);
+  onTestFinished(() => server.stop());
+  return server;
+}
+
+/** A replica set whose time advances only with a client's write. */
+async function idleSet(): Promise<MongoServer> {
+  const server = await started("--replSet", "idle", "--oplogSize", "100", "--setParameter", "writePeriodicNoops=false");
+  await server.admin({ replSetInitiate: {} });
+  await until(async () => !!(await server.admin({ hello: 1 })).isWritablePrimary, "there was no primary");
+  return server;
+}
+
+/** Locks that have written to a new replica set, and whose commands then go to `next`. */
+async function movedTo(next: MongoClient, { sharesClock }: { sharesClock: boolean }) {
+  const set = await startMongoReplicaSet(1);
+  onTestFinished(() => set.stop());
+  let client = clientOf(set);
+  let clusterTime: object | undefined;
+  const writeConcerns: unknown[] = [];
+  async function command(command: Command, options?: object): Promise<unknown> {
+    if (command.findAndModify) writeConcerns.push(command.writeConcern);
+    const response = await client.withSession({ causalConsistency: false }, (session) => {
+      if (sharesClock && clusterTime) session.advanceClusterTime(clusterTime as never);
+      return client.db().command(command, { ...options, session });
+    });
+    if (client !== next) clusterTime = response.$clusterTime;
+    return response;
+  }
+  const locks = locksOver({ transport: mongodb({ command }), close: async () => {} });
+  await locks.request("before", () => {});
+  client = next;
+  return { locks, writeConcerns };
+}
+
+// A client that stays open sends the highest cluster time that it has seen, so the server waits instead of refusing.
+test.each([
+  ["a new client", false],
+  ["the same client", true],
+])("locks work once %s reaches a cluster whose time is behind", { timeout: 300_000 }, async (_, sharesClock) => {
+  const { locks } = await movedTo(clientOf(await idleSet()), { sharesClock });
+  expect((await locks.query("after")).held).toBe(false);
+  expect(await locks.request("after", (lease) => lease.verify())).toBe(true);
+});
+
+test("locks work once the server is standalone, and wait for its journal", { timeout: 300_000 }, async () => {
+  const { locks, writeConcerns } = await movedTo(clientOf(await started()), { sharesClock: false });
+  expect(await locks.request("after", (lease) => lease.verify())).toBe(true);
+  expect(writeConcerns.at(-1)).toEqual({ w: 1, j: true });
+});
