@@ -9,21 +9,34 @@ export const Code = {
   maxTimeExpired: 50,
   invalidOptions: 72,
   indexOptionsConflict: 85,
+  commandNotSupported: 115,
   documentValidationFailure: 121,
+  notImplemented: 238,
+  /** In DocumentDB. MongoDB uses the same number for a temporary error. */
+  stageNotSupported: 304,
+  /** Atlas has one code for everything that its proxy refuses. */
+  atlas: 8000,
   duplicateKey: 11000,
+  unrecognizedStage: 40324,
 } as const;
+
+const UNSUPPORTED: readonly unknown[] = [Code.commandNotSupported, Code.notImplemented, Code.unrecognizedStage];
+
+const OTHER_COLLECTION = 'Choose a different collection with the "collection" option';
 
 /** Returns the server's error code, also from an error that `explained` has wrapped. */
 export const codeOf = (error: unknown): unknown => Object(error).code ?? Object(error).marks?.code;
 
 /** Whether the user lacks a privilege. */
-export const isDenied = (error: unknown): boolean => codeOf(error) === Code.unauthorized;
+export const isDenied = (error: unknown): boolean =>
+  codeOf(error) === Code.unauthorized ||
+  (codeOf(error) === Code.atlas && /not allowed to do action|not authorized/.test(describe(error)));
 
 /** Adds advice to the errors that a retry does not fix. */
 export function explained(error: unknown): unknown {
-  const { code, name } = Object(error);
+  const { code, name, keyPattern } = Object(error);
   const text = describe(error);
-  if (code === Code.unauthorized) {
+  if (isDenied(error)) {
     const hint = "Connect as a user with the readWrite role on this database";
     // The server's message quotes the command, which contains the token.
     return new AdapterError(text.replace(/ to execute command.*/s, " to use the lock collection"), {
@@ -32,11 +45,18 @@ export function explained(error: unknown): unknown {
       marks: { code },
     });
   }
-  // Atlas has one code for everything that its proxy refuses.
   if (code === Code.authenticationFailed || /bad auth/.test(text))
     return unusable(text, 'Check the username, the password and "authSource"');
   if (code === Code.documentValidationFailure)
-    return unusable(text, 'This collection has a validator. Choose a different one with the "collection" option');
+    return unusable(text, `The lock collection has a validator. ${OTHER_COLLECTION}`);
+  // A duplicate _id is a race for the lock. The server's message quotes the values, which may contain the token.
+  if (code === Code.duplicateKey && keyPattern && !("_id" in keyPattern))
+    return unusable(
+      `the lock collection has a unique index on ${Object.keys(keyPattern).join(", ")}`,
+      OTHER_COLLECTION,
+    );
+  if (UNSUPPORTED.includes(code) || (code === Code.stageNotSupported && /not supported/.test(text)))
+    return unusable(text, "This server lacks a feature that the locks need. Use MongoDB 6.0 or later");
   // The client may have been closed while the command was running.
   if (/^Mongo(NotConnected|ClientClosed)Error$/.test(name))
     return permanent(text, "Close the locks before closing their client");

@@ -17,12 +17,22 @@ interface Index {
 
 const UNAUTHORIZED = 13;
 
+/** Atlas has one code for everything that its proxy refuses. */
+const ATLAS_ERROR = 8000;
+
+function isDenied(error: Error): boolean {
+  const { code } = Object(error);
+  return (
+    code === UNAUTHORIZED || (code === ATLAS_ERROR && /not allowed to do action|not authorized/.test(error.message))
+  );
+}
+
 const isServerError = (error: unknown): boolean => Object(error).name === "MongoServerError";
 
 /** Returns an error handler that reports a missing privilege as this finding. */
 function ifDenied(check: string, status: Finding["status"], advice: string): (error: Error) => Finding[] {
   return (error) => {
-    if (Object(error).code !== UNAUTHORIZED) throw error;
+    if (!isDenied(error)) throw error;
     // The rest of the message repeats the whole command.
     return [{ check, status, found: errorText(error).replace(/ to execute command .*/s, ""), advice }];
   };

@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { mongodb } from "../../../adapters/mongodb.ts";
 import { createLocks } from "../../../src/index.ts";
@@ -142,4 +143,12 @@ test("a MongoClient and a session are refused, and a collection with a validator
   for (const other of [client, client.startSession()]) expect(() => mongodb(other as never)).toThrow(/client\.db\(\)/);
   await db.createCollection(name, { validator: { email: { $exists: true } } });
   await outage(locks.acquire("a"), /validation/, /"collection"/);
+});
+
+test("a collection with a unique index ends the wait, and the error quotes no values", async () => {
+  const { locks, collection } = setUp();
+  await collection.createIndex({ name: 1, reservedAt: 1 }, { unique: true });
+  await locks.acquire("a");
+  const error = await outage(locks.acquire("b", { wait: "1h" }), /unique index on name, reservedAt/, /"collection"/);
+  expect(inspect(error, { depth: 9 })).not.toMatch(/dup key/);
 });

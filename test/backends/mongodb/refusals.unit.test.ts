@@ -1,6 +1,9 @@
+import { inspect } from "node:util";
 import { expect, test } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { mongodb } from "../../../adapters/mongodb.ts";
+import { createLocks, type Locks } from "../../../src/index.ts";
+import { outage } from "../../support/outcome.ts";
 
 const db = { command: async () => ({}), collection() {} };
 
@@ -29,3 +32,28 @@ test.each([{ table: "locks" }, ...["", "a$b", "system.locks", 1].map((collection
   "the options %o are refused",
   (options) => expect(() => mongodb(db, options as never)).toThrow(/"collection"/),
 );
+
+/** Locks on a server that fails every command. The errors of other services are modeled on public reports. */
+function failingWith(code: number, message: string): Locks {
+  const error = Object.assign(new Error(message), { name: "MongoServerError", code });
+  return createLocks(mongodb({ command: () => Promise.reject(error) }));
+}
+
+test.each([
+  [8000, "user is not allowed to do action [find] on [app.holdfast_locks]", /readWrite/],
+  [8000, '(Unauthorized) not authorized on app to execute command { state: "secret" }', /readWrite/],
+  [40324, "Unrecognized pipeline stage name: '$facet'", /MongoDB 6/],
+  [304, "Aggregation stage not supported: '$facet'", /MongoDB 6/],
+  [115, "$facet is not supported", /MongoDB 6/],
+  [238, "`aggregate` stage $facet is not implemented yet", /MongoDB 6/],
+])("error %i (%s) ends the wait with advice", async (code, message, advice) => {
+  const error = await outage(failingWith(code, message).acquire("a", { wait: "1h" }), /\$facet|not a/, advice);
+  expect(inspect(error, { depth: 9 })).not.toMatch(/secret|majority/);
+});
+
+test.each([
+  [8000, "the proxy is restarting"],
+  [304, "shard has been marked stale"],
+])("error %i (%s) counts as an outage", async (code, message) => {
+  await outage(failingWith(code, message).acquire("a", { maxAttempts: 1 }), new RegExp(message), /majority/);
+});
