@@ -20,14 +20,15 @@ export interface MongoOptions {
   collection?: string | undefined;
 }
 
-/** The application shares the driver's pool of 100 connections, so the locks use at most about a third of it. */
+/** The driver's default pool has 100 connections and may be shared, so the locks use at most about a third of it. */
 const CAPACITY = { sharesProcess: true, connections: 4 };
 
 /**
  * Creates a transport that stores locks in MongoDB. The collection and its TTL index are created on the first
  * acquisition. It uses majority reads and writes on the primary, whatever the client's defaults are. Waiters poll.
  *
- * @param db A `Db` from the official driver, or a Mongoose connection. You are responsible for closing it.
+ * @param db A `Db` from the official driver, or a Mongoose connection. Give the locks their own client, so that
+ * your queries cannot delay a renewal. You are responsible for closing it.
  * @throws {TypeError} if `db` is neither, or an option is invalid.
  * @example
  * ```ts
@@ -35,8 +36,11 @@ const CAPACITY = { sharesProcess: true, connections: 4 };
  * import { mongodb } from "holdfast/mongodb";
  * import { MongoClient } from "mongodb";
  *
- * const client = new MongoClient("mongodb://localhost/app");
- * const locks = createLocks(mongodb(client.db()));
+ * const client = new MongoClient("mongodb://localhost", {
+ *   maxPoolSize: 2,
+ *   socketTimeoutMS: 10000,
+ * });
+ * const locks = createLocks(mongodb(client.db("app")));
  * ```
  */
 export function mongodb(db: MongoDatabase | MongooseConnection, options: MongoOptions = {}): Transport {

@@ -30,7 +30,7 @@ const OPTIONS = {
   useBigInt64: false,
 };
 
-/** Sends commands to the primary through the application's client. */
+/** Sends commands to the primary through the client that it was given. */
 export class Client {
   readonly #client: MongoDatabase | MongooseConnection;
   /** Undefined until the server has been asked. */
@@ -42,8 +42,8 @@ export class Client {
     const { command, asPromise } = Object(client);
     if (typeof command !== "function" && typeof asPromise !== "function")
       throw new TypeError(
-        "mongodb() expects client.db() from the mongodb package, or mongoose.connection. With any other client, " +
-          "such as Prisma, give the locks their own: mongodb(new MongoClient(url).db()).",
+        "mongodb() expects a Db from the mongodb package, or a Mongoose connection. Give the locks their own client: " +
+          'new MongoClient(url).db("app"), or mongoose.createConnection(url, { dbName: "app" }).',
       );
     this.#client = client;
   }
@@ -81,6 +81,9 @@ export class Client {
 
 async function databaseOf(connection: MongooseConnection): Promise<MongoDatabase> {
   if (!connection.db) await connection.asPromise();
-  if (!connection.db) throw new AdapterError("Mongoose is not connected", { hint: "Call mongoose.connect()" });
+  if (!connection.db)
+    throw new AdapterError("Mongoose is not connected", {
+      hint: "Open the connection that you passed to mongodb(), for example with openUri()",
+    });
   return connection.db;
 }

@@ -31,7 +31,7 @@ declare global {
 
   const locks: holdfast.Locks;
   const db: import("pg").Pool;
-  const mongo: import("../backends/mongodb/driver.ts").MongoClient;
+  const appClient: import("../backends/mongodb/driver.ts").MongoClient;
   const store: import("../../adapters/database.ts").DatabaseTransport;
   function migrate(db: object): Promise<void>;
   const env: Env;

@@ -23,7 +23,7 @@ test("the examples run and exit, and the fenced write rejects a stale holder", {
   onTestFinished(() => server.stop());
   const client = new MongoClient(server.url);
   onTestFinished(() => client.close());
-  const accounts = client.db().collection("accounts");
+  const accounts = client.db("app").collection("accounts");
   await accounts.insertOne({ number: 7, balance: 0 });
 
   const folder = mkdtempSync(join(tmpdir(), "holdfast-page-"));
@@ -33,14 +33,23 @@ test("the examples run and exit, and the fenced write rejects a stale holder", {
   symlinkSync(join(root, "test/backends/mongodb/node_modules/mongodb"), join(folder, "node_modules/mongodb"));
   const program = `${SETUP}
     function rebuildCache() { console.log("rebuilt"); }
+    const appClient = new MongoClient(process.env.MONGODB_URI);
     ${FENCED}
     console.log((await accounts.findOne()).balance);
     try { ${STALE} } catch (error) { console.log(error.message); }
     await locks.close();
-    await mongo.close();`;
+    await mongo.close();
+    await appClient.close();`;
   writeFileSync(join(folder, "main.mts"), program);
 
   const printed = await run(folder, [process.execPath, "main.mts"], { MONGODB_URI: server.url });
   expect(printed).toMatch(/^rebuilt\n100\n.*Stale lease/s);
   expect(await accounts.findOne()).toMatchObject({ balance: 200 });
+  // The URL names the database "test".
+  expect(await client.db("app").collection("holdfast_locks").countDocuments()).toBeGreaterThan(0);
 });
+
+test.each(["README.md", "docs/mongodb.md", "docs/fencing.md", "docs/errors.md", "docs/api/mongodb.md"])(
+  "%s names the database, and never passes the application's Mongoose connection",
+  (page) => expect(read(page)).not.toMatch(/\.db\(\)|mongoose\.connection\b/),
+);

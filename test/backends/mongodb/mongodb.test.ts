@@ -140,7 +140,7 @@ test("the filter that replaces a guarded transaction refuses a stale holder's wr
 
 test("a MongoClient and a session are refused, and a collection with a validator is explained", async () => {
   const { locks, client, db, name } = setUp();
-  for (const other of [client, client.startSession()]) expect(() => mongodb(other as never)).toThrow(/client\.db\(\)/);
+  for (const other of [client, client.startSession()]) expect(() => mongodb(other as never)).toThrow(/\.db\("app"\)/);
   await db.createCollection(name, { validator: { email: { $exists: true } } });
   await outage(locks.acquire("a"), /validation/, /"collection"/);
 });

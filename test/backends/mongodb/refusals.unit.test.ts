@@ -12,7 +12,9 @@ test.each([
   ["a URL", "mongodb://user:secret@localhost/app"],
   ["Prisma", { $runCommandRaw() {} }],
 ])("mongodb() refuses %s, and says which clients it accepts", (_, client) => {
-  expect(() => mongodb(client as never)).toThrow(/^(?!.*secret).*client\.db\(\).*mongoose\.connection/);
+  expect(() => mongodb(client as never)).toThrow(
+    /^(?!.*secret).*own client.*\.db\("app"\).*mongoose\.createConnection/,
+  );
 });
 
 test("database() sends the user of a MongoDB client to mongodb()", () => {

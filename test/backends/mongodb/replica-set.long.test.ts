@@ -80,7 +80,7 @@ test("a Mongoose connection may be opened after the locks are created", async ()
   const connection = mongoose.createConnection();
   onTestFinished(() => connection.close());
   await using locks = createLocks(mongodb(connection));
-  await outage(locks.acquire("unopened", { wait: 0 }), /not connected/, /mongoose\.connect/);
+  await outage(locks.acquire("unopened", { wait: 0 }), /not connected/, /openUri/);
   await connection.openUri(set.url);
   expect(await locks.request("opened", () => "ran")).toBe("ran");
 });
