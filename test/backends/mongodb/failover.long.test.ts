@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { type MongoServer, startMongoReplicaSet } from "../../support/mongodb.ts";
-import { noUnhandledRejections, outcome } from "../../support/outcome.ts";
+import { type MongoServer, startMongo, startMongoReplicaSet } from "../../support/mongodb.ts";
+import { failsWith, noUnhandledRejections, outcome } from "../../support/outcome.ts";
 import { locksOver } from "../../support/stores/store.ts";
 import { until } from "../../support/until.ts";
 import { connect } from "./client.ts";
@@ -58,3 +58,28 @@ test.each(Object.entries(FAILURES))(
     expect(await confirmed.verify()).toBe(true);
   },
 );
+
+test("two members and an arbiter grant nothing while a member is down", { timeout: 300_000 }, async () => {
+  const set = await startMongoReplicaSet(2);
+  onTestFinished(() => set.stop());
+  const arbiter = await startMongo("--replSet", "holdfast");
+  onTestFinished(() => arbiter.stop());
+  const [primary, secondary] = set.members as [MongoServer, MongoServer];
+  // MongoDB refuses an arbiter that would change the implicit default.
+  await primary.admin({ setDefaultRWConcern: 1, defaultWriteConcern: { w: 1 } });
+  async function addArbiter(): Promise<unknown> {
+    const { config } = Object(await primary.admin({ replSetGetConfig: 1 }));
+    const members = [...config.members, { _id: 2, host: `${arbiter.host}:${arbiter.port}`, arbiterOnly: true }];
+    return primary.admin({ replSetReconfig: { ...config, version: config.version + 1, members } });
+  }
+  await until(() => addArbiter().then(Boolean, () => false), "the arbiter was not added", 100_000);
+  await until(async () => !!(await arbiter.admin({ hello: 1 })).arbiterOnly, "the arbiter did not join", 100_000);
+  const locks = locksOver(connect(set.url), { wait: "2m" });
+  await locks.request("before", () => {});
+
+  await secondary.crash();
+  await failsWith("BACKEND", locks.acquire("during", { wait: "3s", commandTimeout: "1s" }));
+  expect(await primary.admin({ hello: 1 })).toMatchObject({ isWritablePrimary: true });
+  await secondary.start();
+  expect(await locks.request("after", () => "ran")).toBe("ran");
+});
