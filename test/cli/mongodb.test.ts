@@ -3,6 +3,7 @@ import { mongodb } from "holdfast/mongodb";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { databaseOf } from "../../cli/connect/database-address.ts";
 import { type Server, scrub } from "../../cli/connect/servers.ts";
+import { examineMongo } from "../../cli/doctor/mongodb.ts";
 import { checkPersistence, type Hello, judgeServer } from "../../cli/doctor/mongodb-server.ts";
 import { MongoClient } from "../backends/mongodb/driver.ts";
 import { type MongoServer, startMongo } from "../support/mongodb.ts";
@@ -60,6 +61,16 @@ test("the label of a URL has no credentials, and messages that quote the URL los
   }
   for (const password of ["p@ss", "12/x", "12#x", "12?x", "12?a=b"])
     expect(() => read(`mongodb://me:${password}@host/app`)).toThrow("%40");
+});
+
+test("doctor recognizes Atlas's code for a missing privilege", async () => {
+  const message = "user is not allowed to do action [listCollections] on [test.]";
+  const denied = Object.assign(new Error(message), { name: "MongoServerError", code: 8000 });
+  const command = (request: object, database?: string) =>
+    "listCollections" in request ? Promise.reject(denied) : client.db(database).command(request);
+  const connection = { server: databaseOf({ redis: [], database: [server.url] }, {}), database: "test", command };
+  const { findings } = await examineMongo(connection as never, { prefix: "lock:", ttl: 30_000, timeout: 30_000 });
+  expect(findings.at(-1)).toMatchObject({ check: "permissions", advice: expect.stringContaining("readWrite") });
 });
 
 test("doctor reports an arbiter, a router, and a storage engine without a disk", async () => {
