@@ -1,5 +1,6 @@
 // No driver is imported, so clients are recognized by their methods. The order matters: later checks are more general.
-import { mysql2, mysql2PoolOf } from "./mysql/client.ts";
+import { mysqlClient } from "./mysql/client.ts";
+import { mysql2 } from "./mysql/mysql2.ts";
 import * as postgres from "./postgres/clients.ts";
 import { type Client, methodCheck } from "./query.ts";
 import * as sqlite from "./sqlite/clients.ts";
@@ -10,8 +11,8 @@ const ONLY_MYSQL2 =
   "supports MySQL only through a mysql2 pool. Pass createPool(url) from mysql2, or Drizzle's db.$client if it is one";
 
 export function clientOf(given: object): Client {
-  const pool = mysql2PoolOf(given);
-  if (pool) return mysql2(pool);
+  const driver = mysql2(given);
+  if (driver) return mysqlClient(driver);
   const refusal = refusalOf(given);
   if (refusal) throw new TypeError(`database() ${refusal}.`);
   const client = given as never;

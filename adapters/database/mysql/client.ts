@@ -1,11 +1,34 @@
+// The rules that make a statement safe on MySQL, whichever driver sends it. The conformance suite passes without them.
 import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { unusable } from "../../support/errors.ts";
 import { within } from "../../support/timers.ts";
 import { hexOf } from "../dialect.ts";
 import { codeOf } from "../errors.ts";
-import { atMost, type Client, methodCheck, type Query } from "../query.ts";
+import { atMost, type Client, type Query } from "../query.ts";
 import { isReadOnly } from "./errors.ts";
-import { type Mysql2Pool, type PoolConnection, WatchedPool } from "./pool.ts";
+
+/** What a MySQL driver has to provide. */
+export interface Driver {
+  /** The default database of its connections. */
+  database: string | undefined;
+  /** The size of its pool. */
+  connections: number;
+  checkOut(): Promise<Session>;
+}
+
+/** A connection that nobody else uses until it is released or replaced. */
+export interface Session {
+  /** Whether nobody else can have used it since it was released with `isClean`. False is always safe. */
+  isUntouched: boolean;
+  /** Sends the SQL unchanged. A server's error must have its `sqlState`, and its name as `code`, such as ER_DUP_ENTRY. */
+  send(sql: string): Promise<Result>;
+  release(state: { isClean: boolean }): void;
+  /** Closes the connection without waiting for the server. */
+  replace(): void;
+}
+
+/** The rows of a SELECT, with every value read as UTF-8, or the fields of the server's OK packet. */
+export type Result = Record<string, string>[] | { affectedRows: number; serverStatus: number };
 
 /** After a failover, connections can stay silent for minutes. They are replaced after this many milliseconds. */
 const QUERY_TIMEOUT = 10_000;
@@ -13,57 +36,42 @@ const QUERY_TIMEOUT = 10_000;
 /** The length in bytes up to which a statement is sent without asking for `max_allowed_packet`. */
 const SMALL_STATEMENT = 16_000;
 
-/** The flags in the server's response to a statement without rows. */
+/** The flags in `serverStatus`. */
 const Status = { inTransaction: 1, autocommit: 2 } as const;
 
 const OWN_POOL = "Give the locks a pool of their own";
 
-/** Overrides the options of the pool that change a result. Every value is read as UTF-8, whatever the character set. */
-const PLAIN_ROWS = {
-  rowsAsArray: false,
-  nestTables: false,
-  typeCast: (field: { buffer(): Uint8Array | null }) =>
-    new TextDecoder("utf-8", { ignoreBOM: true }).decode(field.buffer() ?? undefined),
-};
-
-/** Returns the callback pool, if the client is a pool from mysql2 or mysql2/promise. */
-export function mysql2PoolOf(client: unknown): Mysql2Pool | undefined {
-  return [client, Object(client).pool].find((pool) => methodCheck(pool)("getConnection", "promise", "escapeId"));
-}
-
-export function mysql2(given: Mysql2Pool): Client {
-  const pool = WatchedPool.of(given);
+export function mysqlClient(driver: Driver): Client {
   const query: Query = async (text, values) => {
-    const { connection, isUntouched } = await pool.checkOut();
+    const session = await driver.checkOut();
     try {
-      if (!isUntouched) await checkSession(connection);
+      if (!session.isUntouched) await checkSession(session);
       const sql = inline(text, values);
-      if (sql.length > SMALL_STATEMENT) await checkSize(connection, sql);
-      const rows = rowsOf(await send(connection, sql));
-      pool.release(connection);
+      if (sql.length > SMALL_STATEMENT) await checkSize(session, sql);
+      const rows = rowsOf(await send(session, sql));
+      session.release({ isClean: true });
       return rows;
     } catch (error) {
-      if (isUnusable(error)) pool.replace(connection);
-      else connection.release();
+      if (needsNewConnection(error)) session.replace();
+      else session.release({ isClean: false });
+      // Another caller has inserted the row first, which is a conflict like an UPDATE that matches nothing.
       if (codeOf(error) === "ER_DUP_ENTRY") return [];
       throw error;
     }
   };
-  const connections = given.config.connectionLimit || 10;
-  return {
-    dialect: "mysql",
-    database: given.config.connectionConfig.database,
-    // Statements wait here, because the pool's own queue may be limited or disabled.
-    query: atMost(connections, query),
-    sharesProcess: true,
-    connections,
-  };
+  const { database, connections } = driver;
+  // Statements wait here, because the pool's own queue may be limited or disabled.
+  return { dialect: "mysql", database, query: atMost(connections, query), sharesProcess: true, connections };
 }
 
-/** Whether the connection has failed, or its server has become a replica or left its cluster, which mysql2 ignores. */
-function isUnusable(error: unknown): boolean {
+/**
+ * Whether the connection has failed, or would keep refusing statements that a new one accepts: its server has become a
+ * replica or left its cluster, or it logged in with an expired password. A pool keeps such a connection.
+ */
+function needsNewConnection(error: unknown): boolean {
+  if (error instanceof AdapterError) return false;
   const { sqlState = "08" } = Object(error);
-  return !(error instanceof AdapterError) && (sqlState.startsWith("08") || isReadOnly(error));
+  return sqlState.startsWith("08") || isReadOnly(error) || codeOf(error) === "ER_MUST_CHANGE_PASSWORD";
 }
 
 /** Hex literals mean the same in every character set and SQL mode, and need no prepared statement. */
@@ -71,11 +79,8 @@ function inline(text: string, [...values]: string[]): string {
   return text.replace(/`[^`]*`|\?/g, (match) => (match === "?" ? `x'${hexOf(values.shift() as string)}'` : match));
 }
 
-async function send(connection: PoolConnection, sql: string): Promise<unknown> {
-  const response = new Promise((resolve, reject) => {
-    connection.query({ sql, ...PLAIN_ROWS }, (error, result) => (error ? reject(error) : resolve(result)));
-  });
-  return within(response, QUERY_TIMEOUT).catch((error) => {
+function send(session: Session, sql: string): Promise<Result> {
+  return within(session.send(sql), QUERY_TIMEOUT).catch((error) => {
     const { message, code, sqlState } = error;
     // Leave out the tokens: the driver's error has the statement, and the message of a syntax error quotes part of it.
     throw Object.assign(new Error(message.replace(/ near '.*/s, "")), { code, sqlState });
@@ -83,8 +88,8 @@ async function send(connection: PoolConnection, sql: string): Promise<unknown> {
 }
 
 /** In a transaction, a rollback would undo an acquisition, and a paused process would keep the row locked. */
-async function checkSession(connection: PoolConnection): Promise<void> {
-  const { serverStatus } = Object(await send(connection, "DO 0"));
+async function checkSession(session: Session): Promise<void> {
+  const { serverStatus } = Object(await send(session, "DO 0"));
   if (!(serverStatus & Status.autocommit))
     throw unusable("autocommit is off on this connection", `${OWN_POOL}, with "SET autocommit = 1" on each connection`);
   if (serverStatus & Status.inTransaction)
@@ -92,8 +97,8 @@ async function checkSession(connection: PoolConnection): Promise<void> {
 }
 
 /** The server may drop the connection instead of reporting that a statement is too large. */
-async function checkSize(connection: PoolConnection, sql: string): Promise<void> {
-  const [{ size }] = (await send(connection, "SELECT @@max_allowed_packet AS size LIMIT 1")) as [{ size: string }];
+async function checkSize(session: Session, sql: string): Promise<void> {
+  const [{ size }] = (await send(session, "SELECT @@max_allowed_packet AS size LIMIT 1")) as [{ size: string }];
   // The margin is for the packet's header and a database name that is not ASCII.
   if (sql.length + 256 < Number(size)) return;
   throw new AdapterError(`the row of this lock is too large for max_allowed_packet (${size} bytes)`, {
@@ -104,8 +109,8 @@ async function checkSize(connection: PoolConnection, sql: string): Promise<void>
 }
 
 /** MySQL has no RETURNING, so the outcome of a write is the number of affected rows. */
-function rowsOf(result: unknown): unknown[] {
-  if (!Array.isArray(result)) return Object(result).affectedRows ? [{ outcome: "written" }] : [];
+function rowsOf(result: Result): unknown[] {
+  if (!Array.isArray(result)) return result.affectedRows ? [{ outcome: "written" }] : [];
   if (!/^(0|OFF)$/.test(result[0]?.read_only ?? "0"))
     throw Object.assign(new Error("the server is read-only"), { code: "ER_READ_ONLY_MODE" });
   return result;

@@ -1,0 +1,107 @@
+import { methodCheck } from "../query.ts";
+import type { Driver, Result, Session } from "./client.ts";
+
+/** The part of a pooled mysql2 connection that the adapter uses, in its callback form. */
+interface PoolConnection {
+  query(options: object, callback: (error: unknown, result: Result) => void): unknown;
+  release(): void;
+  destroy(): void;
+  stream?: { destroy(): void };
+}
+
+/** The part of a mysql2 pool that the adapter uses, in its callback form. */
+interface Mysql2Pool {
+  config: { connectionLimit: number; connectionConfig: { database?: string } };
+  getConnection(callback: (error: unknown, connection: PoolConnection) => void): void;
+  on(event: "connection" | "release" | "enqueue", listener: (connection: PoolConnection) => void): unknown;
+}
+
+/** Overrides the options of the pool that change a result. Every value is read as UTF-8, whatever the character set. */
+const PLAIN_ROWS = {
+  rowsAsArray: false,
+  nestTables: false,
+  typeCast: (field: { buffer(): Uint8Array | null }) =>
+    new TextDecoder("utf-8", { ignoreBOM: true }).decode(field.buffer() ?? undefined),
+};
+
+/** One for each pool, so that listeners do not accumulate if many transports share it. */
+const watched = new WeakMap<Mysql2Pool, WatchedPool>();
+
+/** Returns the driver, if the client is a pool from mysql2 or mysql2/promise. */
+export function mysql2(client: unknown): Driver | undefined {
+  const pool = [client, Object(client).pool].find((each) => methodCheck(each)("getConnection", "promise", "escapeId"));
+  if (!pool) return undefined;
+  const driver = watched.get(pool) ?? new WatchedPool(pool);
+  watched.set(pool, driver);
+  return driver;
+}
+
+/**
+ * Knows which connections the application has used. Asking the server whether a transaction is open takes a round trip,
+ * which a pool that is dedicated to the locks can save. Also knows which connections are older than the last failure.
+ */
+class WatchedPool implements Driver {
+  readonly database: string | undefined;
+  readonly connections: number;
+  readonly #pool: Mysql2Pool;
+  #untouched = new WeakSet<PoolConnection>();
+  #releasing: PoolConnection | undefined;
+  /** The connections that were opened since one had to be replaced. Undefined until then. */
+  #recent: WeakSet<PoolConnection> | undefined;
+
+  constructor(pool: Mysql2Pool) {
+    this.database = pool.config.connectionConfig.database;
+    this.connections = pool.config.connectionLimit || 10;
+    this.#pool = pool;
+    pool.on("connection", (connection) => this.#recent?.add(connection));
+    pool.on("release", (connection) => {
+      if (connection === this.#releasing) this.#untouched.add(connection);
+      else this.#untouched.delete(connection);
+    });
+    // A caller that has to wait gets its connection directly from the last user, without a "release" event.
+    pool.on("enqueue", () => {
+      this.#untouched = new WeakSet();
+    });
+  }
+
+  checkOut(): Promise<Session> {
+    return new Promise((resolve, reject) => {
+      this.#pool.getConnection((error, connection) => {
+        if (error) return reject(error);
+        if (this.#isRecent(connection)) return resolve(this.#sessionOf(connection));
+        this.#replace(connection);
+        resolve(this.checkOut());
+      });
+    });
+  }
+
+  #sessionOf(connection: PoolConnection): Session {
+    return {
+      isUntouched: this.#untouched.delete(connection),
+      send: (sql) =>
+        new Promise((resolve, reject) => {
+          connection.query({ sql, ...PLAIN_ROWS }, (error, result) => (error ? reject(error) : resolve(result)));
+        }),
+      release: (state) => this.#release(connection, state),
+      replace: () => this.#replace(connection),
+    };
+  }
+
+  /** Closes a connection. The older ones follow when they are next used, because each could cost another timeout. */
+  #replace(connection: PoolConnection): void {
+    if (this.#isRecent(connection)) this.#recent = new WeakSet();
+    connection.destroy();
+    // That only half-closes the socket, which keeps the process alive if the server never responds.
+    connection.stream?.destroy();
+  }
+
+  #isRecent(connection: PoolConnection): boolean {
+    return this.#recent?.has(connection) ?? true;
+  }
+
+  #release(connection: PoolConnection, { isClean }: { isClean: boolean }): void {
+    if (isClean) this.#releasing = connection;
+    connection.release();
+    this.#releasing = undefined;
+  }
+}
