@@ -5,10 +5,9 @@ import * as postgres from "./postgres/clients.ts";
 import { type Client, methodCheck } from "./query.ts";
 import * as sqlite from "./sqlite/clients.ts";
 
-const OWN_CLIENT =
-  "Give the locks a client of their own, such as new Pool({ max: 2, connectionTimeoutMillis: 5000 }) from pg, or createPool(url) from mysql2";
-const ONLY_MYSQL2 =
-  "supports MySQL only through a mysql2 pool. Pass createPool(url) from mysql2, or Drizzle's db.$client if it is one";
+const MYSQL_POOL = "createPool({ uri, connectionLimit: 2 }) from mysql2";
+const OWN_CLIENT = `Give the locks a client of their own, such as new Pool({ max: 2, connectionTimeoutMillis: 5000 }) from pg, or ${MYSQL_POOL}`;
+const ONLY_MYSQL2 = `supports MySQL only through a mysql2 pool. Pass ${MYSQL_POOL}, or Drizzle's db.$client if it is one`;
 
 export function clientOf(given: object): Client {
   const driver = mysql2(given);

@@ -7,10 +7,25 @@ const PRIVILEGES = "this user SELECT, INSERT, UPDATE and DELETE on the lock tabl
 /** The errors from a replica or a read-only session. */
 const READ_ONLY = /^ER_(OPTION_PREVENTS_STATEMENT|READ_ONLY_MODE|CANT_EXECUTE_IN_READ_ONLY_TRANSACTION) /;
 
+/** mysql2 gives every failed handshake the same code, including one whose connection dropped, which is retried. */
+const BAD_CERTIFICATE =
+  /^HANDSHAKE_SSL_ERROR .*(self.signed|unable to (verify|get)|certificate has expired|does not match certificate)/;
+
+const USE_TLS = 'Set "ssl" in the pool, because mysql2 ignores "ssl-mode" in a URL';
+
+/** Group Replication rolls back the commit that loses to a write on another primary. */
+const CONFLICT = /^ER_(LOCK_DEADLOCK|CHECKREAD|TRANSACTION_ROLLBACK_DURING_COMMIT)$/;
+
 const ADVICE: readonly Advice[] = [
   // The servers use different numbers for this.
   [/account is locked/i, "Unlock the account"],
-  [/^ER_ACCESS_DENIED/, Hint.login],
+  [/^ER_MUST_CHANGE_PASSWORD/, "Change this user's password, which has expired"],
+  // This is also the response to a user who requires TLS, and MariaDB's if the whole server does.
+  [/^ER_ACCESS_DENIED/, `${Hint.login}, and set "ssl" in the pool if the server requires TLS`],
+  [/^(PUBLIC_KEY_RETRIEVAL_NOT_ALLOWED|ER_SECURE_TRANSPORT_REQUIRED) /, USE_TLS],
+  [/^HANDSHAKE_NO_SSL_SUPPORT /, 'Enable TLS on the server, or remove "ssl" from the pool'],
+  [BAD_CERTIFICATE, `Check the server's TLS certificate. To trust its CA, set "ssl.ca" in the pool`],
+  [/^HANDSHAKE_SSL_ERROR .*(unsupported protocol|protocol version)/, "Use a TLS version that the server supports"],
   [/^ER_(BAD_DB|NO_DB|DBACCESS_DENIED)_ERROR/, "Check the pool's database name, and that this user may access it"],
   [/^ER_TABLEACCESS_DENIED/, `Grant ${PRIVILEGES}`],
   [/^ER_BAD_FIELD/, Hint.otherTable],
@@ -25,7 +40,7 @@ export const isReadOnly = (error: unknown): boolean => READ_ONLY.test(textOf(err
 const isDenied = (error: unknown): boolean => codeOf(error) === "ER_TABLEACCESS_DENIED_ERROR";
 
 export const errors: Errors = {
-  isBusy: (error) => /^ER_(LOCK_DEADLOCK|CHECKREAD)$/.test(codeOf(error)),
+  isBusy: (error) => CONFLICT.test(codeOf(error)),
   isMissing: (error) => codeOf(error) === "ER_NO_SUCH_TABLE",
   isWriteRefused: (error) => isDenied(error) || isReadOnly(error),
   creationRefusal(error, schema) {

@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { drizzle } from "drizzle-orm/mysql2";
 import { createPoolCluster } from "mysql2";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { clientOf } from "../../../../adapters/database/clients.ts";
 import { mysql } from "../../../../adapters/database/mysql/dialect.ts";
 import { Table } from "../../../../adapters/database/table.ts";
@@ -13,6 +13,7 @@ import { managesItsTable, staysOutOfSessions, worksWithEveryPool } from "./behav
 import { connect } from "./client.ts";
 import { createConnection } from "./driver.ts";
 import { readsFormat1 } from "./format-1.ts";
+import { expectRejected, explainsRejectedLogins } from "./logins.ts";
 import { HOSTILE, serverOf, setUp } from "./setup.ts";
 
 noUnhandledRejections();
@@ -25,6 +26,7 @@ worksWithEveryPool(store);
 staysOutOfSessions(store);
 managesItsTable(store);
 readsFormat1(store);
+explainsRejectedLogins(store);
 
 test("names stay apart in MariaDB's Oracle mode", async () => {
   const { locks } = setUp(store.server(), { session: "SET sql_mode = 'ORACLE,EMPTY_STRING_IS_NULL'" });
@@ -47,8 +49,8 @@ test("other MySQL clients, notifications and invalid table names are refused", a
   const [single, pooled] = [await createConnection(store.server().url), await pool.getConnection()];
   onTestFinished(() => single.end());
   for (const client of [single, pooled, pooled.connection, createPoolCluster()])
-    expect(() => database(client)).toThrow(/only through a mysql2 pool/);
-  expect(() => database(drizzle(pool))).toThrow(/createPool\(url\) from mysql2/);
+    expect(() => database(client)).toThrow(/only through a mysql2 pool.*connectionLimit: 2/);
+  expect(() => database(drizzle(pool))).toThrow(/connectionLimit: 2 .* from mysql2/);
   expect(() => database(pool, { wakeups: true })).toThrow(/waiters will poll/);
   expect(() => database(pool, { table: "a`b" })).toThrow(/"database\.table"/);
 });
@@ -62,15 +64,40 @@ test("a missing database and another table of the same name end the wait", async
   await outage(acquire(url), /Unknown column/, /"table" option/);
 });
 
-test("a locked account ends the wait", async () => {
-  const { url, admin } = store.server();
-  await admin("CREATE USER locked@'127.0.0.1', locked@localhost IDENTIFIED BY 'secret' ACCOUNT LOCK");
-  const { locks } = setUp({ url: url.replace("root", "locked:secret") });
-  await outage(locks.acquire("a", { wait: "10m" }), /account is locked/, /Unlock the account/);
+test("a server without TLS ends the wait of a pool that requires it", async () => {
+  await expectRejected(store.server().url, { ssl: {} }, /not support secure connection/, /Enable TLS on the server/);
+});
+
+/** Makes the INSERT of a lock fail with this error while `condition` is true. */
+function failInserts(table: string, condition: string, sqlState: string, errno: number): Promise<unknown> {
+  return store.server().admin(`CREATE TRIGGER ${table} BEFORE INSERT ON ${table} FOR EACH ROW
+    IF ${condition} THEN SIGNAL SQLSTATE '${sqlState}' SET MYSQL_ERRNO = ${errno}; END IF`);
+}
+
+test("the pool leaves a node that is not ready, and closes its socket", async () => {
+  const { locks, pool, table } = setUp(store.server());
+  await locks.acquire("creates the table");
+  // Galera's error. Only the existing connection gets it, as if a load balancer sent new ones to another node.
+  await failInserts(table, "@has_left", "08S01", 1047);
+  const old = await pool.getConnection();
+  await old.query("SET @has_left = 1");
+  old.release();
+  const close = vi.spyOn(Object(old.connection).stream, "destroy");
+  const wasClosed = new Promise((resolve) => pool.pool.once("connection", () => resolve(close.mock.calls.length > 0)));
+  expect(await locks.request("a", { wait: "30s" }, () => "ran")).toBe("ran");
+  expect(await wasClosed).toBe(true);
+});
+
+test("a commit that Group Replication rolls back is tried again", async () => {
+  const { locks, table } = setUp(store.server());
+  await locks.acquire("creates the table");
+  await failInserts(table, "(@tries := coalesce(@tries, 0) + 1) = 1", "40000", 3101);
+  expect(await locks.tryAcquire("a")).not.toBeNull();
 });
 
 test("a failed write does not show its statement, which contains the token", async () => {
-  const { locks, transport, table } = setUp(store.server());
+  // A failed write is retried for this long.
+  const { locks, transport, table } = setUp(store.server(), { locks: { commandTimeout: "1s" } });
   await store.server().admin(`${transport.schema} CREATE TRIGGER refuse BEFORE INSERT ON ${table}
     FOR EACH ROW SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'refused'`);
   const error = await outage(locks.acquire("a", { wait: 0 }), /refused/, /Check/);

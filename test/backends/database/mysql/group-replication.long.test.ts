@@ -1,0 +1,56 @@
+import { expect, onTestFinished, test } from "vitest";
+import { type MysqlServer, startMysql } from "../../../support/mysql.ts";
+import { noUnhandledRejections } from "../../../support/outcome.ts";
+import { until } from "../../../support/until.ts";
+import { setUp } from "./setup.ts";
+
+noUnhandledRejections();
+
+async function startMember(id: number): Promise<MysqlServer> {
+  const server = await startMysql(
+    "MySQL",
+    `--server-id=${id}`,
+    "--report-host=127.0.0.1",
+    "--gtid-mode=ON",
+    "--enforce-gtid-consistency=ON",
+    "--plugin-load-add=group_replication.so",
+    "--group-replication-start-on-boot=OFF",
+    "--group-replication-single-primary-mode=OFF",
+    "--group-replication-communication-stack=MYSQL",
+    "--group-replication-group-name=aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa",
+  );
+  onTestFinished(() => server.stop());
+  return server;
+}
+
+/** Starts a group in which both members accept writes. */
+async function startGroup(): Promise<[MysqlServer, MysqlServer]> {
+  const members = await Promise.all([startMember(1), startMember(2)]);
+  const [first] = members;
+  for (const member of members)
+    await member.admin(`RESET BINARY LOGS AND GTIDS;
+      SET GLOBAL group_replication_local_address = '${member.host}:${member.port}';
+      SET GLOBAL group_replication_group_seeds = '${first.host}:${first.port}';
+      SET GLOBAL group_replication_bootstrap_group = ${member === first};
+      START GROUP_REPLICATION USER = 'root'`);
+  const isWritable = async () => (await members[1].admin("SELECT @@read_only AS value"))[0]?.value === 0;
+  await until(isWritable, "the second member did not join", 60_000);
+  return members;
+}
+
+test("when two primaries race for a lock, the loser's tryAcquire resolves to null", { timeout: 300_000 }, async () => {
+  const members = await startGroup();
+  const [first, second] = members;
+  await first.admin(setUp(first, { table: "raced" }).transport.schema);
+  await until(async () => (await second.admin("SHOW TABLES")).length > 0, "the table was not replicated", 60_000);
+  const rivals = members.map((member) => setUp(member, { table: "raced" }).locks);
+
+  for (let round = 0; round < 50; round++) {
+    const leases = await Promise.all(rivals.map((rival) => rival.tryAcquire(`job:${round}`)));
+    expect(leases.filter(Boolean)).toHaveLength(1);
+  }
+  const [stats] = await first.admin(
+    "SELECT max(count_conflicts_detected) AS conflicts FROM performance_schema.replication_group_member_stats",
+  );
+  expect(Number(stats?.conflicts)).toBeGreaterThan(0);
+});
