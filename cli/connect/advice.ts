@@ -44,9 +44,14 @@ const POSTGRES_CAUSES: typeof CAUSES = [
 
 const MYSQL_DENIED =
   /Access denied for user (?!.* to database)|is not allowed to connect|insecure transport|RSA public key/;
+const MYSQL_LOCKED = /account is locked/i;
+const MYSQL_EXPIRED = /password has expired|must (SET PASSWORD|reset your password)/;
+const MYSQL_LOGIN = new RegExp([MYSQL_DENIED, MYSQL_LOCKED, MYSQL_EXPIRED].map(({ source }) => source).join("|"), "i");
 const MYSQL_DATABASE = /Unknown database|Access denied for user .* to database/;
 
 const MYSQL_CAUSES: typeof CAUSES = [
+  [MYSQL_LOCKED, "Unlock the account"],
+  [MYSQL_EXPIRED, "Change this user's password, which has expired"],
   [/insecure transport|RSA public key/, "To connect with TLS, add ?ssl={} to the URL"],
   [
     MYSQL_DENIED,
@@ -85,7 +90,7 @@ interface Failures {
 
 const DATABASE_FAILURES: Readonly<Record<Database, Failures>> = {
   postgres: { login: POSTGRES_DENIED, database: POSTGRES_DATABASE, causes: POSTGRES_CAUSES },
-  mysql: { login: MYSQL_DENIED, database: MYSQL_DATABASE, causes: MYSQL_CAUSES },
+  mysql: { login: MYSQL_LOGIN, database: MYSQL_DATABASE, causes: MYSQL_CAUSES },
   mongodb: { login: MONGODB_DENIED, causes: MONGODB_CAUSES },
 };
 

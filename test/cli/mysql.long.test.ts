@@ -88,6 +88,18 @@ describe.each(["MariaDB", "MySQL"] as const)("on %s", (flavor) => {
     expectFailure(await status(`${as("app")}&ssl={}`), 3, "Check ssl");
   });
 
+  test("a locked account and an expired password are reported as rejected logins", async () => {
+    const status = async (user: string, clause: string) => {
+      const account = `${user}@'${server.host}'`;
+      await server.admin(
+        `CREATE USER ${account} IDENTIFIED BY '${SECRET}' ${clause}; GRANT ALL ON test.* TO ${account}`,
+      );
+      return onMysql(as(user), ["status"]).finished;
+    };
+    expectFailure(await status("locked", "ACCOUNT LOCK"), 3, /rejected the login: .*Unlock the account/);
+    expectFailure(await status("expired", "PASSWORD EXPIRE"), 3, /rejected the login: .*Change this user's password/);
+  });
+
   test("run terminates COMMAND when the server stops responding", () => expectOutageHandled(onMysql, as("app")));
 
   test("doctor reports another engine, missing privileges and a table that is not a lock table", async () => {
