@@ -1,7 +1,8 @@
+import { once } from "node:events";
 import { inspect } from "node:util";
 import { drizzle } from "drizzle-orm/mysql2";
 import { createPoolCluster } from "mysql2";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { clientOf } from "../../../../adapters/database/clients.ts";
 import { mysql } from "../../../../adapters/database/mysql/dialect.ts";
 import { Table } from "../../../../adapters/database/table.ts";
@@ -82,10 +83,12 @@ test("the pool leaves a node that is not ready, and closes its socket", async ()
   const old = await pool.getConnection();
   await old.query("SET @has_left = 1");
   old.release();
-  const close = vi.spyOn(Object(old.connection).stream, "destroy");
-  const wasClosed = new Promise((resolve) => pool.pool.once("connection", () => resolve(close.mock.calls.length > 0)));
+  const { stream } = Object(old.connection);
+  const closed = once(stream, "close");
   expect(await locks.request("a", { wait: "30s" }, () => "ran")).toBe("ran");
-  expect(await wasClosed).toBe(true);
+  await closed;
+  // It did not wait for the server to close the other half, which a dead one never does.
+  expect(stream.readableEnded).toBe(false);
 });
 
 test("a commit that Group Replication rolls back is tried again", async () => {
