@@ -150,9 +150,8 @@ export class Scheduler {
     batch.running = {};
     try {
       const steps = jobs.map((job) => job.step);
-      const results = await this.#resender.send(() =>
-        attempt(this.#store, this.#held, lock, steps, reservationFor(jobs)),
-      );
+      const send = () => attempt(this.#store, this.#held, lock, steps, reservationFor(jobs));
+      const results = await this.#resender.send(send);
       const retries: Job[] = [];
       for (const [index, job] of jobs.entries()) {
         const result = results?.[index];

@@ -31,10 +31,14 @@ export class PollingSchedule {
   #movedAt: number;
   /** The estimated duration of a turn, in milliseconds. */
   #turn = DEFAULT_TURN;
+  /** The queue of a semaphore advances by up to `limit` waiters in one turn. */
+  readonly #shortestTurn: number;
 
   constructor(caller: Caller) {
     this.#caller = caller;
     this.#movedAt = caller.began;
+    const { limit } = caller.settings;
+    this.#shortestTurn = limit < Infinity ? SHORT_TURN / limit : SHORT_TURN;
   }
 
   /** Returns the delay before the next poll. `ahead` is the number of waiters in front, excluding the holder. */
@@ -43,7 +47,8 @@ export class PollingSchedule {
     this.#observe(ahead, now);
     // A `fair` caller pays for every request while it is queued, so it sleeps until shortly before its estimated turn.
     // Other callers did not opt in to a queue and must not slow it down, so they assume short turns.
-    const untilTurn = fair ? (0.7 * ahead || 0.25) * this.#turn : SHORT_TURN * (ahead + 1);
+    const shortTurn = Math.max(this.#shortestTurn, Math.min(SHORT_TURN, this.#turn / 2));
+    const untilTurn = fair ? (0.7 * ahead || 0.25) * this.#turn : SHORT_TURN + shortTurn * ahead;
     const backoff = (now - this.#movedAt) / 4;
     const longest = fair && ahead ? LONGEST_PAUSE : this.#caller.pause();
     const pause = Math.min(Math.max(untilTurn, backoff), longest, this.next + HEARTBEAT);
@@ -55,7 +60,7 @@ export class PollingSchedule {
     const turns = this.#ahead - ahead;
     this.#ahead = ahead;
     if (turns <= 0) return;
-    this.#turn = Math.max(SHORT_TURN, Math.min((now - this.#movedAt) / turns, MAX_GROWTH * this.#turn));
+    this.#turn = Math.max(this.#shortestTurn, Math.min((now - this.#movedAt) / turns, MAX_GROWTH * this.#turn));
     this.#movedAt = now;
   }
 }
