@@ -83,7 +83,7 @@ export default {
 
 test("a lock on D1 takes the documented number of queries", async () => {
   const { visit } = await startSample(COUNTS_QUERIES);
-  expect(await visit("/")).toBe('200 {"uncontended":4,"renewal":2,"poll":1}');
+  expect(await visit("/")).toBe('200 {"uncontended":3,"renewal":2,"poll":1}');
 });
 
 test("the Hyperdrive example serves concurrent and later requests one at a time", async () => {

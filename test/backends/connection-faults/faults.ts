@@ -125,8 +125,8 @@ async function endsWait({ locks }: Fixture, { advice, isRedis }: Server, refusal
     retried.abort();
     return 0;
   }
-  // The TTL limits how long the cleanup delays the end of the test.
-  const options = { wait: Infinity, ttl: 1000, retry, signal: retried.signal };
+  // The TTL limits how long the cleanup delays the end of the test, but also how long a login may take.
+  const options = { wait: Infinity, ttl: "15s", retry, signal: retried.signal };
   const { error, value } = await outcome(locks.acquire("job", options));
   if (retried.signal.aborted) {
     const { error: reason } = await outcome(locks.withOptions({ commandTimeout: "1s" }).query("job"));
