@@ -19,13 +19,14 @@ const only = (name, path, allowed, pathNot) => forbid(name, { path, pathNot }, {
 module.exports = {
   forbidden: [
     ...LAYERS.map((layer, index) => only(`${layer}-layer`, src(layer), src(...LAYERS.slice(0, index + 1)))),
-    only("src-root", ROOT, [ROOT, src(...LAYERS, "otel", "testing")], "^src/otel"),
+    only("src-root", ROOT, [ROOT, src(...LAYERS, "respond", "otel", "testing")], "^src/otel"),
     only("otel-root", "^src/otel\\.ts$", [ROOT, src(...LAYERS, "otel", "testing"), "@opentelemetry/api(/|$)"]),
     only("otel", src("otel"), [src("otel", "api"), "@opentelemetry/api(/|$)"]),
+    only("respond", src("respond"), src("respond", "core", "api")),
     only("testing", src("testing"), src("testing", "api", "protocol")),
     // The conformance suite uses the library as an application does.
     only("conformance", src("conformance"), [ROOT, src("conformance")]),
-    only("new-src-folder", "^src/.+/", "^src/$", src(...LAYERS, "otel", "testing", "conformance")),
+    only("new-src-folder", "^src/.+/", "^src/$", src(...LAYERS, "respond", "otel", "testing", "conformance")),
 
     only("support", adapters("support"), COMMON),
     only("redis", backend("redis", "ioredis", "node-redis", "command"), [...COMMON, adapters("redis")]),

@@ -24,6 +24,15 @@ export async function handle(
     const { body } = await handle(new Request(new URL(`/turn/${chat}`, request.url)));
     return new Response(await body?.pipeTo(new WritableStream()).catch((error) => error.message));
   }
+  if (action === "proxy") {
+    const upstream = `http://127.0.0.1:${new URL(request.url).searchParams.get("port")}/${chat}`;
+    return respond(locks, chat, { waitUntil }, () => fetch(upstream));
+  }
+  if (action === "ticks") {
+    const pull = (controller: ReadableStreamDefaultController) =>
+      pause(20).then(() => controller.enqueue(new TextEncoder().encode("tick")));
+    return respond(locks, chat, { drain: 0, waitUntil }, () => new Response(new ReadableStream({ pull })));
+  }
   if (action !== "turn") {
     endings.set(chat, action);
     return new Response(null);

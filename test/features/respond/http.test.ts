@@ -1,12 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { get, type IncomingMessage } from "node:http";
+import { createServer, get, type IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
+import * as zlib from "node:zlib";
 import { Miniflare } from "miniflare";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { bundle } from "../../backends/edge/support/bundle.ts";
 import { BUN } from "../../support/bun.ts";
 import { type HttpServer, serveHttp } from "../../support/http.ts";
@@ -61,6 +62,15 @@ const SERVERS: Record<string, () => Promise<HttpServer>> = {
   },
 };
 
+/** The compressor and the decompressor for each encoding. */
+const ENCODINGS = {
+  gzip: [zlib.createGzip, zlib.createGunzip],
+  br: [zlib.createBrotliCompress, zlib.createBrotliDecompress],
+  deflate: [zlib.createDeflate, zlib.createInflate],
+  zstd: [zlib.createZstdCompress, zlib.createZstdDecompress],
+} as const;
+type Encoding = keyof typeof ENCODINGS;
+
 describe.for(Object.entries(SERVERS))("%s", ([runtime, start]) => {
   let server: HttpServer;
   beforeAll(async () => {
@@ -93,6 +103,32 @@ describe.for(Object.entries(SERVERS))("%s", ([runtime, start]) => {
     // Cloudflare stops a Worker 30 seconds after the disconnect.
     await until(async () => !(await state("b")).held, "the lock is not released", 25_000);
     expect(await state("b")).toEqual({ held: false, savedUnderLock: true });
+  });
+
+  test("a disconnect starts the drain, so an endless body releases its lock", async () => {
+    const response = await open("/ticks/c");
+    response.on("error", () => {}).socket.resetAndDestroy();
+    // A client that has merely stopped reading would hold the lock for 30 seconds.
+    await until(async () => !(await state("c")).held, "the lock is not released", 25_000);
+  });
+
+  test.for(Object.keys(ENCODINGS) as Encoding[])("a proxied %s reply is readable, and streams", async (encoding) => {
+    const compressor = ENCODINGS[encoding][0]();
+    const upstream = createServer((_, out) => {
+      compressor.pipe(out.writeHead(200, { "content-encoding": encoding, "content-type": "text/event-stream" }));
+      compressor.write("Hello");
+      compressor.flush();
+    });
+    await once(upstream.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void upstream.close().closeAllConnections());
+    const response = await open(`/proxy/${encoding}?port=${Object(upstream.address()).port}`);
+    const decompressor = ENCODINGS[response.headers["content-encoding"] as Encoding]?.[1]();
+    let reply = "";
+    for await (const chunk of decompressor ? response.pipe(decompressor) : response) {
+      reply += chunk;
+      if (reply === "Hello") compressor.end(" world");
+    }
+    expect(reply).toBe("Hello world");
   });
 
   test.for([

@@ -1,0 +1,71 @@
+import type { Clock, Timer } from "../api/clock.ts";
+import { onAbort } from "../core/abort.ts";
+import { ClientStream } from "./client-stream.ts";
+
+// With the default `drain` of 25 seconds, these two leave time for the release within Cloudflare's 30.
+
+/** How many milliseconds a body gets to end by itself once `drain` has run out and its signal has aborted. */
+const ABORT_TIMEOUT = 2500;
+/** How many milliseconds a canceled body gets to clean up. Canceling one branch of a `tee()` may never settle. */
+const CANCEL_TIMEOUT = 2000;
+
+/** Passes a body on to the client, and decides how long it may continue without one. */
+export class Relay {
+  /** Stays open after the last chunk, until the caller closes it or fails it. */
+  readonly client: ClientStream;
+  readonly #clock: Clock;
+  readonly #stop: AbortController;
+  #isOutOfTime = false;
+  /** Ends `drain`, and then the wait for the aborted body. */
+  #timer: Timer | undefined;
+
+  constructor(clock: Clock, stop: AbortController, drain: number) {
+    this.#clock = clock;
+    this.#stop = stop;
+    this.client = new ClientStream(clock, () => {
+      const message = `The response did not end within ${drain} ms after the client disconnected. Increase "drain" to let it finish.`;
+      this.#timer = clock.timer(drain, () => {
+        this.#isOutOfTime = true;
+        stop.abort(new DOMException(message, "AbortError"));
+      });
+    });
+  }
+
+  /**
+   * Copies the source until it ends. Rejects if it fails or `stop` aborts. This does not use `pipeTo`, which in workerd
+   * ignores its signal while the source is silent.
+   */
+  async copy(source: ReadableStream<Uint8Array>, onFirstChunk: (chunk: Uint8Array) => void): Promise<void> {
+    const reader = source.getReader();
+    const { signal } = this.#stop;
+    let canceled: Promise<void> | undefined;
+    const cancel = () => {
+      canceled = this.#cancel(reader, signal.reason);
+    };
+    const unsubscribe = onAbort(signal, () => {
+      this.client.fail(signal.reason);
+      // Canceling does not wait for a save further up a pipeline, such as the AI SDK's `onFinish`.
+      if (this.#isOutOfTime) this.#timer = this.#clock.timer(ABORT_TIMEOUT, cancel);
+      else cancel();
+    });
+    try {
+      let next = await reader.read();
+      if (!next.done) onFirstChunk(next.value);
+      for (; !next.done; next = await reader.read()) await this.client.write(next.value);
+      signal.throwIfAborted();
+    } finally {
+      unsubscribe();
+      this.client.ignoreDisconnect();
+      this.#timer?.cancel();
+      await canceled;
+    }
+  }
+
+  #cancel(reader: ReadableStreamDefaultReader<Uint8Array>, reason: unknown): Promise<void> {
+    return new Promise((resolve) => {
+      const timeout = this.#clock.timer(CANCEL_TIMEOUT, resolve);
+      const end = () => resolve(timeout.cancel());
+      reader.cancel(reason).then(end, end);
+    });
+  }
+}
