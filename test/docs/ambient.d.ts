@@ -67,6 +67,9 @@ declare global {
   function encrypt(text: string): Promise<string>;
   function decrypt(text: string): Promise<string>;
   function exportOrders(account: string, work: Work): Promise<void>;
-  function streamReply(chat: string, work: Work): ReadableStream<Uint8Array>;
+  const model: import("ai").LanguageModel;
+  function loadChat(id: string): Promise<import("ai").UIMessage[]>;
+  function saveChat(id: string, messages: import("ai").UIMessage[]): Promise<void>;
+  function streamCsv(id: string, work: Work): ReadableStream<Uint8Array<ArrayBuffer>>;
   function syncShop(shop: number): Promise<void>;
 }

@@ -77,7 +77,6 @@ function surroundings(calls: Ended["calls"]): object {
     decrypt: async (text: string) => text,
     refreshTokens: { read: async () => "first", write: done },
     receipts: new Map(),
-    streamReply: () => new Blob(["reply"]).stream(),
     ...counted(calls),
 
     /** A fake Upstash that supports single commands and pipelines, with plain or base64 replies. */
@@ -110,7 +109,7 @@ async function run(sample: string): Promise<void> {
   Object.assign(process.env, env);
   const background: Promise<unknown>[] = [];
   const ctx = { waitUntil: (promise: Promise<unknown>) => void background.push(promise) };
-  const post = new Request("https://app.example/", { method: "POST", body: '{ "chat": "42" }' });
+  const post = new Request("https://app.example/", { method: "POST" });
   const response = await (route ? route(post) : worker.fetch?.(new Request("https://worker.example/"), env, ctx));
   if (response?.ok === false) throw new Error(await response.text());
   await worker.scheduled?.({ scheduledTime: 1_793_491_200_000 }, env, ctx);

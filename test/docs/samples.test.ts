@@ -39,7 +39,7 @@ test("every example runs in memory, and none keeps the process alive", { timeout
     "cron-jobs.md": 1,
     "database.md": 3,
     "fencing.md": 2,
-    "frameworks.md": 4,
+    "frameworks.md": 7,
     "migrations.md": 3,
     "mongodb.md": 1,
     "mysql.md": 1,

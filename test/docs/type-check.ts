@@ -41,6 +41,7 @@ export function typeCheck(samples: Block[], options: object = {}): string {
       paths: {
         ...Object.fromEntries(Object.entries(SOURCES).map(([name, source]) => [name, [source]])),
         "@nestjs/common": [join(root, "test/docs/nestjs/node_modules/@nestjs/common/index.d.ts")],
+        ai: [join(root, "test/docs/nestjs/node_modules/ai/dist/index.d.ts")],
         express: [join(root, "test/docs/nestjs/node_modules/@types/express/index.d.ts")],
         hono: [join(root, "test/docs/nestjs/node_modules/hono/dist/index.d.ts")],
         bullmq: [join(root, "test/docs/migrating/node_modules/bullmq/dist/esm/index.d.ts")],

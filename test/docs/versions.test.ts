@@ -52,6 +52,7 @@ test.each([
   ["Express", "express", "test/docs/nestjs"],
   ["Hono", "hono", "test/docs/nestjs"],
   ["NestJS", "@nestjs/core", "test/docs/nestjs"],
+  ["AI SDK", "ai", "test/docs/nestjs"],
   ["Next.js", "next", "test/docs/examples"],
   ["Bun", "bun", "test/extras"],
   ["Deno", "deno", "test/package/runtimes"],

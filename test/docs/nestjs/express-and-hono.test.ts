@@ -1,11 +1,14 @@
 /** Runs the Express and Hono examples from docs/frameworks.md against the real packages. */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
+import { Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
 import express, { type Express, type RequestHandler } from "express";
 import { Hono } from "hono";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, isLockError } from "../../../src/index.ts";
+import { respond } from "../../../src/respond.ts";
 import { faulty } from "../../../src/testing.ts";
 import { exported } from "../exported.ts";
 
@@ -19,13 +22,30 @@ function setUp() {
   onTestFinished(() => locks.close());
   const calls: { resolve(receipt: string): void; reject(error: Error): void }[] = [];
   const charge = () => new Promise<string>((resolve, reject) => calls.push({ resolve, reject }));
-  const modules = { express, hono: { Hono }, holdfast: { isLockError } };
-  const globals = { locks, charge, receipts: new Map(), console: { error() {} } };
+  const bodies: ReadableStreamDefaultController<Uint8Array>[] = [];
+  const streamCsv = (id: string, { signal }: { signal: AbortSignal }) =>
+    new ReadableStream<Uint8Array>({
+      start(controller) {
+        bodies.push(controller);
+        controller.enqueue(new TextEncoder().encode(id));
+        signal.addEventListener("abort", () => controller.error(signal.reason));
+      },
+    });
+  const modules = {
+    express,
+    hono: { Hono },
+    holdfast: { isLockError },
+    "holdfast/respond": { respond },
+    "node:stream": { Readable },
+    "node:stream/promises": { pipeline },
+  };
+  const globals = { locks, charge, streamCsv, receipts: new Map(), console: { error() {} } };
   return {
     network,
     locks,
     calls,
     charge,
+    bodies,
     load: <T>(part: string) => exported<T>("docs/frameworks.md", part, modules, globals),
     queued: (count: number) => until(async () => (await locks.query("invoice:42")).waiting === count),
   };
@@ -39,17 +59,18 @@ async function serve(app: Express) {
     server.closeAllConnections();
     await once(server.close(), "close");
   });
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}${PATH}`;
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   let disconnects = 0;
   server.on("request", (_, response) => response.on("close", () => response.writableEnded || disconnects++));
   return {
-    post: (signal: AbortSignal | null = null) => fetch(url, { method: "POST", signal }),
+    post: (signal: AbortSignal | null = null) => fetch(url + PATH, { method: "POST", signal }),
+    get: (path: string) => fetch(url + path),
     disconnected: () => until(() => disconnects > 0),
   };
 }
 
 type Load = ReturnType<typeof setUp>["load"];
-type Client = Awaited<ReturnType<typeof serve>>;
+type Client = Omit<Awaited<ReturnType<typeof serve>>, "get">;
 
 const FRAMEWORKS: Record<string, (load: Load) => Promise<Client>> = {
   Express: (load) => serve(load<{ app: Express }>("express()").app),
@@ -123,6 +144,35 @@ describe.each(Object.entries(FRAMEWORKS))("the %s example", (_, start) => {
     network.next("fail", { times: Infinity, error });
     expect((await (await start(load)).post()).status).toBe(503);
     expect(calls).toEqual([]);
+  });
+});
+
+const DOWNLOADS: Record<string, (load: Load) => Promise<Response>> = {
+  Express: async (load) => (await serve(load<{ app: Express }>("pipeline(").app)).get("/exports/42"),
+  Hono: async (load) => load<{ app: Hono }>("c.body(").app.request("/exports/42"),
+};
+
+describe.each(Object.entries(DOWNLOADS))("the streaming %s example", (_, download) => {
+  test("holds the lock until the body ends", async () => {
+    const { load, locks, bodies } = setUp();
+    const response = await download(load);
+    expect(await locks.query("export:42")).toMatchObject({ held: true });
+    bodies[0]?.close();
+    expect([response.status, await response.text()]).toEqual([200, "42"]);
+    expect(await locks.query("export:42")).toMatchObject({ held: false });
+  });
+
+  test("releases the lock if the client disconnects from a silent body", async () => {
+    const { load, locks } = setUp();
+    await (await download(load)).body?.cancel();
+    await until(async () => !(await locks.query("export:42")).held);
+  });
+
+  test("fails the client's stream if the lock is lost", async () => {
+    const { load, locks } = setUp();
+    const response = await download(load);
+    await locks.close();
+    await expect(response.text()).rejects.toThrow();
   });
 });
 

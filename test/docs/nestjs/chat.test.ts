@@ -1,0 +1,186 @@
+/** Runs the chat route from docs/frameworks.md over HTTP, with the AI SDK and its mock model. */
+import { request as httpRequest, type IncomingMessage } from "node:http";
+import { Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { Miniflare } from "miniflare";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { bundle } from "../../package/runtimes/compile.ts";
+import { type HttpServer, serveHttp } from "../../support/http.ts";
+import { until } from "../../support/until.ts";
+import { compiled, exported } from "../exported.ts";
+import { type Chat, handle, type Load, type Stage, type Turn } from "./chat-server.ts";
+
+const SAMPLE = ["docs/frameworks.md", "streamText("] as const;
+
+// A Worker cannot evaluate code, so the route is part of its bundle.
+const WORKER = `
+import { handle } from "./chat-server.ts";
+export default { fetch: (request, env, context) => handle(route, request, context) };
+function route(modules, { locks, model, console, loadChat, saveChat }) {
+  const module = {};
+  const require = (name) => modules[name];
+  { ${compiled(...SAMPLE)} }
+  return module.exports;
+}`;
+
+/** Each server either aborts `request.signal` when its client disconnects, or does not. */
+const SERVERS: Record<string, (abortsSignal: boolean) => Promise<HttpServer>> = {
+  "Node.js": (abortsSignal) =>
+    serveHttp(async ({ url }, body, out) => {
+      const client = new AbortController();
+      if (abortsSignal) out.on("close", () => out.writableEnded || client.abort());
+      const request = new Request(`http://localhost${url}`, { method: "POST", body, signal: client.signal });
+      const load: Load = (modules, globals) => exported(...SAMPLE, modules, globals);
+      const response = await handle(load, request);
+      out.writeHead(response.status, [...response.headers].flat());
+      await pipeline(response.body ? Readable.fromWeb(response.body as never) : [], out);
+      // A request stops following its signal once it has been garbage collected.
+      return request;
+    }),
+  async workerd(abortsSignal) {
+    const contents = await bundle({ stdin: { contents: WORKER, resolveDir: import.meta.dirname }, format: "esm" });
+    const miniflare = new Miniflare({
+      cf: false,
+      modules: [{ type: "ESModule", path: "index.mjs", contents }],
+      compatibilityDate: "2026-07-30",
+      compatibilityFlags: abortsSignal ? ["enable_request_signal"] : [],
+      // Bypass Miniflare's proxy Worker, so that our Worker notices when a client disconnects.
+      unsafeDirectSockets: [{ host: "127.0.0.1", port: 0 }],
+      // workerd logs each failed body.
+      handleRuntimeStdio: (...streams: Readable[]) => streams.forEach((stream) => void stream.resume()),
+    });
+    return { url: (await miniflare.unsafeGetDirectURL()).origin, close: () => miniflare.dispose() };
+  },
+};
+
+const WHOLE = expect.stringMatching(/^Hello\.* world$/);
+const PARTIAL = expect.stringMatching(/^Hello\.*$/);
+
+/** A client for a new chat. */
+function chatOn({ url }: HttpServer) {
+  const id = crypto.randomUUID();
+  const command = (action: string) => fetch(`${url}/${action}/${id}`, { method: "POST" });
+  const state = async (): Promise<Chat & { held: boolean }> => (await command("state")).json();
+
+  function send(words: string, turn: Turn = {}) {
+    const path = `/turn/${id}?turn=${encodeURIComponent(JSON.stringify(turn))}`;
+    // A reset connection fails the request as well as its response.
+    const request = httpRequest(url + path, { method: "POST", agent: false }).on("error", () => {});
+    request.end(JSON.stringify({ id, message: { id: words, role: "user", parts: [{ type: "text", text: words }] } }));
+    let received = "";
+    const response = new Promise<IncomingMessage>((resolve) => request.on("response", resolve));
+    request.on("response", (body) => {
+      body.on("error", () => {});
+      body.on("data", (chunk) => {
+        received += chunk;
+      });
+    });
+    return {
+      status: async () => (await response).statusCode,
+      receives: (part: string) => until(async () => received.includes(part), `${part} is not received`),
+      disconnect: () => request.socket?.resetAndDestroy(),
+    };
+  }
+
+  return {
+    send,
+    command,
+    pausesIn: (stage: Stage) => until(async () => (await state()).pausedIn === stage, `${stage} is not reached`),
+    /** Sends a message that waits for the lock, so that it would read a stale history after an early release. */
+    sendNext: () => send("second", { options: { wait: "1m" } }),
+    /** Waits for the release, and returns what was saved. */
+    async saved() {
+      await until(async () => !(await state()).held, "the lock is not released");
+      const { messages, savedUnderLock, prompts } = await state();
+      const texts = messages.map(({ parts }) => parts.map((part) => (part.type === "text" ? part.text : "")).join(""));
+      return { texts, savedUnderLock, prompts };
+    },
+  };
+}
+
+const bothTurns = (firstReply: unknown) => ({
+  texts: ["first", firstReply, "second", "Hello world"],
+  savedUnderLock: [true, true],
+});
+
+describe.for(Object.entries(SERVERS))("%s", ([, start]) => {
+  let aborting: HttpServer;
+  let silent: HttpServer;
+  beforeAll(async () => {
+    aborting = await start(true);
+    silent = await start(false);
+  });
+  afterAll(() => Promise.all([aborting?.close(), silent?.close()]));
+
+  test("a turn is streamed and saved, and the next one gives the model the history", async () => {
+    const chat = chatOn(aborting);
+    for (const words of ["first", "second"]) await chat.send(words).receives("[DONE]");
+    expect(await chat.saved()).toEqual({ ...bothTurns("Hello world"), prompts: [1, 3] });
+  });
+
+  test("a message sent at the final event waits for the save", async () => {
+    const chat = chatOn(aborting);
+    await chat.send("first", { pauseIn: "save" }).receives('"type":"finish"');
+    const second = chat.send("second");
+    await chat.command("resume");
+    expect(await second.status()).toBe(200);
+    expect(await chat.saved()).toMatchObject(bothTurns("Hello world"));
+  });
+
+  test("a busy chat responds with 409, and a failing backend with 503", async () => {
+    const chat = chatOn(aborting);
+    await chat.send("first", { pauseIn: "reply" }).receives("Hello");
+    expect(await chat.send("busy", { options: { wait: 0 } }).status()).toBe(409);
+    expect(await chat.send("down", { isBackendDown: true }).status()).toBe(503);
+    await chat.command("resume");
+    expect((await chat.saved()).texts).toEqual(["first", WHOLE]);
+  });
+
+  test("a turn that has lost its lock does not overwrite the history", async () => {
+    const chat = chatOn(aborting);
+    await chat.send("first", { pauseIn: "reply" }).receives("Hello");
+    await chat.command("lose");
+    await chat.sendNext().receives("[DONE]");
+    expect(await chat.saved()).toMatchObject({ texts: ["second", "Hello world"], savedUnderLock: [true] });
+  });
+
+  test("Stop saves the partial reply and releases the lock without waiting for the drain", async () => {
+    const chat = chatOn(aborting);
+    const first = chat.send("first", { pauseIn: "reply", options: { drain: "1h" } });
+    await first.receives("Hello");
+    first.disconnect();
+    await chat.sendNext().receives("[DONE]");
+    expect(await chat.saved()).toMatchObject(bothTurns(PARTIAL));
+  });
+
+  describe.for([
+    ["aborts", () => aborting],
+    ["does not abort", () => silent],
+  ] as const)("if a disconnect %s request.signal", ([, server]) => {
+    test.for([
+      ["before the response", "load"],
+      ["during a reply that ends within the drain", "reply"],
+      ["during the save", "save"],
+    ] as const)("no turn is lost to a disconnect %s", async ([, stage]) => {
+      const chat = chatOn(server());
+      const first = chat.send("first", { pauseIn: stage });
+      await chat.pausesIn(stage);
+      first.disconnect();
+      const second = chat.sendNext();
+      await chat.command("resume");
+      await second.receives("[DONE]");
+      // An aborted signal may cut the reply short at any point.
+      const reply = server() === aborting && stage !== "save" ? expect.any(String) : WHOLE;
+      expect(await chat.saved()).toMatchObject(bothTurns(reply));
+    });
+
+    test.for([0, 200])("a reply that outlasts a drain of %i ms is saved under the lock", async (drain) => {
+      const chat = chatOn(server());
+      const first = chat.send("first", { pauseIn: "reply", options: { drain } });
+      await first.receives("Hello");
+      first.disconnect();
+      await chat.sendNext().receives("[DONE]");
+      expect(await chat.saved()).toMatchObject(bothTurns(PARTIAL));
+    });
+  });
+});
