@@ -80,7 +80,9 @@ function surroundings(calls: Ended["calls"]): object {
     ...counted(calls),
 
     /** A fake Upstash that supports single commands and pipelines, with plain or base64 replies. */
-    async fetch(_url: string, { body, headers }: { body: string; headers: HeadersInit }): Promise<Response> {
+    async fetch(target: string | URL, { body, headers }: { body: string; headers: HeadersInit }): Promise<Response> {
+      // The example for `respond` proxies this service.
+      if (`${target}`.startsWith("https://reports.example.com/")) return new Response("report");
       const encoded = new Headers(headers).has("Upstash-Encoding");
       const answer = async (command: string[]) => {
         const result = await send(command.map(String)).catch((error: Error) => error);
