@@ -1,6 +1,6 @@
 import { unreferenced, within } from "../support/timers.ts";
 import { closed } from "./errors.ts";
-import { CHECK_ALL_REPLICAS, confirmAll, type Tally } from "./replica-count.ts";
+import { confirmAll, type Tally } from "./replica-count.ts";
 import { checkServer, confirm, type Send, tooFewReplicas } from "./wait-command.ts";
 
 /** How many replicas must confirm a request. */
@@ -151,10 +151,10 @@ function mostRequired(batch: Request[], all: number): number {
   return batch.reduce((most, { replicas }) => Math.max(most, replicas === "all" ? all : replicas), 0);
 }
 
-function assertConfirmed(replicas: Replicas, { confirmed, all }: Tally): void {
+function assertConfirmed(replicas: Replicas, { confirmed, all, hint }: Tally): void {
   const required = replicas === "all" ? all : replicas;
   if (confirmed >= required) return;
-  throw tooFewReplicas(confirmed, required, replicas === "all" ? CHECK_ALL_REPLICAS : undefined);
+  throw tooFewReplicas(confirmed, required, replicas === "all" ? hint : undefined);
 }
 
 /** A duplicate ignores a `select()` on the original. Resolves to "" for database 0, or if Redis does not tell. */

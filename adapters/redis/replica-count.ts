@@ -4,18 +4,21 @@ import { confirm, type Send, unconfirmed } from "./wait-command.ts";
 
 const KEY = "holdfast.replicas";
 
-export const CHECK_ALL_REPLICAS: string = `Check that all replicas are connected and keeping up. If you removed one for good, run DEL ${KEY} on the current primary`;
+const MISSING = `A replica is not connected. Restore it, or if it is gone for good, run DEL ${KEY} on the current primary`;
+const BEHIND = "They are all connected, so one is loading its data, lagging or unreachable. Run holdfast doctor";
+const USE_A_NUMBER = 'set "replicas" to a number';
 
 /**
- * Returns the most replicas that this primary has had online, and its replication ID. A primary that has lost a replica
- * may have been replaced by it, so only a promotion starts a new count.
+ * Returns the most replicas that this primary has had online, its replication ID, and how many are connected. A primary
+ * that has lost a replica may have been replaced by it, so only a promotion starts a new count.
  */
 const COUNT = `local info = redis.call('INFO', 'replication')
 local _, online = info:gsub('state=online', '')
-local id = info:match('master_replid:(%w+)')
+local id, connected = info:match('master_replid:(%w+)'), info:match('connected_slaves:(%d+)')
+if not (id and connected) then return redis.error_reply('ERR INFO does not list them') end
 local most, lastRun, lastId = (redis.call('GET', KEYS[1]) or ''):match('^(%d+) (%w+) (%w+)$')
 most = tonumber(most or 0)
-if id == lastId and online <= most then return { most, id } end
+if id == lastId and online <= most then return { most, id, connected } end
 local run = redis.call('INFO', 'server'):match('run_id:(%w+)')
 if id ~= lastId then
   local hasPreviousId = not info:find('second_repl_offset:-1', 1, true)
@@ -28,36 +31,40 @@ most = math.max(most, online)
 -- A full server allows SET only after another write.
 redis.call('DEL', KEYS[1])
 redis.call('SET', KEYS[1], most .. ' ' .. run .. ' ' .. id)
-return { most, id }`;
+return { most, id, connected }`;
 
-/** The wording of Redis 6.2 and 7 for a key or a command that a script may not use. */
-const DENIED = /NOPERM|ACL failure|user executing the script|unknown redis command|not allowed from script/i;
+/** The wording of Redis and Valkey for a key or a command that this user's scripts may not use. */
+const DENIED = /NOPERM|ACL failure|user executing the script/i;
+/** Their wording for a command that no script may use, and the script's own refusal. */
+const UNAVAILABLE = /unknown .*command|not allowed from script|INFO does not list/i;
 
 /** How many replicas have confirmed a batch, and how many `"all"` requires. */
 export interface Tally {
   confirmed: number;
   all: number;
+  /** What to do if too few have confirmed it. */
+  hint?: string;
 }
 
-async function count(send: Send): Promise<[all: number, replicationId: string]> {
+async function count(send: Send): Promise<{ all: number; replicationId: string; hint: string }> {
   const reply = await send(["EVAL", COUNT, "1", KEY]).catch((cause) => {
     const { message } = Object(cause);
-    if (!DENIED.test(message)) throw unconfirmed(cause);
-    throw permanent(
-      `could not count the replicas: ${message}`,
-      `Grant this user +info ~${KEY}, or set "replicas" to a number`,
-    );
+    const text = `could not count the replicas: ${message}`;
+    if (DENIED.test(message)) throw permanent(text, `Grant this user +info ~${KEY}, or ${USE_A_NUMBER}`);
+    if (UNAVAILABLE.test(message)) throw permanent(text, `This server cannot support "all", so ${USE_A_NUMBER}`);
+    throw unconfirmed(cause);
   });
-  const [all, replicationId] = reply as unknown[];
-  return [Number(all), `${replicationId}`];
+  const [most, id, connected] = reply as unknown[];
+  const all = Number(most);
+  return { all, replicationId: `${id}`, hint: Number(connected) < all ? MISSING : BEHIND };
 }
 
 /** Like `confirm`, for all replicas. WAIT is sent before their number is known, so it is repeated if there are more. */
 export async function confirmAll(send: Send, id: unknown, expected: number): Promise<Tally> {
   const ask = (replicas: number) => Promise.all([count(send), confirm(send, id, replicas)]);
-  const [[all, before], confirmed] = await ask(expected);
-  if (all <= Math.max(expected, confirmed)) return { confirmed, all };
-  const [[, after], confirmedLater] = await ask(all);
-  if (after !== before) throw unconfirmed(new Error("the server changed its role"));
-  return { confirmed: confirmedLater, all };
+  const [{ all, replicationId, hint }, confirmed] = await ask(expected);
+  if (all <= Math.max(expected, confirmed)) return { confirmed, all, hint };
+  const [later, confirmedLater] = await ask(all);
+  if (later.replicationId !== replicationId) throw unconfirmed(new Error("the server changed its role"));
+  return { confirmed: confirmedLater, all, hint: later.hint };
 }

@@ -1,7 +1,9 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Redis } from "ioredis";
 import { describe, type TestContext, test } from "vitest";
+import { confirmAll } from "../../../../adapters/redis/replica-count.ts";
 import { createLocks, type Locks } from "../../../../src/index.ts";
 import { noUnhandledRejections, outage } from "../../../support/outcome.ts";
 import { type RedisOptions, type RedisServer, startRedis } from "../../../support/redis-server.ts";
@@ -16,7 +18,10 @@ noUnhandledRejections();
 const PATIENT = { wait: "1m" };
 const FAST_SYNC = ["--repl-diskless-sync-delay", "0"];
 
-const unconfirmed = (call: Promise<unknown>) => outage(call, /only 0 of 1 required replicas/, /holdfast\.replicas/);
+const MISSING = /not connected.* DEL holdfast\.replicas/;
+const BEHIND = /loading its data, lagging or unreachable(?!.*DEL)/;
+
+const unconfirmed = (call: Promise<unknown>, hint = MISSING) => outage(call, /only 0 of 1 required replicas/, hint);
 const untilInfo = ({ url }: RedisServer, text: string) =>
   until(async () => (await askOnce(url, "INFO", "replication")).includes(text), `INFO did not show ${text}`);
 const promote = ({ url }: RedisServer) => askOnce(url, "REPLICAOF", "NO", "ONE");
@@ -71,7 +76,7 @@ describe.concurrent.each(KINDS)('%s with replicas: "all"', (kind) => {
     const replica = await stoppedLater(startReplica(primary));
     await untilReplicating(primary);
     await replica.kill("SIGSTOP");
-    await unconfirmed(locks.tryAcquire("x"));
+    await unconfirmed(locks.tryAcquire("x"), BEHIND);
   });
 
   test("a missing replica stops locks until the operator deletes the count", async (context) => {
@@ -168,6 +173,22 @@ describe.concurrent("the count", () => {
     context.expect(await askOnce(primary.url, "EXISTS", "lock:x")).toBe("0");
     address.blackhole(false);
     await call;
+  });
+
+  test.for([
+    ["does not list the replicas", "'replication'", "'persistence'"],
+    ["is disabled", "'INFO'", "'DISABLED'"],
+    ["is not allowed in scripts", "'INFO', 'replication'", "'CONFIG', 'GET', 'save'"],
+    ["is disabled on Valkey", /^/, "do return redis.error_reply('ERR Unknown command called from script') end "],
+  ] as const)("is refused, with the advice to use a number, if INFO %s", async ([, call, instead], context) => {
+    const redis = new Redis((await toolsOf(context, kind).server()).url);
+    context.onTestFinished(() => redis.disconnect());
+    const send = ([name = "", ...args]: string[]) =>
+      name === "EVAL" ? redis.call(name, `${args.shift()}`.replace(call, instead), ...args) : redis.call(name, ...args);
+    await context.expect(confirmAll(send, await redis.client("ID"), 0)).rejects.toMatchObject({
+      kind: "permanent",
+      hint: 'This server cannot support "all", so set "replicas" to a number',
+    });
   });
 
   test.for(["+info", "~holdfast.replicas"])(
