@@ -96,26 +96,6 @@ export function persistence(info: Info, settings: Info): Finding {
   return { check, status: "warn", found, advice };
 }
 
-/** `replicas` is the value of `--replicas`. */
-export function replication(info: Info, replicas: number | "all" = 0): Finding {
-  const check = "replicas";
-  if (info.get("role") === "slave") {
-    const primary = `${info.get("master_host")}:${info.get("master_port")}`;
-    return { check, status: "fail", found: `this is a replica of ${primary}`, advice: "Connect to the primary" };
-  }
-  const count = Number(info.get("connected_slaves") ?? Number.NaN);
-  if (Number.isNaN(count)) return { check, status: "note", found: "the server does not report its replicas" };
-  if (count === 0) return { check, status: "ok", found: "none, so a lock cannot be lost in a failover" };
-  const isCluster = info.get("cluster_enabled") === "1";
-  if (!isCluster && (replicas === "all" || replicas >= count))
-    return { check, status: "ok", found: `${count}: locks wait for them, if every process sets the option` };
-  const found = `${count}: replication is asynchronous, so a failover can lose a lock and let a second process acquire it`;
-  const advice = isCluster
-    ? "Check fencing tokens at the resource, because locks cannot wait for replicas in a Cluster"
-    : 'Pass { replicas: "all" } to ioredis() or nodeRedis() and --replicas all to the CLI, or check fencing tokens at the resource';
-  return { check, status: "warn", found, advice };
-}
-
 export function cluster(info: Info): Finding | undefined {
   if (info.get("cluster_enabled") !== "1") return undefined;
   const found = "this is a Redis Cluster node, which holds only some of the locks";

@@ -7,6 +7,7 @@ import { type FailFast, failFast } from "./fail-fast.ts";
 import { type CheckOptions, type Examination, type Finding, unreachable } from "./findings.ts";
 import type { Info } from "./redis-info.ts";
 import * as judge from "./redis-info.ts";
+import { COUNT_KEY, replication } from "./redis-replicas.ts";
 import { timing } from "./timing.ts";
 import { trial } from "./trial.ts";
 
@@ -88,7 +89,8 @@ async function settings(work: Work): Promise<Finding[]> {
     work.info = info;
     const config = await configuration(work);
     const basics = [judge.version(info), judge.eviction(info), judge.memory(info), judge.persistence(info, config)];
-    const rest = [judge.replication(info, work.replicas), judge.cluster(info), judge.age(info, ttl)];
+    const count = await command("GET", COUNT_KEY).catch(() => "");
+    const rest = [replication(info, work.replicas, `${count}`), judge.cluster(info), judge.age(info, ttl)];
     return [...basics, ...rest].filter((finding) => finding !== undefined);
   } catch (error) {
     const found = `INFO failed: ${errorText(error as Error)}`;

@@ -1,6 +1,7 @@
 import { type AddressInfo, connect, createServer } from "node:net";
 import { expect, inject, test } from "vitest";
-import { eviction, memory, parseInfo, persistence, replication, version } from "../../cli/doctor/redis-info.ts";
+import { eviction, memory, parseInfo, persistence, version } from "../../cli/doctor/redis-info.ts";
+import { replication } from "../../cli/doctor/redis-replicas.ts";
 import { clock, roundTrip } from "../../cli/doctor/timing.ts";
 import { untilReplicating } from "../support/replication.ts";
 import { keysLike } from "../support/resp.ts";
@@ -215,7 +216,11 @@ test("fails on a replica, and warns on its primary that a failover can lose lock
   const found = `this is a replica of 127.0.0.1:${port}`;
   const replicas = { status: "fail", found, advice: "Connect to the primary" };
   expect(await diagnose(replica.url)).toMatchObject({ code: 1, findings: { replicas, locks: { status: "fail" } } });
-  const lagging = { status: "warn", found: has("1: replication is asynchronous"), advice: has('replicas: "all"') };
+  const lagging = {
+    status: "warn",
+    found: has("1: replication is asynchronous"),
+    advice: expect.stringMatching(/is fixed .* replicas: "all"/),
+  };
   expect(await diagnose(url)).toMatchObject({ code: 0, findings: { replicas: lagging } });
 
   const all = ["--replicas", "all"];
@@ -230,6 +235,12 @@ test("warns if --replicas leaves out a replica, and does not advise the option f
   expect([1, 2].map((count) => replication(parseInfo(info), count).status)).toEqual(["warn", "ok"]);
   const inCluster = replication(parseInfo(`${info}\ncluster_enabled:1`));
   expect(inCluster).toMatchObject({ status: "warn", advice: expect.not.stringMatching(/replicas:|--replicas/) });
+});
+
+test("fails while a counted replica is online but has not acknowledged anything", () => {
+  const info = (offset: number) =>
+    parseInfo(`master_replid:id\nconnected_slaves:1\nslave0:ip=a,port=1,state=online,offset=${offset},lag=0`);
+  expect([0, 14].map((offset) => replication(info(offset), "all", "1 run id").status)).toEqual(["fail", "ok"]);
 });
 
 test("reports each persistence mode", async () => {

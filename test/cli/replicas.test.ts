@@ -1,7 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
-import { startPair } from "../support/replication.ts";
+import { startPair, startReplica, untilReplicating } from "../support/replication.ts";
 import { askOnce } from "../support/resp.ts";
-import { ask, HERE, holdfast, startsProcesses } from "./support.ts";
+import { until } from "../support/until.ts";
+import { ask, HERE, holdfast, ownRedis, startsProcesses } from "./support.ts";
 
 startsProcesses();
 
@@ -19,6 +20,66 @@ test("--replicas grants only confirmed locks, and with all, also after a failove
   expect(await lock("y", replica.url, "1")).toMatchObject(unconfirmed);
   const ran = await holdfast(["run", "z", "--redis", replica.url, "--replicas", "all", "--", "echo", "ran"]);
   expect(ran).toMatchObject({ code: 0, stdout: "ran\n" });
+});
+
+/** The exit code of `doctor` without `--replicas`, and its finding about them. */
+async function diagnose({ url }: { url: string }): Promise<{ code: number | null; found: string; advice?: string }> {
+  const { code, stdout } = await ask(["doctor", "--json", "--redis", url]);
+  return {
+    code,
+    ...JSON.parse(stdout).servers[0].findings.find(({ check }: { check: string }) => check === "replicas"),
+  };
+}
+
+/** A primary that has counted its replica. */
+async function countedPair() {
+  const pair = await startPair();
+  onTestFinished(pair.stop);
+  expect(await ask(["lock", "x", "5m", "--redis", pair.primary.url, "--replicas", "all"])).toMatchObject({ code: 0 });
+  return pair;
+}
+
+const untilInfo = ({ url }: { url: string }, line: RegExp) =>
+  until(async () => line.test(await askOnce(url, "INFO", "replication")), `INFO did not show ${line}`);
+const failure = (found: RegExp, advice: RegExp) => ({
+  code: 1,
+  found: expect.stringMatching(found),
+  advice: expect.stringMatching(advice),
+});
+
+test("doctor fails while a counted replica is missing or loading, and only advises DEL if it is missing", async () => {
+  const { primary, replica } = await countedPair();
+  expect(await diagnose(primary)).toMatchObject({ code: 0 });
+  await replica.stop();
+  await untilInfo(primary, /connected_slaves:0/);
+  expect(await diagnose(primary)).toMatchObject(failure(/is 1 but .* replicas is 0/, /run DEL holdfast\.replicas/));
+
+  await askOnce(primary.url, "CONFIG", "SET", "repl-diskless-sync", "yes");
+  await askOnce(primary.url, "CONFIG", "SET", "repl-diskless-sync-delay", "600");
+  onTestFinished((await startReplica(primary)).stop);
+  await untilInfo(primary, /connected_slaves:1/);
+  expect(await diagnose(primary)).toMatchObject(failure(/has not loaded its data/, /^(?!.*DEL)/));
+  await askOnce(primary.url, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
+  await untilReplicating(primary);
+  expect(await diagnose(primary)).toMatchObject({ code: 0 });
+});
+
+test("doctor names a replica whose machine has vanished, and advises closing its connection first", async () => {
+  const { primary, replica, link } = await countedPair();
+  link.forget();
+  await untilInfo(primary, /lag=([5-9]|\d\d)/);
+  const silent = new RegExp(`:${replica.port} stopped responding`);
+  expect(await diagnose(primary)).toMatchObject(failure(silent, /CLIENT KILL TYPE replica.* DEL holdfast\.replicas/));
+});
+
+test("doctor fails on a count that was copied from another server, but not on one from before a promotion", async () => {
+  const { primary, replica, failOver } = await countedPair();
+  const copy = await ownRedis();
+  await askOnce(copy.url, "SET", "holdfast.replicas", await askOnce(primary.url, "GET", "holdfast.replicas"));
+  expect(await diagnose(copy)).toMatchObject(failure(/replicas is 0/, /copied from another server, run DEL/));
+  await failOver();
+  expect(await askOnce(replica.url, "GET", "holdfast.replicas")).toMatch(/^1 /);
+  expect(await diagnose(replica)).toMatchObject({ code: 0 });
 });
 
 test.each([

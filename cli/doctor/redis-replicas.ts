@@ -1,0 +1,80 @@
+import type { Finding } from "./findings.ts";
+import type { Info } from "./redis-info.ts";
+
+/** Where `replicas: "all"` stores how many replicas it waits for. See "Counting replicas" in the protocol page. */
+export const COUNT_KEY = "holdfast.replicas";
+
+/** A replica acknowledges every second, so after this many seconds its connection is probably dead. */
+const MAX_LAG = 5;
+
+const check = "replicas";
+
+/** `replicas` is the value of `--replicas`, and `stored` the value of `COUNT_KEY`. */
+export function replication(info: Info, replicas: number | "all" = 0, stored = ""): Finding {
+  if (info.get("role") === "slave") {
+    const primary = `${info.get("master_host")}:${info.get("master_port")}`;
+    return { check, status: "fail", found: `this is a replica of ${primary}`, advice: "Connect to the primary" };
+  }
+  const count = Number(info.get("connected_slaves") ?? Number.NaN);
+  if (Number.isNaN(count)) return { check, status: "note", found: "the server does not report its replicas" };
+  const stopped = outage(replicasIn(info), required(info, stored));
+  if (stopped) return stopped;
+  if (count === 0) return { check, status: "ok", found: "none, so a lock cannot be lost in a failover" };
+  const isCluster = info.get("cluster_enabled") === "1";
+  if (!isCluster && (replicas === "all" || replicas >= count))
+    return { check, status: "ok", found: `${count}: locks wait for them, if every process sets the option` };
+  const found = `${count}: replication is asynchronous, so a failover can lose a lock and let a second process acquire it`;
+  const advice = isCluster
+    ? "Check fencing tokens at the resource, because locks cannot wait for replicas in a Cluster"
+    : 'Check fencing tokens at the resource. If the set of replicas is fixed and locks may stop while one restarts, pass { replicas: "all" } to ioredis() or nodeRedis() and --replicas all to the CLI. If servers come and go, use a quorum';
+  return { check, status: "warn", found, advice };
+}
+
+/** How many replicas the next request with `"all"` waits for. Like the adapter's script, it ignores a count from before a promotion. */
+function required(info: Info, stored: string): number {
+  const [, most = 0, run, id] = /^(\d+) (\w+) (\w+)$/.exec(stored) ?? [];
+  const hasPreviousId = info.get("second_repl_offset") !== "-1";
+  const received = info.get("total_net_repl_input_bytes");
+  const wasReplica = received === undefined ? hasPreviousId : received !== "0";
+  const isPromoted = id !== info.get("master_replid") && wasReplica && (run !== info.get("run_id") || hasPreviousId);
+  return isPromoted ? 0 : Number(most);
+}
+
+interface Replica {
+  address: string;
+  state: "confirming" | "loading" | "silent";
+}
+
+function replicasIn(info: Info): Replica[] {
+  const lines = [...info].filter(([name]) => /^slave\d+$/.test(name));
+  return lines.map(([, line]) => {
+    const { ip, port, state, offset, lag } = Object.fromEntries(line.split(",").map((field) => field.split("=")));
+    const address = `${ip}:${port}`;
+    if (Number(lag) >= MAX_LAG) return { address, state: "silent" };
+    // A replica is listed as online once its snapshot is sent, but acknowledges nothing until it has loaded it.
+    return { address, state: state === "online" && offset !== "0" ? "confirming" : "loading" };
+  });
+}
+
+/** Why locks with `"all"` have stopped, and how to end that. */
+function outage(replicas: Replica[], wanted: number): Finding | undefined {
+  const which = (state: Replica["state"]) => replicas.filter((one) => one.state === state).map((one) => one.address);
+  if (which("confirming").length >= wanted) return undefined;
+  const failure = (reason: string, advice: string): Finding => {
+    const found = `locks with replicas: "all" have stopped, because ${COUNT_KEY} is ${wanted} but ${reason}`;
+    return { check, status: "fail", found, advice };
+  };
+  if (which("silent").length > 0) {
+    return failure(
+      `${which("silent").join(" and ")} stopped responding`,
+      `If that machine is gone for good, run CLIENT KILL TYPE replica, wait for the other replicas to reconnect, then run DEL ${COUNT_KEY}`,
+    );
+  }
+  if (replicas.length < wanted) {
+    return failure(
+      `the number of connected replicas is ${replicas.length}`,
+      `Restore the missing replica. If it is gone for good, or the key was copied from another server, run DEL ${COUNT_KEY}`,
+    );
+  }
+  return failure(`${which("loading").join(" and ")} has not loaded its data yet`, "Wait until it has synchronized");
+}
