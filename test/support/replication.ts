@@ -15,12 +15,12 @@ export interface Pair {
 
 const FAST_SYNC = ["--repl-diskless-sync-delay", "0"];
 
-/** Resolves once a replica confirms writes to this primary, which may be later than its link comes up. */
-export async function untilReplicating(primary: RedisServer): Promise<void> {
+/** Resolves once this many replicas confirm writes to the primary, which may be later than their links come up. */
+export async function untilReplicating(primary: RedisServer, replicas = 1): Promise<void> {
   const client = respClient(primary.url);
   const confirms = async () => {
     await client.send("PUBLISH", "ready", "");
-    return (await client.send("WAIT", "1", "100")) === 1;
+    return (await client.send("WAIT", `${replicas}`, "100")) === replicas;
   };
   // A write from before the replica connected has offset 0, which WAIT counts as confirmed, so only the second counts.
   const confirmsTwice = async () => (await confirms()) && confirms();
