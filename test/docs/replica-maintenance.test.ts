@@ -6,7 +6,7 @@ import { Redis } from "ioredis";
 import { describe, type TestContext, test } from "vitest";
 import { ioredis } from "../../adapters/ioredis.ts";
 import { createLocks, isLockError, type Lease, type Locks, type Transport } from "../../src/index.ts";
-import { quorum } from "../../src/quorum.ts";
+import { type Quorum, quorum } from "../../src/quorum.ts";
 import { noUnhandledRejections } from "../support/outcome.ts";
 import { type RedisServer, startRedis } from "../support/redis-server.ts";
 import { startPair, startReplica, untilReplicating } from "../support/replication.ts";
@@ -41,7 +41,7 @@ function toolsOf({ onTestFinished, expect }: TestContext) {
     onTestFinished(() => redis.disconnect());
     return ioredis(redis, { replicas });
   }
-  function locksOn(transport: Transport): Locks {
+  function locksOn(transport: Transport | Quorum): Locks {
     const locks = createLocks(transport, { ttl: "5m" });
     onTestFinished(() => locks.close({ grace: 0 }));
     return locks;
