@@ -78,6 +78,31 @@ function rollbackSql({ table = "holdfast.locks", prefix }: GlobalOptions, name: 
   AND (classid::bigint << 32) | objid::bigint = hashtextextended(${literalOf(key)}, 0);`;
 }
 
+/** Whether the lock has a holder that the earlier snapshot did not show. */
+function hasNewHolder(now: LockSnapshot, shown: LockSnapshot): boolean {
+  const known = [...shown.holders];
+  return now.holders.some(({ owner, fence }) => {
+    const index = known.findIndex((holder) => holder.owner === owner && holder.fence === fence);
+    if (index >= 0) known.splice(index, 1);
+    return index < 0;
+  });
+}
+
+/** Releases the holders that were shown, and no later one. */
+async function releaseShown(locks: Locks, shown: LockSnapshot): Promise<"freed" | "changed" | "free"> {
+  const { name, holders } = shown;
+  const now = await locks.query(name);
+  if (!isInUse(now)) return "free";
+  if (hasNewHolder(now, shown) || (holders.length > 0 && !now.held)) {
+    for (const { owner, fence, mode } of holders) if (mode && owner) await locks.forceRelease(name, { owner, fence });
+    return "changed";
+  }
+  const { owner, fence } = holders[0] ?? {};
+  const condition = fence ? { fence } : owner && { owner };
+  if (!condition) return (await locks.forceRelease(name)) ? "freed" : "free";
+  return (await locks.forceRelease(name, condition)) ? "freed" : "changed";
+}
+
 export async function reset(
   common: GlobalOptions,
   names: string[],
@@ -106,20 +131,27 @@ export async function reset(
     if (found.length > 0 && !yes) await confirm(found, warnings);
     const hasGuards = session.servers[0]?.kind === "postgres";
     const freed: string[] = [];
-    for (const { name } of found) {
+    const changed: string[] = [];
+    for (const snapshot of found) {
+      const { name } = snapshot;
       const waiting = `still waiting for lock "${escapeControls(name)}", whose holder may be in a guarded transaction. To roll that back, run:${rollbackSql(common, name)}`;
       const notice = hasGuards ? setTimeout(() => output.note(waiting), NOTICE_AFTER) : undefined;
-      if (!(await locks.forceRelease(name).finally(() => clearTimeout(notice)))) continue;
-      freed.push(name);
-      output.note(`force-released lock "${escapeControls(name)}"`);
+      const outcome = await releaseShown(locks, snapshot).finally(() => clearTimeout(notice));
+      if (outcome === "freed") {
+        freed.push(name);
+        output.note(`force-released lock "${escapeControls(name)}"`);
+      } else if (outcome === "changed") {
+        changed.push(name);
+        output.note(`lock "${escapeControls(name)}" has changed since it was read, so any new holder keeps it`);
+      }
     }
-    if (freed.length === 0)
+    if (freed.length + changed.length === 0)
       output.note(`no locks to release ${escapeControls(searched(common.prefix, session.servers))}`);
     for (const name of hasGuards ? free : [])
       output.note(
         `if callers cannot acquire "${escapeControls(name)}" although it is free, a guarded transaction has outlasted its lease. To roll that back, run:${rollbackSql(common, name)}`,
       );
-    output.result("", { prefix: common.prefix, freed });
+    output.result("", { prefix: common.prefix, freed, ...(changed.length > 0 && { changed }) });
     return { code: EXIT.done };
   });
 }

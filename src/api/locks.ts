@@ -24,6 +24,17 @@ export interface LockHolder {
   mode?: "shared";
 }
 
+/** Which holder {@link Locks.forceRelease} may remove. Give at least one property. If you give both, both must match. */
+export interface HolderCondition {
+  /** The holder's `owner` label. On a semaphore or shared lock, only the permits with this label are released. */
+  owner?: string | undefined;
+  /**
+   * The holder's fencing token. The holders of a semaphore or shared lock all have the same one, so without `owner` it
+   * releases all of them, including those that joined after you looked.
+   */
+  fence?: number | undefined;
+}
+
 /** The state of a lock at the time the backend responded. It may have changed since. */
 export interface LockSnapshot {
   /** The name of the lock, without the prefix. */
@@ -282,6 +293,22 @@ export interface Locks extends AsyncDisposable {
    * @throws {LockBackendError} if the backend did not respond or rejected the command.
    */
   forceRelease(name: string): Promise<boolean>;
+
+  /**
+   * Releases a lock only if this holder still has it, on one backend or a quorum. It ignores the holder's `minHold`. A
+   * lock that only `minHold` is blocking has no holder, so it never matches.
+   *
+   * @returns Whether the holder had the lock.
+   * @throws {LockOptionsError} if `holder` has neither an `owner` nor a `fence`.
+   * @example
+   * ```ts
+   * await locks.acquire("import", { owner: "job-7" });
+   *
+   * // In any process:
+   * await locks.forceRelease("import", { owner: "job-7" });
+   * ```
+   */
+  forceRelease(name: string, holder: HolderCondition): Promise<boolean>;
 
   /**
    * Wraps a function so that every call runs while holding a lock. Each call behaves like {@link request} and rejects

@@ -100,8 +100,11 @@ export type QueryReply = Reply<"held" | "shared" | "kept" | "free"> & {
   holders?: [token: string, left: number][];
 };
 
-/** `busy`: the lock changed hands during the call. `gone`: it was freed during the call. `free`: it had no holder. */
+/** `busy`: the lock changed hands during the call. `gone`: it was freed during the call. `free`: it had no matching holder. */
 export type ForceOutcome = "granted" | "busy" | "gone" | "free";
+
+/** Queries the lock, and resolves to whether its holder is the one to remove. */
+export type HolderCheck = (send: Send) => Promise<boolean>;
 
 /** One caller's attempts against a store, and the state that the store keeps between them. */
 export interface Wait {
@@ -133,8 +136,11 @@ export interface LockStore {
   /** The servers of a quorum. A token that may have been granted is released on each. Defaults to this store. */
   readonly servers?: readonly Pick<LockStore, "release" | "transport">[];
   query(subject: LockTarget, send: Send): Promise<QueryReply>;
-  /** Takes the lock from its holder. */
-  force(claim: Claim, send: Send): Promise<ForceOutcome>;
+  /**
+   * Takes the lock from its holder. `matches` must run between reading the lock's value and replacing it, so that it sees
+   * the holder that is replaced.
+   */
+  force(claim: Claim, send: Send, matches?: HolderCheck): Promise<ForceOutcome>;
   /** Yields the keys under a prefix, possibly with duplicates. */
   scan(prefix: string, send: Send): AsyncIterable<string>;
   /** Closes the store's subscriptions. */

@@ -124,6 +124,30 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
     await isFree("a", "after forceRelease()");
   });
 
+  scenario("forceRelease with a condition only frees the holder that matches it", async ({ locks, others, isFree }) => {
+    const old = await locks.acquire("a", { owner: "old", ttl: "1m", minHold: "1m" });
+    equal(await others.forceRelease("a", { fence: old.fence }), true, "forceRelease() by fencing token");
+    const next = await locks.acquire("a", { owner: "next", ttl: "1m" });
+    for (const holder of [{ owner: "old" }, { fence: old.fence }, { owner: "next", fence: old.fence }])
+      equal(await others.forceRelease("a", holder), false, `forceRelease() with ${JSON.stringify(holder)}`);
+    equal(await next.verify(), true, "verify() of the next holder");
+    equal(await others.forceRelease("a", { owner: "next" }), true, "forceRelease() by owner");
+    await isFree("a", "after forceRelease()");
+  });
+
+  scenario("forceRelease by owner frees only that owner's permits", async ({ locks, others, isQuorum, isFree }) => {
+    if (isQuorum) return;
+    const permit = (owner: string) => locks.acquire("a", { limit: 3, owner, ttl: "1m" });
+    const leases = [await permit("stuck"), await permit("stuck"), await permit("healthy")];
+    const fence = leases[0]?.fence ?? 0;
+    equal(await others.forceRelease("a", { owner: "stuck", fence: fence + 1 }), false, "another fencing token");
+    equal(await others.forceRelease("a", { owner: "stuck" }), true, "forceRelease() by owner");
+    equal(await others.forceRelease("a", { owner: "stuck" }), false, "the second forceRelease()");
+    equal(`${await Promise.all(leases.map((lease) => lease.verify()))}`, "false,false,true", "verify() of the holders");
+    equal(await others.forceRelease("a", { fence }), true, "forceRelease() by fencing token");
+    await isFree("a", "after forceRelease()");
+  });
+
   scenario(
     "after forceRelease a waiter acquires the lock, and the stale holder cannot release it",
     async ({ locks, others }) => {

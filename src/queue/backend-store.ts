@@ -11,6 +11,7 @@ import type {
   Claim,
   ExtendReply,
   ForceOutcome,
+  HolderCheck,
   LockStore,
   LockTarget,
   QueryReply,
@@ -110,21 +111,24 @@ export class BackendStore implements LockStore {
     return found;
   }
 
-  async force(claim: Claim, send: Send): Promise<ForceOutcome> {
-    return (await this.#takeOver(claim, send))?.outcome ?? "free";
+  async force(claim: Claim, send: Send, matches?: HolderCheck): Promise<ForceOutcome> {
+    return (await this.#takeOver(claim, send, matches))?.outcome ?? "free";
   }
 
   /**
    * Takes over the lock only if it still has the value that was read, so that a delayed duplicate cannot take it from a
-   * later holder. Resolves to `undefined` if the lock is free.
+   * later holder. Resolves to `undefined` if the lock is free or its holder does not match.
    */
   async #takeOver(
     { keys, token, settings }: Claim,
     send: Send,
+    matches?: HolderCheck,
   ): Promise<Reply<Exclude<ForceOutcome, "free">> | undefined> {
     const { lock, record } = keys;
     const found = await this.runner.run(send, QUERY, VALUE_QUERY_REPLIES, [lock, record], ["1"]);
     if (found.outcome === "free") return undefined;
+    // If the value is our token, an earlier attempt has already replaced the matching holder.
+    if (matches && found.value !== token && !(await matches(send))) return undefined;
     const args = [token, `${settings.ttl}`, `${settings.recordTtl}`, found.value as string];
     return this.runner.run(send, FORCE, FORCE_REPLIES, [lock, record], args);
   }

@@ -160,6 +160,23 @@ test("reset asks for confirmation and does nothing without it", async () => {
   expect(await ask(["reset", "it", ...here])).toMatchObject({ code: 0, stderr: nothing });
 });
 
+test.each([
+  ["an exclusive lock", []],
+  ["a semaphore", ["--limit", "3"]],
+])("reset leaves a holder of %s alone that arrived during the prompt", async (_, flags) => {
+  const { here } = apart();
+  const lock = (owner: string) => ask(["lock", "it", "5m", "--owner", owner, ...flags, ...here]);
+  const { stdout: token } = await lock("stuck");
+  const reset = start(["reset", "it", ...here]);
+  await reset.says("[y/N]");
+  if (flags.length === 0) await ask(["unlock", "it", token.trim(), ...here]);
+  expect(await lock("next")).toMatchObject({ code: 0 });
+  reset.child.stdin?.end("y\n");
+  expect(await reset.finished).toMatchObject({ code: 0, stderr: expect.stringContaining('lock "it" has changed') });
+  const { stdout } = await ask(["status", "it", "--json", ...here]);
+  expect(stdout.match(/stuck|next/g)).toEqual(["next"]);
+});
+
 test("reset --all releases only the locks under the prefix, and their holders notice", async () => {
   const { here, prefix } = apart();
   const beside = fresh();

@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, type Lease, type Transport } from "../../../src/index.ts";
+import { quorum } from "../../../src/quorum.ts";
 import { rejection } from "../../support/outcome.ts";
 import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
@@ -41,4 +44,78 @@ test("the previous holder of a force-released lock is told that forceRelease may
     reason: "taken",
     message: 'Lost lock "x": it was taken by another caller or force-released.',
   });
+});
+
+describe.each([1, 3])("forceRelease with a condition, on %i servers", (size) => {
+  /** Runs `during` before the operator's request with this number, and can lose that request's response. */
+  function setUp(number: number, during: () => Promise<unknown>, isLost = false) {
+    const servers = Array.from({ length: size }, () => memory());
+    let sent = 0;
+    let paused: Promise<unknown> | undefined;
+    const watched = (server: Transport): Transport => ({
+      ...server,
+      async eval(...args) {
+        const isChosen = ++sent === number;
+        if (isChosen) paused = during();
+        await paused;
+        const reply = await server.eval(...args);
+        return isChosen && isLost ? Promise.reject(new Error("ECONNRESET")) : reply;
+      },
+    });
+    const open = (all: Transport[]) =>
+      createLocks(size === 1 ? all[0]! : quorum(all, { maxTtl: 0 }), { retry: { min: 1 } });
+    return { locks: open(servers), operator: open(servers.map(watched)), resumed: () => paused };
+  }
+  const steps = Array.from({ length: 5 * size }, (_, index) => index + 1);
+  const conditions = { owner: () => ({ owner: "old" }), fence: ({ fence }: Lease) => ({ fence }) };
+
+  test.each(["owner", "fence"] as const)("by %s never frees a later holder, whenever it arrives", async (by) => {
+    for (const step of steps) {
+      let next: Lease | null | undefined;
+      const { locks, operator, resumed } = setUp(step, async () => {
+        await old.release();
+        next = await locks.tryAcquire("x", { owner: "next" });
+      });
+      const old = await locks.acquire("x", { owner: "old" });
+      const freed = await operator.forceRelease("x", conditions[by](old));
+      await resumed();
+      expect(next ? await next.verify() : freed, `before request ${step}`).toBe(true);
+      await Promise.all([locks.close(), operator.close()]);
+    }
+  });
+
+  test.each(["owner", "fence"] as const)("by %s frees the lock, whichever response is lost", async (by) => {
+    for (const step of steps) {
+      const { locks, operator } = setUp(step, async () => {}, true);
+      const old = await locks.acquire("x", { owner: "old" });
+      expect(await operator.forceRelease("x", conditions[by](old)), `request ${step}`).toBe(true);
+      expect(await locks.tryAcquire("x"), `request ${step}`).not.toBeNull();
+      await Promise.all([locks.close(), operator.close()]);
+    }
+  });
+});
+
+test.each([1, 2])("a lock with a limit of %i that only minHold is blocking matches no condition", async (limit) => {
+  const { locks } = virtualLocks();
+  const lease = await locks.acquire("x", { owner: "me", minHold: "1m", limit });
+  await lease.release();
+  expect(await locks.forceRelease("x", { owner: "me" })).toBe(false);
+  expect(await locks.forceRelease("x", { fence: lease.fence })).toBe(false);
+  expect(await locks.query("x")).toMatchObject({ kept: true });
+});
+
+test.each([{}, { owner: undefined }, { fence: "7" }, { token: "t" }, "me", 7])(
+  "the condition %o is rejected instead of freeing any holder",
+  async (holder) => {
+    const { locks } = virtualLocks();
+    const lease = await locks.acquire("x");
+    expect(await rejection(locks.forceRelease("x", holder as never))).toMatchObject({ code: "OPTIONS" });
+    expect(await lease.release()).toBe(true);
+  },
+);
+
+test("forceRelease can be passed to map", async () => {
+  const { locks } = virtualLocks();
+  await locks.acquire("x");
+  expect(await Promise.all(["x", "y"].map(locks.forceRelease))).toEqual([true, false]);
 });

@@ -1,0 +1,105 @@
+// See "Force, query and list" in docs/internals/protocol.md.
+import { LockTimeoutError } from "../api/errors.ts";
+import type { HolderCondition } from "../api/locks.ts";
+import { classify } from "../backend/failures.ts";
+import type { Claim, HolderCheck, QueryReply, Send } from "../backend/store.ts";
+import type { Keys } from "../protocol/keys.ts";
+import { ownerOf } from "../protocol/token.ts";
+import { Cancellation, sleep } from "./cancellation.ts";
+import { cleanUp } from "./clean-up.ts";
+import { type Context, closedError } from "./context.ts";
+import { retryBriefly } from "./operators.ts";
+import { readObject, rejectOption, type Settings } from "./settings.ts";
+
+/** How often `forceRelease` checks whether the holder's guarded transactions have ended, in milliseconds. */
+const BLOCKED_PAUSE = 250;
+
+const VERB = "force-release lock";
+
+/** Rejects a condition whose values are all missing, which would otherwise release anyone's lock. */
+export function readCondition(given: unknown): HolderCondition {
+  const { owner, fence } = readObject(given, "holder", ["owner", "fence"]) as HolderCondition;
+  if (fence === undefined ? typeof owner !== "string" : !Number.isSafeInteger(fence))
+    rejectOption("holder", given, 'an object with a string "owner" or an integer "fence"');
+  return { owner, fence };
+}
+
+/** The tokens of a shared lock's holders, without the permits that `minHold` keeps. */
+const permitsOf = ({ holders = [] }: QueryReply): string[] =>
+  holders.map(([token]) => token).filter((token) => token[0] !== ".");
+
+export async function forceRelease(
+  context: Context,
+  settings: Settings,
+  keys: Keys,
+  condition?: HolderCondition,
+): Promise<boolean> {
+  if (!condition) return takeAndRelease(context, settings, keys);
+  const { store } = context;
+  const { owner, fence } = condition;
+  const query = (send: Send) => store.query({ keys, settings }, send);
+  const hasFence = (found: QueryReply) => fence === undefined || found.fence === fence;
+
+  if (owner !== undefined) {
+    const found = await retryBriefly(context, settings, keys.name, VERB, query);
+    const permits = permitsOf(found).filter((token) => ownerOf(token) === owner);
+    if (permits.length && hasFence(found)) {
+      for (const token of permits)
+        await retryBriefly(context, settings, keys.name, VERB, (send) =>
+          store.release({ keys, settings, token }, send),
+        );
+      return true;
+    }
+  }
+  return takeAndRelease(context, settings, keys, async (send) => {
+    const found = await query(send);
+    if (!hasFence(found)) return false;
+    if (owner === undefined) return found.outcome === "held" || permitsOf(found).length > 0;
+    return found.outcome === "held" && found.owner === owner;
+  });
+}
+
+function blockedOrRethrow(thrown: unknown): "blocked" {
+  if (classify(thrown).isBlocked) return "blocked";
+  throw thrown;
+}
+
+/** Takes the lock from its holder, then releases it. Waits for the holder's guarded transactions without a time limit. */
+async function takeAndRelease(
+  context: Context,
+  options: Settings,
+  keys: Keys,
+  matches?: HolderCheck,
+): Promise<boolean> {
+  const { store, clock, tokens } = context;
+  const { name } = keys;
+  const settings = { ...options, fence: true };
+  const claim: Claim = { keys, settings, token: tokens.mint(settings.owner, store.tag) };
+  let began = clock.monotonic();
+  try {
+    for (let attempts = 1; ; attempts++) {
+      const outcome = await retryBriefly(context, settings, name, VERB, (send) =>
+        store.force(claim, send, matches).catch(blockedOrRethrow),
+      );
+      if (outcome === "blocked") {
+        await sleep(clock, BLOCKED_PAUSE, new Cancellation());
+        if (context.closing) throw closedError();
+        began = clock.monotonic();
+        continue;
+      }
+      if (outcome === "granted") break;
+      if (outcome !== "busy") return false;
+      const waited = Math.round(clock.monotonic() - began);
+      if (context.closing || waited >= settings.commandTimeout) {
+        const message = `Timed out after ${waited} ms force-releasing lock ${JSON.stringify(name)} because its holder kept changing. Stop its callers first.`;
+        throw new LockTimeoutError(message, { lockName: name, waited, attempts });
+      }
+    }
+    await retryBriefly(context, settings, name, VERB, (send) => store.release(claim, send));
+    return true;
+  } catch (error) {
+    // Redis may have granted us the lock without a response arriving, so release it. After `close`, let it expire.
+    if (!context.closing) void cleanUp(context, claim);
+    throw error;
+  }
+}
