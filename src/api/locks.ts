@@ -281,20 +281,6 @@ export interface Locks extends AsyncDisposable {
   restore(serialized: SerializedLease, options?: AcquireOptions): Lease;
 
   /**
-   * Releases a lock regardless of who holds it, and even if `minHold` is still blocking it. Intended for operators. The
-   * previous holder only finds out at its next renewal, `verify` or `extend`, so until then two callers may believe
-   * that they hold the lock. With `prefix: ""`, this deletes any application data stored under the same key.
-   *
-   * On PostgreSQL, this waits for the holder's open guarded transactions to end, however long they take. It does not
-   * affect the transactions of a lease that has already ended.
-   *
-   * @returns Whether there was a lock to release.
-   * @throws {LockTimeoutError} if the lock kept changing holders for the whole of `commandTimeout`.
-   * @throws {LockBackendError} if the backend did not respond or rejected the command.
-   */
-  forceRelease(name: string): Promise<boolean>;
-
-  /**
    * Releases a lock only if this holder still has it, on one backend or a quorum. It ignores the holder's `minHold`. A
    * lock that only `minHold` is blocking has no holder, so it never matches.
    *
@@ -309,6 +295,20 @@ export interface Locks extends AsyncDisposable {
    * ```
    */
   forceRelease(name: string, holder: HolderCondition): Promise<boolean>;
+
+  /**
+   * Releases a lock regardless of who holds it, and even if `minHold` is still blocking it. Intended for operators. The
+   * previous holder only finds out at its next renewal, `verify` or `extend`, so until then two callers may believe
+   * that they hold the lock. With `prefix: ""`, this deletes any application data stored under the same key.
+   *
+   * On PostgreSQL, this waits for the holder's open guarded transactions to end, however long they take. It does not
+   * affect the transactions of a lease that has already ended.
+   *
+   * @returns Whether there was a lock to release.
+   * @throws {LockTimeoutError} if the lock kept changing holders for the whole of `commandTimeout`.
+   * @throws {LockBackendError} if the backend did not respond or rejected the command.
+   */
+  forceRelease(name: string): Promise<boolean>;
 
   /**
    * Wraps a function so that every call runs while holding a lock. Each call behaves like {@link request} and rejects
