@@ -1,25 +1,32 @@
 import { openIoredis, openNodeRedis } from "./clients.ts";
 import { type Contender, type Opened, type Place, peer, TTL } from "./contender.ts";
 
-/** Each library uses its defaults, except that it never gives up waiting. */
+/** No library gives up waiting. */
 const FOR_EVER = 1_000_000_000;
 
 function contender(name: string, over: Contender["over"], open: (place: Place) => Promise<Opened>): Contender {
   return { name, over, open };
 }
 
-const redlock = contender("redlock", "TCP", async (place) => {
-  const { default: Redlock } = await peer("redlock", () => import("redlock"));
-  const { client, close } = await openIoredis(place);
-  const locks = new Redlock([client], { retryCount: -1 });
-  return {
-    close,
-    async take(name) {
-      const lock = await locks.acquire([name], TTL);
-      return () => lock.release();
-    },
-  };
-});
+const redlockWith = (name: string, settings: { retryDelay?: number; retryJitter?: number }) =>
+  contender(name, "TCP", async (place) => {
+    const { default: Redlock } = await peer("redlock", () => import("redlock"));
+    const { client, close } = await openIoredis(place);
+    const locks = new Redlock([client], { retryCount: -1, ...settings });
+    return {
+      close,
+      async take(name) {
+        const lock = await locks.acquire([name], TTL);
+        return () => lock.release();
+      },
+    };
+  });
+
+const redlock = redlockWith("redlock", {});
+
+/** Most of redlock's wait is its default delay of 200 ms. Its default jitter of 100 ms is scaled down with it. */
+export const TUNED_REDLOCK = "redlock, retryDelay: 10";
+const tunedRedlock = redlockWith(TUNED_REDLOCK, { retryDelay: 10, retryJitter: 5 });
 
 const semaphore = contender("redis-semaphore", "TCP", async (place) => {
   const { Mutex } = await peer("redis-semaphore", () => import("redis-semaphore"));
@@ -72,5 +79,5 @@ const upstashLock = contender(UPSTASH_LOCK, "REST", async ({ url, token }) => {
   };
 });
 
-export const PEERS: readonly Contender[] = [redlock, semaphore, universal, simple, upstashLock];
+export const PEERS: readonly Contender[] = [redlock, tunedRedlock, semaphore, universal, simple, upstashLock];
 export const TCP_PEERS: readonly string[] = [redlock, semaphore, universal, simple].map(({ name }) => name);

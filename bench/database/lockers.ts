@@ -67,13 +67,13 @@ const overSqlite = over(async ({ sqliteFile }, defer) => {
 });
 
 const overMysql = over(({ mysqlUrl }, defer) => {
-  const pool = createPool({ uri: mysqlUrl, connectionLimit: 2 });
+  const pool = createPool({ uri: mysqlUrl as string, connectionLimit: 2 });
   defer(() => pool.end());
   return openStore(pool);
 });
 
 const overMongo = over(async ({ mongoUrl }, defer) => {
-  const client = new MongoClient(mongoUrl);
+  const client = new MongoClient(mongoUrl as string);
   defer(() => client.close());
   return (await built<typeof mongodbAdapter>("mongodb")).mongodb(client.db());
 });
@@ -114,15 +114,16 @@ function verrou(client: string, address: "postgresUrl" | "mysqlUrl"): Locker {
 }
 
 /** The lock implementations by name, in table order. */
-export function lockersAt({ sqliteFile }: Site, { peers }: Stage): [string, Locker][] {
+export function lockersAt({ sqliteFile, mysqlUrl, mongoUrl }: Site, { peers }: Stage): [string, Locker][] {
   return Object.entries({
     [OVER_PG]: overPg,
     [OVER_POSTGRES_JS]: overPostgresJs,
     ...(sqliteFile && { "holdfast, node:sqlite": overSqlite }),
-    "holdfast, MySQL": overMysql,
-    "holdfast, MongoDB": overMongo,
+    ...(mysqlUrl && { "holdfast, MySQL": overMysql }),
+    ...(mongoUrl && { "holdfast, MongoDB": overMongo }),
     "holdfast, Redis": overRedis,
     "session advisory lock, pg": advisory,
-    ...(peers && { [VERROU]: verrou("pg", "postgresUrl"), [VERROU_ON_MYSQL]: verrou("mysql2", "mysqlUrl") }),
+    ...(peers && { [VERROU]: verrou("pg", "postgresUrl") }),
+    ...(peers && mysqlUrl && { [VERROU_ON_MYSQL]: verrou("mysql2", "mysqlUrl") }),
   });
 }

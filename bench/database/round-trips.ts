@@ -20,7 +20,7 @@ export async function roundTripsOf(open: Locker, site: Site, name: string): Prom
       defer(() => proxy.close());
       ports.push(proxy.port);
     }
-    const take = await open({ ...site, ...withPorts(ports) }, defer);
+    const take = await open({ ...site, ...withPorts(site, ports) }, defer);
     const counts: number[] = [];
     while (counts.length < CYCLES) {
       trips = 0;

@@ -14,11 +14,14 @@ import { number } from "../support/table.ts";
 export interface Site {
   distance: string;
   postgresUrl: string;
-  mysqlUrl: string;
-  mongoUrl: string;
+  /** These two are missing if the server is not available on this machine. */
+  mysqlUrl?: string | undefined;
+  mongoUrl?: string | undefined;
   redisPort: number;
   /** Only set when the servers are local. */
   sqliteFile?: string;
+  /** Why servers are missing. */
+  absences: string[];
 }
 
 /** Registers a cleanup function. */
@@ -39,37 +42,48 @@ export function cleanup(): { defer: Defer; close(): Promise<void> } {
 
 type Addresses = Pick<Site, "postgresUrl" | "mysqlUrl" | "mongoUrl" | "redisPort">;
 
-export function portsOf({ postgresUrl, mysqlUrl, mongoUrl, redisPort }: Addresses): number[] {
-  return [...[postgresUrl, mysqlUrl, mongoUrl].map((url) => Number(new URL(url).port)), redisPort];
+export function portsOf({ redisPort, postgresUrl, mysqlUrl, mongoUrl }: Addresses): number[] {
+  return [redisPort, ...[postgresUrl, mysqlUrl, mongoUrl].flatMap((url) => (url ? Number(new URL(url).port) : []))];
 }
 
 /** The addresses of proxies, whose ports are in the order of `portsOf`. */
-export function withPorts([postgres, mysql, mongo, redisPort = 0]: readonly number[]): Addresses {
+export function withPorts(
+  { postgresUrl, mysqlUrl, mongoUrl }: Addresses,
+  [redisPort = 0, ...ports]: readonly number[],
+): Addresses {
+  const moved = (url: string) => Object.assign(new URL(url), { port: ports.shift() }).href;
   return {
-    postgresUrl: `postgres://postgres@127.0.0.1:${postgres}/postgres`,
-    mysqlUrl: `mysql://root@127.0.0.1:${mysql}/test`,
-    mongoUrl: `mongodb://127.0.0.1:${mongo}/bench`,
     redisPort,
+    postgresUrl: moved(postgresUrl),
+    mysqlUrl: mysqlUrl && moved(mysqlUrl),
+    mongoUrl: mongoUrl && moved(mongoUrl),
   };
 }
 
 export async function startSites(defer: Defer): Promise<Site[]> {
+  const absences: string[] = [];
+  const leaveOut = (name: string) => (error: Error) => void absences.push(`${name} is left out: ${error.message}`);
   const postgres = await startPostgres("fsync=on");
   defer(() => postgres.stop());
-  const mysql = await startMysql("MySQL");
-  defer(() => mysql.stop());
-  const mongo = await startMongo();
-  defer(() => mongo.stop());
+  const mysql = await startMysql("MySQL").catch(leaveOut("MySQL"));
+  defer(() => mysql?.stop());
+  const mongo = await startMongo().catch(leaveOut("MongoDB"));
+  defer(() => mongo?.stop());
   const redis = await startRedis();
   defer(() => redis.stop());
-  const ports = [postgres.port, mysql.port, mongo.port, redis.port];
-  const links = await startLinks(ports.map((port) => ({ port, roundTrip: 2 })));
+  const local = {
+    redisPort: redis.port,
+    postgresUrl: `postgres://postgres@127.0.0.1:${postgres.port}/postgres`,
+    mysqlUrl: mysql?.url,
+    mongoUrl: mongo?.url,
+  };
+  const links = await startLinks(portsOf(local).map((port) => ({ port, roundTrip: 2 })));
   defer(() => links.close());
   const folder = mkdtempSync(join(tmpdir(), "holdfast-bench-"));
   defer(() => rmSync(folder, { recursive: true, force: true }));
   return [
-    { distance: "same machine", ...withPorts(ports), sqliteFile: join(folder, "locks.db") },
-    { distance: "1 ms each way", ...withPorts(links.ports) },
+    { distance: "same machine", absences, ...local, sqliteFile: join(folder, "locks.db") },
+    { distance: "1 ms each way", absences, ...withPorts(local, links.ports) },
   ];
 }
 

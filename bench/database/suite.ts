@@ -34,7 +34,7 @@ async function measure(stage: Stage, title: string, work: Work, site: Site): Pro
     const failed = [...played].flatMap(([name, { failures, firstFailure }]) =>
       failures ? [`${name} failed ${failures} times: ${firstFailure}`] : [],
     );
-    const notes = [...work.notes, `${rounds} rounds. ${await describeSite(site)}`, ...failed];
+    const notes = [...work.notes, `${rounds} rounds. ${await describeSite(site)}`, ...site.absences, ...failed];
     const targets = work.targets?.((name, against) => ratioOf(played, work.measures[0], name, against)) ?? [];
     return { title, notes, ...tableOf(played, work.measures), targets };
   } finally {

@@ -1,6 +1,7 @@
+import type { RedisServer } from "../../test/support/redis-server.ts";
 import { contenders } from "../contenders/all.ts";
 import { REQUEST } from "../contenders/holdfast.ts";
-import { TCP_PEERS } from "../contenders/peers.ts";
+import { TCP_PEERS, TUNED_REDLOCK } from "../contenders/peers.ts";
 import { type Crowd, startCrowd } from "../crowd/crowd.ts";
 import { absences, fieldOf } from "../crowd/field.ts";
 import type { Arrivals } from "../crowd/orders.ts";
@@ -8,7 +9,7 @@ import { passageOf } from "../crowd/takes.ts";
 import { median } from "../support/statistics.ts";
 import { type Section, type Stage, type Suite, turnsOf } from "../support/suite.ts";
 import { number } from "../support/table.ts";
-import { withRedis } from "./redis.ts";
+import { requestsTo, withRedis } from "./redis.ts";
 
 const HOLD = 20;
 
@@ -33,26 +34,48 @@ async function waits(crowd: Crowd, names: readonly string[], arrivals: Arrivals)
   return new Map(await Promise.all(all));
 }
 
-async function measure(stage: Stage, port: number): Promise<Section> {
+/** The commands per acquisition and release for each library. They take turns, because the server counts all commands. */
+async function commands(server: RedisServer, crowd: Crowd, names: readonly string[], arrivals: Arrivals) {
+  const counts = new Map<string, number>();
+  for (const contender of contenders("TCP", names)) {
+    let takes = 0;
+    const sent = await requestsTo(server, async () => {
+      takes = (await crowd.run(contender, { lock: "counted", waiters: 0, hold: HOLD, arrivals })).length;
+    });
+    counts.set(contender.name, sent / takes);
+  }
+  return counts;
+}
+
+async function measure(stage: Stage, server: RedisServer): Promise<Section> {
   const title = "Callers at random";
   const [seconds, rounds] = stage.quick ? [1, 1] : [20, turnsOf(stage, 4)];
   const shapes = stage.quick ? SHAPES.slice(0, 1) : SHAPES;
+  const counted = shapes[1] ?? shapes[0];
+  let counts = new Map<string, number>();
   const means = new Map<string, number[]>();
   let absent: ReadonlyMap<string, string> = new Map();
   for (const [index, shape] of shapes.entries()) {
     const crowd = await startCrowd(shape.processes);
     try {
-      const field = await fieldOf(stage, contenders("TCP", [REQUEST, ...TCP_PEERS]), async (contender) => {
-        await crowd.open(contender, { port });
-        return contender.name;
-      });
+      const field = await fieldOf(
+        stage,
+        contenders("TCP", [REQUEST, TUNED_REDLOCK, ...TCP_PEERS]),
+        async (contender) => {
+          await crowd.open(contender, { port: server.port });
+          return contender.name;
+        },
+      );
       absent = field.absent;
       const found = new Map<string, number[]>(field.ready.map((name) => [name, []]));
+      const every = (HOLD * shape.processes) / shape.busy;
       for (let round = 0; round < rounds; round++) {
         stage.progress(title, (index + round / rounds) / shapes.length);
-        const arrivals = { every: (HOLD * shape.processes) / shape.busy, lasts: seconds * 1000, seed: round + 1 };
+        const arrivals = { every, lasts: seconds * 1000, seed: round + 1 };
         for (const [name, mean] of await waits(crowd, field.ready, arrivals)) found.get(name)?.push(mean);
       }
+      if (shape === counted)
+        counts = await commands(server, crowd, field.ready, { every, lasts: seconds * 500, seed: 1 });
       for (const [name, each] of found) means.set(name, [...(means.get(name) ?? []), median(each)]);
     } finally {
       await crowd.close();
@@ -68,8 +91,8 @@ async function measure(stage: Stage, port: number): Promise<Section> {
       `Each caller keeps the lock for ${HOLD} ms. Mean waits in ms, the median of ${rounds} rounds of ${seconds} s.`,
       ...absences(absent),
     ],
-    head: ["contender", ...shapes.map(titleOf)],
-    rows: [...means].map(([name, each]) => [name, ...each.map(number)]),
+    head: ["contender", ...shapes.map(titleOf), `commands a lock, ${counted && titleOf(counted)}`],
+    rows: [...means].map(([name, each]) => [name, ...[...each, counts.get(name) ?? Number.NaN].map(number)]),
     targets: shapes.map((shape, index) => ({
       what: `${REQUEST}: mean wait in ms, ${titleOf(shape)}, against the best peer's plus 2`,
       limit: (best[index] as number) + 2,
@@ -84,6 +107,6 @@ export const randomSuite: Suite = {
   packages: ["ioredis", "redis", ...TCP_PEERS],
   run: (stage) =>
     withRedis(async function* (server) {
-      yield await measure(stage, server.port);
+      yield await measure(stage, server);
     }),
 };

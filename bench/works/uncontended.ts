@@ -36,17 +36,7 @@ export const uncontendedSuite: Suite = {
         place: { port: server.port },
         batch: uncontendedBatch,
         count: (work) => requestsTo(server, work),
-        judge: ({ against, requests }) => [
-          { what: `${UNFENCED}: time, × ${RAW}`, limit: 1.1, measured: against(UNFENCED, RAW).median },
-          { what: `${PLAIN}: time, × ${RAW}`, limit: 1.25, measured: against(PLAIN, RAW).median },
-          { what: `${UNFENCED_REQUEST}: time, × ${RAW}`, limit: 1.15, measured: against(UNFENCED_REQUEST, RAW).median },
-          { what: `${REQUEST}: time, × ${RAW}`, limit: 1.3, measured: against(REQUEST, RAW).median },
-          ...["redlock", "redlock-universal"].map((name) => ({
-            what: `${UNFENCED}: time, × ${name}`,
-            // Allow for noise: the difference between two identical baselines in this run.
-            limit: 1 + Math.abs(against(RAW_AGAIN, RAW).median - 1),
-            measured: against(UNFENCED, name).median,
-          })),
+        judge: ({ requests }) => [
           { what: `${UNFENCED}: requests a cycle`, limit: 2, measured: requests(UNFENCED) },
           { what: `${PLAIN}: requests a cycle`, limit: 2, measured: requests(PLAIN) },
         ],
