@@ -2,6 +2,7 @@
 import { expect, test, vi } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { createLocks, type Lease } from "../../src/index.ts";
+import { virtualClock } from "../../src/testing.ts";
 import { sampleOf } from "./fleet.ts";
 import { AsyncFunction } from "./programs.ts";
 
@@ -16,4 +17,15 @@ test("the verify() example skips its step and rejects if the lock was force-rele
   const example = new AsyncFunction("locks", "sendMail", sampleOf("docs/concepts.md", "lease.verify()"));
   await expect(example({ request }, sendMail)).rejects.toMatchObject({ code: "LOST" });
   expect(sendMail).not.toHaveBeenCalled();
+});
+
+test("the long job stops at the next batch if its lease expired while no timer could run", async () => {
+  const clock = virtualClock();
+  const locks = createLocks(memory({ clock }), { clock });
+  const importBatch = vi.fn(async () => clock.block(60_000));
+  const example = new AsyncFunction("locks", "batches", "importBatch", sampleOf("docs/concepts.md", "importBatch("));
+  await expect(clock.runUntilSettled(example(locks, [[], [], []], importBatch))).rejects.toMatchObject({
+    code: "LOST",
+  });
+  expect(importBatch).toHaveBeenCalledTimes(1);
 });

@@ -12,7 +12,7 @@ const INSTALLED = {
   holdfast: ".",
 };
 
-test("the example in docs/frameworks.md runs under Nest, and lets a job finish before its database closes", () => {
+test("the example in docs/frameworks.md runs under Nest, and closes the locks after the workers and before the database", () => {
   const text = read("docs/frameworks.md");
   const sample = blocksOf({ path: "docs/frameworks.md", text }).find(({ code }) => code.includes("@nestjs/"));
   const { outputText } = ts.transpileModule(sample?.code ?? "", {
@@ -31,7 +31,7 @@ test("the example in docs/frameworks.md runs under Nest, and lets a job finish b
     writeFileSync(join(folder, "invoices.mjs"), outputText);
     const program = join(import.meta.dirname, "over-memory.ts");
     const printed = execFileSync(process.execPath, [program, join(folder, "invoices.mjs")], { encoding: "utf8" });
-    expect(printed).toBe("true settled 7\nnull\nsettled 8\njob finished\nCLOSED\n");
+    expect(printed).toBe("true settled 7\nnull\nsettled 8\nsettled last\njob finished\nCLOSED\n");
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -1,7 +1,7 @@
 // Runs the example's service with in-memory locks and no Redis, as a user's test would.
 import "reflect-metadata";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Module } from "@nestjs/common";
+import { Global, Module } from "@nestjs/common";
 import { Test } from "@nestjs/testing";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
@@ -14,8 +14,18 @@ class DatabaseModule {
   }
 }
 Module({})(DatabaseModule);
+Global()(DatabaseModule);
 
-const module = await Test.createTestingModule({ imports: [DatabaseModule, LocksModule], providers: [Invoices] })
+/** Like a worker of `@nestjs/bullmq`, this takes jobs until its `onApplicationShutdown`. */
+class WorkerModule {
+  async onApplicationShutdown(): Promise<void> {
+    console.log(await invoices.settle("last").catch(({ code }: { code: string }) => code));
+  }
+}
+Module({})(WorkerModule);
+
+const imports = [WorkerModule, DatabaseModule, LocksModule];
+const module = await Test.createTestingModule({ imports, providers: [Invoices] })
   .overrideProvider(LOCKS)
   .useValue(createLocks(memory()))
   .compile();

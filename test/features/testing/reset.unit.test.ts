@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
+import { faulty, virtualClock } from "../../../src/testing.ts";
 import { exported } from "../../docs/exported.ts";
 import { sampleOf } from "../../docs/fleet.ts";
 import { AsyncFunction } from "../../docs/programs.ts";
@@ -22,16 +23,29 @@ async function expectFree(locks: Locks): Promise<void> {
 
 test("resetLocks removes locks and results, and rejects waiters and users of the old instance", async () => {
   const modules = { holdfast: { createLocks }, "holdfast/memory": { memory } };
-  const shared = exported<{ locks: Locks; resetLocks(): Promise<void> }>("docs/testing.md", "resetLocks", modules);
+  const shared = exported<{ locks: Locks; resetLocks(): void }>("docs/testing.md", "resetLocks", modules);
   const old = shared.locks;
   await leaveState(old);
   const waiter = old.acquire("held").catch((error: unknown) => error);
-  await shared.resetLocks();
+  shared.resetLocks();
   expect(await waiter).toMatchObject({ code: "CLOSED" });
   await expect(old.acquire("other")).rejects.toMatchObject({ code: "CLOSED" });
   await expectFree(shared.locks);
   expect(await cached(shared.locks, "new")).toBe("new");
   await shared.locks.close();
+});
+
+test("resetLocks does not wait for the test's clock after a simulated outage", async () => {
+  const clock = virtualClock();
+  const network = faulty(memory({ clock }));
+  const modules = { holdfast: { createLocks: () => createLocks(network, { clock }) }, "holdfast/memory": { memory } };
+  const shared = exported<{ locks: Locks; resetLocks(): unknown }>("docs/testing.md", "resetLocks", modules);
+  const old = shared.locks;
+  network.next("fail", { times: Infinity });
+  await expect(clock.runUntilSettled(old.tryAcquire("job"))).rejects.toMatchObject({ code: "BACKEND" });
+  network.clear();
+  await shared.resetLocks();
+  expect(shared.locks).not.toBe(old);
 });
 
 test("force-releasing every listed lock frees them all, but keeps single-flight results", async () => {
