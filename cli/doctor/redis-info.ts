@@ -73,7 +73,8 @@ export function persistence(info: Info, settings: Info): Finding {
       advice: "Check the server's log and disk",
     };
   }
-  const advice = "After a restart, wait one TTL before acquiring locks (a quorum does this automatically)";
+  const advise = (fix: string) =>
+    `Set ${fix}, or wait one TTL after a restart before acquiring locks (a quorum waits automatically)`;
   if (info.get("aof_enabled") === "1") {
     const fsync = settings.get("appendfsync");
     if (fsync === "always")
@@ -83,7 +84,7 @@ export function persistence(info: Info, settings: Info): Finding {
       check,
       status: "note",
       found: `append-only file, ${fsync ?? "fsync unknown"}: a crash may lose ${lost}`,
-      advice,
+      advice: advise("appendfsync always"),
     };
   }
   if (!info.has("aof_enabled"))
@@ -93,7 +94,7 @@ export function persistence(info: Info, settings: Info): Finding {
     save === ""
       ? "none: a restart loses all locks, even those that are still held"
       : `${save === undefined ? "no append-only file" : "snapshots only"}: a restart loses all locks acquired since the last snapshot`;
-  return { check, status: "warn", found, advice };
+  return { check, status: "warn", found, advice: advise("appendonly yes and appendfsync always") };
 }
 
 export function cluster(info: Info): Finding | undefined {

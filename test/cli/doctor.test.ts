@@ -245,14 +245,15 @@ test("fails while a counted replica is online but has not acknowledged anything"
 
 test("reports each persistence mode", async () => {
   const { url, client } = await ownRedis();
-  for (const [setting, value, status, found] of [
-    ["save", "", "warn", /^none: a restart loses all locks/],
-    ["save", "3600 1", "warn", /^snapshots only/],
-    ["appendonly", "yes", "note", /a second/],
-    ["appendfsync", "always", "ok", /./],
+  const durable = { advice: has("Set appendonly yes and appendfsync always") };
+  for (const [setting, value, status, found, advice] of [
+    ["save", "", "warn", /^none: a restart loses all locks/, durable],
+    ["save", "3600 1", "warn", /^snapshots only/, durable],
+    ["appendonly", "yes", "note", /a second/, { advice: has("Set appendfsync always") }],
+    ["appendfsync", "always", "ok", /./, {}],
   ] as const) {
     await client.send("CONFIG", "SET", setting, value);
-    const persistence = { status, found: expect.stringMatching(found) };
+    const persistence = { status, found: expect.stringMatching(found), ...advice };
     expect(await diagnose(url)).toMatchObject({ findings: { persistence } });
   }
 });
