@@ -23,6 +23,8 @@ declare global {
   interface MessageBatch<Body> {
     readonly messages: readonly { body: Body; ack(): void; retry(options?: { delaySeconds: number }): void }[];
   }
+  /** From `locks.ts` in docs/production.md. */
+  function closeLocks(): Promise<void>;
   function handleMessage(body: object, work: Work): Promise<void>;
   interface Work {
     signal?: AbortSignal;

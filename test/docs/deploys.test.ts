@@ -31,7 +31,8 @@ test("the shutdown example in docs/production.md finishes twenty pending request
 
   const came = Promise.all(Array.from({ length: 20 }, ask));
   while ((await locks.query("report")).waiting !== 19) await sleep(5);
-  const surroundings = { locks, once, server, sleep, redis: { disconnect() {} } };
+  const closeLocks = await declared("docs/production.md", "closeLocks", { locks, redis: { disconnect() {} } });
+  const surroundings = { closeLocks, once, server, sleep };
   const shutDown = await declared<() => Promise<void>>("docs/production.md", "shutDown", surroundings);
   const down = shutDown();
   await expect(ask()).rejects.toThrow("ECONNREFUSED");

@@ -59,11 +59,8 @@ test("the production setup logs an outage while the call is still waiting", asyn
   const fleet = new Fleet();
   const error = vi.fn();
   fleet.outage(100_000);
-  fleet.start(1, sampleOf("docs/production.md", "onEvent:"), () => ({
-    console: { error },
-    rebuildCache() {},
-    cron: { schedule: (_: string, tick: (context: object) => void) => tick({ date: new Date(0) }) },
-  }));
+  const sample = sampleOf("docs/production.md", "onEvent:") + sampleOf("docs/production.md", "rebuildCache()");
+  fleet.start(1, sample, () => ({ console: { error }, rebuildCache() {} }));
   await fleet.clock.advance(6000);
   expect(error.mock.calls).toEqual([[expect.stringContaining("Could not acquire")]]);
 });

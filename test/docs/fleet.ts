@@ -16,7 +16,7 @@ export function sampleOf(page: string, part: string): string {
   const inLines = [...text.matchAll(/`([^`\n]+)`/g)].map(([, call]) => `await ${call}`);
   const code = [...blocks, ...inLines].find((each) => each.includes(part));
   if (!code) throw new Error(`${page} has no sample with ${part}`);
-  return transformSync(code.replace(/^import .*\n/gm, ""), { loader: "ts" }).code;
+  return transformSync(code.replace(/^import .*\n|^export (?=const|async)/gm, ""), { loader: "ts" }).code;
 }
 
 export interface Instance {

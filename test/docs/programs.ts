@@ -78,7 +78,7 @@ export const AsyncFunction = (async () => {}).constructor as new (
 /** Extracts the function with this name from the example on the page that declares it. */
 export async function declared<T>(page: string, name: string, surroundings: object): Promise<T> {
   const sample = blocksOf({ path: "", text: read(page) }).find(({ code }) => code.includes(`async function ${name}(`));
-  const [declaration = ""] = /^async function[\s\S]*?^}/m.exec(sample?.code ?? "") ?? [];
+  const [, declaration = ""] = /^(?:export )?(async function[\s\S]*?^})/m.exec(sample?.code ?? "") ?? [];
   const { code } = await transform(declaration, { loader: "ts" });
   return new AsyncFunction(...Object.keys(surroundings), `${code}return ${name};`)(...Object.values(surroundings));
 }

@@ -93,6 +93,13 @@ describe("the search index", () => {
     ["rate limit", "patterns.md"],
     ["leader election", "patterns.md"],
     ["ECONNREFUSED", "errors.md"],
+    ["ECONNRESET", "errors.md"],
+    ["max retries per request", "errors.md"],
+    ["fastify", "frameworks.md"],
+    ["pm2", "production.md"],
+    ["commonjs", "getting-started.md"],
+    ["bundle size", "getting-started.md"],
+    ["check whether a lock is held", "concepts.md"],
     ["idempotancy", "fencing.md"],
   ])('the first result for "%s" is in %s', (query, page) => {
     expect(find(query)[0]?.split("#")[0]).toBe(page);
