@@ -4,6 +4,9 @@ import { anchorOf } from "../../docs/.vitepress/contents.ts";
 
 export const root: string = join(import.meta.dirname, "../..");
 
+/** Only the changelog links to this page, because it does not concern new users. */
+export const UPGRADING = "docs/internals/upgrading.md";
+
 /** A documentation page. */
 export interface Page {
   /** Relative to the root. */

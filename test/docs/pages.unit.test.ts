@@ -2,7 +2,17 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { virtualQueue } from "../support/virtual-queue.ts";
-import { figuresIn, generatedPages, headingsOf, pages, read, root, sectionUnder, tableUnder } from "./markdown.ts";
+import {
+  figuresIn,
+  generatedPages,
+  headingsOf,
+  pages,
+  read,
+  root,
+  sectionUnder,
+  tableUnder,
+  UPGRADING,
+} from "./markdown.ts";
 
 const headings = new Map<string, ReturnType<typeof headingsOf>>();
 function leadsSomewhere(target: string, anchor: string | undefined): boolean {
@@ -37,10 +47,11 @@ test("no line of code is wider than 80 columns, unless it is a single token such
   expect(wide).toEqual([]);
 });
 
-test("the README links to every page", () => {
+test("the README links to every page except the upgrade steps, which the changelog links to", () => {
   const readme = read("README.md");
   const lost = pages().filter(({ path }) => path !== "README.md" && !readme.includes(`](${path}`));
-  expect(lost.map(({ path }) => path)).toEqual([]);
+  expect(lost.map(({ path }) => path)).toEqual([UPGRADING]);
+  expect(read("CHANGELOG.md")).toContain(`](${UPGRADING})`);
 });
 
 test("the README's comparison with redlock matches the benchmarks", () => {

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { parts } from "../../docs/.vitepress/contents.ts";
-import { pages, root } from "./markdown.ts";
+import { pages, root, UPGRADING } from "./markdown.ts";
 import { publicApi } from "./public-api.ts";
 
 test("docs/api and llms.txt are up to date", async () => {
@@ -11,10 +11,10 @@ test("docs/api and llms.txt are up to date", async () => {
   await promisify(execFile)(process.execPath, ["docs/.vitepress/generate.ts", "--check"], { cwd: root });
 });
 
-test("docs/index.md, and therefore the sidebar and llms.txt, lists every page", () => {
+test("docs/index.md, and therefore the sidebar and llms.txt, lists every page except the upgrade steps", () => {
   const listed = parts().flatMap((part) => part.pages.map(({ path }) => `docs/${path}`));
   const manual = pages().filter(({ path }) => path.startsWith("docs/") && path !== "docs/index.md");
-  expect(manual.map(({ path }) => path).filter((path) => !listed.includes(path))).toEqual([]);
+  expect(manual.map(({ path }) => path).filter((path) => !listed.includes(path))).toEqual([UPGRADING]);
 });
 
 test("every export and each of its members has a docstring", () => {

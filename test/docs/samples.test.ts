@@ -35,7 +35,7 @@ test("every example runs in memory, and none keeps the process alive", { timeout
   // Each of these needs a real database, framework or runtime, and has a test of its own.
   const notRun = samples.filter((sample) => !sample.runnable).map(({ page }) => page.replace("docs/", ""));
   expect(Object.fromEntries(notRun.map((page) => [page, notRun.filter((each) => each === page).length]))).toEqual({
-    "cloudflare.md": 3,
+    "cloudflare.md": 2,
     "cron-jobs.md": 1,
     "database.md": 3,
     "fencing.md": 2,
@@ -46,6 +46,7 @@ test("every example runs in memory, and none keeps the process alive", { timeout
     "patterns.md": 1,
     "redis.md": 1,
     "testing.md": 1,
+    "internals/runtimes.md": 1,
     "internals/writing-an-adapter.md": 1,
   });
   const run = samples.filter(({ runnable, code }) => runnable && !code.includes('from "holdfast/conformance"'));

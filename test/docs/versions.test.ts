@@ -1,4 +1,4 @@
-/** Compares the versions in docs/guarantees.md with those that the tests install. */
+/** Compares the versions in docs/guarantees.md and docs/internals/runtimes.md with those that the tests install. */
 import { expect, test } from "vitest";
 import { SERVERS } from "../backends/oldest/servers.ts";
 import { read, sectionUnder, tableUnder } from "./markdown.ts";
@@ -59,5 +59,6 @@ test.each([
   ["workerd", "workerd", "."],
   ["edge-runtime", "edge-runtime", "test/extras"],
 ])('"%s" is followed by the version that the tests use', (words, name, folder) => {
-  expect(sectionUnder(PAGE, HEADING)).toContain(`${words} ${locked(folder, name)}`);
+  const others = sectionUnder(read("docs/internals/runtimes.md"), "Other tested versions");
+  expect(sectionUnder(PAGE, HEADING) + others).toContain(`${words} ${locked(folder, name)}`);
 });

@@ -22,7 +22,7 @@ export interface Scale {
   };
 }
 
-/** holdfast's defaults, the manual's client options, and the durations that docs/guarantees.md names. */
+/** holdfast's defaults, the manual's client options, and the durations that docs/internals/retries.md names. */
 export const REAL: Scale = {
   isLong: true,
   ttl: 30_000,

@@ -11,7 +11,7 @@ test("with the documented code, a release notifies a python-redis-lock waiter", 
     redis.disconnect();
     waiter.disconnect();
   });
-  const sample = blocksOf({ path: "", text: read("docs/migrating.md") }).find(({ code }) =>
+  const sample = blocksOf({ path: "", text: read("docs/internals/migrating.md") }).find(({ code }) =>
     code.includes("lock-signal:"),
   );
   const program = sample?.code.replace(/^import .*\n/gm, "").replace("new Redis()", "client") ?? "";

@@ -76,7 +76,7 @@ const SHARED = /^dist\/(chunk-[A-Z0-9]{8}\.c?js|[\w-]+-[\w-]{8}\.d\.c?ts)$/;
 const COMMAND = /^dist\/cli\/((main|watchdog|chunk-[A-Z0-9]{8}|[a-z]+-[A-Z0-9]{8})\.js|THIRD-PARTY\.txt)$/;
 
 /** The files that ship even if nothing links to them. */
-const UNLINKED = ["README.md", "docs/index.md", "llms.txt", "package.json"];
+const UNLINKED = ["README.md", "docs/index.md", "docs/internals/upgrading.md", "llms.txt", "package.json"];
 
 test("the package contains only its exports, shared chunks, the CLI and the pages that the README or llms.txt links to", () => {
   const named = specifiers(project).flatMap((specifier) =>
