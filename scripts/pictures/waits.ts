@@ -1,9 +1,9 @@
 import { BLUE, GREY } from "./colours.ts";
 
-const [LEFT, TOP, ROW, WIDTH] = [150, 12, 26, 360];
+const [LEFT, TOP, ROW, WIDTH] = [175, 12, 26, 460];
 
-/** The column of the table "Callers at random" that the plot shows. */
-const COLUMN = 2;
+/** The columns of the table "Callers at random" that the plot shows. */
+const [COLUMN, COMMANDS] = [2, 4];
 
 /** Draws a bar chart of the mean wait times in docs/benchmarks.md. */
 export function waits(page: string): string {
@@ -11,15 +11,17 @@ export function waits(page: string): string {
   const [head = [], , ...rows] = [...section.matchAll(/^\|(.*)\|$/gm)].map(([, cells = ""]) =>
     cells.split("|").map((cell) => cell.trim()),
   );
-  const bars = rows.map((row) => ({ name: row[0] ?? "", ms: Number(row[COLUMN]) })).sort((a, b) => a.ms - b.ms);
-  const scale = (WIDTH - LEFT - 70) / Math.max(...bars.map(({ ms }) => ms));
-  const drawn = bars.map(({ name, ms }, row) => {
+  const bars = rows
+    .map((row) => ({ name: `${row[0]}`.replaceAll("`", ""), ms: Number(row[COLUMN]), commands: row[COMMANDS] }))
+    .sort((a, b) => a.ms - b.ms);
+  const scale = (WIDTH - LEFT - 170) / Math.max(...bars.map(({ ms }) => ms));
+  const drawn = bars.map(({ name, ms, commands }, row) => {
     const y = TOP + row * ROW;
     const length = Math.max(2, ms * scale);
     return [
       `<text x="${LEFT - 10}" y="${y + 13}" text-anchor="end">${name}</text>`,
       `<rect class="${name === "holdfast" ? "own" : "peer"}" x="${LEFT}" y="${y}" width="${length.toFixed(1)}" height="17" rx="3"/>`,
-      `<text x="${(LEFT + length + 8).toFixed(1)}" y="${y + 13}">${ms} ms</text>`,
+      `<text x="${(LEFT + length + 8).toFixed(1)}" y="${y + 13}">${ms} ms, ${commands} commands</text>`,
     ].join("\n");
   });
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${TOP + ROW * bars.length + 4}" role="img" aria-labelledby="title">
