@@ -25,8 +25,8 @@ function cellOf({ limits, needs, exempt }: Client, heading: string): string {
   return options.map((option) => `\`${option}\``).join(", ") || "Yes";
 }
 
-test("the table in docs/internals/retries.md says what the entries do", () => {
-  const page = read("docs/internals/retries.md");
+test("the table in docs/guarantees.md says what the entries do", () => {
+  const page = read("docs/guarantees.md");
   const rows = [...REDIS_CLIENTS, ...SQL_CLIENTS, ...MONGODB_CLIENTS].map((client) =>
     [client.row ?? client.name, ...HEADINGS.map((heading) => cellOf(client, heading))].join(" | "),
   );
