@@ -57,7 +57,7 @@ test("the README links to every page except the upgrade steps, which the changel
 test("the README's comparison with redlock matches the benchmarks", () => {
   const rows = tableUnder(read("docs/benchmarks.md"), "An uncontended lock");
   const time = (name: string) => Number(rows.find(([first]) => first === name)?.[2]);
-  const ratio = (time("holdfast") / time("redlock")).toFixed(1);
+  const ratio = (time("holdfast, `request`") / time("redlock")).toFixed(1);
   expect(figuresIn(sectionUnder(read("README.md"), "Performance"))).toContain(ratio);
 });
 
