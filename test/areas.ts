@@ -49,7 +49,7 @@ export const AREAS: Record<string, Area> = {
   cli: {
     files: ["cli/*", "protocol/compat/command"],
     programs: ["Redis", "PostgreSQL", "MariaDB", "MongoDB", "openssl"],
-    packages: [EXTRAS, SQL, MONGODB],
+    packages: [EXTRAS, SQL, MONGODB, RUNTIMES],
     shares: ["redis", "cluster"],
   },
   package: {
