@@ -1,6 +1,6 @@
 import { BLUE, GREY } from "./colours.ts";
 
-const [LEFT, TOP, ROW, WIDTH] = [175, 12, 26, 460];
+const [LEFT, TOP, ROW, WIDTH] = [180, 12, 26, 500];
 
 /** The columns of the table "Callers at random" that the plot shows. */
 const [COLUMN, COMMANDS] = [2, 4];
@@ -14,7 +14,7 @@ export function waits(page: string): string {
   const bars = rows
     .map((row) => ({ name: `${row[0]}`.replaceAll("`", ""), ms: Number(row[COLUMN]), commands: row[COMMANDS] }))
     .sort((a, b) => a.ms - b.ms);
-  const scale = (WIDTH - LEFT - 170) / Math.max(...bars.map(({ ms }) => ms));
+  const scale = (WIDTH - LEFT - 190) / Math.max(...bars.map(({ ms }) => ms));
   const drawn = bars.map(({ name, ms, commands }, row) => {
     const y = TOP + row * ROW;
     const length = Math.max(2, ms * scale);
