@@ -2,7 +2,10 @@
 // run, and redlock 5 does not export its types. tsconfig.json maps the other libraries to test/docs/migrating.
 declare module "redlock" {
   export default class Redlock {
-    constructor(clients: Iterable<unknown>, settings?: { retryCount?: number; retryDelay?: number; retryJitter?: number });
+    constructor(
+      clients: Iterable<unknown>,
+      settings?: { retryCount?: number; retryDelay?: number; retryJitter?: number },
+    );
     acquire(resources: string[], duration: number): Promise<{ release(): Promise<unknown> }>;
   }
 }

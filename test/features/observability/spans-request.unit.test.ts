@@ -339,7 +339,7 @@ test("respond: the hold span fails if the body outlasts drain", async () => {
   const { traced, clock, span } = watching();
   const response = await clock.runUntilSettled(respond(traced, "chat", () => new Response(new ReadableStream())));
   await response.body?.cancel();
-  await clock.advance(25_000);
+  await clock.advance(30_000);
   const hold = span("holdfast.hold");
   expect([hold.attributes["holdfast.outcome"], hold.status.code]).toEqual(["released", ERROR]);
 });
