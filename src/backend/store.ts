@@ -96,7 +96,7 @@ export type ExtendReply = Reply<"held" | "gone" | "forced" | "busy">;
 /** `granted`: a waiter in this process now holds the lock. `unrecorded`: never granted, or the record was lost. */
 export type ReleaseOutcome = "freed" | "granted" | "gone" | "forced" | "unrecorded";
 export type QueryReply = Reply<"held" | "shared" | "kept" | "free"> & {
-  /** For a shared lock, each holder's token and remaining TTL in milliseconds. */
+  /** For a shared lock, each holder's token and remaining TTL in milliseconds. Omits the permits that `minHold` keeps. */
   holders?: [token: string, left: number][];
 };
 

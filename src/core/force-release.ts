@@ -24,10 +24,6 @@ export function readCondition(given: unknown): HolderCondition {
   return { owner, fence };
 }
 
-/** The tokens of a shared lock's holders, without the permits that `minHold` keeps. */
-const permitsOf = ({ holders = [] }: QueryReply): string[] =>
-  holders.map(([token]) => token).filter((token) => token[0] !== ".");
-
 export async function forceRelease(
   context: Context,
   settings: Settings,
@@ -42,9 +38,9 @@ export async function forceRelease(
 
   if (owner !== undefined) {
     const found = await retryBriefly(context, settings, keys.name, VERB, query);
-    const permits = permitsOf(found).filter((token) => ownerOf(token) === owner);
-    if (permits.length && hasFence(found)) {
-      for (const token of permits)
+    const permits = found.holders?.filter(([token]) => ownerOf(token) === owner);
+    if (permits?.length && hasFence(found)) {
+      for (const [token] of permits)
         await retryBriefly(context, settings, keys.name, VERB, (send) =>
           store.release({ keys, settings, token }, send),
         );
@@ -54,7 +50,7 @@ export async function forceRelease(
   return takeAndRelease(context, settings, keys, async (send) => {
     const found = await query(send);
     if (!hasFence(found)) return false;
-    if (owner === undefined) return found.outcome === "held" || permitsOf(found).length > 0;
+    if (owner === undefined) return found.outcome === "held" || !!found.holders?.length;
     return found.outcome === "held" && found.owner === owner;
   });
 }

@@ -106,9 +106,9 @@ export class BackendStore implements LockStore {
         return find();
       });
     const found: QueryReply = await (this.#queues.arePermitted ? count() : find());
-    if (found.outcome === "shared")
-      found.holders = (await this.runner.list(send, SHARED_QUERY, sharedKeysOf(keys), [""])).map(readHolder);
-    return found;
+    if (found.outcome !== "shared") return found;
+    const permits = await this.runner.list(send, SHARED_QUERY, sharedKeysOf(keys), [""]);
+    return { ...found, holders: permits.map(readHolder).filter(([token]) => token[0] !== ".") };
   }
 
   async force(claim: Claim, send: Send, matches?: HolderCheck): Promise<ForceOutcome> {
