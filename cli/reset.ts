@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline";
-import type { LockSnapshot, Locks } from "holdfast";
+import type { LockHolder, LockSnapshot, Locks } from "holdfast";
 import { CliError, EXIT, type Exit, usage } from "./exits.ts";
 import { hasWildcard, isInUse, listAll, matches, searched } from "./lookup.ts";
 import { escapeControls } from "./output.ts";
@@ -78,23 +78,31 @@ function rollbackSql({ table = "holdfast.locks", prefix }: GlobalOptions, name: 
   AND (classid::bigint << 32) | objid::bigint = hashtextextended(${literalOf(key)}, 0);`;
 }
 
-/** Whether the lock has a holder that the earlier snapshot did not show. */
-function hasNewHolder(now: LockSnapshot, shown: LockSnapshot): boolean {
+/** The holders that the earlier snapshot did not show. */
+function newHolders(now: LockSnapshot, shown: LockSnapshot): LockHolder[] {
   const known = [...shown.holders];
-  return now.holders.some(({ owner, fence }) => {
+  return now.holders.filter(({ owner, fence }) => {
     const index = known.findIndex((holder) => holder.owner === owner && holder.fence === fence);
     if (index >= 0) known.splice(index, 1);
     return index < 0;
   });
 }
 
-/** Releases the holders that were shown, and no later one. */
-async function releaseShown(locks: Locks, shown: LockSnapshot): Promise<"freed" | "changed" | "free"> {
+/** Releases the holders that were shown, and no later one. `onPermits` reports each owner that is released alone. */
+async function releaseShown(
+  locks: Locks,
+  shown: LockSnapshot,
+  onPermits: (owner: string) => void,
+): Promise<"freed" | "changed" | "free"> {
   const { name, holders } = shown;
   const now = await locks.query(name);
   if (!isInUse(now)) return "free";
-  if (hasNewHolder(now, shown) || (holders.length > 0 && !now.held)) {
-    for (const { owner, fence, mode } of holders) if (mode && owner) await locks.forceRelease(name, { owner, fence });
+  const arrived = newHolders(now, shown);
+  if (arrived.length > 0 || (holders.length > 0 && !now.held)) {
+    for (const { owner, fence, mode } of holders) {
+      if (!mode || !owner || arrived.some((holder) => holder.owner === owner)) continue;
+      if (await locks.forceRelease(name, { owner, fence })) onPermits(owner);
+    }
     return "changed";
   }
   const { owner, fence } = holders[0] ?? {};
@@ -136,7 +144,9 @@ export async function reset(
       const { name } = snapshot;
       const waiting = `still waiting for lock "${escapeControls(name)}", whose holder may be in a guarded transaction. To roll that back, run:${rollbackSql(common, name)}`;
       const notice = hasGuards ? setTimeout(() => output.note(waiting), NOTICE_AFTER) : undefined;
-      const outcome = await releaseShown(locks, snapshot).finally(() => clearTimeout(notice));
+      const onPermits = (owner: string) =>
+        output.note(escapeControls(`force-released the permits of "${owner}" on lock "${name}"`));
+      const outcome = await releaseShown(locks, snapshot, onPermits).finally(() => clearTimeout(notice));
       if (outcome === "freed") {
         freed.push(name);
         output.note(`force-released lock "${escapeControls(name)}"`);

@@ -177,6 +177,22 @@ test.each([
   expect(stdout.match(/stuck|next/g)).toEqual(["next"]);
 });
 
+test("reset names the owners whose permits it freed, and skips one that gained a permit during the prompt", async () => {
+  const { here } = apart();
+  const lock = (owner: string) => ask(["lock", "it", "5m", "--owner", owner, "--limit", "3", ...here]);
+  await lock("stuck");
+  await lock("busy");
+  const reset = start(["reset", "it", ...here]);
+  await reset.says("[y/N]");
+  await lock("busy");
+  reset.child.stdin?.end("y\n");
+  expect((await reset.finished).stderr.match(/force-released .*/g)).toEqual([
+    'force-released the permits of "stuck" on lock "it"',
+  ]);
+  const { stdout } = await ask(["status", "it", "--json", ...here]);
+  expect(stdout.match(/stuck|busy/g)).toEqual(["busy", "busy"]);
+});
+
 test("reset --all releases only the locks under the prefix, and their holders notice", async () => {
   const { here, prefix } = apart();
   const beside = fresh();
