@@ -26,7 +26,10 @@ export interface LockHolder {
 
 /** Which holder {@link Locks.forceRelease} may remove. Give at least one property. If you give both, both must match. */
 export interface HolderCondition {
-  /** The holder's `owner` label. On a semaphore or shared lock, only the permits with this label are released. */
+  /**
+   * The holder's `owner` label, which must not be empty. On a semaphore or shared lock, only the permits with this label
+   * are released, and only among the 1000 that {@link LockSnapshot.holders} can list.
+   */
   owner?: string | undefined;
   /**
    * The holder's fencing token. The holders of a semaphore or shared lock all have the same one, so without `owner` it

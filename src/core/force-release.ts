@@ -16,11 +16,11 @@ const BLOCKED_PAUSE = 250;
 
 const VERB = "force-release lock";
 
-/** Rejects a condition whose values are all missing, which would otherwise release anyone's lock. */
+/** Rejects a condition whose values are all missing or empty, which would otherwise release anyone's lock. */
 export function readCondition(given: unknown): HolderCondition {
   const { owner, fence } = readObject(given, "holder", ["owner", "fence"]) as HolderCondition;
-  if (fence === undefined ? typeof owner !== "string" : !Number.isSafeInteger(fence))
-    rejectOption("holder", given, 'an object with a string "owner" or an integer "fence"');
+  if (fence === undefined ? !owner || typeof owner !== "string" : !Number.isSafeInteger(fence))
+    rejectOption("holder", given, 'an object with a non-empty "owner" or an integer "fence"');
   return { owner, fence };
 }
 

@@ -104,7 +104,9 @@ test.each([1, 2])("a lock with a limit of %i that only minHold is blocking match
   expect(await locks.query("x")).toMatchObject({ kept: true });
 });
 
-test.each([{}, { owner: undefined }, { fence: "7" }, { token: "t" }, "me", 7])(
+const FENCE = 1_800_000_000_000_000;
+
+test.each([{}, { owner: undefined }, { owner: "" }, { fence: "7" }, { token: "t" }, "me", FENCE])(
   "the condition %o is rejected instead of freeing any holder",
   async (holder) => {
     const { locks } = virtualLocks();
@@ -114,8 +116,22 @@ test.each([{}, { owner: undefined }, { fence: "7" }, { token: "t" }, "me", 7])(
   },
 );
 
-test("forceRelease can be passed to map", async () => {
-  const { locks } = virtualLocks();
-  await locks.acquire("x");
-  expect(await Promise.all(["x", "y"].map(locks.forceRelease))).toEqual([true, false]);
+test("forceRelease ignores the extra arguments of map, Array.from and forEach", async () => {
+  const { clock, locks, store } = virtualLocks();
+  await locks.acquire(["a", "b", "c"]);
+  expect(await Promise.all(["a", "free"].map(locks.forceRelease))).toEqual([true, false]);
+  expect(await Promise.all(Array.from(["free", "b"], locks.forceRelease))).toEqual([false, true]);
+  new Set(["c"]).forEach(locks.forceRelease);
+  await clock.advance(0);
+  expect(lockKeys(store)).toEqual([]);
+});
+
+test("forceRelease by owner only finds the holders that query lists", async () => {
+  const { clock, locks } = virtualLocks({ mode: "shared" });
+  await locks.acquire("x", { owner: "first" });
+  await clock.advance(1);
+  for (let index = 0; index < 1000; index++) await locks.acquire("x", { owner: "other" });
+  expect(await locks.forceRelease("x", { owner: "first" })).toBe(false);
+  expect(await locks.forceRelease("x", { owner: "other" })).toBe(true);
+  expect(await locks.forceRelease("x", { owner: "first" })).toBe(true);
 });
