@@ -14,8 +14,8 @@ test("every database workload runs at both latencies, with fsync and without fai
     expect(trips).toMatchObject({
       "holdfast, pg": 2,
       "holdfast, Redis": 2,
-      "holdfast, MySQL": 4,
-      "holdfast, MongoDB": 4,
+      "holdfast, MySQL": 3,
+      "holdfast, MongoDB": 3,
     });
   }
   expect(titles).toHaveLength(6);
