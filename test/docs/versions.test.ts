@@ -38,6 +38,10 @@ test.each(Object.entries(SERVERS))("the table has the oldest %s that the tests u
   expect(table.get(row)?.[0]).toBe(version);
 });
 
+test("the table has the newest PostgreSQL that the tests use", () => {
+  expect(table.get("PostgreSQL")?.[1]).toBe(SERVERS.PostgreSQL.at(-1));
+});
+
 test.each([
   ["node-redis needs", "redis46", OLDEST],
   ["Valkey GLIDE", "@valkey/valkey-glide", "test/extras"],

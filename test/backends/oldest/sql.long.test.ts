@@ -28,10 +28,10 @@ function over(client: Client): { transport: DatabaseTransport; close(): Promise<
 
 const conformsOver = (open: () => Client) => conforms(() => over(open()), { only: SHORT_SUITE });
 
-describe("the oldest PostgreSQL", async () => {
+describe.each(SERVERS.PostgreSQL)("PostgreSQL %s", async (version) => {
   // If the tests run as root, the server runs as a user who cannot read root's cache.
   chmodSync(folder, 0o755);
-  const initdb = await getWithConda(`postgresql=${SERVERS.PostgreSQL[0]}`, "initdb", folder);
+  const initdb = await getWithConda(`postgresql=${version}`, "initdb", folder);
   writeFileSync(join(folder, "hba"), "host all postgres all trust\nhost all app all scram-sha-256\n");
   const server = await startPostgresFrom(dirname(initdb), `hba_file=${join(folder, "hba")}`);
   const admin = new Pool({ connectionString: server.url });
