@@ -46,6 +46,20 @@ describe("the leader election example", () => {
     expect(fleet.states).toEqual(["ended", "ended"]);
   });
 
+  test("does not continue its old run after a suspend that outlasted the lease", async () => {
+    const fleet = new Fleet();
+    const started: number[] = [];
+    fleet.start(1, sample, () => ({
+      batches: [1, 2, 3],
+      async importBatch(batch: number) {
+        if (started.push(batch) === 1) fleet.clock.jumpWall(60_000);
+        await fleet.sleep(100);
+      },
+    }));
+    await fleet.clock.advance(10_000);
+    expect(started).toEqual([1, 1, 2, 3]);
+  });
+
   test("does not swallow an error that the work throws while it is the leader", async () => {
     const fleet = new Fleet();
     const bug = new TypeError("a bug");
