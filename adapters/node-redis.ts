@@ -112,6 +112,8 @@ function assertUsable(client: object): void {
   if (typeof sendCommand !== "function" || "call" in client) {
     throw new TypeError(`nodeRedis() expects a client, pool, cluster or sentinel from the redis package. ${NO_MOCK}`);
   }
+  if ("getMasters" in client && !("masters" in client))
+    throw new TypeError("nodeRedis(): a cluster needs redis 4.6 or later. Upgrade the redis package.");
   // Only promise-based clients have `isOpen`.
   if (options?.legacyMode || (multi && isOpen === undefined)) {
     throw new TypeError(

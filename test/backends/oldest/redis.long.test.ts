@@ -70,6 +70,10 @@ describe.each(Object.entries(LISTENERS))("%s", (_, connect) => {
 
 describe("the oldest node-redis", () => conforms(oldestNodeRedis, runs, url));
 
+test("a cluster from the oldest node-redis is rejected with the version that it needs", () => {
+  expect(() => nodeRedis(oldest("redis").createCluster({ rootNodes: [{ url }] }))).toThrow(/needs redis 4\.6/);
+});
+
 test.each(Object.entries({ ...LISTENERS, "the oldest node-redis": oldestNodeRedis }))(
   "%s completes the calls that were made while Redis was down",
   async (_, connect) => {
