@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { rejection } from "../../support/outcome.ts";
 import { virtualLocks } from "../../support/virtual-locks.ts";
 
 test("list() queries several locks at a time, and yields each held one once", async () => {
@@ -16,4 +17,16 @@ test("list() queries several locks at a time, and yields each held one once", as
   expect(listed).toEqual(names);
   // One scan, and seven batches of up to 16.
   expect(clock.monotonic() - began).toBe(80);
+});
+
+test("no query is still being retried after list() has rejected", async () => {
+  const { clock, locks, rival, network } = virtualLocks();
+  for (const name of ["a", "b"]) await rival.acquire(name);
+  network.treat = ({ command, nth }) =>
+    command === "query" ? { refuses: new Error(nth === 1 ? "WRONGPASS" : "LOADING") } : undefined;
+  const error = await clock.runUntilSettled(rejection(locks.list()[Symbol.asyncIterator]().next()));
+  expect(error).toMatchObject({ code: "BACKEND", message: expect.stringContaining("WRONGPASS") });
+  const sent = network.sent("query");
+  await clock.advance(10_000);
+  expect(network.sent("query")).toBe(sent);
 });
