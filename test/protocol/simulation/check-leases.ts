@@ -22,8 +22,8 @@ export function noteGiven({ message, before, after }: Execution, receiver: Token
 
 /**
  * How much of the TTL passed before the client got the lease: the time since its own request set the TTL, or one
- * message delay if another client's request did. If the client learned of the TTL through a different request, that
- * round trip counts too, because the client measures from before it was sent.
+ * message delay if another client's request did. If the client learned of the TTL through a different request, or one
+ * that the adapter resent, that round trip counts too, because the client measures from before it was sent.
  */
 export function spentOnTheWay(
   token: TokenFacts,
@@ -33,7 +33,7 @@ export function spentOnTheWay(
   const { given } = token;
   if (given?.client !== client) return plan.trip + 2 * client.clock.lateness;
   const asked = witness.requests.askedAt(token.id) ?? given.askedAt;
-  return timeline.now - given.askedAt + (asked !== given.askedAt ? timeline.now - asked : 0);
+  return timeline.now - given.askedAt + (asked !== given.askedAt || given.wasResent ? timeline.now - asked : 0);
 }
 
 /** Invariant 16: when a caller starts its work, the lock has the full TTL that it requested. */

@@ -14,7 +14,7 @@ export interface TokenFacts {
   /** The simulation time of its last grant before a call returned its lease. */
   grantedAt: number | undefined;
   /** The request that set its TTL in Redis. */
-  given: { client: Client; askedAt: number } | undefined;
+  given: { client: Client; askedAt: number; wasResent?: boolean } | undefined;
   /** Its fencing token in the record. After data loss, a duplicate request may have been given a different one. */
   fence: string;
   /** All its fencing tokens, and the server's data loss count when the last one was issued or returned. */

@@ -76,6 +76,7 @@ export class Witness {
   sent(message: Message): void {
     if (!/^t[\w-]{22}/.test(message.token)) return;
     const facts = this.factsOf(message.token, message.client, message.lock);
+    if (facts.given?.askedAt === message.askedAt) facts.given.wasResent = true;
     this.election?.crowd.sent(message, facts);
     if (message.kind === "quorum-release") this.election?.given(message, facts);
     // The request may reach one server late, after the others have replied that the lock is free.
