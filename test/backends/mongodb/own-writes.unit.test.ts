@@ -127,3 +127,17 @@ test("an empty write does not stand in for a time that was forgotten after it wa
   await slow;
   expect(server.reads[0]).toBeGreaterThanOrEqual(granted);
 });
+
+test("after a standalone server has not confirmed a write, reads of that lock wait for its journal", async () => {
+  let isStalled = true;
+  async function command({ aggregate, findAndModify }: Command): Promise<object> {
+    if (findAndModify && isStalled) throw UNCONFIRMED;
+    return aggregate ? { cursor: { firstBatch: [{ found: [], now: Date.now() }] } } : { maxWireVersion: 25 };
+  }
+  const locks = createLocks(mongodb({ command }), { commandTimeout: "30s", wait: 0 });
+  await failsWith("BACKEND", locks.acquire("a"));
+  await failsWith("BACKEND", locks.query("a"));
+  expect(await locks.query("other")).toMatchObject({ held: false });
+  isStalled = false;
+  expect(await locks.query("a")).toMatchObject({ held: false });
+});
