@@ -14,7 +14,10 @@ interface WithoutIfAvailable {
 export interface LockHolder {
   /** The holder's `owner` label, or `undefined` if it has none. */
   owner: string | undefined;
-  /** The holder's fencing token, or `undefined` if it used `fence: false` or the lock belongs to another library. */
+  /**
+   * The holder's fencing token. It is `undefined` if the holder used `fence: false` or another library, or has outlived
+   * the fencing record, which lasts about 75 minutes by default.
+   */
   fence: number | undefined;
   /**
    * The milliseconds until this holder's lock expires unless it is extended, or `Infinity` if the key has no expiry.
@@ -33,7 +36,8 @@ export interface HolderCondition {
   owner?: string | undefined;
   /**
    * The holder's fencing token. The holders of a semaphore or shared lock all have the same one, so without `owner` it
-   * releases all of them, including those that joined after you looked.
+   * releases all of them, including those that joined after you looked. Use `owner` for a long hold, whose
+   * {@link LockHolder.fence} may no longer be known.
    */
   fence?: number | undefined;
 }

@@ -118,10 +118,11 @@ test.each([{}, { owner: undefined }, { owner: "" }, { fence: "7" }, { token: "t"
 
 test("forceRelease ignores the extra arguments of map, Array.from and forEach", async () => {
   const { clock, locks, store } = virtualLocks();
-  await locks.acquire(["a", "b", "c"]);
+  await locks.acquire(["a", "b", "c", "d"]);
   expect(await Promise.all(["a", "free"].map(locks.forceRelease))).toEqual([true, false]);
   expect(await Promise.all(Array.from(["free", "b"], locks.forceRelease))).toEqual([false, true]);
   new Set(["c"]).forEach(locks.forceRelease);
+  new Map([[{ owner: "key" }, "d"]]).forEach(locks.forceRelease);
   await clock.advance(0);
   expect(lockKeys(store)).toEqual([]);
 });
@@ -134,4 +135,50 @@ test("forceRelease by owner only finds the holders that query lists", async () =
   expect(await locks.forceRelease("x", { owner: "first" })).toBe(false);
   expect(await locks.forceRelease("x", { owner: "other" })).toBe(true);
   expect(await locks.forceRelease("x", { owner: "first" })).toBe(true);
+});
+
+test.each([["canceled"], [["x"]], [new Map()], [{}]])(
+  "a third argument %o does not void the condition",
+  async (third) => {
+    const { locks } = virtualLocks();
+    const lease = await locks.acquire("x", { owner: "next" });
+    expect(await Reflect.apply(locks.forceRelease, locks, ["x", { owner: "old" }, third])).toBe(false);
+    expect(await lease.release()).toBe(true);
+  },
+);
+
+describe("a permit that is freed by owner", () => {
+  test.each([0, 60_000])("makes its request reject %i ms later, even if the release is executed twice", async (ms) => {
+    const { clock, locks, rival, network, events } = virtualLocks({ limit: 2, ttl: "1h" });
+    network.treat = () => ({ twice: true });
+    await rival.acquire("x", { limit: 2, ttl: "1h" });
+    const call = locks.request("x", { owner: "job" }, async () => {
+      await locks.forceRelease("x", { owner: "job" });
+      await clock.advance(ms);
+      await rival.acquire("x", { limit: 2 });
+    });
+    expect(await rejection(call)).toMatchObject({ code: "LOST" });
+    expect(events.map(({ type }) => type)).toEqual(["acquired", "lost"]);
+  });
+
+  test("after its holder released it still counts as released", async () => {
+    const { clock, locks, rival, network } = virtualLocks({ limit: 2 });
+    await rival.acquire("x", { limit: 2 });
+    const lease = await locks.acquire("x", { owner: "job" });
+    // The holder's release arrives between the query and the forced release, and is repeated after both.
+    const treatments = [{ arrives: 10, ...LOST_REPLY }, { arrives: 20 }];
+    network.treat = ({ command, nth }) => (command === "shared-release" ? treatments[nth - 1] : undefined);
+    const calls = Promise.all([lease.release(), locks.forceRelease("x", { owner: "job" })]);
+    expect(await clock.runUntilSettled(calls)).toEqual([true, true]);
+  });
+});
+
+test("once a long hold has outlived its fencing record, only its owner identifies it", async () => {
+  const { clock, locks } = virtualLocks();
+  const lease = await locks.acquire("x", { owner: "job" });
+  await lease.extend("2h");
+  await clock.advance(76 * 60_000);
+  expect((await locks.query("x")).holders).toMatchObject([{ owner: "job", fence: undefined }]);
+  expect(await locks.forceRelease("x", { fence: lease.fence })).toBe(false);
+  expect(await locks.forceRelease("x", { owner: "job" })).toBe(true);
 });
