@@ -148,9 +148,9 @@ test.each([["canceled"], [["x"]], [new Map()], [{}]])(
 );
 
 describe("a permit that is freed by owner", () => {
-  test.each([0, 60_000])("makes its request reject %i ms later, even if the release is executed twice", async (ms) => {
+  test.each([0, 60_000])("makes its request reject %i ms later, even if it is freed twice", async (ms) => {
     const { clock, locks, rival, network, events } = virtualLocks({ limit: 2, ttl: "1h" });
-    network.treat = () => ({ twice: true });
+    network.treat = ({ command, nth }) => ({ twice: command === "shared-release" && nth === 1 });
     await rival.acquire("x", { limit: 2, ttl: "1h" });
     const call = locks.request("x", { owner: "job" }, async () => {
       await locks.forceRelease("x", { owner: "job" });

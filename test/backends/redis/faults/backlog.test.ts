@@ -1,11 +1,20 @@
 // Commands that are sent while a client connects.
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Redis, type RedisOptions } from "ioredis";
+import { createClient } from "redis";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { createLocks } from "../../../../src/index.ts";
+import { ioredis } from "../../../../adapters/ioredis.ts";
+import { nodeRedis } from "../../../../adapters/node-redis.ts";
+import { createLocks, type Transport } from "../../../../src/index.ts";
 import { freePort } from "../../../support/free-port.ts";
-import { noUnhandledRejections, outage } from "../../../support/outcome.ts";
+import { failsWith, noUnhandledRejections, outage } from "../../../support/outcome.ts";
 import { startRedis } from "../../../support/redis-server.ts";
 import { CLIENTS, tcpClient } from "../../../support/tcp-clients.ts";
+import { until } from "../../../support/until.ts";
 
 noUnhandledRejections();
 
@@ -36,4 +45,72 @@ test.each(CLIENTS)("%s: a call that was never sent says why, and needs no cleanu
   await outage(locks.tryAcquire("job"), /the client is not connected/, /Redis is running/);
   await locks.close();
   expect(during).toEqual(["acquire"]);
+});
+
+function ioredisAt(port: number, options: Omit<RedisOptions, "replyMapping"> = {}): Redis {
+  const client = new Redis(port, "127.0.0.1", { retryStrategy: () => 100, ...options }).on("error", () => {});
+  onTestFinished(() => client.disconnect());
+  return client;
+}
+
+function nodeRedisAt(port: number, options: object): Transport {
+  const client = createClient({ url: `redis://127.0.0.1:${port}`, ...options }).on("error", () => {});
+  client.connect().catch(() => {});
+  onTestFinished(() => client.destroy());
+  return nodeRedis(client);
+}
+
+test.each<[string, (port: number) => Transport]>([
+  ["ioredis's maxRetriesPerRequest", (port) => ioredis(ioredisAt(port, { maxRetriesPerRequest: 1 }))],
+  ["ioredis's commandTimeout", (port) => ioredis(ioredisAt(port, { maxRetriesPerRequest: null, commandTimeout: 200 }))],
+  ["ioredis's enableOfflineQueue", (port) => ioredis(ioredisAt(port, { enableOfflineQueue: false }))],
+  ["node-redis's timeout", (port) => nodeRedisAt(port, { commandOptions: { timeout: 200 } })],
+  ["node-redis's disableOfflineQueue", (port) => nodeRedisAt(port, { disableOfflineQueue: true })],
+])("%s fails every concurrent call", async (_, connect) => {
+  const transport = connect(await freePort());
+  // If these failed one at a time, or only at their own timeout, the test would not end.
+  const calls = Array.from({ length: 1000 }, () => transport.set("job", "", { nx: true, px: 1 }, 3_600_000));
+  const statuses = (await Promise.allSettled(calls)).map(({ status }) => status);
+  expect(new Set(statuses)).toEqual(new Set(["rejected"]));
+});
+
+test("close() and quit() during a restart release every lock", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "holdfast-backlog-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const server = await startRedis({ dir });
+  onTestFinished(server.stop);
+  const client = ioredisAt(server.port, { maxRetriesPerRequest: null });
+  const locks = createLocks(ioredis(client), { ttl: "10m", commandTimeout: "1s" });
+  for (let job = 0; job < 10; job++) await locks.acquire(`job${job}`, { limit: 1 + (job % 2) });
+  await client.save();
+  await server.kill("SIGKILL");
+  await until(async () => client.status !== "ready", "the client is still connected");
+
+  await locks.close();
+  const quit = client.quit();
+  onTestFinished((await startRedis({ dir, port: server.port })).stop);
+  await quit;
+
+  const observer = ioredisAt(server.port);
+  expect(await observer.keys("fence.*")).toHaveLength(10);
+  expect(await observer.keys("lock:*")).toEqual([]);
+});
+
+test("the client's queue gets a bounded number of releases in each outage", async () => {
+  const port = await freePort();
+  const client = ioredisAt(port, { maxRetriesPerRequest: null });
+  const locks = createLocks(ioredis(client), { commandTimeout: 40 });
+  const release = () => failsWith("BACKEND", locks.restore({ name: "job", token: `t${"a".repeat(22)}:` }).release());
+
+  for (const _outage of [1, 2]) {
+    await until(async () => client.status !== "ready", "the client is still connected");
+    await Promise.all(Array.from({ length: 1200 }, release));
+    expect(Object(client).offlineQueue.length).toBe(1001);
+
+    const server = await startRedis({ port });
+    onTestFinished(server.stop);
+    await client.ping();
+    await locks.withOptions({ commandTimeout: "30s" }).query("job");
+    await server.stop();
+  }
 });
