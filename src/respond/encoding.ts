@@ -8,7 +8,7 @@ const IS_ENCODED = /* @__PURE__ */ new Map<string | undefined, (bytes: Uint8Arra
   ["x-gzip", isGzip],
   ["deflate", ([method = 0, flags = 0]) => method % 16 === 8 && (method * 256 + flags) % 31 === 0],
   ["zstd", ([first, second]) => first === 0x28 && second === 0xb5],
-  // Brotli has no signature, but every runtime decodes it.
+  // Brotli has no signature, but every runtime decodes it by default.
   ["br", () => false],
 ]);
 

@@ -3,7 +3,7 @@ import { request as httpRequest, type IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { Miniflare } from "miniflare";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { bundle } from "../../package/runtimes/compile.ts";
 import { type HttpServer, serveHttp } from "../../support/http.ts";
 import { until } from "../../support/until.ts";
@@ -23,8 +23,8 @@ function route(modules, { locks, model, console, loadChat, saveChat }) {
   return module.exports;
 }`;
 
-/** Each server either aborts `request.signal` when its client disconnects, or does not. */
-const SERVERS: Record<string, (abortsSignal: boolean) => Promise<HttpServer>> = {
+/** With `abortsSignal`, a disconnect aborts `request.signal`, although workerd can miss one during a response. */
+const SERVERS: Record<"Node.js" | "workerd", (abortsSignal: boolean) => Promise<HttpServer>> = {
   "Node.js": (abortsSignal) =>
     serveHttp(async ({ url }, body, out) => {
       const client = new AbortController();
@@ -144,22 +144,24 @@ describe.for(Object.entries(SERVERS))("%s", ([, start]) => {
     expect(await chat.saved()).toMatchObject({ texts: ["second", "Hello world"], savedUnderLock: [true] });
   });
 
-  test("Stop saves the partial reply and releases the lock without waiting for the drain", async () => {
-    const chat = chatOn(aborting);
-    const first = chat.send("first", { pauseIn: "reply", options: { drain: "1h" } });
+  test("without request.signal, a reply that ends within the drain is saved whole", async () => {
+    const chat = chatOn(silent);
+    const first = chat.send("first", { pauseIn: "reply", options: { drain: "25s" } });
     await first.receives("Hello");
     first.disconnect();
-    await chat.sendNext().receives("[DONE]");
-    expect(await chat.saved()).toMatchObject(bothTurns(PARTIAL));
+    const second = chat.sendNext();
+    await chat.command("resume");
+    await second.receives("[DONE]");
+    expect(await chat.saved()).toMatchObject(bothTurns(WHOLE));
   });
 
   describe.for([
-    ["aborts", () => aborting],
+    ["may abort", () => aborting],
     ["does not abort", () => silent],
   ] as const)("if a disconnect %s request.signal", ([, server]) => {
     test.for([
       ["before the response", "load"],
-      ["during a reply that ends within the drain", "reply"],
+      ["during the reply", "reply"],
       ["during the save", "save"],
     ] as const)("no turn is lost to a disconnect %s", async ([, stage]) => {
       const chat = chatOn(server());
@@ -169,18 +171,39 @@ describe.for(Object.entries(SERVERS))("%s", ([, start]) => {
       const second = chat.sendNext();
       await chat.command("resume");
       await second.receives("[DONE]");
-      // An aborted signal may cut the reply short at any point.
-      const reply = server() === aborting && stage !== "save" ? expect.any(String) : WHOLE;
+      // The disconnect may cut the reply short at any point.
+      const reply = stage === "save" ? WHOLE : expect.any(String);
       expect(await chat.saved()).toMatchObject(bothTurns(reply));
     });
 
-    test.for([0, 200])("a reply that outlasts a drain of %i ms is saved under the lock", async (drain) => {
+    test("Stop saves the partial reply and releases the lock", async () => {
       const chat = chatOn(server());
-      const first = chat.send("first", { pauseIn: "reply", options: { drain } });
+      const first = chat.send("first", { pauseIn: "reply" });
+      await first.receives("Hello");
+      first.disconnect();
+      // The default drain would outlast this wait.
+      expect(await chat.send("second", { options: { wait: "20s" } }).status()).toBe(200);
+      expect(await chat.saved()).toMatchObject(bothTurns(PARTIAL));
+    });
+
+    test("a reply that outlasts a longer drain is saved under the lock", async () => {
+      const chat = chatOn(server());
+      const first = chat.send("first", { pauseIn: "reply", options: { drain: 200 } });
       await first.receives("Hello");
       first.disconnect();
       await chat.sendNext().receives("[DONE]");
       expect(await chat.saved()).toMatchObject(bothTurns(PARTIAL));
     });
   });
+});
+
+test("an aborted request.signal stops the reply without waiting for the drain", async () => {
+  const server = await SERVERS["Node.js"](true);
+  onTestFinished(() => server.close());
+  const chat = chatOn(server);
+  const first = chat.send("first", { pauseIn: "reply", options: { drain: "1h" } });
+  await first.receives("Hello");
+  first.disconnect();
+  await chat.sendNext().receives("[DONE]");
+  expect(await chat.saved()).toMatchObject(bothTurns(PARTIAL));
 });

@@ -13,6 +13,17 @@ const endings = new Map<string, string>();
 /** Whether the lock was held when each turn was saved. */
 const saves = new Map<string, boolean>();
 
+/** Turns decoding off in Bun and workerd. Node.js and Deno ignore both options. */
+const UNDECODED = { decompress: false, encodeResponseBody: "manual" } as RequestInit;
+
+async function fetchUpstream({ searchParams }: URL): Promise<Response> {
+  const reply = await fetch(
+    `http://127.0.0.1:${searchParams.get("port")}`,
+    searchParams.has("undecoded") ? UNDECODED : {},
+  );
+  return searchParams.has("copied") ? new Response(reply.body, reply) : reply;
+}
+
 export async function handle(
   request: Request,
   waitUntil?: { waitUntil(work: Promise<unknown>): void },
@@ -24,10 +35,7 @@ export async function handle(
     const { body } = await handle(new Request(new URL(`/turn/${chat}`, request.url)));
     return new Response(await body?.pipeTo(new WritableStream()).catch((error) => error.message));
   }
-  if (action === "proxy") {
-    const upstream = `http://127.0.0.1:${new URL(request.url).searchParams.get("port")}/${chat}`;
-    return respond(locks, chat, { waitUntil }, () => fetch(upstream));
-  }
+  if (action === "proxy") return respond(locks, chat, { waitUntil }, () => fetchUpstream(new URL(request.url)));
   if (action === "ticks") {
     const pull = (controller: ReadableStreamDefaultController) =>
       pause(20).then(() => controller.enqueue(new TextEncoder().encode("tick")));

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer, get, type IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
-import { text } from "node:stream/consumers";
+import { buffer, text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
 import * as zlib from "node:zlib";
@@ -129,6 +129,31 @@ describe.for(Object.entries(SERVERS))("%s", ([runtime, start]) => {
       if (reply === "Hello") compressor.end(" world");
     }
     expect(reply).toBe("Hello world");
+  });
+
+  /** Proxies a Brotli reply, and resolves to whether the client's header says how its body is encoded. */
+  async function isBrotliReadable(query: string): Promise<boolean> {
+    const upstream = await serveHttp(async (_request, _body, out) => {
+      out.writeHead(200, { "content-encoding": "br" }).end(zlib.brotliCompressSync("Hello"));
+    });
+    onTestFinished(() => upstream.close());
+
+    const response = await open(`/proxy/brotli?port=${new URL(upstream.url).port}&${query}`);
+    const body = await buffer(response);
+    const isCompressed = body.toString() !== "Hello";
+    if (isCompressed) expect(zlib.brotliDecompressSync(body).toString()).toBe("Hello");
+    return isCompressed === (response.headers["content-encoding"] === "br");
+  }
+
+  if (runtime === "Bun" || runtime === "workerd") {
+    test("a Brotli reply that fetch has not decoded is readable only if the callback copies it", async () => {
+      expect(await isBrotliReadable("undecoded")).toBe(false);
+      expect(await isBrotliReadable("undecoded&copied")).toBe(true);
+    });
+  }
+
+  test("a copy of a decoded Brotli reply is readable only if the runtime corrects it", async () => {
+    expect(await isBrotliReadable("copied")).toBe(runtime === "workerd");
   });
 
   test.for([
