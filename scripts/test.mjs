@@ -31,7 +31,7 @@ const env = {
 // A step runs one file with Node.js. `needs` names a step that must succeed first, and `shown` streams the output.
 // `report` is the option that makes it write { passed, failed, notes } to a file. Without one, it counts as one test.
 // `timed` steps have tests that depend on a real clock, so the other steps get a lower priority. A step with an `area`
-// runs only with that area.
+// runs only with that area. The output of a step is printed if it fails, or always with `print`.
 const build = { name: "build", run: ["tsup/dist/cli-default.js", "--silent"] };
 const vitest = {
   name: "vitest",
@@ -68,27 +68,21 @@ const imports = {
   area: "lint",
   run: ["dependency-cruiser/bin/dependency-cruiser.mjs", "src", "adapters", "cli", "test", "demo", "bench", "scripts"],
 };
-const size = { name: "size", area: "package", run: ["./scripts/size.mjs"], needs: "build", print: true };
-const chosenSeeds = {
-  name: "simulation",
-  area: "core",
-  run: ["./test/protocol/simulation/short.ts"],
-  report: "--report",
-};
+const size = { name: "size", area: "package", run: ["./scripts/size.mjs"], needs: "build", print: !short };
 const SHORT = [
-  build,
+  // The declarations take most of the build's time, and no test of the short run reads them.
+  { ...build, run: [...build.run, "--no-dts"] },
+  vitest,
   lint,
   imports,
-  vitest,
   { name: "types", run: ["typescript7/bin/tsc", "--noEmit", "--project", "tsconfig.source.json"] },
   size,
-  chosenSeeds,
 ];
 const CHECKS = [
   { name: "types", area: "lint", run: ["typescript7/bin/tsc", "--noEmit", "--singleThreaded"] },
   lint,
   imports,
-  chosenSeeds,
+  { name: "simulation", area: "core", run: ["./test/protocol/simulation/short.ts"], report: "--report" },
   { name: "package, publint", area: "package", run: [extra("publint/src/cli.js"), "--strict"], needs: "build" },
   {
     name: "package, attw",

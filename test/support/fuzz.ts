@@ -4,8 +4,9 @@ import fc from "fast-check";
 const SEED =
   process.env.FUZZ_SEED === "random" ? Math.floor(Math.random() * 2 ** 31) : Number(process.env.FUZZ_SEED ?? 1);
 
-/** `FUZZ_TIMES=10` runs 40 times as many cases as `npm test`, which has to finish within ten minutes. */
-const TIMES = Number(process.env.FUZZ_TIMES ?? 0.25);
+const DEFAULT_TIMES = process.env.HOLDFAST_SHORT === "1" ? 0.05 : 0.25;
+/** `FUZZ_TIMES=10` runs 40 times as many cases as `npm test -- --all`. */
+const TIMES = Number(process.env.FUZZ_TIMES ?? DEFAULT_TIMES);
 
 if (process.env.FUZZ_SEED === "random") console.log(`FUZZ_SEED=${SEED}`);
 

@@ -200,7 +200,7 @@ function verdict({ name }: Mutant, killed: boolean, why: string): void {
   if (!killed) alive.push(name);
 }
 
-/** `npm test` runs only the seed in the catalog, so it misses a bug that has moved to a later seed. */
+/** `npm test -- core` runs only the seed in the catalog, so it misses a bug that has moved to a later seed. */
 function noteMovedSeed({ name, killer }: Mutant, [first = ""]: string[]): void {
   const found = /^seed (\d+) /.exec(first)?.[1];
   if (found && found !== /--seed (\d+)/.exec(killer)?.[1])

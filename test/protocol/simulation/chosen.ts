@@ -23,7 +23,7 @@ export function planOfOptions(options: string, offset = 0): Plan {
   return planOf(Number(values.seed) + offset, { ...values, regime, stores: Number(values.stores) });
 }
 
-/** The options of each run in `npm test`: those in chosen.txt and those that kill a mutant. */
+/** The options of each run in `npm test -- core`: those in chosen.txt and those that kill a mutant. */
 export function chosenWorlds(): Set<string> {
   return new Set([
     ...(readFileSync(CHOSEN, "utf8").match(/^--.*/gm) ?? []),

@@ -1,4 +1,5 @@
-// The simulation step of `npm test`: runs the chosen seeds in one process. `--report FILE` writes the counts as JSON.
+// The simulation step of `npm test -- core`: runs the chosen seeds in one process. `--report FILE` writes the
+// counts as JSON.
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { add, type Sum, sumOf } from "./batch.ts";

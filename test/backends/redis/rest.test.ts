@@ -1,0 +1,19 @@
+import { describe } from "vitest";
+import { REST } from "../../support/clients.ts";
+import { conforms } from "../../support/conformance.ts";
+import { CLIENT_SUITE } from "../../support/short-suite.ts";
+import { overRest } from "./over-rest.ts";
+
+// The REST servers share this process, which accepts one connection per turn of its event loop. With many tests at a
+// time, a request can then take longer than a TTL on a busy machine.
+const concurrency = 10;
+
+for (const [name, speak] of Object.entries(REST))
+  describe(name, () => conforms(overRest(speak), { concurrency, only: name === "REST" ? undefined : CLIENT_SUITE }));
+
+// A third-party server for the same protocol, without DELEX or the flag that lets scripts run concurrently.
+describe("REST, third-party server", () =>
+  conforms(overRest(REST.REST, { delex: false, keyLocking: "refuse" }), {
+    concurrency,
+    only: /^(port|basics|release|replays|keys):/,
+  }));
