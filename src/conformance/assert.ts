@@ -41,6 +41,11 @@ export async function rejection(promise: Promise<unknown>, what: string): Promis
   throw new Error(`${what}: expected a rejection, got ${show(value)}`);
 }
 
+/** Asserts that a quorum rejects a call that needs a single backend. */
+export async function refusedByQuorum(call: Promise<unknown>): Promise<void> {
+  await fails(call, "OPTIONS", "acquire() on a quorum");
+}
+
 /** Asserts that a promise rejects with a lock error of the given code, and returns the error. */
 export async function fails<Code extends LockErrorCode>(
   promise: Promise<unknown>,

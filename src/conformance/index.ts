@@ -17,6 +17,7 @@ import { loss } from "./loss.ts";
 import { lostReplies } from "./lost-replies.ts";
 import { malformed } from "./malformed.ts";
 import { names } from "./names.ts";
+import { notifications } from "./notifications.ts";
 import { operators } from "./operators.ts";
 import { neighbours } from "./other-libraries.ts";
 import { atEachPace } from "./pace.ts";
@@ -69,6 +70,7 @@ export interface ConformanceOptions {
 
 const THEMES: readonly (readonly [title: string, theme: (scenario: Scenario, timed: TimedScenario) => void])[] = [
   ["port", port],
+  ["port", (_, timed) => notifications(timed)],
   ["names", names],
   ["refusals", refusals],
   ["basics", basics],

@@ -1,4 +1,4 @@
-import { atLeast, atMost, equal, fails, ok } from "./assert.ts";
+import { atLeast, atMost, equal, fails, ok, refusedByQuorum } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { beforeExpiry, within } from "./pace.ts";
 import { sleep } from "./time.ts";
@@ -136,7 +136,8 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
   });
 
   scenario("forceRelease by owner frees only that owner's permits", async ({ locks, others, isQuorum, isFree }) => {
-    if (isQuorum) return;
+    if (isQuorum) return refusedByQuorum(locks.acquire("a", { limit: 3 }));
+
     const permit = (owner: string) => locks.acquire("a", { limit: 3, owner, ttl: "1m" });
     const leases = [await permit("stuck"), await permit("stuck"), await permit("healthy")];
     const fence = leases[0]?.fence ?? 0;

@@ -1,4 +1,4 @@
-import { equal, fails, ok } from "./assert.ts";
+import { equal, fails, ok, refusedByQuorum } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
 
 /** Semaphores, read-write locks, `steal` and multi-key locks. */
@@ -18,7 +18,8 @@ export function sharing(scenario: Scenario): void {
   scenario(
     "a semaphore enforces its limit, and its holders share one fencing token",
     async ({ locks, others, isQuorum }) => {
-      if (isQuorum) return;
+      if (isQuorum) return refusedByQuorum(locks.acquire("x", { limit: 3 }));
+
       let inside = 0;
       let most = 0;
       const fences = new Set<number>();
@@ -44,7 +45,8 @@ export function sharing(scenario: Scenario): void {
   scenario(
     "readers share the lock, and a writer holds it exclusively",
     async ({ locks, others, isTaken, isFree, isQuorum }) => {
-      if (isQuorum) return;
+      if (isQuorum) return refusedByQuorum(locks.acquire("x", { mode: "shared" }));
+
       const first = await locks.acquire("x", { mode: "shared" });
       const second = await others.acquire("x", { mode: "shared" });
       await isTaken("x", "with two readers");
@@ -66,7 +68,8 @@ export function sharing(scenario: Scenario): void {
   );
 
   scenario("steal immediately takes the lock from one or many holders", async ({ locks, others, isQuorum }) => {
-    if (isQuorum) return;
+    if (isQuorum) return refusedByQuorum(locks.acquire("x", { steal: true }));
+
     const old = [await locks.acquire("x", { limit: 2 }), await locks.acquire("x", { limit: 2 })];
     const first = await others.acquire("x", { steal: true });
     const second = await locks.acquire("x", { steal: true });
@@ -78,7 +81,8 @@ export function sharing(scenario: Scenario): void {
   scenario(
     "a multi-key lock acquires all of its names or none",
     async ({ locks, others, isTaken, isFree, isQuorum }) => {
-      if (isQuorum) return;
+      if (isQuorum) return refusedByQuorum(locks.acquire(["{x}1", "{y}2"]));
+
       const both = await locks.acquire(["{x}1", "{y}2"]);
       for (const name of ["{x}1", "{y}2"]) await isTaken(name, "while both are held");
       equal(await others.tryAcquire(["{w}0", "{x}1"]), null, "tryAcquire() of an overlapping set of names");

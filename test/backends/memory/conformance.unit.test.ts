@@ -1,7 +1,9 @@
 // The whole suite in virtual time, so that the library's own logic is checked the same way on any machine.
-import { afterEach, beforeEach, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { conformance } from "../../../src/conformance/index.ts";
+import type { Wakeups } from "../../../src/index.ts";
+import { CLIENT_SUITE, SHORT_SUITE } from "../../support/short-suite.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -24,3 +26,21 @@ for (const fair of [false, true]) {
     fair,
   });
 }
+
+test.each<[string, Wakeups["listen"], RegExp]>([
+  ["always rejects", () => Promise.reject(new Error("no pub/sub")), /must subscribe, but rejected .* no pub\/sub/],
+  ["delivers nothing", async () => () => {}, /delivered no message/],
+])("both short forms catch an adapter whose listen %s", async (_, listen, message) => {
+  const transport = { ...memory(), wakeups: { listen } };
+  const runs: (() => Promise<void>)[] = [];
+  conformance({
+    test(name, run) {
+      if (SHORT_SUITE.test(name) && CLIENT_SUITE.test(name)) runs.push(run);
+    },
+    transport: () => transport,
+  });
+
+  const failures: string[] = [];
+  for (const run of runs) await inVirtualTime(run).catch((error) => failures.push(error.message));
+  expect(failures).toEqual([expect.stringMatching(message)]);
+});
