@@ -9,7 +9,8 @@ export interface Supervised {
   resume(): Promise<void>;
   /** Kills the server. `start` then recovers its data. */
   crash(): Promise<void>;
-  start(): Promise<void>;
+  /** `args` are added to the server's command line until it stops. */
+  start(...args: string[]): Promise<void>;
   /** Kills the server and removes its folder. */
   stop(): Promise<void>;
 }
@@ -30,9 +31,9 @@ export async function supervise(cwd: string, command: string[], ready: string): 
     pause: () => signal("STOP"),
     resume: () => signal("CONT"),
     crash: () => crash(),
-    async start() {
+    async start(...args) {
       rmSync(log, { force: true });
-      const shell = spawn("/bin/sh", ["-c", ...command], { cwd, stdio: ["pipe", "pipe", "ignore"] });
+      const shell = spawn("/bin/sh", ["-c", ...command, ...args], { cwd, stdio: ["pipe", "pipe", "ignore"] });
       const exited = once(shell, "exit");
       signal = async (name) => {
         shell.stdin.write(`${name}\n`);

@@ -108,10 +108,15 @@ async function checkSize(session: Session, sql: string): Promise<void> {
   });
 }
 
+const isOn = (variable: string): boolean => variable !== "0" && variable !== "OFF";
+
 /** MySQL has no RETURNING, so the outcome of a write is the number of affected rows. */
 function rowsOf(result: Result): unknown[] {
   if (!Array.isArray(result)) return result.affectedRows ? [{ outcome: "written" }] : [];
-  if (!/^(0|OFF)$/.test(result[0]?.read_only ?? "0"))
+
+  const { read_only = "0", innodb_read_only = "0" } = result[0] ?? {};
+  if (isOn(read_only) || isOn(innodb_read_only)) {
     throw Object.assign(new Error("the server is read-only"), { code: "ER_READ_ONLY_MODE" });
+  }
   return result;
 }

@@ -14,7 +14,7 @@ test("every database workload runs at both latencies, with fsync and without fai
     expect(trips).toMatchObject({
       "holdfast, pg": 2,
       "holdfast, Redis": 2,
-      "holdfast, MySQL": 3,
+      "holdfast, MySQL": 4,
       "holdfast, MongoDB": 3,
     });
   }

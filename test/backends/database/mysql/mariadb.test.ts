@@ -75,11 +75,14 @@ function failInserts(table: string, condition: string, sqlState: string, errno: 
     IF ${condition} THEN SIGNAL SQLSTATE '${sqlState}' SET MYSQL_ERRNO = ${errno}; END IF`);
 }
 
-test("the pool leaves a node that is not ready, and closes its socket", async () => {
+test.each([
+  ["a Galera node that is not ready", "08S01", 1047],
+  ["a server whose tables are read-only", "HY000", 1036],
+])("the pool leaves %s, and closes its socket", async (_, sqlState, errno) => {
   const { locks, pool, table } = setUp(store.server());
   await locks.acquire("creates the table");
-  // Galera's error. Only the existing connection gets it, as if a load balancer sent new ones to another node.
-  await failInserts(table, "@has_left", "08S01", 1047);
+  // Only the existing connection gets the error, as if a load balancer sent new ones to another node.
+  await failInserts(table, "@has_left", sqlState, errno);
   const old = await pool.getConnection();
   await old.query("SET @has_left = 1");
   old.release();
