@@ -18,7 +18,7 @@ export interface SerializedLease {
    */
   ttl?: number | undefined;
   /**
-   * The remaining part of `minHold`, in milliseconds.
+   * The remaining part of `minHold`, in milliseconds. The time between `handOver` and `restore` does not count.
    * @default the `minHold` option
    */
   minHold?: number | undefined;

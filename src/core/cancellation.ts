@@ -18,6 +18,10 @@ export class Cancellation {
     this.cancelled ??= { reason };
     this.abandon?.(reason);
   }
+
+  throwIfCancelled(): void {
+    if (this.cancelled) throw this.cancelled.reason;
+  }
 }
 
 /**

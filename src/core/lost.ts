@@ -25,6 +25,11 @@ export function lostError(lockName: string, reason: LostReason, { result, why, c
   return new LockLostError(text, { lockName, reason, result, ...(!!cause && { cause }) });
 }
 
+/** Creates the error for a callback that returned `result` although its lock was lost. */
+export function lostWithResult({ lockName, reason, cause }: LockLostError, result: unknown): LockLostError {
+  return lostError(lockName as string, reason, { result, cause });
+}
+
 /**
  * Returns the reason of a lease's signal if `thrown` is a copy of it, and otherwise `thrown`. workerd rejects an aborted
  * `fetch` with a copy, and for older compatibility dates it moves the name into the message.

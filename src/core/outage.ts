@@ -57,14 +57,14 @@ export class Outage {
   /** Emits a `failed` event, and returns its error. */
   report(attempts: number, more?: { retrying: true }): LockBackendError {
     const { emit, clock, store } = this.#context;
-    const { keys, settings, began } = this.#caller;
+    const { keys, settings, calledAt } = this.#caller;
     const { name } = keys;
     const failure = this.failure ?? classify("no attempt got a usable response");
     const error = backendError(store, name, "acquire lock", failure);
     const repeated = this.#isReported && { repeated: true };
     this.#isReported = true;
     this.#reportedAt = clock.monotonic();
-    const event = { name, ms: this.#reportedAt - began, attempts, owner: settings.owner, error };
+    const event = { name, ms: this.#reportedAt - calledAt, attempts, owner: settings.owner, error };
     emit?.({ type: "failed", ...event, during: "acquire", ...more, ...repeated });
     return error;
   }

@@ -69,8 +69,8 @@ export class Channels {
     if (++this.misses === MISSES && !this.transport.server) this.#emitFailure(caller, "receive", NOT_PUBLISHED);
   }
 
-  #emitFailure({ keys: { name }, settings: { owner }, began }: Caller, verb: string, cause: unknown): void {
-    const ms = this.background.monotonic() - began;
+  #emitFailure({ keys: { name }, settings: { owner }, calledAt }: Caller, verb: string, cause: unknown): void {
+    const ms = this.background.monotonic() - calledAt;
     const error = backendError(this, name, `${verb} notifications for lock`, failureOn(this.transport, cause));
     this.#emit?.({ type: "failed", name, ms, attempts: 1, owner, during: "acquire", error });
   }

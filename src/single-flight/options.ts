@@ -13,8 +13,9 @@ export interface SingleFlightOptions<Value, Result> extends Omit<AcquireOptions,
    * 999 are rejected as ambiguous, so write `"30s"` or `"250ms"` instead.
    *
    * You can also pass a function that derives the duration from the computed value, for example from an access token's
-   * `expires_in`. It may return numbers below 1000, and anything above 30 days is capped. It should return at least 2
-   * seconds, because waiters sleep for up to 1 second and could miss a result that expires sooner.
+   * `expires_in`. It may return numbers below 1000. A negative duration stores nothing, and anything above 30 days is
+   * capped. It should return at least 2 seconds, because waiters sleep for up to 1 second and could miss a result that
+   * expires sooner.
    */
   keep: Duration | ((value: Value) => Duration);
   /**
@@ -117,6 +118,8 @@ export function readFlight<Value, Result>(options: SingleFlightOptions<Value, Re
 
 /** Lenient on purpose, because the value is already computed and may be irreplaceable, such as a single-use token. */
 function readResultTtl(life: Duration): number {
+  // A string may be computed too, as in `${seconds - 60}s`.
+  if (Number.parseFloat(`${life}`) < 0) return 0;
   return Math.min(MONTH, readDuration("keep", typeof life === "number" ? Math.floor(life) : life, 0, Infinity));
 }
 

@@ -182,3 +182,12 @@ test("once a long hold has outlived its fencing record, only its owner identifie
   expect(await locks.forceRelease("x", { fence: lease.fence })).toBe(false);
   expect(await locks.forceRelease("x", { owner: "job" })).toBe(true);
 });
+
+test("query, list and forceRelease work on a quorum whose maxTtl is below the default TTL", async () => {
+  const locks = createLocks(quorum([memory(), memory(), memory()], { maxTtl: "20s" }));
+  await locks.acquire("x", { ttl: "20s" });
+  expect(await locks.query("x")).toMatchObject({ held: true });
+  expect(await locks.list()[Symbol.asyncIterator]().next()).toMatchObject({ value: { name: "x" } });
+  expect(await locks.forceRelease("x")).toBe(true);
+  await locks.close();
+});

@@ -1,0 +1,31 @@
+// Options that depend on each other, with durations of an hour or a day.
+import { expect, test } from "vitest";
+import { failsWith } from "../../support/outcome.ts";
+import { sleep } from "../../support/unit.ts";
+import { virtualLocks } from "../../support/virtual-locks.ts";
+
+const HOUR = 3_600_000;
+
+test.each([{ ttl: "1h" }, { minHold: "23h" }] as const)(
+  "a token alone is restored with the defaults %o",
+  async (defaults) => {
+    const { locks } = virtualLocks(defaults);
+    const { name, token } = (await locks.acquire("x")).handOver();
+    expect(await locks.restore({ name, token }).verify()).toBe(true);
+  },
+);
+
+test("maxHold can be shorter than minHold: the job is stopped, and the lock stays unavailable", async () => {
+  const { clock, locks } = virtualLocks();
+  const call = locks.request("x", { minHold: "23h", maxHold: "1h" }, () => sleep(clock, HOUR + 1));
+  expect(await clock.runUntilSettled(failsWith("LOST", call))).toMatchObject({ reason: "max-hold" });
+  expect(await locks.query("x")).toMatchObject({ kept: true, remaining: 22 * HOUR - 1 });
+});
+
+test("minHold does not count the time between handOver and restore", async () => {
+  const { clock, locks } = virtualLocks();
+  const serialized = (await locks.acquire("x", { ttl: "1d", minHold: "2h" })).handOver();
+  await clock.advance(HOUR);
+  await locks.restore(serialized).release();
+  expect(await locks.query("x")).toMatchObject({ kept: true, remaining: 2 * HOUR });
+});
