@@ -2,23 +2,13 @@
 //   npm run mutants -- NAME...                  only these mutants
 //   npm run mutants -- --find NAME [FOLDER...]  list the tests that fail, in the killer's file or in these folders
 import { spawn } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { startCluster, startRedis } from "../../support/redis-server.ts";
+import { type Mutant, ROOT, readCatalog } from "./catalog.ts";
 
-interface Mutant {
-  name: string;
-  killer: string;
-  /** The new contents of the files that the bug changes. */
-  changed: Map<string, string>;
-  /** Why the mutant no longer applies to the source, or "". */
-  stale: string;
-}
-
-const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const SIMULATION = "simulation: ";
 /** The timeout for a killer in milliseconds, because some bugs make it hang. */
 const LONGEST = 300_000;
@@ -27,38 +17,6 @@ const LONGEST = 300_000;
 const COPIED = "src adapters cli scripts test docs package.json tsconfig.json tsup.config.ts vitest.config.ts".split(
   " ",
 );
-
-const sources = ["src", "adapters"].flatMap((folder) =>
-  readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
-    .filter((path) => path.endsWith(".ts") && !path.startsWith("conformance"))
-    .map((path) => join(folder, path)),
-);
-
-/** Returns the lines of an entry that start with `sign`, without the sign. */
-const behind = (sign: string, entry: string) =>
-  entry
-    .split("\n")
-    .filter((line) => line[0] === sign)
-    .map((line) => line.slice(2))
-    .join("\n");
-
-function read(entry: string): Mutant {
-  const mutant = { name: entry.split(":")[0] as string, killer: behind(">", entry), changed: new Map(), stale: "" };
-  const files = behind("@", entry) ? [behind("@", entry)] : sources;
-  for (const edit of entry.match(/^(- .*\n)+(\+.*\n)*/gm) ?? []) {
-    const text = (file: string): string => mutant.changed.get(file) ?? readFileSync(join(ROOT, file), "utf8");
-    const find = behind("-", edit);
-    const places = files.flatMap((file) => Array<string>(text(file).split(find).length - 1).fill(file));
-    const [file = ""] = places;
-    if (places.length === 1)
-      mutant.changed.set(
-        file,
-        text(file).replace(find, () => behind("+", edit)),
-      );
-    else mutant.stale = `this text is there ${places.length} times, not once: ${find}`;
-  }
-  return mutant;
-}
 
 /** Copies the source tree so that a mutant can modify it. The installed packages are shared. */
 function copyTree(): string {
@@ -164,12 +122,7 @@ const { values, positionals } = parseArgs({
 });
 const folders = positionals.filter((word) => word.startsWith("test/"));
 const names = positionals.filter((word) => !word.startsWith("test/"));
-const entries = readFileSync(new URL("catalogue.txt", import.meta.url), "utf8").split(/\n(?=\n)/);
-const catalogue = entries
-  .map((entry) => `${entry.trim()}\n`)
-  .filter((entry) => /^[\w-]+: /.test(entry))
-  .map(read);
-const chosen = catalogue.filter(({ name }) => !names.length || names.includes(name));
+const chosen = readCatalog().filter(({ name }) => !names.length || names.includes(name));
 const unknown = names.filter((name) => !chosen.some((mutant) => mutant.name === name));
 if (unknown.length) throw new Error(`no mutant is called ${unknown}`);
 
