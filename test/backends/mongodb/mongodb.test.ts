@@ -89,6 +89,15 @@ test("expired documents are removed, even if the first attempt to create the ind
   expect(await held.verify()).toBe(true);
 });
 
+describe.each(["aggregate", "findAndModify"])("when an election interrupts %s", (command) => {
+  test.each([91, 134, 189, 10107, 11600, 11602, 13435, 13436])("tryAcquire survives error %i", async (errorCode) => {
+    const { locks } = setUp();
+    await failOnce(command, { errorCode });
+    const lease = await locks.tryAcquire("a", { commandTimeout: "30s" });
+    expect(await lease?.release()).toBe(true);
+  });
+});
+
 test("a write that no majority has confirmed does not count as an acquisition", async () => {
   const { locks } = setUp();
   await failOnce("findAndModify", { writeConcernError: { code: 64, errmsg: "waiting for replication timed out" } });

@@ -14,7 +14,8 @@ async function sendsOf(error: unknown, resender = new Resender(), meanwhile = as
 
 test.each([
   ["fetch in Node.js", failure("fetch failed", { cause: failure("other side closed", { code: "UND_ERR_SOCKET" }) })],
-  ["Deno", failure("error sending request for https://a/: connection closed before message completed")],
+  ["any standard fetch", new TypeError("a network error in unknown words")],
+  ["Neon over any standard fetch", failure("Error connecting to database", { sourceError: new TypeError("unknown") })],
   ["workerd", failure("Network connection lost.")],
   ["D1", failure("D1_ERROR: Network connection lost.", { cause: failure("Network connection lost.") })],
   ["Neon", failure("Error connecting to database", { sourceError: failure("fetch failed", { cause: RESET }) })],
@@ -25,7 +26,10 @@ test.each([
 });
 
 test.each([
-  ["a refused connection", failure("fetch failed", { cause: failure("refused", { code: "ECONNREFUSED" }) })],
+  ["a refused connection", failure("connect ECONNREFUSED", { code: "ECONNREFUSED" })],
+  ["an expired certificate", new TypeError("fetch failed", { cause: failure("", { code: "CERT_HAS_EXPIRED" }) })],
+  ["a programming error", new TypeError("client.query is not a function")],
+  ["another MongoDB error", failure("bad value", { name: "MongoServerError", code: 2 })],
   ["a query timeout", failure("Query read timeout")],
   [
     "a connection timeout",

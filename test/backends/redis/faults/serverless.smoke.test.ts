@@ -1,8 +1,9 @@
 // What happens to REST requests on a serverless platform: connections die while a function is frozen, and frameworks
 // put a cache in front of fetch.
+import { once } from "node:events";
 import { Redis as UpstashRedis } from "@upstash/redis";
 import { afterAll, afterEach, beforeAll, expect, inject, test, vi } from "vitest";
-import { upstash } from "../../../../adapters/upstash.ts";
+import { type Fetch, upstash } from "../../../../adapters/upstash.ts";
 import { subscribe } from "../../../../adapters/upstash-subscribe.ts";
 import { createLocks } from "../../../../src/index.ts";
 import { failsWith, noUnhandledRejections } from "../../../support/outcome.ts";
@@ -44,6 +45,22 @@ test("a single attempt survives as many dead connections as the pool has opened"
   const lock = rest.fresh();
   rest.server.faults.next("dropRequest", { when: lock.about, times: 20 });
   expect(await locks.request(lock.name, { ifAvailable: true }, (lease) => lease?.held)).toBe(true);
+});
+
+test.each(["fetch", "@upstash/redis"] as const)(
+  "a single attempt survives a network error in unknown words: %s",
+  async (client) => {
+    vi.stubGlobal("fetch", vi.fn(fetch).mockRejectedValueOnce(new Error("the tunnel went away")));
+    const locks = createLocks(CLIENTS[client](), PATIENT);
+    expect(await locks.request(rest.fresh().name, { ifAvailable: true }, (lease) => lease?.held)).toBe(true);
+  },
+);
+
+test("a request that timed out is not resent", async () => {
+  const silent = vi.fn<Fetch>((_, { signal }) => once(signal, "abort").then(() => Promise.reject(signal.reason)));
+  const transport = upstash({ ...rest.server, fetch: silent, timeout: 1 });
+  await expect(transport.eval("return 1", [], [])).rejects.toThrow("no response");
+  expect(silent).toHaveBeenCalledOnce();
 });
 
 test("a refusal after a dropped response does not leak the lock", async () => {
