@@ -12,6 +12,7 @@ export interface Server {
   /** What the error must tell the user to do. */
   advice: Partial<Record<Refusal, RegExp>>;
   isRedis?: boolean;
+  isHttp?: boolean;
 }
 
 export interface ClientOptions {
@@ -48,7 +49,7 @@ export interface Client<ServerName extends string = string> {
   needs?: Partial<Record<FaultName, string[]>>;
   /** The faults that it does not survive, and the error with which their tests must fail. */
   limits?: Partial<Record<FaultName, RegExp>>;
-  /** The faults that cannot happen to it here, and why. */
+  /** The faults that cannot be tested with it here, and why. */
   exempt?: Partial<Record<FaultName, string>>;
 }
 

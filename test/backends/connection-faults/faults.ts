@@ -4,6 +4,7 @@ import { inspect } from "node:util";
 import { assert, expect, vi } from "vitest";
 import { isLockError } from "../../../src/index.ts";
 import { failsWith, outcome } from "../../support/outcome.ts";
+import { until } from "../../support/until.ts";
 import { type Client, type FaultName, ignore, type Refusal, SECRET, type Server } from "./entries.ts";
 import { type Fixture, openFixture, times } from "./fixture.ts";
 import type { Scale } from "./scales.ts";
@@ -23,6 +24,10 @@ interface Fault {
 const POOL_SIZE = 2;
 /** More than a default pool of pg, postgres.js or mysql2 has. */
 const CROWD = 12;
+/** A lone call meets every dead connection itself, while concurrent calls race with the resends of the others. */
+const CALLS_AFTER_RESET = [1, POOL_SIZE, 20];
+/** More than a holder has time to try in turn. */
+const IDLE_HTTP_CONNECTIONS = 40;
 const STALLED_CALLS = 3;
 /** How long delayed requests get to reach the server, in milliseconds. A slower one is missed, but fails no test. */
 const SETTLE = 1500;
@@ -45,9 +50,24 @@ function openPatient({ client, scale }: Cell, url: string, poolSize?: number): P
   return openFixture(client, { url, poolSize, ...timeouts, isScaled: !!patience }, { commandTimeout: patience });
 }
 
+/** The application's own requests share the pool of `fetch`, which has no size limit. */
+async function fillFetchPool({ proxy }: Fixture): Promise<void> {
+  proxy.blackhole(true);
+  const responses = times(IDLE_HTTP_CONNECTIONS, async () => {
+    const response = await fetch(`http://127.0.0.1:${proxy.port}`, { method: "OPTIONS" });
+    await response.text();
+  });
+  await until(async () => proxy.connections >= IDLE_HTTP_CONNECTIONS, "fetch did not open its connections");
+
+  proxy.blackhole(false);
+  await responses;
+}
+
 async function silent(cell: Cell): Promise<void> {
   await using fixture = await openTimed(cell);
   await fixture.warm(CROWD);
+  if (cell.server.isHttp) await fillFetchPool(fixture);
+
   const ttl = Math.max(cell.scale.ttl, 3 * (cell.client.fixedTimeout ?? 0));
   const lease = await fixture.locks.acquire("job", { ttl, renew: true, wait: "1m" });
   fixture.proxy.forget();
@@ -112,11 +132,15 @@ async function outage(cell: Cell): Promise<void> {
 async function reset(cell: Cell, poolSize?: number): Promise<void> {
   await using fixture = await openPatient(cell, cell.server.url, poolSize);
   const { locks, proxy } = fixture;
-  await fixture.warm(CROWD);
-  const { accepted } = proxy;
-  proxy.resetOnUse();
-  expect(await locks.request("job", { ifAvailable: true }, (lease) => lease?.held)).toBe(true);
-  expect(proxy.accepted).toBeGreaterThan(accepted);
+  const attempt = (index: number) => locks.request(`job:${index}`, { ifAvailable: true }, (lease) => lease?.held);
+
+  for (const calls of CALLS_AFTER_RESET) {
+    await fixture.warm(CROWD);
+    const { accepted } = proxy;
+    proxy.resetOnUse();
+    expect(await times(calls, attempt)).toEqual(Array(calls).fill(true));
+    expect(proxy.accepted).toBeGreaterThan(accepted);
+  }
 }
 
 async function endsWait({ locks }: Fixture, { advice, isRedis }: Server, refusal: Refusal): Promise<void> {
@@ -162,10 +186,10 @@ export const FAULTS: Record<FaultName, Fault> = {
   outage: { title: "calls that fail during an outage are not replayed, and locks work again", run: outage },
   stall: { title: "a holder keeps its lock through a stall, and failed calls leave no lock", run: stall },
   reset: {
-    title: "a single attempt succeeds after all idle connections were reset",
+    title: "single attempts succeed after all idle connections were reset",
     run: (cell) => reset(cell, POOL_SIZE),
   },
-  resetDefaultPool: { title: "a single attempt succeeds after a pool of the default size was reset", run: reset },
+  resetDefaultPool: { title: "single attempts succeed after a pool of the default size was reset", run: reset },
   wrongPassword: { title: "a wrong password ends the wait with advice", run: wrongPassword },
   missingPrivilege: { title: "a missing privilege ends the wait with advice", run: missingPrivilege },
   closedClient: { title: "a closed client ends the wait with advice", run: closedClient },

@@ -66,6 +66,25 @@ test("a row that somebody has locked stops only its own lock", async () => {
   await works(locks, "edited");
 });
 
+test("a statement that a proxy gave up on counts as still running", async () => {
+  const name = "given up";
+  const { proxy, address } = await proxied();
+  const locks = locksWith({ ...address, query_timeout: 60_000, application_name: name }, 30_000);
+  await works(locks, name);
+  const editor = await admin.connect();
+  onTestFinished(() => editor.release(true));
+  await editor.query("BEGIN");
+  await editor.query("SELECT FROM holdfast.locks WHERE key = $1 FOR UPDATE", [name]);
+
+  const error = errorOf(locks, name);
+  const waiting = "SELECT FROM pg_stat_activity WHERE application_name = $1 AND wait_event_type = 'Lock'";
+  await until(async () => !!(await admin.query(waiting, [name])).rowCount, "the statement did not hang");
+  await admin.query("SELECT pg_sleep(1.1)");
+  proxy.cut();
+  await error;
+  expect(await errorOf(locks, name)).toMatch(STILL_RUNNING);
+});
+
 test("a statement that was lost on the network is not mistaken for an older one that hangs", async () => {
   const { proxy, address } = await proxied();
   const [locks, other] = [locksWith(address), locksWith({})];

@@ -45,7 +45,9 @@ export const SQL_CLIENTS: Entry[] = [
     name: "postgres.js 3",
     server: "postgres",
     isLongOnly: true,
+    needs: { reset: ["max"] },
     limits: { silent: LOSES_LOCK },
+    exempt: { resetDefaultPool: "Its random reconnect delay grows with each dead connection, so only some runs fail." },
     async open({ url, poolSize, connectTimeout }) {
       const { postgres3 } = await drivers();
       const options = { ...(poolSize && { max: poolSize }), connect_timeout: connectTimeout / 1000, onnotice: ignore };

@@ -30,6 +30,12 @@ export async function startRedisServers(stack: AsyncDisposableStack): Promise<Re
   await askOnce(url, "ACL", "SETUSER", "restricted", "on", `>${SECRET}`, "~other:*", "&*", "+@all");
   return {
     redis: { url, restrictedUrl, advice, isRedis: true },
-    upstash: { url: await restOver(url), restrictedUrl: await restOver(restrictedUrl), advice, isRedis: true },
+    upstash: {
+      url: await restOver(url),
+      restrictedUrl: await restOver(restrictedUrl),
+      advice,
+      isHttp: true,
+      isRedis: true,
+    },
   };
 }

@@ -51,7 +51,7 @@ async function neon(stack: AsyncDisposableStack, { url, advice }: Server): Promi
   stack.defer(() => void Object.assign(neonConfig, { fetchEndpoint, fetchFunction }));
   neonConfig.fetchEndpoint = (host, port) => `http://${host}:${port}/sql`;
   neonConfig.fetchFunction = undefined;
-  return { ...usersAt(`postgres://${new URL(http.url).host}/postgres`), advice };
+  return { ...usersAt(`postgres://${new URL(http.url).host}/postgres`), advice, isHttp: true };
 }
 
 async function turso(stack: AsyncDisposableStack): Promise<Server> {
@@ -64,7 +64,7 @@ async function turso(stack: AsyncDisposableStack): Promise<Server> {
   stack.defer(async () => void (await mock.terminate()));
   const [port] = await once(mock, "message");
   const url = withLogin(`http://127.0.0.1:${port}`, "token");
-  return { url, advice: { wrongPassword: /Check the token/, closedClient } };
+  return { url, advice: { wrongPassword: /Check the token/, closedClient }, isHttp: true };
 }
 
 async function mysql(stack: AsyncDisposableStack): Promise<Server> {
