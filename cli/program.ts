@@ -19,7 +19,7 @@ Redis connection, in order of precedence:
   REDIS_URL (separate URLs with spaces for a quorum)
   UPSTASH_REDIS_REST_URL and UPSTASH_REDIS_REST_TOKEN
   KV_REST_API_URL and KV_REST_API_TOKEN (set by Vercel)
-  redis://127.0.0.1:6379
+  redis://127.0.0.1:6379 (with a warning)
 Use rediss://host:port for TLS, or unix:///path/to/redis.sock for a Unix socket.
 For PostgreSQL, MySQL or MongoDB, use --database. It needs a driver in your
 project: pg, postgres, mysql2, mongodb or mongoose.
@@ -47,8 +47,13 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
   const program = new Command("holdfast")
     .description("Distributed locks on Redis, PostgreSQL, MySQL or MongoDB, from the shell.")
     .version(versionOf(), "-V, --version", "print the version")
-    .addOption(new Option("--redis <url>", "Redis URL or Upstash REST URL").argParser(collect).default([], "REDIS_URL"))
+    .addOption(
+      new Option("--redis <url>", "Redis URL or Upstash REST URL, or the name of a variable that contains it")
+        .argParser(collect)
+        .default([], "REDIS_URL"),
+    )
     .option("--replicas <count>", "how many Redis replicas must confirm a lock: all, or a number")
+    .option("--max-ttl <duration>", "longest TTL that any process uses on a quorum")
     .option(
       "--database <url>",
       "PostgreSQL, MySQL or MongoDB URL, or the name of an environment variable that contains it",

@@ -5,17 +5,21 @@ import { quorum } from "holdfast/quorum";
 import { adviceFor, failureOf } from "./connect/advice.ts";
 import { connect } from "./connect/connect.ts";
 import type { Connection } from "./connect/connection.ts";
-import { databaseOf, type ServerFlags } from "./connect/database-address.ts";
-import { type Server, scrub, serversOf, URL_VARIABLES, withReplicas } from "./connect/servers.ts";
+import { databaseOf } from "./connect/database-address.ts";
+import { guessWarning } from "./connect/guesses.ts";
+import { serversOf } from "./connect/redis-address.ts";
+import { type Server, scrub, withReplicas } from "./connect/servers.ts";
+import { type ServerFlags, unexpandedHint } from "./connect/sources.ts";
 import { parseMilliseconds } from "./durations.ts";
 import { loadEnvFiles } from "./env-file.ts";
-import { CliError, EXIT, type Exit } from "./exits.ts";
+import { CliError, EXIT, type Exit, usage } from "./exits.ts";
 import type { Output } from "./output.ts";
 import { createOutput, escapeControls, redactUrls } from "./output.ts";
 
 /** The options that every subcommand accepts. */
 export interface GlobalOptions extends ServerFlags {
   replicas?: string;
+  maxTtl?: string | undefined;
   envFile?: string[];
   prefix: string;
   timeout: string;
@@ -51,6 +55,8 @@ export interface Session {
 /** How long to wait for the other servers of a quorum once a majority has connected, in milliseconds. */
 const STRAGGLER_TIMEOUT = 200;
 
+const LONGEST_MAX_TTL = 30 * 86_400_000;
+
 /** A transport that sends nothing, so that `createLocks` can validate options before the CLI connects. */
 export const NOOP_TRANSPORT: Transport = { set: async () => null, eval: async () => null };
 
@@ -78,6 +84,13 @@ export function sharing({ limit, shared }: SharingFlags): Pick<LocksOptions, "li
     throw new CliError(EXIT.usage, `invalid --limit ${JSON.stringify(limit)}: expected a positive integer.`);
   }
   return { limit: limit === undefined ? undefined : Number(limit), mode: shared ? "shared" : undefined };
+}
+
+/** Converts `--max-ttl` to the option of a quorum. */
+function maxTtlOf({ maxTtl }: GlobalOptions, servers: readonly Server[]): string | undefined {
+  if (maxTtl === undefined) return undefined;
+  if (servers.length === 1) throw usage("--max-ttl requires a quorum. List all of its Redis servers, or remove it.");
+  return `${parseMilliseconds("--max-ttl", maxTtl, 0, LONGEST_MAX_TTL)}ms`;
 }
 
 async function ready(connections: readonly Connection[], clean: (text: string) => string): Promise<void> {
@@ -126,10 +139,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
   const database = databaseOf(common, env);
   const chosen = database ? [database] : serversOf(common.redis, env);
   const servers = chosen.map((server) => withReplicas(server, common.replicas));
-  const { from } = servers[0] as Server;
-  const fileHasServer = (database ? [from] : URL_VARIABLES).some((name) => file.has(name));
-  if (fileHasServer && env[from] !== file.get(from))
-    warn(output, `${from} is already set in the environment, which overrides --env-file. Unset it to use the file.`);
+  const maxTtl = maxTtlOf(common, servers);
   const backend = database ? "the database" : "Redis";
   const timeout = parseMilliseconds("--timeout", common.timeout, 1, 86_400_000);
   const clean = (text: string) => scrub(text, servers);
@@ -162,7 +172,14 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
       output.note(`lock "${escapeControls(name)}" ${notReleased}`);
     },
     async connections() {
-      if (opened.length === 0) opened = await Promise.all(servers.map((server) => connect(server, timeout)));
+      if (opened.length > 0) return opened;
+
+      for (const server of servers) {
+        const warning = guessWarning(server, { flags: common, env, file });
+        if (warning) warn(output, escapeControls(warning));
+      }
+
+      opened = await Promise.all(servers.map((server) => connect(server, timeout)));
       return opened;
     },
     async open(given, names = []) {
@@ -172,7 +189,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
       await ready(await session.connections(), clean);
       const transports = opened.map(({ transport }) => transport);
       const [first] = transports;
-      const transport = first && transports.length === 1 ? first : quorum(transports);
+      const transport = first && transports.length === 1 ? first : quorum(transports, { maxTtl });
       locks = createLocks(transport, {
         ...options,
         onEvent(event) {
@@ -197,6 +214,17 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
 
 /** Runs a subcommand, and turns any error into a message and an exit code. */
 export async function inSession(common: GlobalOptions, use: (session: Session) => Promise<Exit>): Promise<Exit> {
+  const exit = await runSubcommand(common, use);
+  if (exit.passed) return exit;
+
+  if (exit.code === EXIT.usage || exit.code === EXIT.unreachable) {
+    const hint = unexpandedHint(common, process.env);
+    if (hint) warn(createOutput(common), hint);
+  }
+  return exit;
+}
+
+async function runSubcommand(common: GlobalOptions, use: (session: Session) => Promise<Exit>): Promise<Exit> {
   let session: Session | undefined;
   try {
     session = openSession(common);

@@ -23,7 +23,8 @@ async function leaseOf({ open }: Session, name: string, key: string | undefined,
 }
 
 export async function unlock(common: GlobalOptions, name: string, key: string | undefined): Promise<Exit> {
-  return inSession(common, async (session) => {
+  // A release has no TTL, but `restore` would reject its default TTL if that exceeds --max-ttl.
+  return inSession({ ...common, maxTtl: undefined }, async (session) => {
     const lease = await leaseOf(session, name, key);
     const unlocked = await lease.release();
     session.output.result("", { name, unlocked });

@@ -1,4 +1,5 @@
 import { type Database, isDatabase, type Server } from "./servers.ts";
+import { FROM_DEFAULT } from "./sources.ts";
 
 export const DENIED: RegExp = /NOAUTH|WRONGPASS|Unauthorized/i;
 const DATABASE = /'select'|SELECT|DB index/;
@@ -117,7 +118,7 @@ export function adviceFor(reason: string, { kind, label, from }: Server): string
   const known = failuresOf(kind).causes.find(([pattern]) => pattern.test(reason));
   if (known) return known[1];
   if (!NO_HANDSHAKE.test(reason)) {
-    return from === "the default"
+    return from === FROM_DEFAULT
       ? `${RUNNING}. To use PostgreSQL, MySQL or MongoDB, add --database DATABASE_URL`
       : RUNNING;
   }

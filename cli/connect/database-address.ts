@@ -1,14 +1,6 @@
 import { usage } from "../exits.ts";
-import { databaseKind, ENCODED, QUOTED, type Server, UNQUOTE } from "./servers.ts";
-
-/** The unparsed options that select the backend. */
-export interface ServerFlags {
-  redis: string[];
-  database?: string[];
-  table?: string;
-}
-
-const VARIABLE = /^[A-Z_][A-Z\d_]*$/;
+import { databaseKind, ENCODED, type Server } from "./servers.ts";
+import { checkSource, optionSource, type ServerFlags, type Source } from "./sources.ts";
 
 /** Drivers accept multiple hosts, and credentials without a host, but `URL` parses neither. */
 const ADDRESS = /^([\w+]+:\/\/)([^/?#]*@)?([^/?#@]*)(\/[^?#@=]*)?(\?[^#]*)?$/;
@@ -22,7 +14,7 @@ const SECRET_PARAMETERS = /(password\w*=|authMechanismProperties=|ssl=[^&]*(key|
  * a DATABASE_URL keep their locks in Redis.
  */
 export function databaseOf({ redis, database = [], table }: ServerFlags, env: NodeJS.ProcessEnv): Server | undefined {
-  const given = database[0]?.trim();
+  const [given] = database;
   if (given === undefined) {
     if (table !== undefined) throw usage("--table requires --database.");
     return undefined;
@@ -30,23 +22,31 @@ export function databaseOf({ redis, database = [], table }: ServerFlags, env: No
   if (redis.length > 0) throw usage("--database and --redis cannot be used together, because they do not share locks.");
   if (database.length > 1)
     throw usage("--database can only be given once, because the CLI does not support a quorum of databases.");
-  return { ...(VARIABLE.test(given) ? read(env[given]?.trim(), given) : read(given, "--database")), table };
+  return { ...read(optionSource("--database", given, env)), table };
+}
+
+/** Splits a database URL. The parts keep their delimiters, and are all empty if the URL is invalid. */
+export function addressParts(url: string): Record<"scheme" | "login" | "hosts" | "path" | "query", string> {
+  const [, scheme = "", login = "", hosts = "", path = "", query = ""] = ADDRESS.exec(url) ?? [];
+  return { scheme, login, hosts, path, query };
 }
 
 /**
  * The driver parses the URL itself, as it does in the application. Errors never include it, because any part may be a
  * password.
  */
-function read(url: string | undefined, from: string): Server {
-  if (!url) throw usage(`${from} is empty or not set. Export the variable, or load it with --env-file.`);
-  if (QUOTED.test(url)) throw usage(`${from} ${UNQUOTE}.`);
+function read(source: Source): Server {
+  const { text: url, from } = source;
+  checkSource(source);
+
   const kind = databaseKind(url);
   if (!kind) {
     throw usage(
       `${from} is not a PostgreSQL, MySQL or MongoDB URL. --database accepts postgres://…, postgresql://…, mysql://…, mongodb://…, mongodb+srv://… or the name of an environment variable, such as DATABASE_URL. For SQLite and D1, use the library.`,
     );
   }
-  const [, scheme, login = "", hosts = "", path = "", query = ""] = ADDRESS.exec(url) ?? [];
+
+  const { scheme, login, hosts, path, query } = addressParts(url);
   // MongoDB's driver ends the password at the first @, and would look up the rest of it as a host.
   const splitsLogin = kind === "mongodb" && login.slice(0, -1).includes("@");
   const hasStrayAt = splitsLogin || (kind === "postgres" ? /^[^=]*@/ : /@/).test(query);

@@ -4,6 +4,7 @@ import type pg from "pg";
 import type postgres from "postgres";
 import { orUsage } from "../exits.ts";
 import type { PostgresConnection } from "./connection.ts";
+import { addressParts } from "./database-address.ts";
 import { loadDriver } from "./drivers.ts";
 import type { Server } from "./servers.ts";
 import { withTimeout } from "./timeout.ts";
@@ -50,9 +51,23 @@ function postgresJsPool(driver: typeof postgres, url: string, timeout: number): 
   return { client, query: async (text, values) => client.unsafe(text, values), end: () => client.end({ timeout: 0 }) };
 }
 
+/**
+ * In libpq, `sslrootcert=system` means full verification against the default CAs. pg would look for a file named
+ * "system", so this replaces it with the `sslmode` that means the same to both drivers.
+ */
+function translateSystemCa(url: string): string {
+  const { query } = addressParts(url);
+  const parameters = query.slice(1).split("&");
+  if (!parameters.includes("sslrootcert=system")) return url;
+
+  const others = parameters.filter((parameter) => !/^ssl(rootcert|mode)=/.test(parameter));
+  return `${url.slice(0, -query.length)}?${[...others, "sslmode=verify-full"].join("&")}`;
+}
+
 /** Connects with the project's own pg or postgres.js. */
 export async function connectPostgres(server: Server, timeout: number): Promise<PostgresConnection> {
-  const { url, from, table } = server;
+  const { from, table } = server;
+  const url = translateSystemCa(server.url);
   const createPool = await loadDriver({
     pg: (driver: typeof pg) => () => pgPool(driver, url, timeout),
     postgres: (driver: typeof postgres) => () => postgresJsPool(driver, url, timeout),

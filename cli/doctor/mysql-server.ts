@@ -4,6 +4,7 @@ import type { Finding } from "./findings.ts";
 const NAMES = [
   "version",
   "read_only",
+  "innodb_read_only",
   "autocommit",
   "innodb_flush_log_at_trx_commit",
   "log_bin",
@@ -38,10 +39,12 @@ export function judgeServer(variables: Variables): Finding[] {
   return findings;
 }
 
-function primary({ read_only = "OFF" }: Variables): Finding {
+function primary(variables: Variables): Finding {
   const check = "primary";
-  if (read_only === "OFF") return { check, status: "ok", found: "this server accepts writes" };
-  const found = "read_only is on, so this server is probably a replica";
+  const enabled = (["read_only", "innodb_read_only"] as const).find((name) => (variables[name] ?? "OFF") !== "OFF");
+  if (!enabled) return { check, status: "ok", found: "this server accepts writes" };
+
+  const found = `${enabled} is on, so this server is probably a replica`;
   return { check, status: "fail", found, advice: "Connect to the primary" };
 }
 

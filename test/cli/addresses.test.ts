@@ -1,13 +1,11 @@
-import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream";
 import { createServer as createTlsServer } from "node:tls";
 import { Redis } from "ioredis";
 import { beforeAll, expect, test } from "vitest";
-import { serversOf } from "../../cli/connect/servers.ts";
-import { installWithApt, onPath } from "../support/apt.ts";
+import { serversOf } from "../../cli/connect/redis-address.ts";
+import { selfSigned } from "./certificate.ts";
 import { ask, closedLater, freshFile, holdfast, ownRedis, startsProcesses } from "./support.ts";
 
 startsProcesses();
@@ -22,12 +20,9 @@ let certificate: string;
 beforeAll(async () => {
   const { host, port } = await ownRedis("--requirepass", SECRET);
   const relay = (client: Socket) => pipeline(client, connect(port, host), client, () => {});
-  const key = freshFile();
-  [certificate, socket] = [freshFile(), freshFile()];
-  const request = "req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1";
-  if (!onPath("openssl")) await installWithApt("openssl");
-  execFileSync("openssl", [...request.split(" "), "-keyout", key, "-out", certificate], { stdio: "pipe" });
-  const tls = createTlsServer({ key: readFileSync(key), cert: readFileSync(certificate) }, relay);
+  const { file, ...credentials } = await selfSigned("IP:127.0.0.1");
+  [certificate, socket] = [file, freshFile()];
+  const tls = createTlsServer(credentials, relay);
   const servers: Server[] = [tls.listen(0, "127.0.0.1"), createServer(relay).listen(socket)];
   await Promise.all(servers.map((server) => once(closedLater(server), "listening")));
   plain = `:${SECRET}@${host}:${port}`;
@@ -53,6 +48,8 @@ test.for([
 test.for([
   ["redis:///2", { host: "localhost", port: 6379, db: 2 }],
   ["redis:///", { host: "localhost", db: 0 }],
+  ["valkey://me:pw@host:1/2", { host: "host", port: 1, password: "pw", db: 2 }],
+  ["VALKEYS://host", { host: "host", tls: true }],
   ["redis:6380", { host: "redis", port: 6380 }],
   ["/run/my redis.sock", { path: "/run/my redis.sock" }],
   ["unix:/redis.sock", { path: "/redis.sock" }],
@@ -92,4 +89,23 @@ test("both suggested fixes for a self-signed certificate work", async () => {
   for (const [name, value] of Object.entries(remedies)) {
     expect(await holdfast(["status"], { REDIS_URL: `rediss://${secure}`, [name]: value })).toMatchObject({ code: 0 });
   }
+});
+
+test("keyPrefix is a usage error that suggests --prefix", async () => {
+  for (const url of [`redis://${plain}`, socket]) {
+    const refused = await ask(["status"], { REDIS_URL: `${url}?keyPrefix=app:` });
+    expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("--prefix") });
+  }
+});
+
+test("--redis reads a variable that it names, with the token that belongs to it", () => {
+  const env = {
+    LOCKS: "redis://a redis://b",
+    KV_REST_API_URL: "https://kv",
+    KV_REST_API_TOKEN: "kv",
+    UPSTASH_REDIS_REST_TOKEN: "other",
+  };
+  expect(serversOf(["LOCKS"], env)).toMatchObject([{ url: "redis://a", from: "LOCKS" }, { url: "redis://b" }]);
+  expect(serversOf(["KV_REST_API_URL"], env)).toMatchObject([{ url: "https://kv", token: "kv" }]);
+  expect(() => serversOf(["MISSING"], env)).toThrow("MISSING is empty or not set");
 });

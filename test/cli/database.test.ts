@@ -1,15 +1,21 @@
+import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
+import { TLSSocket } from "node:tls";
 import { createLocks } from "holdfast";
 import { database } from "holdfast/database";
 import { Pool } from "pg";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { adviceFor } from "../../cli/connect/advice.ts";
 import { databaseOf } from "../../cli/connect/database-address.ts";
-import { type Server, serversOf } from "../../cli/connect/servers.ts";
+import { serversOf } from "../../cli/connect/redis-address.ts";
+import type { Server } from "../../cli/connect/servers.ts";
 import { type PostgresServer, startPostgres } from "../support/postgres.ts";
+import { selfSigned } from "./certificate.ts";
 import { expectFailure, SECRET, startInProject } from "./project.ts";
-import { ask, COMMAND, fresh, freshFile, launch, startsProcesses, wayTo } from "./support.ts";
+import { ask, COMMAND, closedLater, fresh, freshFile, launch, startsProcesses, wayTo } from "./support.ts";
 
 startsProcesses();
 
@@ -36,6 +42,21 @@ const there = (args: string[], url = address()) => ask([...THERE, ...args], { DA
 
 const inProject = (driver: string | undefined, args: string[], url = address()) =>
   startInProject(driver && `node_modules/${driver}`, [...THERE, ...args], { DATABASE_URL: url });
+
+/** Starts a proxy that accepts PostgreSQL's request for TLS, with a certificate for this hostname. */
+async function tlsProxy(hostname: string): Promise<{ url: string; file: string }> {
+  const { file, ...credentials } = await selfSigned(`DNS:${hostname}`);
+  const proxy = createServer((socket) => {
+    socket.on("error", () => {});
+    socket.once("data", () => {
+      socket.write("S");
+      const secure = new TLSSocket(socket, { isServer: true, ...credentials });
+      pipeline(secure, connect(server.port, server.host), secure, () => {});
+    });
+  });
+  await once(closedLater(proxy).listen(0, "localhost"), "listening");
+  return { url: address({ host: `localhost:${(proxy.address() as AddressInfo).port}` }), file };
+}
 
 describe.each(["pg", "postgres"])("in a project with %s", (driver) => {
   test("run and an application exclude each other, even after the server drops the connection", async () => {
@@ -65,6 +86,16 @@ describe.each(["pg", "postgres"])("in a project with %s", (driver) => {
     await run.says("began");
     way.blackhole(true);
     expectFailure(await run.finished, 114, "not renewed in time, because the database did not respond");
+  });
+
+  test("sslrootcert=system verifies the certificate and its hostname, whatever sslmode says", async () => {
+    const [right, wrong] = [await tlsProxy("localhost"), await tlsProxy("other.invalid")];
+    const status = (DATABASE_URL: string, NODE_EXTRA_CA_CERTS = "") =>
+      startInProject(`node_modules/${driver}`, [...THERE, "status"], { DATABASE_URL, NODE_EXTRA_CA_CERTS }).finished;
+
+    expect(await status(`${right.url}?sslrootcert=system`, right.file)).toMatchObject({ code: 0, stderr: "" });
+    expectFailure(await status(`${right.url}?sslrootcert=system&sslmode=require`), 3, /self.signed/);
+    expectFailure(await status(`${wrong.url}?sslmode=disable&sslrootcert=system`, wrong.file), 3, "does not match");
   });
 
   test("an unknown user is reported as an authentication failure", async () => {

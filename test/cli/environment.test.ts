@@ -5,7 +5,18 @@ import { parseEnv } from "../../cli/env-file.ts";
 import { BUN, DENO } from "../docs/examples/support/run.ts";
 import { node } from "../package/npm/support/nodes.ts";
 import { startRestServer } from "../support/rest-server.ts";
-import { ask, COMMAND, closedLater, fresh, freshFile, launch, ownRedis, PREFIX, startsProcesses } from "./support.ts";
+import {
+  ask,
+  COMMAND,
+  closedLater,
+  fresh,
+  freshFile,
+  holdfast,
+  launch,
+  ownRedis,
+  PREFIX,
+  startsProcesses,
+} from "./support.ts";
 
 startsProcesses();
 
@@ -80,4 +91,31 @@ test("whitespace around URLs and tokens is ignored, and a blank variable counts 
   expect(await lock([], env)).toMatchObject({ code: 0, stderr: "" });
   const database = databaseOf({ redis: [], database: ["DB"] }, { DB: " postgres://db/shop\r\n" });
   expect(database?.url).toBe("postgres://db/shop");
+});
+
+test("an unexpanded reference is mentioned after a failure, without quoting it", async () => {
+  const { host, port } = await ownRedis("--requirepass", "right");
+  const rest = closedLater(await startRestServer({ redisUrl: inject("redisUrl") }));
+  const reference = `\${HUNTER2}`;
+
+  for (const [name, value, expectedCode, ...args] of [
+    ["REDIS_URL", "$HUNTER2", 2, "status"],
+    ["REDIS_URL", `redis://${host}:${reference}`, 2, "status"],
+    ["REDIS_URL", `redis://:${reference}@${host}:${port}`, 3, "status"],
+    ["REDIS_URL", `redis://:${reference}@${host}:${port}`, 3, "doctor"],
+    ["KV_REST_API_TOKEN", reference, 3, "status", "--redis", rest.url],
+    ["DB", reference, 2, "status", "--database", "DB"],
+  ] as const) {
+    const { code, stdout, stderr } = await ask([...args, ...envFile(`${name}=${value}`)]);
+    expect([code, stderr]).toEqual([expectedCode, expect.stringContaining(`${name} seems to contain a reference`)]);
+    expect(stdout + stderr).not.toContain("HUNTER2");
+  }
+});
+
+test("a password that looks like a reference works silently, even if COMMAND fails", async () => {
+  const password = `a\${B}c`;
+  const { host, port } = await ownRedis("--requirepass", password);
+  const env = { REDIS_URL: `redis://:${password}@${host}:${port}` };
+  expect(await lock([], env)).toMatchObject({ code: 0, stderr: "" });
+  expect(await holdfast(["run", "it", "--", "sh", "-c", "exit 3"], env)).toMatchObject({ code: 3, stderr: "" });
 });

@@ -55,6 +55,14 @@ test("extend never shortens the TTL, and a wrong token has no effect", async () 
   expect(await holderOf(name)).toBe(key);
 });
 
+test.for([16, 1440])("extend accepts %i minutes, which is more than the default maxHold", async (minutes) => {
+  const name = fresh();
+  const token = (await ask(["lock", name, ...HERE])).stdout.trim();
+  expect(await ask(["extend", name, token, `${minutes}m`, ...HERE])).toMatchObject({ code: 0 });
+  expect(await left(name)).toBeGreaterThan((minutes - 1) * 60_000);
+  await ask(["unlock", name, token, ...HERE]);
+});
+
 test("extend and unlock default to HOLDFAST_TOKEN, even when extend is given a duration", async () => {
   const name = fresh();
   const env = { HOLDFAST_TOKEN: (await ask(["lock", name, ...HERE])).stdout.trim() };

@@ -81,6 +81,14 @@ test.concurrent("after --max-hold, the lock is not released until the last grand
   );
 });
 
+test.concurrent("--max-hold terminates a daily job, whose lock is still kept for --min-hold", async () => {
+  const { url, client } = await ownRedis();
+  const held = ["--ttl", "1s", "--min-hold", "23h", "--max-hold", "1s"];
+  const ended = await start(["run", "daily", "--redis", url, ...held, "--", "sh", "-c", "read -r _"]).finished;
+  expect(ended).toMatchObject({ code: 114, stderr: expect.stringContaining("reached the --max-hold limit") });
+  expect(await client.send("PTTL", "lock:daily")).toBeGreaterThan(22 * 3_600_000);
+});
+
 test.concurrent("the outer lock is left to expire if a nested run was killed, because its command may still be running", async () => {
   const [a, b] = [fresh("a"), fresh("b")];
   const file = freshFile();

@@ -1,5 +1,7 @@
+import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type MysqlServer, startMysql } from "../support/mysql.ts";
+import { until } from "../support/until.ts";
 import { diagnose, onMysql } from "./mysql.ts";
 import { expectFailure, SECRET, startInProject } from "./project.ts";
 import { expectLockManaged, expectOutageHandled } from "./scenarios.ts";
@@ -32,6 +34,20 @@ test("the ssl parameter enables TLS, and can check the hostname", { timeout: 300
   expectFailure(await status(""), 3, "To connect with TLS");
   expect(await status("?ssl={}")).toMatchObject({ code: 0 });
   expectFailure(await status('?ssl={"verifyIdentity":true}'), 3, "does not match");
+});
+
+test("doctor fails on a server with innodb_read_only", { timeout: 300_000 }, async () => {
+  const server = await startMysql();
+  onTestFinished(() => server.stop());
+
+  // A read-only InnoDB cannot recover from a crash.
+  const [row] = await server.admin("SELECT @@pid_file AS file");
+  await server.admin("SHUTDOWN");
+  await until(async () => !existsSync(`${row?.file}`), "the server did not shut down", 100_000);
+  await server.crash();
+  await server.start("--innodb-read-only=1");
+
+  expect(await diagnose(server.url)).toMatchObject({ code: 1, primary: { ...fail, found: has("innodb_read_only") } });
 });
 
 describe.each(["MariaDB", "MySQL"] as const)("on %s", (flavor) => {

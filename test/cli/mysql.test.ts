@@ -61,6 +61,7 @@ test.each<[Variables, string, string]>([
   [{}, "persistence", "note"],
   [{ log_bin: "ON" }, "replicas", "note"],
   [{ read_only: "ON" }, "primary", "fail"],
+  [{ read_only: "OFF", innodb_read_only: "ON" }, "primary", "fail"],
   [{ autocommit: "OFF" }, "autocommit", "fail"],
 ])("with %j, doctor's %s check says %s", (variables, check, status) => {
   expect(judgeServer(variables)).toContainEqual(expect.objectContaining({ check, status }));

@@ -2,7 +2,8 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { hostname } from "node:os";
 import { beforeAll, expect, inject, test } from "vitest";
-import { scrub, serversOf } from "../../cli/connect/servers.ts";
+import { serversOf } from "../../cli/connect/redis-address.ts";
+import { scrub } from "../../cli/connect/servers.ts";
 import { type RestServer, startRestServer } from "../support/rest-server.ts";
 import {
   ask,
@@ -246,4 +247,32 @@ test("multiple URLs form a quorum, which tolerates an unresponsive server and ex
   await Promise.all([second, third].map((server) => server.kill("SIGKILL")));
   expect((await ask(["lock", "it"], { REDIS_URL: all.join(" ") })).code).toBe(3);
   expect((await ask(to(all, ["doctor"]))).code).toBe(3);
+});
+
+test("--max-ttl sets how long the servers of a quorum must have been running, and limits the TTL", async () => {
+  const servers = await Promise.all([ownRedis(), ownRedis(), ownRedis()]);
+  const env = { REDIS_URL: servers.map(({ url }) => url).join(" ") };
+  const withMaxTtl = (maxTtl: string, ...args: string[]) => ask([...args, "--max-ttl", maxTtl], env);
+
+  const tooSoon = await withMaxTtl("1h", "lock", "early", "1m", "--wait", "0");
+  expect(tooSoon).toMatchObject({ code: 3, stderr: expect.stringContaining("3600000 ms") });
+  expect(await withMaxTtl("20s", "lock", "it", "1m")).toMatchObject({ code: 2 });
+  expect(await withMaxTtl("soon", "status")).toMatchObject({ code: 2 });
+  expect(await ask(["status", "--max-ttl", "1m", ...HERE])).toMatchObject({ code: 2 });
+
+  // The other commands accept a value below the default TTL.
+  const token = (await withMaxTtl("0", "lock", "it", "1h")).stdout.trim();
+  for (const args of [
+    ["status", "it"],
+    ["extend", "it", token, "20s"],
+    ["unlock", "it", token],
+    ["reset", "it", "--yes"],
+  ]) {
+    const { code, stderr } = await withMaxTtl("20s", ...args);
+    expect(code, `${args[0]}: ${stderr}`).toBe(0);
+  }
+});
+
+test("--wait does not cover a server that is down at the start", async () => {
+  expect(await ask(to([await dead()], ["lock", "it", "--wait", "forever"]))).toMatchObject({ code: 3 });
 });

@@ -1,0 +1,148 @@
+import { orUsage, usage } from "../exits.ts";
+import { DATABASES, databaseKind, ENCODED, type Server } from "./servers.ts";
+import { checkSource, redisSources, type Source, tokenSource } from "./sources.ts";
+
+const SOCKET = "unix:///path/to/redis.sock";
+
+/** Returns the Redis server, or the servers of a quorum. */
+export function serversOf(given: readonly string[], env: NodeJS.ProcessEnv): Server[] {
+  const servers = redisSources(given, env)
+    .flatMap(splitQuorum)
+    .map((source) => readServer(source, env));
+
+  const duplicate = servers.find(({ label }, index) => servers.findIndex((other) => other.label === label) !== index);
+  if (duplicate) throw usage(`${duplicate.label} is listed twice, which would give it two votes in the quorum.`);
+  return servers;
+}
+
+/** A variable can list several URLs. An argument is always one, so that the path of a socket can contain spaces. */
+function splitQuorum({ text, from }: Source): Source[] {
+  const urls = from === "--redis" ? [text] : text.split(/\s+/);
+  return urls.map((url) => ({ text: url, from }));
+}
+
+/** Errors never include an invalid URL, because any part of it may be a password. */
+function readServer(source: Source, env: NodeJS.ProcessEnv): Server {
+  const { text, from } = source;
+  checkSource(source);
+
+  const database = databaseKind(text);
+  if (database) throw usage(`${from} is a ${DATABASES[database].name} URL. Pass it to --database instead.`);
+  if (/^(redis|valkey)-cli(\s|$)/.test(text)) {
+    throw usage(`${from} is a command line, not a URL. Use only the URL, with rediss:// instead of --tls.`);
+  }
+
+  if (/^((redis\+)?unix:|\/[^/])/i.test(text)) return readSocket(source);
+  if (/^https?:/i.test(text)) return readRest(source, env);
+  return readTcp(source);
+}
+
+function readTcp({ text, from }: Source): Server {
+  // ioredis only knows the schemes of Redis.
+  const { url, secrets } = parseUrl(text.replace(/^valkey(s?:\/\/)/i, "redis$1"), from);
+  const { protocol, pathname } = url;
+  if (protocol !== "redis:" && protocol !== "rediss:") {
+    throw usage(
+      `${from} has the unsupported scheme "${protocol}". Expected redis:, rediss:, valkey:, valkeys:, unix: or https: (Upstash).`,
+    );
+  }
+
+  // ioredis would ignore the path and connect to localhost. A numeric path is allowed, because it selects a database.
+  const lacksHost = url.href.startsWith(`${protocol}///`) && !url.searchParams.has("path");
+  if (lacksHost && !/^\/\d*\/?$/.test(pathname)) {
+    throw usage(`${from} has a path but no host. Use ${protocol}//host:port with two slashes, or ${SOCKET}.`);
+  }
+
+  return { kind: "tcp", url: url.href, label: labelOf(url), from, secrets };
+}
+
+function readSocket({ text, from }: Source): Server {
+  const [, login = "", path] = /^(?:[a-z+]+:(?:\/\/([^/?#]*@)?)?)?(\/[^/].*)$/i.exec(text) ?? [];
+  if (!path) throw usage(`${from} must use an absolute path for a socket: ${SOCKET}. ${ENCODED}.`);
+
+  // `URL` cannot parse credentials without a host.
+  const { url, secrets } = parseUrl(`redis://${login}localhost${path}`, from);
+  const db = url.searchParams.get("db");
+  if (db && !/^\d+$/.test(db)) throw usage(`${from} has an invalid database number. Example: ${SOCKET}?db=2.`);
+  const label = `unix://${url.pathname}${db ? `?db=${db}` : ""}`;
+
+  // ioredis reads options from the query string, and prefers `path` to the host.
+  url.searchParams.set("path", decode(url.pathname));
+  url.pathname = "";
+  return { kind: "tcp", url: url.href, label, from, secrets };
+}
+
+function readRest({ text, from }: Source, env: NodeJS.ProcessEnv): Server {
+  const { url, secrets } = parseUrl(text, from);
+  const label = labelOf(url);
+  const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(url.hostname);
+  if (url.protocol === "http:" && !isLocal) {
+    throw usage(`${label} would send the token unencrypted. Use https:// instead.`);
+  }
+
+  const token = decode(url.password || url.username).trim() || tokenSource(from, env)?.text;
+  if (!token) {
+    throw usage(
+      `${label} requires a token. Use https://:TOKEN@host, or set UPSTASH_REDIS_REST_TOKEN or KV_REST_API_TOKEN.`,
+    );
+  }
+  checkSource({ text: token, from: `the token for ${label}` });
+
+  url.username = "";
+  url.password = "";
+  return { kind: "rest", url: url.href.replace(/\/$/, ""), token, label, from, secrets: [...secrets, token] };
+}
+
+/** Parses a URL, and collects every spelling of its credentials. */
+function parseUrl(text: string, from: string): { url: URL; secrets: string[] } {
+  const url = orUsage(
+    () => new URL(text),
+    () =>
+      `${from} is not a valid URL. Expected redis://host:port, rediss://…, unix:///… or https://… (Upstash). ${ENCODED}.`,
+  );
+
+  // An unescaped /, # or ? splits the password, so part of it would be printed as the host. Only the values in the
+  // query string may contain an @.
+  const afterHost = url.pathname + url.hash + url.search.replace(/=.*/, "");
+  if (afterHost.includes("@")) throw usage(`${from} is not a valid URL. ${ENCODED}.`);
+  if (url.searchParams.get("keyPrefix")) {
+    throw usage(
+      `${from} sets "keyPrefix", which is not supported. Remove it, and pass your application's "prefix" as --prefix.`,
+    );
+  }
+
+  const givenPassword = url.password;
+  escapeBarePercent(url);
+  const secrets = [
+    givenPassword,
+    url.password || url.username,
+    decode(url.password),
+    ...url.searchParams.getAll("password"),
+  ];
+  return { url, secrets: secrets.filter(Boolean) };
+}
+
+function labelOf({ protocol, host, pathname }: URL): string {
+  return `${protocol}//${host}${pathname === "/" ? "" : pathname}`;
+}
+
+/**
+ * Clients percent-decode credentials. If decoding fails, the value was never encoded, so this escapes its `%` signs.
+ */
+function escapeBarePercent(url: URL): void {
+  for (const part of ["username", "password"] as const) {
+    try {
+      decodeURIComponent(url[part]);
+    } catch {
+      url[part] = url[part].replaceAll("%", "%25");
+    }
+  }
+}
+
+function decode(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
