@@ -166,8 +166,8 @@ export function recorder(
       const { hold, names } = call;
       if (!hold) return;
       if (type === "renewed") call.renewals++;
-      // For a multi-key lock, a name that was lost or not released determines the outcome.
-      if (type === "released" && (names.length === 1 || !call.ending)) call.ending = { outcome: "released" };
+      // The release of one name says nothing about the other names of a multi-key lock.
+      if (type === "released" && names.length === 1) call.ending = { outcome: "released" };
       if (type === "lost") call.ending = { outcome: "lost", reason };
       if (type !== "failed" || during === "acquire") return;
       if (during === "release") call.ending = { outcome: "not released" };

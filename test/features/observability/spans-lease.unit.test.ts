@@ -1,6 +1,7 @@
 import { SpanStatusCode, trace } from "@opentelemetry/api";
 import { expect, test } from "vitest";
 import { rejection } from "../../support/outcome.ts";
+import { DOWN } from "../../support/unit.ts";
 import { idOf, parentOf } from "./sdk.ts";
 import { watching, withOpenTelemetry } from "./watching.ts";
 
@@ -144,4 +145,42 @@ test("an event from one lock is not attributed to the wait for another", async (
   expect(waits[1]?.attributes).toMatchObject({ "holdfast.lock.name": "second" });
   expect(waits[1]?.attributes).not.toHaveProperty("holdfast.lock.owner");
   expect(() => span("holdfast.hold")).toThrow("2 spans");
+});
+
+test("in an outage, the span of an await using scope ends when the background release succeeds", async () => {
+  const { traced, network, clock, span, spans } = watching();
+  const lease = await traced.acquire("x", { ttl: "1h" });
+  network.treat = () => DOWN;
+  await clock.runUntilSettled(Promise.resolve(lease[Symbol.asyncDispose]()));
+  expect(spans().map(({ name }) => name)).toEqual(["holdfast.wait"]);
+
+  network.treat = () => undefined;
+  await clock.advance(60_000);
+  expect(span("holdfast.hold").attributes["holdfast.outcome"]).toBe("released");
+});
+
+test("the span of a multi-key lease has ended when its scope ends", async () => {
+  const { traced, span } = watching();
+  const lease = await traced.acquire(["x", "y"]);
+  await lease[Symbol.asyncDispose]();
+  expect(span("holdfast.hold").attributes["holdfast.outcome"]).toBe("released");
+});
+
+test.each([[["x"]], [["x", "y"]]])("a request for %j is not released until every name is", async (names) => {
+  const { traced, network, clock, span } = watching();
+  network.treat = ({ command, nth }) => (command === "release" && nth >= names.length ? DOWN : undefined);
+  await clock.runUntilSettled(traced.request(names, () => {}));
+  expect(span("holdfast.hold").attributes["holdfast.outcome"]).toBe("not released");
+});
+
+test("a lease that a callback hands over is not reported as released", async () => {
+  const { traced, span } = watching();
+  await traced.request("x", (lease) => lease.handOver());
+  expect(span("holdfast.hold").attributes["holdfast.outcome"]).toBe("handed over");
+});
+
+test("options after the callback are rejected, as they are without tracing", async () => {
+  const { traced } = watching();
+  const call = traced.request("x", (() => {}) as never, { ttl: "10m" } as never);
+  await expect(call).rejects.toThrow("Options go before the callback");
 });
