@@ -132,7 +132,8 @@ export function virtualClock(seed = 1): VirtualClock {
         fire(next);
         await settled();
       }
-      pass(until - mono);
+      // A call to `block` may have moved the clock past the end.
+      pass(Math.max(0, until - mono));
     },
 
     async runUntilSettled(promise) {

@@ -164,3 +164,11 @@ test("entries() shows what a memory() stores, and instances are isolated from ea
   await clock.advance(20_001);
   expect(store.entries().map(({ key }) => key)).not.toContain("lock:x");
 });
+
+test("advance does not undo a block that outlasts it", async () => {
+  const clock = virtualClock();
+  const [monotonic, wall] = [clock.monotonic(), clock.now()];
+  clock.timer(100, () => clock.block(60_000));
+  await clock.advance(1000);
+  expect([clock.monotonic() - monotonic, clock.now() - wall]).toEqual([60_100, 60_100]);
+});
