@@ -1,9 +1,15 @@
 import { ID } from "../protocol/token.ts";
 
+/** A token does not continue a word, but it may follow an escape sequence such as `\n`, `\x1f` or `%3A`. */
+const WORD_START = "(?<=^|[^A-Za-z_-]|\\\\[a-z]|(?:%|\\\\x|\\\\u00)[\\dA-Fa-f]{2})";
+
+/** A table name can be exactly as long as a token. Fewer than one token in 100 million looks like this. */
+const SNAKE_CASE = /^[a-z]+(_[a-z]+)+$/;
+
 /** Removes lock tokens, URL credentials and bearer tokens from a string. */
 export function redact(text: string): string {
   return text
-    .replace(new RegExp(`${ID}(?![\\w-])`, "g"), "<token>")
+    .replace(new RegExp(`${WORD_START}${ID}(?![\\w-])`, "g"), (word) => (SNAKE_CASE.test(word) ? word : "<token>"))
     .replace(/(:\/\/)[^\s"']*@|(Bearer )[^\s"']+/gi, "$1$2<secret>@");
 }
 
