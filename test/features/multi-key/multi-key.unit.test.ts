@@ -137,11 +137,19 @@ test("minHold does not apply if the call fails to acquire every lock", async () 
 
 test("invalid and unsupported uses are rejected with the reason", async () => {
   const { locks, network } = virtualLocks();
-  expect(await rejection(locks.acquire([]))).toMatchObject({ code: "OPTIONS", message: /names is empty/ });
+  expect(await rejection(locks.acquire([]))).toMatchObject({
+    code: "OPTIONS",
+    message: expect.stringMatching(/names is empty/),
+  });
   expect(await rejection(locks.acquire(["a", ""]))).toMatchObject({ code: "OPTIONS" });
-  expect(await rejection(locks.acquire(["a", "b"], { limit: 2 }))).toMatchObject({ message: /one name only/ });
+  expect(await rejection(locks.acquire(["a", "b"], { limit: 2 }))).toMatchObject({
+    message: expect.stringMatching(/does not support "limit"/),
+  });
   const many = createLocks(quorum([memory(), memory(), memory()]));
-  expect(await rejection(many.acquire(["a", "b"]))).toMatchObject({ code: "OPTIONS", message: /quorum/ });
+  expect(await rejection(many.acquire(["a", "b"]))).toMatchObject({
+    code: "OPTIONS",
+    message: expect.stringMatching(/quorum/),
+  });
   expect(network.calls).toEqual([]);
   const lease = await locks.acquire(["a", "b"]);
   expect(() => lease.handOver()).toThrow(/multi-key/);
