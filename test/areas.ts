@@ -26,7 +26,7 @@ export const AREAS: Record<string, Area> = {
   core: {
     files: [
       "{features,protocol}/**/*.unit",
-      "features/testing/*",
+      "features/{parity,testing}/*",
       "backends/memory/*",
       "protocol/simulation/*",
       "protocol/model/*small-scope*",
