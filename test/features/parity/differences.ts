@@ -34,6 +34,11 @@ export const INTENDED: Difference[] = [
     applies: ({ kind }, { outcome }) => kind === "quorum" && outcome === "BACKEND",
   },
   {
+    reason: "A quorum has its own timeout for each server, so a single attempt can fail sooner.",
+    fields: ["endedAt"],
+    applies: ({ kind, situation }) => kind === "quorum" && situation === "silent forever",
+  },
+  {
     reason: "On a quorum, storing the result is a separate request, which adds a command timeout in an outage.",
     fields: ["endedAt", "keptFor"],
     applies: ({ kind, entry, situation }) =>
