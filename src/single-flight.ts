@@ -107,7 +107,7 @@ function begin<Value, Result>(
   const { context, settingsFor, keysFor, watch } = insideOf(locks, "singleFlight");
   if (typeof compute !== "function") rejectOption("compute", compute, "a function");
   const own = readFlight(options);
-  const settings = settingsFor({ ...options, fence: true }, true, FLIGHT_OPTIONS);
+  const settings = settingsFor({ ...options, fence: true }, { renews: true, extraOptions: FLIGHT_OPTIONS });
   if (settings.limit > 1 || settings.steal)
     throw new LockOptionsError(
       'singleFlight does not support "limit", "mode" or "steal", because one caller computes the result for all.',

@@ -1,5 +1,5 @@
 // The core has these, rather than the Redis adapters, because custom adapters pass Redis's errors through unchanged.
-import { classify, type Failure, type KnownError } from "./failures.ts";
+import { classify, type Failure } from "./failures.ts";
 
 const PERMISSIONS =
   "Grant this user ACL permissions for eval evalsha set get del pttl pexpire time scan @sortedset, on this key and on fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*";
@@ -10,41 +10,89 @@ const INCOMPATIBLE = 'Run "npx holdfast doctor" to check that this server is com
 const DEMOTED =
   'Connect to the primary. After a failover, reconnect the client, which ioredis does with "reconnectOnError"';
 
-/**
- * Errors from Redis, Valkey and Upstash, in the wording of each version. The script has written nothing unless
- * `halfDone` is set. The first match wins.
- */
-const KNOWN_ERRORS: readonly (readonly [pattern: RegExp, ...known: KnownError])[] = [
-  [/temporarily rate-limited/, "capacity", "Send fewer requests, or ask Upstash support to lift the limit", true, true],
+interface KnownError extends Pick<Failure, "kind" | "hint"> {
+  pattern: RegExp;
+  retryable?: true;
+  /** Unless this is set, the script has written nothing. */
+  mayHaveWritten?: true;
+}
+
+/** Errors from Redis, Valkey and Upstash, in the wording of each version. The first match wins. */
+const KNOWN_ERRORS: readonly KnownError[] = [
+  {
+    pattern: /temporarily rate-limited/,
+    kind: "capacity",
+    hint: "Send fewer requests, or ask Upstash support to lift the limit",
+    retryable: true,
+    mayHaveWritten: true,
+  },
   // Redis rejects a long command from an unauthenticated client with a protocol error instead of NOAUTH.
-  [
-    /^(NOAUTH|WRONGPASS|ERR Protocol.*unauth|ERR (AUTH|invalid password)|Unauthorized|HTTP 40[13])/,
-    "authentication",
-    "Check the password or token",
-  ],
-  [/^NOPERM.* '(eval|EVAL)/, "no-scripts", PERMISSIONS],
-  [/^NOPERM/, "permission", PERMISSIONS],
-  [/^(ERR )?(The user executing the script|ACL failure in script)/, "permission", PERMISSIONS, false, true],
-  [/command is not allowed from script/, "no-time", NO_TIME, false, true],
-  [/^WRONGTYPE/, "configuration", 'This key holds other data. Use a different lock name or "prefix"'],
-  [/^OOM/, "capacity", "Free some memory or raise maxmemory"],
-  [/^ERR DB capacity/, "capacity", "Delete some keys or upgrade your plan"],
-  [/^(ERR max .*size|HTTP 413)/, "capacity", "Use a shorter lock name or a smaller result"],
-  [/Too many subrequests/, "capacity", 'Decrease "wait", or raise the subrequest limit of this Worker'],
-  [/^ERR max .*requests? limit/, "capacity", "Raise the request quota or poll less often"],
-  [/^ERR max .*(clients|connections)/, "capacity", "Close some connections or raise the connection limit", true],
-  [/^(ERR )?unknown( redis)? command called/i, "configuration", TOO_OLD, false, true],
-  [/^(ERR )?unknown command/i, "configuration", TOO_OLD],
-  [/^(MOVED|ASK) /, "configuration", "This is a Redis Cluster, so use a cluster client"],
-  [/^CROSSSLOT/, "configuration", "Use a server that assigns keys to slots as Redis Cluster does"],
-  [/^DENIED/, "configuration", "Set a password on the server"],
-  [/^MISCONF/, "unavailable", "Check the server's disk", true],
-  [/^NOREPLICAS/, "unavailable", "Check that the replicas are connected", true],
-  [/^READONLY/, "unavailable", DEMOTED, true],
-  [/^(LOADING|MASTERDOWN|CLUSTERDOWN|TRYAGAIN|BUSY|NOSCRIPT|HTTP 429)/, "unavailable", "Try again later", true],
-  [/^(ERR )?(syntax error|wrong number of arguments|Error compiling script)/, "permanent", INCOMPATIBLE, false, true],
+  {
+    pattern: /^(NOAUTH|WRONGPASS|ERR Protocol.*unauth|ERR (AUTH|invalid password)|Unauthorized|HTTP 40[13])/,
+    kind: "authentication",
+    hint: "Check the password or token",
+  },
+  { pattern: /^NOPERM.* '(eval|EVAL)/, kind: "no-scripts", hint: PERMISSIONS },
+  { pattern: /^NOPERM/, kind: "permission", hint: PERMISSIONS },
+  {
+    pattern: /^(ERR )?(The user executing the script|ACL failure in script)/,
+    kind: "permission",
+    hint: PERMISSIONS,
+    mayHaveWritten: true,
+  },
+  { pattern: /command is not allowed from script/, kind: "no-time", hint: NO_TIME, mayHaveWritten: true },
+  {
+    pattern: /^WRONGTYPE/,
+    kind: "configuration",
+    hint: 'This key holds other data. Use a different lock name or "prefix"',
+  },
+  { pattern: /^OOM/, kind: "capacity", hint: "Free some memory or raise maxmemory" },
+  { pattern: /^ERR DB capacity/, kind: "capacity", hint: "Delete some keys or upgrade your plan" },
+  { pattern: /^(ERR max .*size|HTTP 413)/, kind: "capacity", hint: "Use a shorter lock name or a smaller result" },
+  {
+    pattern: /Too many subrequests/,
+    kind: "capacity",
+    hint: 'Decrease "wait", or raise the subrequest limit of this Worker',
+  },
+  { pattern: /^ERR max .*requests? limit/, kind: "capacity", hint: "Raise the request quota or poll less often" },
+  {
+    pattern: /^ERR max .*(clients|connections)/,
+    kind: "capacity",
+    hint: "Close some connections or raise the connection limit",
+    retryable: true,
+  },
+  { pattern: /^(ERR )?unknown( redis)? command called/i, kind: "configuration", hint: TOO_OLD, mayHaveWritten: true },
+  { pattern: /^(ERR )?unknown command/i, kind: "configuration", hint: TOO_OLD },
+  { pattern: /^(MOVED|ASK) /, kind: "configuration", hint: "This is a Redis Cluster, so use a cluster client" },
+  {
+    pattern: /^CROSSSLOT/,
+    kind: "configuration",
+    hint: "Use a server that assigns keys to slots as Redis Cluster does",
+  },
+  { pattern: /^DENIED/, kind: "configuration", hint: "Set a password on the server" },
+  { pattern: /^MISCONF/, kind: "unavailable", hint: "Check the server's disk", retryable: true },
+  { pattern: /^NOREPLICAS/, kind: "unavailable", hint: "Check that the replicas are connected", retryable: true },
+  { pattern: /^READONLY/, kind: "unavailable", hint: DEMOTED, retryable: true },
+  {
+    pattern: /^(LOADING|MASTERDOWN|CLUSTERDOWN|TRYAGAIN|BUSY|NOSCRIPT|HTTP 429)/,
+    kind: "unavailable",
+    hint: "Try again later",
+    retryable: true,
+  },
+  {
+    pattern: /^(ERR )?(syntax error|wrong number of arguments|Error compiling script)/,
+    kind: "permanent",
+    hint: INCOMPATIBLE,
+    mayHaveWritten: true,
+  },
   // A gateway also responds like this while it has no route to the database.
-  [/^HTTP (30\d|40[457]|410)/, "configuration", "Check the URL", true, true],
+  {
+    pattern: /^HTTP (30\d|40[457]|410)/,
+    kind: "configuration",
+    hint: "Check the URL",
+    retryable: true,
+    mayHaveWritten: true,
+  },
 ];
 
 /**
@@ -59,8 +107,11 @@ const WRAPPING =
 export function classifyRedis(thrown: unknown): Failure {
   return classify(thrown, (wrapped) => {
     const text = wrapped.replace(WRAPPING, "");
-    const [, ...known] = KNOWN_ERRORS.find(([pattern]) => pattern.test(text)) ?? [];
-    return { text, known: known.length ? (known as KnownError) : undefined };
+    const match = KNOWN_ERRORS.find(({ pattern }) => pattern.test(text));
+    if (!match) return { text };
+
+    const { kind, hint, retryable = false, mayHaveWritten } = match;
+    return { text, known: { kind, hint, retryable, refused: !mayHaveWritten } };
   });
 }
 

@@ -65,8 +65,7 @@ export class Runner {
   /** Acquires the lock with a script, without checking the wait queue. */
   async acquire(
     { keys, token, settings }: Claim,
-    fence: boolean,
-    wantsTimeLeft: boolean,
+    { fence, wantsTimeLeft }: { fence: boolean; wantsTimeLeft: boolean },
     send: Send,
   ): Promise<Attempt> {
     const args = [token, `${settings.ttl}`, fence ? `${settings.recordTtl}` : "", wantsTimeLeft ? "1" : ""];

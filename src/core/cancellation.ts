@@ -92,3 +92,26 @@ export function sleep(
     onSleep?.(wake);
   });
 }
+
+/** A sleep that a notification can end early. */
+export class Sleeper {
+  /** Whether `wake` was called since the last `reset`. A notification may arrive before the sleep begins. */
+  wasWoken = false;
+  #resume: (() => void) | undefined;
+
+  sleep(clock: Clock, ms: number, cancellation: Cancellation): Promise<void> {
+    return sleep(clock, ms, cancellation, (resume) => {
+      this.#resume = resume;
+    });
+  }
+
+  wake(): void {
+    this.wasWoken = true;
+    this.#resume?.();
+  }
+
+  reset(): void {
+    this.wasWoken = false;
+    this.#resume = undefined;
+  }
+}

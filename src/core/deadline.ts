@@ -22,6 +22,11 @@ export function signalLead(ttl: number): number {
   return Math.min(ttl / 10, 25);
 }
 
+/** Whether a grant that arrives now gives its caller any time before the signal would abort. */
+export function hasUsefulTimeLeft(clock: Clock, grant: Instant & { left: number }, ttl: number): boolean {
+  return minusDrift(grant.left) - since(clock, grant) > signalLead(ttl);
+}
+
 /** When a lease expires, on both the monotonic and the wall clock. The lease ends as soon as either is reached. */
 export class LeaseDeadline {
   /** On the monotonic clock. */

@@ -21,7 +21,7 @@ export async function interruptible<T>(
   // The step may itself cause an abort or a `close()`, so both are watched before it starts.
   let running: Promise<T> | undefined;
   const work: Work = { until, settled: async () => running, end: () => cancellation.cancel(closedError()) };
-  const stopListening = signal && onAbort(signal, () => cancellation.cancel(signal.reason));
+  const stopListening = onAbort(signal, () => cancellation.cancel(signal?.reason));
   waits.add(work, clock.monotonic());
 
   try {
@@ -33,7 +33,7 @@ export async function interruptible<T>(
     cancellation.throwIfCancelled();
     throw error;
   } finally {
-    stopListening?.();
+    stopListening();
     waits.delete(work);
   }
 }

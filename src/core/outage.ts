@@ -3,6 +3,7 @@ import { backendError, hintFor } from "../backend/backend-error.ts";
 import { classify, type Failure } from "../backend/failures.ts";
 import type { Caller } from "../backend/store.ts";
 import type { Context } from "./context.ts";
+import { emitFailure } from "./failed-event.ts";
 import type { Settings } from "./settings.ts";
 
 type Call = Caller & { readonly settings: Settings };
@@ -12,13 +13,14 @@ const REPORT_INTERVAL = 30_000;
 
 /** The failed attempts of one call. Keeps the most useful reason, and reports it to `onEvent`. */
 export class Outage {
+  /** The reason for a `LockBackendError`: the last failure that says anything about the backend. */
   failure: Failure | undefined;
   readonly #context: Context;
   readonly #caller: Call;
   #isOngoing = false;
   /** Whether the call has retried since the last response. One last attempt that the wait cut short is no outage. */
   hasRetried = false;
-  /** The last failure since the last response, other than an attempt that the end of the wait cut short. */
+  /** The `cause` for a `LockTimeoutError`. Unlike `failure`, it is forgotten once the backend responds. */
   cause: Failure | undefined;
   #isReported = false;
   #reportedAt = -Infinity;
@@ -28,16 +30,32 @@ export class Outage {
     this.#caller = caller;
   }
 
-  /** Records why an attempt failed, but keeps the previous reason if the end of the wait cut this attempt short. */
-  record(failure: Failure, isCutShort = false): void {
-    const { waits, settings } = this.#caller;
+  record(failure: Failure): void {
     this.#isOngoing = true;
-    if (!isCutShort || failure.refused) this.cause = failure;
-    if (this.failure && isCutShort && !failure.refused) return;
-    const mayBeTooShort = isCutShort && waits && settings.wait < settings.commandTimeout;
-    this.failure = mayBeTooShort
-      ? { ...failure, hint: `${hintFor(this.#context.store, failure)}. "wait" may also be too short for a round trip` }
-      : failure;
+    this.failure = failure;
+    this.cause = failure;
+  }
+
+  /** Records an attempt that failed as the wait ended. Unless it was refused, it may only have run out of time. */
+  recordAtEndOfWait(failure: Failure): void {
+    this.#isOngoing = true;
+    if (failure.refused) {
+      this.failure = this.#withHintOnWait(failure);
+      this.cause = failure;
+    } else {
+      this.failure ??= this.#withHintOnWait(failure);
+    }
+  }
+
+  #withHintOnWait(failure: Failure): Failure {
+    const { waits, settings } = this.#caller;
+    const isShortWait = waits && settings.wait < settings.commandTimeout;
+    if (!isShortWait) return failure;
+
+    return {
+      ...failure,
+      hint: `${hintFor(this.#context.store, failure)}. "wait" may also be too short for a round trip`,
+    };
   }
 
   /** The backend has responded, so the next failure starts a new outage. */
@@ -46,26 +64,34 @@ export class Outage {
     this.cause = undefined;
   }
 
-  /** Call this before each retry, or a long wait would hide the outage until it ends. */
-  reportIfDue(attempts: number): void {
+  /** Reports the outage now and then, or a long wait would hide it until it ends. */
+  onRetry(attempts: number): void {
+    if (!this.#isOngoing) return;
+    this.hasRetried = true;
+
     const { emit, clock } = this.#context;
-    this.hasRetried = this.#isOngoing;
-    if (emit && this.#isOngoing && clock.monotonic() - this.#reportedAt >= REPORT_INTERVAL)
-      this.report(attempts, { retrying: true });
+    const isDue = clock.monotonic() - this.#reportedAt >= REPORT_INTERVAL;
+    if (emit && isDue) this.report(attempts, { retrying: true });
   }
 
   /** Emits a `failed` event, and returns its error. */
   report(attempts: number, more?: { retrying: true }): LockBackendError {
-    const { emit, clock, store } = this.#context;
-    const { keys, settings, calledAt } = this.#caller;
-    const { name } = keys;
+    const { clock, store } = this.#context;
+    const { keys, calledAt } = this.#caller;
     const failure = this.failure ?? classify("no attempt got a usable response");
-    const error = backendError(store, name, "acquire lock", failure);
+    const error = backendError(store, keys.name, "acquire lock", failure);
+
     const repeated = this.#isReported && { repeated: true };
     this.#isReported = true;
     this.#reportedAt = clock.monotonic();
-    const event = { name, ms: this.#reportedAt - calledAt, attempts, owner: settings.owner, error };
-    emit?.({ type: "failed", ...event, during: "acquire", ...more, ...repeated });
+    emitFailure(this.#context, this.#caller, {
+      during: "acquire",
+      error,
+      since: calledAt,
+      attempts,
+      ...more,
+      ...repeated,
+    });
     return error;
   }
 }

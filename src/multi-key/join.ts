@@ -6,7 +6,7 @@ import type { Context } from "../core/context.ts";
 import { signalLead } from "../core/deadline.ts";
 import { Hold } from "../core/hold.ts";
 import { interruptible } from "../core/interruptible.ts";
-import { withRetries } from "../core/retry.ts";
+import { type RetryLimits, withRetries } from "../core/retry.ts";
 import type { Settings } from "../core/settings.ts";
 
 /**
@@ -57,7 +57,15 @@ function sendJoins(
 
   const replies = requests.map(({ hold, cancellation }) => {
     const { commandTimeout } = hold.settings;
-    const limits = { store, clock, name: hold.keys.name, commandTimeout, until, cancellation, isPartOfWait: true };
+    const limits: RetryLimits = {
+      store,
+      clock,
+      name: hold.keys.name,
+      commandTimeout,
+      until,
+      cancellation,
+      purpose: "wait",
+    };
     return withRetries(limits, "acquire lock", (send) => joinable.join(hold, fence, send));
   });
   // Once one request has failed, the other responses are no longer needed.

@@ -3,6 +3,7 @@ import type { LockEvent } from "../api/events.ts";
 import type { Transport } from "../api/transport.ts";
 import { backendError, failureOn } from "../backend/backend-error.ts";
 import type { Caller } from "../backend/store.ts";
+import { emitFailure } from "../core/failed-event.ts";
 
 /** How often a subscriber sends a request without being notified, in milliseconds, because messages can be lost. */
 export const HEARTBEAT = 1000;
@@ -69,10 +70,14 @@ export class Channels {
     if (++this.misses === MISSES && !this.transport.server) this.#emitFailure(caller, "receive", NOT_PUBLISHED);
   }
 
-  #emitFailure({ keys: { name }, settings: { owner }, calledAt }: Caller, verb: string, cause: unknown): void {
-    const ms = this.background.monotonic() - calledAt;
-    const error = backendError(this, name, `${verb} notifications for lock`, failureOn(this.transport, cause));
-    this.#emit?.({ type: "failed", name, ms, attempts: 1, owner, during: "acquire", error });
+  #emitFailure(caller: Caller, verb: string, cause: unknown): void {
+    const failure = failureOn(this.transport, cause);
+    const error = backendError(this, caller.keys.name, `${verb} notifications for lock`, failure);
+    emitFailure({ emit: this.#emit, clock: this.background }, caller, {
+      during: "acquire",
+      error,
+      since: caller.calledAt,
+    });
   }
 
   close(): void {

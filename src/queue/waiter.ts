@@ -4,6 +4,7 @@ import { ENTRY_TTL, MAX_ENTRY_TTL } from "../protocol/formats.ts";
 import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { QUEUE_ACQUIRE } from "../protocol/queue-scripts.ts";
 import { SHARED_ACQUIRE } from "../protocol/shared-scripts.ts";
+import { listArguments } from "../protocol/signatures.ts";
 import { idOf, ownerOf, type Tag } from "../protocol/token.ts";
 import { HEARTBEAT } from "./channel.ts";
 import type { LocalQueues } from "./local-queues.ts";
@@ -17,6 +18,16 @@ import type { Queues } from "./queues.ts";
  */
 const QUEUE_AFTER = 1000;
 
+/** The TTL of a queue entry, for a request that respects the queue but does not join it. */
+const NO_ENTRY = "";
+
+/**
+ * The outcomes for a caller that is queued:
+ *
+ * - `waiting`: the release will notify the first waiter.
+ * - `watch`: the holder is a polling client or another library, so its release may notify nobody.
+ * - `handed`: the lock is reserved for another waiter, which has not confirmed yet.
+ */
 const QUEUED = ["waiting", "watch", "handed"] as const;
 const QUEUE_REPLIES = {
   outcomes: ["granted", "spent", "busy", ...QUEUED],
@@ -25,7 +36,7 @@ const QUEUE_REPLIES = {
 } as const;
 
 /**
- * One call that waits for a lock on a single Redis server. `Acquisition` runs the loop: it calls `attempt`, sleeps for
+ * One call that waits for a lock on a single backend. `Acquisition` runs the loop: it calls `attempt`, sleeps for
  * the returned `pause` or until it is woken, and calls `attempt` again.
  *
  * With pub/sub, a wait goes like this:
@@ -93,16 +104,24 @@ export class Waiter implements Wait {
   leave(): string | undefined {
     const entry = this.#entry;
     if (!entry) return undefined;
+
     this.#entry = undefined;
     this.#local?.remove(entry);
     return this.#addressOf(entry);
   }
 
-  #queueOrPoll(send: Send): Promise<Attempt> {
+  get #wantsToQueue(): boolean {
     const { waits, settings } = this.#caller;
-    const queues = waits && (settings.fair || this.#canSubscribe || this.#mustQueue);
-    if (queues && this.#needsQueue) return this.#queue(send);
-    if (!queues || !this.#queues.arePermitted) return this.#poll(send);
+    if (!waits) return false;
+    return settings.fair || this.#canSubscribe || this.#mustQueue;
+  }
+
+  #queueOrPoll(send: Send): Promise<Attempt> {
+    if (!this.#wantsToQueue) return this.#poll(send);
+    if (this.#needsQueue) return this.#queue(send);
+
+    // Other callers can do without the queue if Redis denies a permission that it needs.
+    if (!this.#queues.arePermitted) return this.#poll(send);
     return this.#queue(send).catch((thrown) => {
       this.#queues.bypassOrRethrow(thrown);
       return this.#poll(send);
@@ -112,27 +131,37 @@ export class Waiter implements Wait {
   /** Tries to acquire the lock without joining the queue. */
   async #poll(send: Send): Promise<Attempt> {
     const caller = this.#caller;
-    const { limit, fence } = caller.settings;
-    const answer = await (this.#needsQueue
-      ? this.#request(new QueueEntry(caller), "", send)
-      : this.#queues.runner.acquire(caller, fence, caller.wantsTimeLeft, send));
-    // A caller that only polls would starve if the queue never empties.
-    if (answer.outcome === "relayed" || limit > 1) this.#mustQueue = answer.mono - caller.began >= QUEUE_AFTER;
-    answer.neverExpires = caller.wantsTimeLeft && answer.left < 0;
-    answer.wasQueued = this.#hasQueued;
-    answer.address = this.#entry && this.#addressOf(this.#entry);
-    return answer;
+    const { wantsTimeLeft, settings } = caller;
+
+    let reply: Attempt;
+    if (this.#needsQueue) reply = await this.#request(new QueueEntry(caller), NO_ENTRY, send);
+    else reply = await this.#queues.runner.acquire(caller, { fence: settings.fence, wantsTimeLeft }, send);
+
+    // `relayed` means busy, and that the lock may pass from holder to holder without ever being free, as permits do.
+    const mayStarve = reply.outcome === "relayed" || settings.limit > 1;
+    if (mayStarve) this.#mustQueue = reply.mono - caller.began >= QUEUE_AFTER;
+
+    reply.neverExpires = wantsTimeLeft && reply.left < 0;
+    reply.wasQueued = this.#hasQueued;
+    reply.address = this.#entry && this.#addressOf(this.#entry);
+    return reply;
   }
 
   /** Tries to acquire the lock, and joins the queue or refreshes the entry if the lock is held. */
   #queue(send: Send): Promise<Attempt> {
-    const entry = this.#entry?.token === this.#caller.token ? this.#entry : this.#newEntry();
+    const entry = this.#entryForToken();
+    // A release in this process may already have granted the lock.
     if (entry.grant) return Promise.resolve(this.#onGranted(entry, entry.grant));
+
+    // The entry of a polling caller also has to outlast its next delay.
     const ttl = this.#local ? ENTRY_TTL : Math.min(ENTRY_TTL + (entry.schedule?.next ?? 0), MAX_ENTRY_TTL);
     return this.#request(entry, `${ttl}`, send);
   }
 
-  #newEntry(): QueueEntry {
+  /** Each token gets its own queue entry. */
+  #entryForToken(): QueueEntry {
+    if (this.#entry?.token === this.#caller.token) return this.#entry;
+
     this.leave();
     this.#local = this.#canSubscribe ? this.#queues.localQueues() : undefined;
     this.#entry = new QueueEntry(this.#caller);
@@ -145,48 +174,77 @@ export class Waiter implements Wait {
     return this.#local?.address ?? entry.id;
   }
 
-  /** Runs the acquire script. `entryTtl` is in milliseconds, or empty to stay out of the queue. */
+  /** Runs the acquire script. `entryTtl` is in milliseconds, or `NO_ENTRY`. */
   async #request(entry: QueueEntry, entryTtl: string, send: Send): Promise<Attempt> {
     const { runner } = this.#queues;
     const { keys, settings, began } = this.#caller;
-    const [script, keysOf] = settings.limit > 1 ? [SHARED_ACQUIRE, sharedKeysOf] : [QUEUE_ACQUIRE, queueKeysOf];
-    const waited = this.#hasQueued ? `${Math.round(runner.clock.monotonic() - began)}` : "";
-    const terms = [`${settings.ttl}`, `${settings.recordTtl}`];
-    const args = [entry.token, ...terms, this.#addressOf(entry), entryTtl, waited, settings.fair ? "1" : ""];
-    const answer = await runner.run(send, script, QUEUE_REPLIES, keysOf(keys), args);
-    const { outcome, value } = answer;
-    if (outcome === "granted") return this.#onGranted(entry, answer as Attempt);
-    if (outcome === "busy" || outcome === "spent") return answer as Attempt;
-    // The lock is reserved for another waiter. Wake it if it is in this process, in case its message was lost.
-    if (value) this.#local?.wake(idOf(value.slice(1)));
-    const owner = value ? ownerOf(value) : answer.owner;
-    const pause = this.#onQueued(entry, answer, runner.clock.monotonic());
-    // Only Redis can contain another application's keys. An older Durable Object may just omit the remaining TTL.
-    const neverExpires = answer.left < 0 && !runner.transport.server;
-    return { ...answer, outcome: "busy", owner, left: -1, pause, neverExpires };
+    const isShared = settings.limit > 1;
+    const script = isShared ? SHARED_ACQUIRE : QUEUE_ACQUIRE;
+    const scriptKeys = isShared ? sharedKeysOf(keys) : queueKeysOf(keys);
+    const args = listArguments("line-acquire", {
+      token: entry.token,
+      ttl: `${settings.ttl}`,
+      recordTtl: `${settings.recordTtl}`,
+      address: this.#addressOf(entry),
+      entryTtl,
+      // Lets the script restore a lost entry to its position.
+      waited: this.#hasQueued ? `${Math.round(runner.clock.monotonic() - began)}` : "",
+      fair: settings.fair ? "1" : "",
+    });
+
+    const reply = await runner.run(send, script, QUEUE_REPLIES, scriptKeys, args);
+    if (reply.outcome === "granted") return this.#onGranted(entry, reply as Attempt);
+    if (reply.outcome === "busy" || reply.outcome === "spent") return reply as Attempt;
+    return this.#onQueued(entry, reply);
   }
 
-  /** Records that the caller is queued, and returns the delay before its next request, in milliseconds. */
-  #onQueued(entry: QueueEntry, { outcome, left, waiters: ahead = 0 }: Reply, now: number): number {
-    const local = this.#local;
+  /** Records that the caller is queued. To `Acquisition`, that is a busy lock with a delay of our choice. */
+  #onQueued(entry: QueueEntry, reply: Reply): Attempt {
+    const { clock, transport } = this.#queues.runner;
+    const { value: reservation } = reply;
+    // The lock is reserved for another waiter. Wake it if it is in this process, in case its message was lost.
+    if (reservation) this.#local?.wake(idOf(reservation.slice(1)));
+
     this.#hasQueued = true;
-    entry.ahead = ahead;
-    local?.add(entry);
-    // Only the first waiter in each process watches for a crashed holder or an abandoned reservation.
-    const watches = !ahead || !local || local.isFirst(entry);
-    const expiresIn = watches && left >= 0 && (!ahead || outcome === "handed") ? left + 1 : Infinity;
-    // `watch` means that the holder is a polling client or another library, so its release may publish nothing.
-    const awaitsMessage = local?.channel.isSubscribed && outcome !== "watch";
-    entry.needsMessageUntil = awaitsMessage ? now + expiresIn - 1 : -Infinity;
+    entry.ahead = reply.waiters ?? 0;
+    this.#local?.add(entry);
+
+    const pause = this.#planNextRequest(entry, reply, clock.monotonic());
+    const owner = reservation ? ownerOf(reservation) : reply.owner;
+    // Only Redis can contain another application's keys. An older Durable Object may just omit the remaining TTL.
+    const neverExpires = reply.left < 0 && !transport.server;
+    // The pause already allows for the lock's expiry, so `Acquisition` is not told about it.
+    return { ...reply, outcome: "busy", owner, left: -1, pause, neverExpires };
+  }
+
+  /** Returns the delay before a queued caller's next request, in milliseconds. */
+  #planNextRequest(entry: QueueEntry, { outcome, left }: Reply, now: number): number {
+    const local = this.#local;
+    const isFirstInQueue = entry.ahead === 0;
+    const isFirstInProcess = isFirstInQueue || !local || local.isFirst(entry);
+
+    // Nobody is notified of an expiry. The first waiter returns in time for a crashed holder's, and the first in each
+    // process for that of an abandoned reservation.
+    const returnsAtExpiry = isFirstInQueue || (isFirstInProcess && outcome === "handed");
+    const untilExpiry = returnsAtExpiry && left >= 0 ? left + 1 : Infinity;
+
+    const expectsMessage = local?.channel.isSubscribed && outcome !== "watch";
+    entry.needsMessageUntil = expectsMessage ? now + untilExpiry - 1 : -Infinity;
     entry.schedule ??= new PollingSchedule(this.#caller);
-    if (watches && !awaitsMessage) return Math.min(entry.schedule.after(ahead, now), expiresIn);
-    return Math.min(Math.max(LONGEST_PAUSE, local?.channel.heartbeat ?? 0), expiresIn);
+
+    // Without messages, one waiter per process polls, and more often as its turn approaches.
+    if (isFirstInProcess && !expectsMessage) return Math.min(entry.schedule.after(entry.ahead, now), untilExpiry);
+
+    // This delay is only a fallback, because a message or the heartbeat timer in `LocalQueues` wakes the caller.
+    const fallback = Math.max(LONGEST_PAUSE, local?.channel.heartbeat ?? 0);
+    return Math.min(fallback, untilExpiry);
   }
 
   #onGranted(entry: QueueEntry, grant: Attempt): Attempt {
     if (!grant.fence) throw malformed([grant.outcome]);
     if (!this.#caller.settings.fence) grant.fence = undefined;
     grant.wasQueued = this.#hasQueued;
+
     // A message should have arrived before this grant, so the subscription has silently stopped working.
     if (!entry.wasNotified && grant.mono < entry.needsMessageUntil) this.#local?.channel.resubscribe(this.#caller);
     return grant;

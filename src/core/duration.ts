@@ -1,0 +1,34 @@
+// Durations as strings, such as "30s".
+
+export const DAY = 86_400_000;
+/** The units that messages use. */
+const UNITS: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+/** The units of the `ms` package, without months and years, whose length varies. */
+const SPELLINGS: readonly (readonly [spellings: RegExp, ms: number])[] = [
+  [/^(|ms|msecs?|milliseconds?)$/i, 1],
+  [/^(s|secs?|seconds?)$/i, 1000],
+  [/^(m|mins?|minutes?)$/i, 60_000],
+  [/^(h|hrs?|hours?)$/i, 3_600_000],
+  [/^(d|days?)$/i, DAY],
+  [/^(w|weeks?)$/i, 7 * DAY],
+];
+
+/** Returns the milliseconds in a duration string, or `NaN` if it is not one. */
+export function parseDuration(text: string): number {
+  const [, digits, unit = ""] = /^(\d+|\d*\.\d+) *([a-z]*)$/i.exec(text.trim()) ?? [];
+  // "1M" often means a month.
+  const [, size = Number.NaN] = SPELLINGS.find(([spellings]) => unit !== "M" && spellings.test(unit)) ?? [];
+  // Removes floating-point error: 1.1 * 3600000 is not an integer.
+  const ms = Number((Number(digits) * size).toFixed(3));
+  return ms === Infinity ? Number.NaN : ms;
+}
+
+/** A duration in the largest unit that divides it, such as "24h". */
+export function formatDuration(ms: number): string {
+  if (ms > DAY && ms % DAY === 0) return `${ms / DAY}d`;
+  const [unit, size] = Object.entries(UNITS)
+    .reverse()
+    .find(([, each]) => ms >= each && ms % each === 0) ?? ["ms", 1];
+  return `${ms / size}${unit}`;
+}

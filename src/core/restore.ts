@@ -1,0 +1,45 @@
+// Validates the result of `handOver`, which may have been through JSON and another process.
+import { LockOptionsError } from "../api/errors.ts";
+import type { SerializedLease } from "../api/lease.ts";
+import type { AcquireOptions } from "../api/options.ts";
+import { isToken } from "../protocol/token.ts";
+import type { Granted } from "./hold.ts";
+import { type RawOptions, readDuration, readOptions, readTtl, rejectOption } from "./settings.ts";
+
+/** Returns the call's options, overridden by those that the serialized lease carries. */
+export function restoredOptions(
+  lease: SerializedLease,
+  options: AcquireOptions | undefined,
+  defaults: RawOptions,
+): object {
+  // An invalid option is rejected even if the lease overrides it.
+  readOptions(options);
+
+  // A bare number below 1000 would be rejected as ambiguous.
+  const leaseTtl = typeof lease.ttl === "number" ? `${lease.ttl}ms` : lease.ttl;
+  const ttl = leaseTtl ?? options?.ttl;
+  return {
+    ...options,
+    ttl,
+    maxHold: atLeastTtl(options?.maxHold ?? defaults.maxHold, ttl),
+    minHold: lease.minHold ?? options?.minHold,
+    fair: lease.fair || options?.fair,
+  };
+}
+
+/** `extend` may have raised the TTL above `maxHold`, which must not make the lease invalid. */
+function atLeastTtl(maxHold: unknown, ttl: unknown): unknown {
+  if (maxHold == null || ttl === undefined) return maxHold;
+  return Math.max(readDuration("maxHold", maxHold, 0, Infinity), readTtl(ttl));
+}
+
+export function restoredGrant({ token, fence, fair }: SerializedLease): Granted {
+  if (typeof token !== "string") rejectOption("token", token, "the token of a lease");
+  if (!isToken(token)) {
+    throw new LockOptionsError("The token was not created by holdfast. Pass the object that handOver() returned.");
+  }
+
+  const isValidFence = fence === undefined || (Number.isSafeInteger(fence) && fence > 0);
+  if (!isValidFence) rejectOption("fence", fence, "a positive integer");
+  return { token, fence, wasQueued: !!fair };
+}

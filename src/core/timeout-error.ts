@@ -1,0 +1,61 @@
+import { LockTimeoutError } from "../api/errors.ts";
+import { backendError } from "../backend/backend-error.ts";
+import type { Attempt, Caller } from "../backend/store.ts";
+import type { Context } from "./context.ts";
+import type { Hold } from "./hold.ts";
+import type { Outage } from "./outage.ts";
+import type { PendingWork } from "./pending-work.ts";
+import type { Settings } from "./settings.ts";
+
+/** The most leases that a timeout searches for a nested call, so that its cost does not grow with their number. */
+const MAX_SEARCHED = 1000;
+
+const BECAME_UNAVAILABLE = "The backend then became unavailable, so the lock may be free by now.";
+const NO_EXPIRY = "Its key has no expiry, so it may be application data. Use a different lock name or prefix.";
+const NOT_SECONDS = 'Numbers are in milliseconds: write "5s" for 5 seconds.';
+const NOT_REENTRANT =
+  "This process already holds the lock. Locks are not reentrant: check for a nested or concurrent call.";
+
+/** What a timeout reports about the holder of a lock. */
+export type Holder = Pick<Attempt, "owner" | "neverExpires">;
+
+/** Creates the error for a wait that ended while someone else held the lock. */
+export function timeoutError(
+  { clock, holds, store }: Context,
+  { keys, settings, calledAt }: Caller & { settings: Settings },
+  { holder, attempts, outage }: { holder: Holder; attempts: number; outage: Outage | undefined },
+): LockTimeoutError {
+  const waited = Math.round(clock.monotonic() - calledAt);
+  const owner = holder.owner || undefined;
+  const heldBy = owner ? ` (held by ${JSON.stringify(owner)})` : "";
+  const { summary, option } = limitReached(settings, attempts, waited);
+
+  const sentences = [
+    `${summary} waiting for lock ${JSON.stringify(keys.name)}${heldBy}. Increase "${option}" or retry later.`,
+  ];
+  if (outage?.hasRetried) sentences.push(BECAME_UNAVAILABLE);
+  if (holder.neverExpires) sentences.push(NO_EXPIRY);
+  if (settings.wait > 0 && settings.wait < 100) sentences.push(NOT_SECONDS);
+  // There is no portable way to detect a nested call, which would wait for itself, so this is only a hint.
+  if (isHeldHere(holds, keys.lock)) sentences.push(NOT_REENTRANT);
+
+  const cause = outage?.cause && { cause: backendError(store, keys.name, "acquire lock", outage.cause) };
+  return new LockTimeoutError(sentences.join(" "), { lockName: keys.name, waited, attempts, holder: owner, ...cause });
+}
+
+function limitReached(
+  { wait, maxAttempts }: Settings,
+  attempts: number,
+  waited: number,
+): { summary: string; option: string } {
+  const isOutOfAttempts = wait > 0 && attempts >= maxAttempts;
+  if (!isOutOfAttempts) return { summary: `Timed out after ${waited} ms`, option: "wait" };
+
+  const noun = maxAttempts === 1 ? "attempt" : "attempts";
+  return { summary: `Gave up after ${maxAttempts} ${noun}`, option: "maxAttempts" };
+}
+
+function isHeldHere(holds: PendingWork, lock: string): boolean {
+  if (holds.size > MAX_SEARCHED) return false;
+  return ([...holds] as Hold[]).some((hold) => hold.keys.lock === lock && hold.left() > 0);
+}

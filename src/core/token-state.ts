@@ -1,0 +1,146 @@
+// What may have happened to a waiting caller's token on the backend, and when it needs a cleanup.
+import type { Failure } from "../backend/failures.ts";
+import type { Attempt, Claim, LockTarget, Wait } from "../backend/store.ts";
+import { cleanUp } from "./clean-up.ts";
+import type { Context } from "./context.ts";
+
+/** How a wait ended without the lock. */
+export interface WaitEnd {
+  /** The token may have an entry in the wait queue. */
+  mayBeQueued: boolean;
+  /** A request may have been executed without us seeing its response. */
+  mayBeGranted: boolean;
+  /** A single-flight call got a stored result. */
+  wasServed: boolean;
+  hasSent: boolean;
+  /** The signal or `close()` ended the wait. */
+  wasCancelled: boolean;
+  /** The caller found the lock held, and was not limited to a single attempt. */
+  hasWaitedForHolder: boolean;
+  hasFencing: boolean;
+}
+
+export function needsCleanup(end: WaitEnd): boolean {
+  if (end.mayBeQueued) return true;
+  if (end.mayBeGranted) return true;
+  if (end.wasServed) return false;
+  if (!end.hasSent) return false;
+
+  // Every request was answered, but a client or proxy may have sent a duplicate that could still be granted. A cleanup
+  // prevents that by marking the token as spent in the fencing record. It would double the cost of a single attempt.
+  if (end.wasCancelled) return true;
+  return end.hasWaitedForHolder && end.hasFencing;
+}
+
+/**
+ * The current token of one caller. A token is only good for one grant: once its release has been sent, it is *spent*,
+ * because a late copy of that release would free the next grant.
+ */
+export class TokenState {
+  /** Empty before the first attempt, and when the next attempt needs a new token. */
+  token = "";
+  /** Whether the backend may have executed a request with this token without us seeing the response. */
+  mayBeGranted = false;
+  readonly #context: Context;
+  readonly #target: LockTarget;
+  /** A quorum releases partial grants itself, and may only find out later whether there were any. */
+  #isSpentOnQuorum: (() => boolean) | undefined;
+  #requestsInAttempt = 0;
+  /** The response to the last request, even if it arrives after the timeout. */
+  #lastResponse: Promise<unknown> | undefined;
+  #lastCleanup: Claim | undefined;
+
+  constructor(context: Context, target: LockTarget) {
+    this.#context = context;
+    this.#target = target;
+  }
+
+  get isSpentOnQuorum(): boolean {
+    return this.#isSpentOnQuorum?.() ?? false;
+  }
+
+  /** Keeps the token for the next attempt, or replaces it if it is spent. */
+  startAttempt(wait: Wait): void {
+    if (this.isSpentOnQuorum) {
+      // A request from an earlier attempt may still arrive.
+      if (this.mayBeGranted) this.cleanUp(wait.leave?.());
+      else this.#discard();
+    }
+
+    const { tokens, store } = this.#context;
+    const { owner, limit } = this.#target.settings;
+    this.token ||= tokens.mint(owner, wait.tag ?? store.tag, limit);
+    this.#isSpentOnQuorum = undefined;
+    this.#requestsInAttempt = 0;
+  }
+
+  send<T>(command: (timeout: number) => Promise<T>, timeout: number): Promise<T> {
+    this.#requestsInAttempt++;
+    const response = command(timeout);
+    this.#lastResponse = response;
+    return response;
+  }
+
+  onNotGranted({ outcome, isSpent }: Attempt): void {
+    if (isSpent) this.#isSpentOnQuorum = isSpent;
+    else if (outcome === "spent") this.#discard();
+  }
+
+  /** The signal or `close()` ended an attempt. */
+  onInterrupted(): void {
+    this.#watchForLateResponse();
+    if (this.#requestsInAttempt > 0) this.mayBeGranted = true;
+  }
+
+  onFailure({ refused, isReleasing }: Failure): void {
+    this.#watchForLateResponse();
+    if (isReleasing) {
+      this.#isSpentOnQuorum = () => true;
+      return;
+    }
+
+    // A refusal only covers the last request. A plain SET before it may have returned null because it was executed
+    // twice, and its first execution acquired the lock.
+    const executedNothing = refused && this.#requestsInAttempt <= 1;
+    if (!executedNothing) this.mayBeGranted = true;
+  }
+
+  /** Releases the token in the background, along with its queue entry at `address`. */
+  cleanUp(address: string | undefined): void {
+    const { keys, settings } = this.#target;
+    this.#lastCleanup = { keys, settings, token: this.token, address };
+    if (this.token) void cleanUp(this.#context, this.#lastCleanup);
+    this.#discard();
+  }
+
+  #discard(): void {
+    this.token = "";
+    this.mayBeGranted = false;
+    this.#isSpentOnQuorum = undefined;
+  }
+
+  #watchForLateResponse(): void {
+    if (this.#requestsInAttempt === 0) return;
+
+    const { token } = this;
+    this.#lastResponse?.then(
+      () => this.#onLateResponse(token),
+      () => {},
+    );
+  }
+
+  /**
+   * Repeats the cleanup, because the backend may have executed the request after it, for example if the client had to
+   * resend the script's source. The fencing record only remembers eight spent tokens, so that request may have left a
+   * queue entry or a lock behind.
+   */
+  #onLateResponse(token: string): void {
+    const { closing, store } = this.#context;
+    if (this.#lastCleanup?.token !== token) return;
+    if (closing) return;
+    // A quorum releases the token on each server when that server responds.
+    if (store.servers) return;
+
+    void cleanUp(this.#context, this.#lastCleanup);
+  }
+}
