@@ -26,8 +26,9 @@ export function needsCleanup(end: WaitEnd): boolean {
   if (end.wasServed) return false;
   if (!end.hasSent) return false;
 
-  // Every request was answered, but a client or proxy may have sent a duplicate that could still be granted. A cleanup
-  // prevents that by marking the token as spent in the fencing record. It would double the cost of a single attempt.
+  // Every request got a response, but a client or proxy may have sent a duplicate that could still be granted. A canceled
+  // wait always guards against that. One that timed out only does so with fencing, where the cleanup marks the token as
+  // spent. A single attempt never does, because that would double its cost.
   if (end.wasCancelled) return true;
   return end.hasWaitedForHolder && end.hasFencing;
 }

@@ -12,7 +12,7 @@ export interface WaitTimes {
   attemptBeganAt: number;
   /** How long that attempt took, up to one command timeout. */
   attemptDuration: number;
-  /** The latest time at which an attempt can start and still be answered within the wait. No delay goes beyond it. */
+  /** The latest time at which an attempt can start and still get a response within the wait. No delay goes beyond it. */
   lastAttemptAt: number;
   waitEndsAt: number;
   /** When the holder's lock expires unless it is renewed, if that is known. */
@@ -95,7 +95,7 @@ export class WaitSchedule {
     if (holderTimeLeft >= 0) this.#holderExpiresAt = now + holderTimeLeft + 1;
   }
 
-  /** Whether an attempt that fails now may only have run into the end of the wait. */
+  /** Whether the wait has ended, in which case a failed attempt may just have had too little time. */
   isCutShort(now: number): boolean {
     return !this.#isExemptFromDeadline && now >= this.#waitEndsAt - 1;
   }

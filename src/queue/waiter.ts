@@ -81,7 +81,7 @@ export class Waiter implements Wait {
     return this.#caller.settings.fair ? ":" : undefined;
   }
 
-  /** Once the caller is queued, a failed request must be retried before its entry expires. */
+  /** Once the caller is queued, a failed request is retried before its entry expires, unless the backend is overloaded. */
   get longestPause(): number {
     return this.#hasQueued ? HEARTBEAT : Infinity;
   }
@@ -223,8 +223,8 @@ export class Waiter implements Wait {
     const isFirstInQueue = entry.ahead === 0;
     const isFirstInProcess = isFirstInQueue || !local || local.isFirst(entry);
 
-    // Nobody is notified of an expiry. The first waiter returns in time for a crashed holder's, and the first in each
-    // process for that of an abandoned reservation.
+    // Nobody is notified of an expiry. So the first waiter asks again when the holder's lock expires, and the first
+    // waiter of each process asks again when a reservation expires.
     const returnsAtExpiry = isFirstInQueue || (isFirstInProcess && outcome === "handed");
     const untilExpiry = returnsAtExpiry && left >= 0 ? left + 1 : Infinity;
 
