@@ -49,7 +49,7 @@ function read(entry: string, originals: Map<string, string>): Mutant {
 
 export function readCatalog(): Mutant[] {
   const originals = new Map(sources.map((file) => [file, readFileSync(join(ROOT, file), "utf8")]));
-  return readFileSync(new URL("catalogue.txt", import.meta.url), "utf8")
+  return readFileSync(new URL("catalog.txt", import.meta.url), "utf8")
     .split(/\n(?=\n)/)
     .map((entry) => `${entry.trim()}\n`)
     .filter((entry) => /^[\w-]+: /.test(entry))

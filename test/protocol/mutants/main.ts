@@ -1,4 +1,4 @@
-// `npm run mutants` applies each bug in catalogue.txt to a copy of the source, and runs its killer there.
+// `npm run mutants` applies each bug in catalog.txt to a copy of the source, and runs its killer there.
 //   npm run mutants -- NAME...                  only these mutants
 //   npm run mutants -- --find NAME [FOLDER...]  list the tests that fail, in the killer's file or in these folders
 import { spawn } from "node:child_process";
@@ -157,7 +157,7 @@ function verdict({ name }: Mutant, killed: boolean, why: string): void {
 function noteMovedSeed({ name, killer }: Mutant, [first = ""]: string[]): void {
   const found = /^seed (\d+) /.exec(first)?.[1];
   if (found && found !== /--seed (\d+)/.exec(killer)?.[1])
-    console.log(`${name}: write --seed ${found} in the catalogue`);
+    console.log(`${name}: write --seed ${found} in the catalog`);
 }
 
 for (const mutant of chosen) if (mutant.stale) verdict(mutant, false, mutant.stale);

@@ -5,7 +5,7 @@ import { planOf } from "./planner.ts";
 
 /** The file that choose.ts writes, with one line per run. */
 export const CHOSEN: URL = new URL("chosen.txt", import.meta.url);
-const CATALOGUE = new URL("../mutants/catalogue.txt", import.meta.url);
+const CATALOGUE = new URL("../mutants/catalog.txt", import.meta.url);
 
 /** Builds a plan from the options of `npm run simulate`. `offset` is added to the seed. */
 export function planOfOptions(options: string, offset = 0): Plan {
