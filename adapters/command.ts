@@ -55,12 +55,14 @@ export interface CommandOptions {
  * ```
  */
 export function command(send: Send, options: CommandOptions = {}): Transport {
-  if (typeof send !== "function")
+  if (typeof send !== "function") {
     throw new TypeError("command() expects a function that sends a command: (args) => reply.");
-  if (Object(options).replicas)
+  }
+  if (Object(options).replicas) {
     throw new TypeError(
       'command(): "replicas" is not supported. Use ioredis() or nodeRedis(), which can send WAIT safely.',
     );
+  }
   const transport = resending(
     scripted(async (args) => {
       try {

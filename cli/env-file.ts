@@ -9,8 +9,9 @@ const ASSIGNMENT =
 export function parseEnv(text: string): Map<string, string> {
   const variables = new Map<string, string>();
   const lines = text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
-  for (const [, name = "", quote, quoted, bare = ""] of lines.matchAll(ASSIGNMENT))
+  for (const [, name = "", quote, quoted, bare = ""] of lines.matchAll(ASSIGNMENT)) {
     variables.set(name, (quote === '"' ? quoted?.replaceAll("\\n", "\n") : quoted) ?? bare.trim());
+  }
   return variables;
 }
 
@@ -23,10 +24,11 @@ function read(path: string): string {
     throw usage(`could not read --env-file ${JSON.stringify(path)} (${code}). Check the path and its permissions.`);
   }
   // Node reads the option's file before holdfast starts. Carrying on without it would select the default server.
-  if (text === "" && statSync(path).isFIFO())
+  if (text === "" && statSync(path).isFIFO()) {
     throw usage(
       `--env-file ${JSON.stringify(path)} is a pipe that is empty or that Node has already read. Use a regular file, or export the variables.`,
     );
+  }
   // Windows PowerShell writes UTF-16. Node would also refuse a value with a null byte, and print it in the error.
   if (text.includes("\0")) throw usage(`--env-file ${JSON.stringify(path)} is not UTF-8 text. Save it as UTF-8.`);
   return text;

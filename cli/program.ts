@@ -185,8 +185,9 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
       end(await doctor(common(), options));
     });
 
-  for (const command of program.commands)
+  for (const command of program.commands) {
     command.copyInheritedSettings(program).helpOption("-h, --help", "print this help");
+  }
   return program;
 }
 

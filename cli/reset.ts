@@ -44,8 +44,9 @@ async function confirm(found: readonly LockSnapshot[], warnings: readonly string
     `Force-release ${found.length === 1 ? "this lock" : `these ${found.length} locks`}? [y/N] `,
   ];
   const answer = await prompt(lines.join("\n"));
-  if (answer === undefined)
+  if (answer === undefined) {
     throw new CliError(EXIT.refused, "no locks released because the prompt was not answered. Use --yes to skip it.");
+  }
   if (!/^\s*y(es)?\s*$/i.test(answer)) throw new CliError(EXIT.refused, "canceled, no locks released");
 }
 
@@ -120,12 +121,14 @@ export async function reset(
   if (all === names.length > 0) throw usage("specify either lock names or --all, but not both.");
   // A lock table contains no application data.
   const mayBeData = !common.database;
-  if (all && common.prefix === "")
+  if (all && common.prefix === "") {
     throw usage(
       `--all requires a prefix, because it would otherwise reset everything in ${mayBeData ? "Redis" : "the table"}.`,
     );
-  if (!yes && (common.json || common.quiet))
+  }
+  if (!yes && (common.json || common.quiet)) {
     throw usage("cannot ask for confirmation with --json or --quiet. Add --yes.");
+  }
   return inSession(common, async (session) => {
     const { output, open } = session;
     const locks = await open({}, names);
@@ -155,12 +158,14 @@ export async function reset(
         output.note(`lock "${escapeControls(name)}" has changed since it was read, so any new holder keeps it`);
       }
     }
-    if (freed.length + changed.length === 0)
+    if (freed.length + changed.length === 0) {
       output.note(`no locks to release ${escapeControls(searched(common.prefix, session.servers))}`);
-    for (const name of hasGuards ? free : [])
+    }
+    for (const name of hasGuards ? free : []) {
       output.note(
         `if callers cannot acquire "${escapeControls(name)}" although it is free, a guarded transaction has outlasted its lease. To roll that back, run:${rollbackSql(common, name)}`,
       );
+    }
     output.result("", { prefix: common.prefix, freed, ...(changed.length > 0 && { changed }) });
     return { code: EXIT.done };
   });

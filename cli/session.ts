@@ -204,8 +204,9 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
       if (!abandoned) await closed;
       // Releases that `close` aborted emit their events on the next turn of the event loop.
       await sleep(0);
-      for (const name of granted ? [] : uncertain)
+      for (const name of granted ? [] : uncertain) {
         output.note(`lock "${escapeControls(name)}" may have been acquired and ${notReleased}`);
+      }
       for (const connection of opened) connection.close();
     },
   };
@@ -233,8 +234,9 @@ async function runSubcommand(common: GlobalOptions, use: (session: Session) => P
     const { code, message } = describeError(error);
     const output = createOutput(common);
     // `--quiet` suppresses "not acquired" and "not held", because the exit code already reports them.
-    if (code !== EXIT.refused || !output.quiet)
+    if (code !== EXIT.refused || !output.quiet) {
       output.error(escapeControls(session ? session.clean(message) : message).replaceAll("\\u000a", "\n"), code);
+    }
     return { code };
   } finally {
     await session?.close().catch(() => {});

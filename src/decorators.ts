@@ -110,11 +110,13 @@ export function locked<Self, Args extends unknown[] = []>(
   options: LockedOptions<Self, Args>,
 ): LockedDecorator<Self, Args> {
   const { name, locks, ...rest } = options;
-  if (typeof locks !== "function" && !Object(locks).request)
+  if (typeof locks !== "function" && !Object(locks).request) {
     throw new LockOptionsError("@locked needs locks, or a function that returns the locks for an instance.");
+  }
   // Validate the options now rather than on the first call.
-  if (typeof locks !== "function")
+  if (typeof locks !== "function") {
     (locks as Partial<Locks>).wrap?.(() => {}, { name: typeof name === "function" ? () => "" : name, ...rest });
+  }
 
   function under(method: unknown): (this: Self, ...args: Args) => Promise<unknown> {
     if (typeof method !== "function") throw new LockOptionsError("@locked can only decorate methods.");
@@ -122,8 +124,9 @@ export function locked<Self, Args extends unknown[] = []>(
       const through = typeof locks === "function" ? locks(this) : locks;
       const called = typeof name === "function" ? name.apply(this, args) : name;
       return through.request(called, rest, (lease) => {
-        if (rest.ifAvailable && lease === undefined)
+        if (rest.ifAvailable && lease === undefined) {
           throw new LockOptionsError('With "ifAvailable", these locks must pass the lease or null to the callback.');
+        }
         return lease === null ? undefined : method.apply(this, args);
       });
     });
@@ -152,7 +155,8 @@ function like<Made extends object>(method: object, made: Made): Made {
     Object.defineProperty(made, key, Object.getOwnPropertyDescriptor(method, key) as PropertyDescriptor);
   }
   const metadata = Reflect as unknown as Metadata;
-  for (const key of metadata.getOwnMetadataKeys?.(method) ?? [])
+  for (const key of metadata.getOwnMetadataKeys?.(method) ?? []) {
     metadata.defineMetadata(key, metadata.getOwnMetadata(key, method), made);
+  }
   return made;
 }

@@ -108,10 +108,11 @@ function begin<Value, Result>(
   if (typeof compute !== "function") rejectOption("compute", compute, "a function");
   const own = readFlight(options);
   const settings = settingsFor({ ...options, fence: true }, { renews: true, extraOptions: FLIGHT_OPTIONS });
-  if (settings.limit > 1 || settings.steal)
+  if (settings.limit > 1 || settings.steal) {
     throw new LockOptionsError(
       'singleFlight does not support "limit", "mode" or "steal", because one caller computes the result for all.',
     );
+  }
   const call = new Call(context, keysFor(name), settings, own);
   const result = watch ? watch(name, compute, (watched) => call.run(watched)) : call.run(compute);
   return { call, result: keepAlive(settings.waitUntil, result), store: context.store };

@@ -118,13 +118,15 @@ const isObject = (value: unknown) => Object(value) === value;
 
 /** Converts and then validates the arguments. The specification requires the Web IDL conversions to come first. */
 function readArguments(args: unknown[]): LockRequest {
-  if (args.length < 2)
+  if (args.length < 2) {
     throw new TypeError("Pass a name and a callback: request(name, callback) or request(name, options, callback).");
+  }
   // A template literal throws on a symbol, whereas `String()` would convert it.
   const name = `${args[0]}`;
   const options = args.length > 2 ? args[1] : undefined;
-  if (options !== undefined && options !== null && !isObject(options))
+  if (options !== undefined && options !== null && !isObject(options)) {
     throw new TypeError("The options must be an object.");
+  }
   const { ifAvailable, mode = "exclusive", signal, steal } = Object(options) as Record<string, unknown>;
   const callback = args[args.length > 2 ? 2 : 1];
   const request = {
@@ -135,17 +137,20 @@ function readArguments(args: unknown[]): LockRequest {
     signal,
     callback,
   } as LockRequest;
-  if (request.mode !== "exclusive" && request.mode !== "shared")
+  if (request.mode !== "exclusive" && request.mode !== "shared") {
     throw new TypeError(`"mode" must be "exclusive" or "shared", but got ${truncate(JSON.stringify(request.mode))}.`);
-  if (signal !== undefined && typeof Object(signal).aborted !== "boolean")
+  }
+  if (signal !== undefined && typeof Object(signal).aborted !== "boolean") {
     throw new TypeError('"signal" must be an AbortSignal.');
+  }
   if (typeof callback !== "function") throw new TypeError("The callback must be a function.");
 
   if (name.startsWith("-")) throw notSupported('Names that begin with "-" are reserved.');
   if (request.steal && request.ifAvailable) throw notSupported('"steal" and "ifAvailable" cannot be used together.');
   if (request.steal && request.mode === "shared") throw notSupported("Only an exclusive lock can be stolen.");
-  if (signal && (request.steal || request.ifAvailable))
+  if (signal && (request.steal || request.ifAvailable)) {
     throw notSupported('"signal" cannot be used with "steal" or "ifAvailable", because they do not wait.');
+  }
   if (request.signal?.aborted) throw request.signal.reason;
   return request;
 }
@@ -256,8 +261,9 @@ class Manager implements LockManager {
     const waiting = new Map<string, number>();
     for await (const { name: key, holders, waiting: count = 0 } of this.#locks.list()) {
       const name = nameOf(key);
-      for (const { owner, mode = "exclusive" } of holders)
+      for (const { owner, mode = "exclusive" } of holders) {
         held.push({ name, mode, ...(owner !== undefined && { clientId: owner }) });
+      }
       waiting.set(name, count);
     }
     const pending: LockInfo[] = [...this.#waiting].map(({ name, mode }) => ({ name, mode, clientId: this.#id() }));
@@ -303,7 +309,8 @@ class Manager implements LockManager {
  * ```
  */
 export function lockManager(locks: Locks, options?: { clientId?: string | undefined }): LockManager {
-  if (typeof Object(locks).request !== "function")
+  if (typeof Object(locks).request !== "function") {
     throw new LockOptionsError("lockManager() expects the object that createLocks returns.");
+  }
   return new Manager(locks, options?.clientId);
 }

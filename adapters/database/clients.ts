@@ -25,8 +25,9 @@ export function clientOf(given: object): Client {
   if (has("prepare", "batch") && !has("pragma")) return sqlite.d1(client);
   if (has("prepare")) return sqlite.synchronous(client);
   if (has("execute", "batch")) return sqlite.libsqlRemote(client);
-  if (has("begin", "unsafe"))
+  if (has("begin", "unsafe")) {
     return options?.adapter === "sqlite" ? sqlite.bunSql(client) : postgres.postgresJs(client);
+  }
 
   if (has("query", "createQueryBuilder")) return postgres.typeorm(client);
   if (has("query", "Client")) return postgres.pgPool(client);
@@ -46,13 +47,17 @@ function refusalOf(client: object): string | undefined {
   if (has("escapeId") || has("getConnection", "of") || /mysql|mariadb/.test(adapter ?? type)) return ONLY_MYSQL2;
   if (has("collection")) return 'does not support MongoDB. Use mongodb() from "holdfast/mongodb"';
   if (has("authenticate")) return `does not support Sequelize. ${OWN_CLIENT}`;
-  if (has("parallelize") || has("getDatabaseInstance"))
+  if (has("parallelize") || has("getDatabaseInstance")) {
     return "does not support the sqlite3 package. Open the file with node:sqlite or better-sqlite3";
-  if (has("prepare", "push", "pull"))
+  }
+  if (has("prepare", "push", "pull")) {
     return "does not support @tursodatabase/sync, which writes to a local copy. Use @tursodatabase/serverless";
-  if (has("savepoint") || has("rollback") || has("release") || (has("prepare", "all", "batch") && !has("close")))
+  }
+  if (has("savepoint") || has("rollback") || has("release") || (has("prepare", "all", "batch") && !has("close"))) {
     return `does not accept a transaction or a pooled connection. ${OWN_CLIENT}`;
-  if (has("select") || has("selectFrom") || has("$transaction"))
+  }
+  if (has("select") || has("selectFrom") || has("$transaction")) {
     return `does not accept a query builder, which is only for store.transaction(). ${OWN_CLIENT}`;
+  }
   return undefined;
 }

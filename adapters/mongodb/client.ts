@@ -40,11 +40,12 @@ export class Client {
 
   constructor(client: MongoDatabase | MongooseConnection) {
     const { command, asPromise } = Object(client);
-    if (typeof command !== "function" && typeof asPromise !== "function")
+    if (typeof command !== "function" && typeof asPromise !== "function") {
       throw new TypeError(
         "mongodb() expects a Db from the mongodb package, or a Mongoose connection. Give the locks their own client: " +
           'new MongoClient(url).db("app"), or mongoose.createConnection(url, { dbName: "app" }).',
       );
+    }
     this.#client = client;
   }
 
@@ -81,9 +82,10 @@ export class Client {
 
 async function databaseOf(connection: MongooseConnection): Promise<MongoDatabase> {
   if (!connection.db) await connection.asPromise();
-  if (!connection.db)
+  if (!connection.db) {
     throw new AdapterError("Mongoose is not connected", {
       hint: "Open the connection that you passed to mongodb(), for example with openUri()",
     });
+  }
   return connection.db;
 }

@@ -45,23 +45,29 @@ export function explained(error: unknown): unknown {
       marks: { code },
     });
   }
-  if (code === Code.authenticationFailed || /bad auth/.test(text))
+  if (code === Code.authenticationFailed || /bad auth/.test(text)) {
     return unusable(text, 'Check the username, the password and "authSource"');
-  if (code === Code.documentValidationFailure)
+  }
+  if (code === Code.documentValidationFailure) {
     return unusable(text, `The lock collection has a validator. ${OTHER_COLLECTION}`);
+  }
   // A duplicate _id is a race for the lock. The server's message quotes the values, which may contain the token.
-  if (code === Code.duplicateKey && keyPattern && !("_id" in keyPattern))
+  if (code === Code.duplicateKey && keyPattern && !("_id" in keyPattern)) {
     return unusable(
       `the lock collection has a unique index on ${Object.keys(keyPattern).join(", ")}`,
       OTHER_COLLECTION,
     );
-  if (UNSUPPORTED.includes(code) || (code === Code.stageNotSupported && /not supported/.test(text)))
+  }
+  if (UNSUPPORTED.includes(code) || (code === Code.stageNotSupported && /not supported/.test(text))) {
     return unusable(text, "This server lacks a feature that the locks need. Use MongoDB 6.0 or later");
+  }
   // The client may have been closed while the command was running.
-  if (/^Mongo(NotConnected|ClientClosed)Error$/.test(name))
+  if (/^Mongo(NotConnected|ClientClosed)Error$/.test(name)) {
     return permanent(text, "Close the locks before closing their client");
+  }
   // If the first command of an unconnected client finds no server, the driver never tries again on its own.
-  if (name === "MongoTopologyClosedError")
+  if (name === "MongoTopologyClosedError") {
     return permanent(text, "Await client.connect() before using the locks, and close them before the client");
+  }
   return error;
 }

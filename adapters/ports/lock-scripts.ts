@@ -136,8 +136,9 @@ export function notifyFlight(
   successor = "",
 ): void {
   const stored = keys[3] !== undefined && /^\d+ [=!]/.test(args.at(-1) ?? "");
-  if (isFlight(held) && (stored || !isFlight(successor)))
+  if (isFlight(held) && (stored || !isFlight(successor))) {
     data.publish(channelOf(keys[0]), stored ? FLIGHT_STORED : FLIGHT_ENDED);
+  }
 }
 
 export const force: ScriptPort = (data, [lock, record], [token = "", ttl, life = "", expected]) => {

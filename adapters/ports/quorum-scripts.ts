@@ -15,8 +15,9 @@ export const quorumRepair: ScriptPort = (data, [lock, record], [token = "", ttl,
   const at = entries.indexOf(id);
   const mark = at < 0 ? "" : entries[at - 1];
   const now = data.time();
-  if (data.get(lock) === undefined && ttl && mark !== "," && mark !== "!" && now <= Number(last))
+  if (data.get(lock) === undefined && ttl && mark !== "," && mark !== "!" && now <= Number(last)) {
     data.set(lock, token, Number(ttl));
+  }
   if (data.get(lock) !== token) return reply("gone");
   if (!life) return reply("held", data.pttl(lock));
   const fence = Math.max(Number(agreed), Number(counter) || 0);
@@ -34,8 +35,9 @@ export const quorumRelease: ScriptPort = (data, keys, args) => {
   const was = data.get(record) ?? "";
   const id = idOf(args[0] ?? "");
   const at = was.indexOf(id) - 1;
-  if (args[2] && at >= 0 && "+.".includes(was[at] as string))
+  if (args[2] && at >= 0 && "+.".includes(was[at] as string)) {
     data.set(record, `${was.slice(0, at)},${id}${was.slice(at + 1 + id.length)}`, data.pttl(record));
+  }
   return answer;
 };
 

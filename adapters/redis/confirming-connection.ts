@@ -114,8 +114,9 @@ export class ConfirmingConnection {
 
   async #confirm(send: Send, batch: Request[]): Promise<Tally> {
     const wanted = mostRequired(batch, this.#all);
-    if (!batch.some(({ replicas }) => replicas === "all"))
+    if (!batch.some(({ replicas }) => replicas === "all")) {
       return { confirmed: wanted && (await confirm(send, this.#id, wanted)), all: 0 };
+    }
     const tally = await confirmAll(send, this.#id, wanted);
     this.#all = tally.all;
     return tally;

@@ -28,10 +28,12 @@ const CONFIRMATION: Record<ScriptOfKind<"release" | "query" | "list">, "always" 
 
 /** Throws unless the option is valid, and this client supports it. `instead` says what to use if it does not. */
 export function checkReplicas(adapter: string, replicas: unknown, instead: string | false): void {
-  if (replicas !== "all" && (!Number.isSafeInteger(replicas) || (replicas as number) < 0))
+  if (replicas !== "all" && (!Number.isSafeInteger(replicas) || (replicas as number) < 0)) {
     throw new TypeError(`${adapter}(): "replicas" must be a whole number, such as 1, or "all".`);
-  if (replicas && instead)
+  }
+  if (replicas && instead) {
     throw new TypeError(`${adapter}(): "replicas" needs a dedicated connection to a single primary. ${instead}.`);
+  }
 }
 
 /** Makes a transport's requests count only once `replicas` replicas have confirmed them. */
@@ -46,8 +48,9 @@ export function withReplicas(plain: Transport, replicas: Replicas, origin: Origi
 
   function transportFor(script: string, args: string[]): Transport {
     const confirmation = script === DELETE_IF ? "never" : CONFIRMATION[NAMES.get(script) as keyof typeof CONFIRMATION];
-    if (confirmation === "if-granted")
+    if (confirmation === "if-granted") {
       return readArguments("line-release", args).nextToken ? confirmedIfGranted : unconfirmed;
+    }
     return confirmation === "never" ? unconfirmed : confirmation === "read" ? plain : confirmed;
   }
 

@@ -123,7 +123,8 @@ export function adviceFor(reason: string, { kind, label, from }: Server): string
       : RUNNING;
   }
   if (label.startsWith("redis:")) return `If this port expects TLS, use rediss:// instead of redis://. ${RUNNING}`;
-  if (label.startsWith("rediss:"))
+  if (label.startsWith("rediss:")) {
     return `If this port does not use TLS, use redis:// instead of rediss://. ${RUNNING}`;
+  }
   return RUNNING;
 }

@@ -20,8 +20,9 @@ export function databaseOf({ redis, database = [], table }: ServerFlags, env: No
     return undefined;
   }
   if (redis.length > 0) throw usage("--database and --redis cannot be used together, because they do not share locks.");
-  if (database.length > 1)
+  if (database.length > 1) {
     throw usage("--database can only be given once, because the CLI does not support a quorum of databases.");
+  }
   return { ...read(optionSource("--database", given, env)), table };
 }
 

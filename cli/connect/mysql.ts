@@ -21,8 +21,9 @@ export async function connectMysql(server: Server, timeout: number): Promise<Mys
   const driver = await loadDriver({ mysql2: (driver: Driver) => driver });
   const rejected = (reason: string) => `the driver rejected the URL in ${from}: ${reason}.`;
   const url = orUsage(() => new URL(server.url), rejected);
-  if (url.pathname.length < 2 && !table?.includes("."))
+  if (url.pathname.length < 2 && !table?.includes(".")) {
     throw usage(`the URL in ${from} names no database. Add the one that has the locks, as in mysql://host/app.`);
+  }
   // This option prints every packet to stdout, including the login.
   url.searchParams.delete("debug");
   const options = { uri: url.href, connectionLimit: CONNECTIONS, connectTimeout: timeout };

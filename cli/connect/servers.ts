@@ -38,10 +38,12 @@ export interface Server {
 /** Applies `--replicas` to a server. */
 export function withReplicas(server: Server, given: string | undefined): Server {
   if (given === undefined) return server;
-  if (!/^(all|\d{1,9})$/.test(given))
+  if (!/^(all|\d{1,9})$/.test(given)) {
     throw usage(`invalid --replicas ${JSON.stringify(given)}: expected all or a whole number.`);
-  if (server.kind !== "tcp")
+  }
+  if (server.kind !== "tcp") {
     throw usage(`--replicas does not work with ${server.label}. Remove it, or use a redis:// or rediss:// URL.`);
+  }
   return { ...server, replicas: given === "all" ? given : Number(given) };
 }
 

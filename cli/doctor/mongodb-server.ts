@@ -30,8 +30,9 @@ function primary({ isWritablePrimary }: Hello): Finding {
 function replicas({ setName, arbiters = [] }: Hello): Finding[] {
   const check = "replicas";
   if (setName === undefined) return [];
-  if (arbiters.length === 0)
+  if (arbiters.length === 0) {
     return [{ check, status: "ok", found: `acquisitions wait for a majority of the replica set "${setName}"` }];
+  }
   return [
     {
       check,
@@ -61,8 +62,9 @@ export async function checkPersistence(
     type Reply = { config: { writeConcernMajorityJournalDefault?: boolean } };
     const { config } = await command<Reply>({ replSetGetConfig: 1 }, "admin");
     // The adapter's writes ask for the journal, but a retry relies on a majority read, which follows this setting.
-    if (config.writeConcernMajorityJournalDefault === false)
+    if (config.writeConcernMajorityJournalDefault === false) {
       return warn("writeConcernMajorityJournalDefault is false", "Set it to true with rs.reconfig()");
+    }
   }
   return [{ check, status: "ok", found: "every acquisition is written to the journal before it is acknowledged" }];
 }

@@ -96,8 +96,9 @@ function judgeCollection(namespace: string, { capped }: Collection["options"], i
   ];
   const recreate = "Drop it while no lock is held, and let holdfast create it";
   if (capped) return finding("warn", "is capped, so MongoDB deletes held locks when it is full", recreate);
-  if (indexes.some((index) => "expireAfterSeconds" in index))
+  if (indexes.some((index) => "expireAfterSeconds" in index)) {
     return [{ check, status: "ok", found: `${namespace} exists` }];
+  }
   const advice = "Create the index { lives: 1 } with expireAfterSeconds: 0";
   return finding("note", "has no TTL index, so old documents are never deleted", advice);
 }

@@ -56,8 +56,9 @@ function persistence({ innodb_flush_log_at_trx_commit: flush, log_bin, sync_binl
     found: `${name} is ${value}, so ${failure} can lose locks that are still held`,
     advice: `Set ${name} to 1`,
   });
-  if (flush === undefined)
+  if (flush === undefined) {
     return { check, status: "note", found: "this server does not report innodb_flush_log_at_trx_commit" };
+  }
   if (flush === "0") return warn("innodb_flush_log_at_trx_commit", flush, "a crash");
   if (flush === "2") return warn("innodb_flush_log_at_trx_commit", flush, "a power failure");
   // Recovery rolls back a prepared transaction that is missing from the binary log.

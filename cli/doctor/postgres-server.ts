@@ -66,13 +66,14 @@ function version({ version }: ServerState): Finding {
 
 function primary({ is_standby, is_read_only }: ServerState): Finding {
   const check = "primary";
-  if (is_standby)
+  if (is_standby) {
     return {
       check,
       status: "fail",
       found: "this is a standby, which cannot grant locks",
       advice: "Connect to the primary",
     };
+  }
   if (!is_read_only) return { check, status: "ok", found: "this is a primary that accepts writes" };
   return {
     check,

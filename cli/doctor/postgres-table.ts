@@ -79,10 +79,12 @@ function table({ is_unlogged, has_row_security, blocking_pids }: TableState, nam
   const findings: Finding[] = [];
   const add = (status: Finding["status"], problem: string, advice: string) =>
     findings.push({ check: "table", status, found: `${name} ${problem}`, advice });
-  if (is_unlogged)
+  if (is_unlogged) {
     add("warn", "is UNLOGGED, so a crash or a failover loses all locks", `Run ALTER TABLE ${name} SET LOGGED`);
-  if (has_row_security)
+  }
+  if (has_row_security) {
     add("warn", "has row level security, which can hide locks", `Run ALTER TABLE ${name} DISABLE ROW LEVEL SECURITY`);
+  }
   if (blocking_pids) {
     const advice = "Wait for that transaction, or roll it back with SELECT pg_terminate_backend(pid)";
     add("fail", `is locked by pid ${blocking_pids}, which blocks acquisitions and renewals`, advice);

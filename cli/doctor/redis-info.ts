@@ -77,8 +77,9 @@ export function persistence(info: Info, settings: Info): Finding {
     `Set ${fix}, or wait one TTL after a restart before acquiring locks (a quorum waits automatically)`;
   if (info.get("aof_enabled") === "1") {
     const fsync = settings.get("appendfsync");
-    if (fsync === "always")
+    if (fsync === "always") {
       return { check, status: "ok", found: "every write is synced to disk before it is acknowledged" };
+    }
     const lost = fsync === "no" ? "locks that the OS has not flushed to disk" : "up to a second of locks";
     return {
       check,
@@ -87,8 +88,9 @@ export function persistence(info: Info, settings: Info): Finding {
       advice: advise("appendfsync always"),
     };
   }
-  if (!info.has("aof_enabled"))
+  if (!info.has("aof_enabled")) {
     return { check, status: "note", found: "the server does not report its persistence settings" };
+  }
   const save = settings.get("save");
   const found =
     save === ""

@@ -21,8 +21,9 @@ export function replication(info: Info, replicas: number | "all" = 0, stored = "
   if (stopped) return stopped;
   if (count === 0) return { check, status: "ok", found: "none, so a lock cannot be lost in a failover" };
   const isCluster = info.get("cluster_enabled") === "1";
-  if (!isCluster && (replicas === "all" || replicas >= count))
+  if (!isCluster && (replicas === "all" || replicas >= count)) {
     return { check, status: "ok", found: `${count}: locks wait for them, if every process sets the option` };
+  }
   const found = `${count}: replication is asynchronous, so a failover can lose a lock and let a second process acquire it`;
   const advice = isCluster
     ? "Check fencing tokens at the resource, because locks cannot wait for replicas in a Cluster"

@@ -72,8 +72,9 @@ function testLocks(work: Work): Promise<Finding[]> {
       wakeups: work.wakeups,
       publish: (channel) => command("PUBLISH", channel, ""),
       advice(reason) {
-        if (reason === undefined)
+        if (reason === undefined) {
           return "Check for a proxy that does not forward pub/sub messages, or a URL that is load-balanced across servers";
+        }
         return /NOPERM/.test(reason)
           ? "Grant this user +publish +subscribe +unsubscribe &holdfast:*"
           : "See the Redis error above";

@@ -49,10 +49,11 @@ const LOCKS: Feature = {
     await lease.extend();
     const { held } = await locks.query(name);
     const freed = await lease.release();
-    if (!held || !freed)
+    if (!held || !freed) {
       throw new Error(
         "the test lock disappeared right after it was acquired. Check whether another process deletes locks",
       );
+    }
   },
   works: "acquired, extended, queried and released a test lock",
   status: "fail",

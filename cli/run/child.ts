@@ -138,8 +138,9 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
     if (!inTime) {
       // The lock no longer protects anything, so release it, unless it has already expired.
       const rest = until(deadline);
-      if (gone && rest > 0 && (await tryRelease(lease, Math.min(work.timeout, rest))) === undefined)
+      if (gone && rest > 0 && (await tryRelease(lease, Math.min(work.timeout, rest))) === undefined) {
         work.onUnreleased();
+      }
       return { code, signal: by, lost: lost ?? "expired", late: !reported };
     }
     // The lease was held according to the local clock, but Redis may disagree.

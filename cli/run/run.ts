@@ -25,16 +25,18 @@ export interface RunOptions extends SharingFlags {
 const DAY = 86_400_000;
 
 export async function run(common: GlobalOptions, name: string, command: string[], options: RunOptions): Promise<Exit> {
-  if (process.platform === "win32")
+  if (process.platform === "win32") {
     throw usage("run is not supported on Windows, because it needs process groups and signals.");
+  }
   return inSession(common, (session) => runIn(session, name, command, options));
 }
 
 function graceOf({ grace }: RunOptions, ttl: number): number {
   if (grace === undefined) return Math.min(5000, ttl / 4);
   const ms = parseMilliseconds("--grace", grace, 0, DAY);
-  if (ms > ttl / 2)
+  if (ms > ttl / 2) {
     throw usage(`--grace must be at most ${Math.floor(ttl / 2)} ms (half the TTL), to leave time for renewals.`);
+  }
   return ms;
 }
 

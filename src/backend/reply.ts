@@ -79,8 +79,9 @@ export function parseReply<Outcome extends string>(
   const fence = minted === "" ? undefined : numberIn(minted);
   const isCounted = counted?.includes(outcome);
   const isWhole = fields.length === (isCounted ? 5 : 4) && typeof text === "string" && text[0] === "=";
-  if (!(isWhole && left >= -1 && (fence ?? 1) > 0 && numberIn(count) >= 0))
+  if (!(isWhole && left >= -1 && (fence ?? 1) > 0 && numberIn(count) >= 0)) {
     throw malformed(name === "result" ? [outcome] : reply);
+  }
   const answer: Reply<Outcome> = { outcome, left, fence, owner: undefined, mono, wall };
   answer[name] = text.slice(1);
   if (isCounted) answer.waiters = numberIn(count);

@@ -128,8 +128,9 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
     const old = await locks.acquire("a", { owner: "old", ttl: "1m", minHold: "1m" });
     equal(await others.forceRelease("a", { fence: old.fence }), true, "forceRelease() by fencing token");
     const next = await locks.acquire("a", { owner: "next", ttl: "1m" });
-    for (const holder of [{ owner: "old" }, { fence: old.fence }, { owner: "next", fence: old.fence }])
+    for (const holder of [{ owner: "old" }, { fence: old.fence }, { owner: "next", fence: old.fence }]) {
       equal(await others.forceRelease("a", holder), false, `forceRelease() with ${JSON.stringify(holder)}`);
+    }
     equal(await next.verify(), true, "verify() of the next holder");
     equal(await others.forceRelease("a", { owner: "next" }), true, "forceRelease() by owner");
     await isFree("a", "after forceRelease()");

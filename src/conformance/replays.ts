@@ -18,8 +18,9 @@ export function replays(scenario: Scenario): void {
         const lease = await locks.acquire("a", { ttl: "20s", owner: "me" });
         const seen = await others.query("a");
         equal(seen.holders[0]?.owner, "me", "the owner in the backend");
-        if (fence || !fair)
+        if (fence || !fair) {
           equal(seen.holders[0]?.fence, fence ? lease.fence : undefined, "the fencing token in the backend");
+        }
         equal(await locks.tryAcquire("a"), null, "tryAcquire() of a held lock");
         await isTaken("a", "after acquire()");
         await lease.extend("40s");

@@ -156,8 +156,9 @@ export function recorder(
       measured().event(event, grouped(name));
       const call = context.active().getValue(CALL) as Call | undefined;
       if (!call?.names.includes(name)) return;
-      if (type === "waiting" || type === "acquired" || during === "acquire")
+      if (type === "waiting" || type === "acquired" || during === "acquire") {
         call.wait?.setAttributes(defined({ [ATTEMPTS]: call.sent + attempts, "holdfast.lock.owner": owner }));
+      }
       if (type === "waiting") call.wait?.setAttribute("holdfast.contended", true);
       if (event.retrying) call.wait?.addEvent("holdfast.failed", failureOf(event));
       if (type === "acquired") call.sent += attempts;

@@ -101,8 +101,9 @@ export class LocalQueues {
 
   /** Called after a release in this process. Wakes the next waiter if the release may have notified nobody. */
   onReleased(lock: string): void {
-    for (const queue of [this.#byLock.get(lock), this.#byLock.get(HOLDERS + lock)])
+    for (const queue of [this.#byLock.get(lock), this.#byLock.get(HOLDERS + lock)]) {
       if (queue?.isBehindExpired) queue.first.caller.wake();
+    }
   }
 
   /** Makes the waiter with this ID send a request, if it is at this address. */

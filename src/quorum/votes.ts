@@ -67,8 +67,9 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
           const room = Math.max(0, Math.min(limit, until - clock.monotonic()));
           timer = responseTimer(clock, room, () => {
             const late = responseTimeout(room);
-            for (const [index, each] of seen.entries())
+            for (const [index, each] of seen.entries()) {
               if (!each.answer && !each.failure) seen[index] = { failure: late };
+            }
             open = 0;
             look();
           });

@@ -96,18 +96,22 @@ export function readFlight<Value, Result>(options: SingleFlightOptions<Value, Re
     ...others
   } = Object(options) as typeof options & AcquireOptions;
   if (onFailure !== "retry" && onFailure !== "fail") rejectOption("onFailure", onFailure, '"retry" or "fail"');
-  for (const [option, value] of Object.entries({ encode, decode, accept }))
+  for (const [option, value] of Object.entries({ encode, decode, accept })) {
     if (typeof value !== "function") rejectOption(option, value, "a function");
-  for (const [option, value] of Object.entries({ fresh, share: share ?? true }))
+  }
+  for (const [option, value] of Object.entries({ fresh, share: share ?? true })) {
     if (typeof value !== "boolean") rejectOption(option, value, "a boolean");
-  if (others.fence === false)
+  }
+  if (others.fence === false) {
     throw new LockOptionsError(
       "singleFlight does not support fence: false, because it orders results by fencing token.",
     );
-  if (others.fair === true)
+  }
+  if (others.fair === true) {
     throw new LockOptionsError(
       "singleFlight does not support fair: true. All waiters get the same result, so remove the option.",
     );
+  }
   const failing = onFailure === "fail";
   const steady = typeof keep === "function" ? undefined : readKeep(keep);
   // A waiter must wake up before the stored result expires.
@@ -124,8 +128,9 @@ function readResultTtl(life: Duration): number {
 }
 
 function readKeep(keep: unknown): number {
-  if (keep === undefined)
+  if (keep === undefined) {
     throw new LockOptionsError('"keep" is required: how long to cache the result, such as "5m" (at most 30 days).');
+  }
   rejectIfAmbiguous("keep", keep);
   return readDuration("keep", keep, 0, MONTH);
 }

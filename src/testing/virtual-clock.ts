@@ -146,10 +146,11 @@ export function virtualClock(seed = 1): VirtualClock {
       for (let fired = 0; !done; fired++) {
         if (fired > MANY) throw new Error(`not settled after ${MANY} timers`);
         const next = earliest();
-        if (!next)
+        if (!next) {
           throw new Error(
             "the promise is pending, and this clock has no timer left that could settle it. Pass the clock to createLocks, and use it for your own sleeps",
           );
+        }
         fire(next);
         await settled();
       }

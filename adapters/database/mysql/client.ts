@@ -90,10 +90,12 @@ function send(session: Session, sql: string): Promise<Result> {
 /** In a transaction, a rollback would undo an acquisition, and a paused process would keep the row locked. */
 async function checkSession(session: Session): Promise<void> {
   const { serverStatus } = Object(await send(session, "DO 0"));
-  if (!(serverStatus & Status.autocommit))
+  if (!(serverStatus & Status.autocommit)) {
     throw unusable("autocommit is off on this connection", `${OWN_POOL}, with "SET autocommit = 1" on each connection`);
-  if (serverStatus & Status.inTransaction)
+  }
+  if (serverStatus & Status.inTransaction) {
     throw unusable("a connection was returned to the pool with an open transaction", OWN_POOL);
+  }
 }
 
 /** The server may drop the connection instead of reporting that a statement is too large. */

@@ -85,8 +85,9 @@ async function terminateStalled(
     const [progress = "", stalledFor, ttl] = parseColumns(blocker, "progress", "stalled", "ttl").map(String);
     const since = earlier[progress] ?? now - Number(stalledFor);
     sightings[progress] = since;
-    if (now - since > Number(ttl) && (await table.sendIfAllowed(sql.terminate, [rowKeyOf(lock), progress])).length)
+    if (now - since > Number(ttl) && (await table.sendIfAllowed(sql.terminate, [rowKeyOf(lock), progress])).length) {
       hasTerminated = true;
+    }
   }
   if (Object.keys(sightings).length) state[SIGHTINGS] = [JSON.stringify(sightings), now + 48 * HOUR];
   return { state, hasTerminated };

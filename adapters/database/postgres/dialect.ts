@@ -21,10 +21,11 @@ import {
 /** The name must include the schema, or two roles with different search paths would use different tables. */
 export function postgres(name = "holdfast.locks"): Dialect {
   const [, schema, bare] = /^([a-z_][a-z\d_]{0,62})\.([a-z_][a-z\d_]{0,55})$/.exec(name) ?? [];
-  if (!bare)
+  if (!bare) {
     throw new TypeError(
       `database(): table must be "schema.table" in lowercase, but got ${truncate(JSON.stringify(name))}.`,
     );
+  }
   const table = `"${schema}"."${bare}"`;
 
   const definition = `${table} (

@@ -67,19 +67,21 @@ const UNGUARDED =
 function openerOf(given: object): (work: Work) => Promise<unknown> {
   const db = given as Members;
   const has = methodCheck(given);
-  if (db?.isTransaction || has("rollback") || (has("$transaction") && !has("$connect")))
+  if (db?.isTransaction || has("rollback") || (has("$transaction") && !has("$connect"))) {
     throw new LockOptionsError(
       "transaction() opens its own transaction. In an existing one, run store.guard(lease) first.",
     );
+  }
   if (has("$transaction")) return (work) => db.$transaction((tx) => work(tx, (text) => tx.$executeRawUnsafe(text)));
   if (has("begin", "unsafe")) return (work) => db.begin((tx) => inPostgresJs(tx, work));
-  if (has("transaction", "selectFrom"))
+  if (has("transaction", "selectFrom")) {
     return (work) =>
       db.connection().execute(async (bound) => {
         await protect(bound);
         return bound.transaction().execute((tx) => work(tx, (text) => tx.executeQuery(compiled(text))));
       });
-  if (has("transaction", "raw"))
+  }
+  if (has("transaction", "raw")) {
     return (work) =>
       db.transaction((tx) =>
         work(
@@ -88,6 +90,7 @@ function openerOf(given: object): (work: Work) => Promise<unknown> {
           () => tx.isCompleted(),
         ),
       );
+  }
   if (has("transaction", "execute", "select") && !has("batch")) return (work) => inDrizzle(db, work);
   if (has("connect", "Client")) return (work) => borrow(db, (tx) => inPg(tx, work));
   throw new LockOptionsError(
@@ -99,11 +102,12 @@ async function inPostgresJs(tx: Tx, work: Work): Promise<unknown> {
   await confine(tx);
   const { rollback } = tx;
   let hasEnded = false;
-  if (rollback)
+  if (rollback) {
     tx.rollback = () => {
       hasEnded = true;
       return rollback();
     };
+  }
   return work(
     tx,
     (text) => tx.unsafe(text),
@@ -115,8 +119,9 @@ function inDrizzle(db: Members, work: Work): Promise<unknown> {
   const { session } = db;
   const clientHas = methodCheck(session?.client);
   // The commit of one transaction would end the guard of another.
-  if (clientHas("escapeLiteral"))
+  if (clientHas("escapeLiteral")) {
     throw new LockOptionsError("transaction() needs a dedicated connection. Give Drizzle a pg Pool, not a Client.");
+  }
   async function run(tx: Tx): Promise<unknown> {
     await confine(tx.session?.client);
     return work(tx, (text) => tx.execute(text));
@@ -158,14 +163,16 @@ export async function transaction(
   callback: (tx: unknown) => unknown,
   options: TransactionOptions = {},
 ): Promise<unknown> {
-  if (dialect === "sqlite")
+  if (dialect === "sqlite") {
     throw new LockOptionsError(
       "transaction() only supports PostgreSQL. In SQLite, run store.guard(lease) first in your transaction or batch.",
     );
+  }
   if (typeof callback !== "function") rejectOption("callback", callback, "a function");
   const { isolation } = readObject(options, "options", ["isolation"]) as TransactionOptions;
-  if (isolation !== undefined && !/^(read committed|repeatable read|serializable)$/.test(isolation))
+  if (isolation !== undefined && !/^(read committed|repeatable read|serializable)$/.test(isolation)) {
     rejectOption("isolation", isolation, '"read committed", "repeatable read" or "serializable"');
+  }
   const open = openerOf(db);
   for (let tries = 0; ; tries++) {
     const began = Date.now();
@@ -182,11 +189,12 @@ export async function transaction(
         return result;
       });
     } catch (cause) {
-      if (isDisconnected(cause) && Date.now() - began >= ttl)
+      if (isDisconnected(cause) && Date.now() - began >= ttl) {
         throw new Error(
           `The transaction lost its connection, probably because it was idle for the lease's TTL (${ttl} ms). Call slow services before the transaction, or increase "ttl".`,
           { cause },
         );
+      }
       const code = hasPassed ? "" : codeOf(cause);
       const message = `Lost lock ${quoted(names)}: another caller has claimed it, or the lock table was dropped. The transaction did not run. Acquire the lock again.`;
       if (code === "HF001") throw new LockLostError(message, { lockName: name, reason: "taken", cause });

@@ -10,10 +10,11 @@ export const literal = (text: string): string => `CAST(x'${hexOf(text)}' AS text
 
 /** Drivers disagree on what `?1` is, so each statement takes its values in order. */
 export function sqlite(name = "holdfast_locks"): Dialect {
-  if (!/^[a-z_][a-z\d_]*$/.test(name))
+  if (!/^[a-z_][a-z\d_]*$/.test(name)) {
     throw new TypeError(
       `database(): table may only contain lowercase letters, digits and _, but got ${truncate(JSON.stringify(name))}.`,
     );
+  }
   const table = `"${name}"`;
   const create = [
     `CREATE TABLE IF NOT EXISTS ${table} (
