@@ -42,6 +42,7 @@ export function backendError(backend: Backend, lockName: string, action: string,
   // A quorum has already truncated the text of each server.
   const text = errors ? failure.text : truncate(failure.text);
   const cause = Object.assign(new Error(text), failure.marks);
+
   const subject = identityOf(backend).server?.replace(/^The /, "the ") ?? "Redis";
   const reason = kind === "timeout" ? `: ${subject} ${text}` : ` on ${subject}: ${text}`;
   const message = `Could not ${action} ${JSON.stringify(lockName)}${reason}. ${hintFor(backend, failure)}.`;

@@ -46,6 +46,7 @@ export function isMisuse(thrown: unknown): boolean {
 export function clientAdvice(thrown: unknown): Advice | undefined {
   try {
     if (isMisuse(thrown)) return CLIENT_BUG;
+
     for (let error = thrown, depth = 0; error && depth < 4; depth++) {
       // Neon's driver has `sourceError` instead of `cause`.
       const { code, message, cause, sourceError, errors } = Object(error);

@@ -50,17 +50,21 @@ const DIGITS = /^(0|[1-9]\d{0,15})$/;
  * Parses a non-negative integer. Clients may convert integers to strings (`stringNumbers` in ioredis) and numeric
  * strings to integers.
  */
-function numberIn(field: unknown): number {
+function readInteger(field: unknown): number | undefined {
   const number = typeof field === "string" && DIGITS.test(field) ? Number(field) : field;
-  return Number.isSafeInteger(number) && (number as number) >= 0 ? (number as number) : Number.NaN;
+  if (typeof number !== "number" || !Number.isSafeInteger(number)) return undefined;
+  return number >= 0 ? number : undefined;
 }
+
+/** Scripts start each string with `=`, so that no JSON parser converts it to another type. */
+const isMarked = (field: unknown): field is string => typeof field === "string" && field[0] === "=";
 
 /**
  * Expands a response that is just a number. 1 is a release, and a fencing token (a timestamp in microseconds) is a
  * grant with the full TTL.
  */
 function expandReply(reply: unknown): unknown {
-  const number = numberIn(reply);
+  const number = readInteger(reply) ?? 0;
   if (number === 1) return ["freed", -1, "", "="];
   return number > 1e15 ? ["granted", Number.MAX_SAFE_INTEGER, number, "="] : reply;
 }
@@ -73,24 +77,43 @@ export function parseReply<Outcome extends string>(
 ): Reply<Outcome> {
   const fields = Array.isArray(reply) ? reply : expandReply(reply);
   if (!Array.isArray(fields) || !outcomes.includes(fields[0])) throw malformed(reply);
-  const [outcome, time, minted, text, count = 0] = fields;
-  const name = texts?.[outcome] ?? "owner";
-  const left = time === -1 || time === "-1" ? -1 : numberIn(time);
-  const fence = minted === "" ? undefined : numberIn(minted);
+
+  const outcome: Outcome = fields[0];
+  const textName = texts?.[outcome] ?? "owner";
   const isCounted = counted?.includes(outcome);
-  const isWhole = fields.length === (isCounted ? 5 : 4) && typeof text === "string" && text[0] === "=";
-  if (!(isWhole && left >= -1 && (fence ?? 1) > 0 && numberIn(count) >= 0)) {
-    throw malformed(name === "result" ? [outcome] : reply);
-  }
-  const answer: Reply<Outcome> = { outcome, left, fence, owner: undefined, mono, wall };
-  answer[name] = text.slice(1);
-  if (isCounted) answer.waiters = numberIn(count);
-  return outcome === timed ? { ...answer, fence: undefined, serverTime: fence } : answer;
+  const values = readValues(fields, isCounted ? 5 : 4);
+  // A result may be a secret, so the error leaves it out.
+  if (!values) throw malformed(textName === "result" ? [outcome] : reply);
+
+  const parsed: Reply<Outcome> = { outcome, left: values.left, fence: values.fence, owner: undefined, mono, wall };
+  parsed[textName] = values.text;
+  if (isCounted) parsed.waiters = values.waiters;
+  if (outcome === timed) return { ...parsed, fence: undefined, serverTime: values.fence };
+  return parsed;
 }
 
-/** Parses a list of strings. Each starts with `=` so that no JSON parser converts it to another type. */
+type Values = Pick<Reply, "left" | "fence"> & { text: string; waiters: number };
+
+/** Returns the fields after the outcome, or `undefined` if any of them is invalid. */
+function readValues(fields: unknown[], expectedLength: number): Values | undefined {
+  const [, leftField, fenceField, textField, waitersField = 0] = fields;
+  if (fields.length !== expectedLength) return undefined;
+  if (!isMarked(textField)) return undefined;
+
+  const left = leftField === -1 || leftField === "-1" ? -1 : readInteger(leftField);
+  if (left === undefined) return undefined;
+
+  const fence = readInteger(fenceField);
+  if (fenceField !== "" && !fence) return undefined;
+
+  const waiters = readInteger(waitersField);
+  if (waiters === undefined) return undefined;
+
+  return { left, fence, text: textField.slice(1), waiters };
+}
+
+/** Parses a list of strings. */
 export function parseStrings(reply: unknown): string[] {
-  const isMarked = (item: unknown) => typeof item === "string" && item[0] === "=";
   if (!Array.isArray(reply) || !reply.every(isMarked)) throw malformed(reply);
   return reply.map((item) => item.slice(1));
 }

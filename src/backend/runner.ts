@@ -78,6 +78,7 @@ export class Runner {
   release(script: string, claim: Claim, keys: string[], args: string[], send: Send): Promise<Reply<ReleaseOutcome>> {
     const release = (result: Result | undefined): Promise<Reply<ReleaseOutcome>> => {
       if (!result) return this.run(send, script, RELEASE_REPLIES, keys, args);
+
       const { value, ttl } = result;
       const all = [...keys, RESULT + claim.keys.lock];
       return this.run(send, STORE_RESULT + script, STORE_REPLIES, all, [...args, `${ttl}`, value])
@@ -89,6 +90,7 @@ export class Runner {
           const shown = withoutText(failureOn(this.transport, thrown), value);
           const { failure } = shown;
           if (!failure.refused || failure.retryable) throw shown;
+
           // This fails too if Redis rejected the script rather than the result. Another script may then store it.
           const released = await release(result.instead);
           result.refused?.(failure);

@@ -14,6 +14,7 @@ export function assertTransport(candidate: unknown): Transport {
       'Expected an adapter but got an array. Pass one adapter, such as ioredis(client), or combine several with "holdfast/quorum".',
     );
   }
+
   const has = (method: string) => typeof Object(candidate)[method] === "function";
   const raw = Object.entries(RAW).find(([method]) => has(method));
   if (raw) {
@@ -21,6 +22,7 @@ export function assertTransport(candidate: unknown): Transport {
       `Expected an adapter but got a raw client. Wrap it in the adapter from "holdfast/${raw[1]}".`,
     );
   }
+
   if (!has("set") || !has("eval")) {
     throw new LockOptionsError("Expected an adapter, such as one from holdfast/upstash or holdfast/database.");
   }

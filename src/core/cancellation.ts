@@ -44,6 +44,7 @@ export function withTimeout<T>(
 ): Promise<T> {
   return new Promise<T>((resolve, reject) => {
     if (cancellation?.cancelled) return reject(cancellation.cancelled.reason);
+
     let timer: Pick<Timer, "cancel"> | undefined;
     const fail = (reason: unknown) => {
       end();
@@ -54,6 +55,7 @@ export function withTimeout<T>(
       // A late response must not affect the next step.
       if (cancellation?.abandon === fail) cancellation.abandon = undefined;
     };
+
     if (cancellation) cancellation.abandon = fail;
     try {
       command(ms).then((answer) => {
@@ -78,6 +80,7 @@ export function sleep(
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     if (cancellation.cancelled) return reject(cancellation.cancelled.reason);
+
     const abandon = (reason: unknown) => {
       timer.cancel();
       reject(reason);
@@ -87,6 +90,7 @@ export function sleep(
       if (cancellation.abandon === abandon) cancellation.abandon = undefined;
       resolve();
     };
+
     const timer = clock.timer(ms, wake);
     cancellation.abandon = abandon;
     onSleep?.(wake);

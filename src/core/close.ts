@@ -25,8 +25,10 @@ export async function close(
   await end(waits);
   await settle(waits, clock, limit);
   store.close?.();
+
   await settle(holds, clock, grace);
   await end(holds);
+
   await settle(cleanUps, clock, limit);
   await end(cleanUps);
 }

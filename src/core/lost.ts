@@ -36,6 +36,7 @@ export function lostWithResult({ lockName, reason, cause }: LockLostError, resul
  */
 export function originalOf(thrown: unknown, signal: Signal): unknown {
   if (!signal.aborted) return thrown;
+
   const reason = signal.reason as Error;
   const { name, message } = Object(thrown);
   const isCopy = name === reason.name ? message === reason.message : name === "Error" && message === `${reason}`;

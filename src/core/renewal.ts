@@ -71,9 +71,11 @@ export class Renewal {
     const lease = this.#lease;
     const untilSignal = left - signalLead(lease.ttl);
     this.cancel();
+
     if (now >= this.#endAt) lease.lose("max-hold");
     else if (untilSignal <= 0) lease.lose(this.reason);
     if (lease.hasEnded) return;
+
     if (now >= this.#renewAt) void this.#renew(now);
     const next = Math.min(untilSignal, this.#endAt - now, this.#renewAt - now);
     this.#timer = this.#clock.timer(Math.max(1, next), this.#watch);
@@ -91,6 +93,7 @@ export class Renewal {
       return;
     }
     const lease = this.#lease;
+
     const attempts = ++this.#attempts;
     try {
       const renewed = await lease.renew();

@@ -117,6 +117,7 @@ export class Channel {
   delete(listener: Listener): void {
     const { transport, background } = this.#channels;
     if (!this.#listeners.delete(listener) || this.#listeners.size) return;
+
     if (!transport.sharesProcess || !(this.#unsubscribe || this.#hasFailed)) this.close();
     else this.#lingering ??= background.timer(LINGER, () => this.close());
   }
@@ -136,6 +137,7 @@ export class Channel {
     const now = background.monotonic();
     if (this.isSubscribed) this.#channels.countMiss(caller);
     if (!this.isSubscribed || !transport.sharesProcess || now < this.#retryAt) return;
+
     this.#retryAt = now + RESUBSCRIBE;
     this.#end(true);
     this.#open(caller);
@@ -164,13 +166,16 @@ export class Channel {
     const channels = this.#channels;
     const pending = () => {};
     this.#unsubscribe = pending;
+
     const deliver: Listener = (message) => {
       if (message) channels.misses = 0;
       for (const listener of this.#listeners) listener(message);
     };
+
     channels.transport.wakeups?.listen(this.name, deliver, caller.keys.lock).then(
       (unsubscribe) => {
         if (this.#unsubscribe !== pending) return unsubscribe();
+
         this.#unsubscribe = unsubscribe;
         this.isSubscribed = true;
         this.#hasFailed = false;
@@ -181,6 +186,7 @@ export class Channel {
       (error) => {
         if (this.#unsubscribe !== pending) return;
         this.#end();
+
         // Retry the first failure on the next response to a waiter, and later failures after a delay.
         if (this.#hasFailed) this.#retryAt = channels.background.monotonic() + RESUBSCRIBE;
         this.#hasFailed = true;

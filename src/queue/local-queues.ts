@@ -58,6 +58,7 @@ export class LocalQueues {
     queue.entries.add(entry);
     this.#listenFor(entry);
     this.channel.subscribe(entry.caller);
+
     if (queue.first !== entry) return;
     queue.heartbeat?.cancel();
     queue.heartbeat = this.#channels.background.timer(this.channel.heartbeat, () => {
@@ -85,14 +86,17 @@ export class LocalQueues {
   remove(entry: QueueEntry): void {
     if (!this.#byId.size || !this.#byId.delete(entry.id)) return;
     if (!this.#byId.size) this.channel.delete(this.#onMessage);
+
     const queue = this.#byLock.get(queueKeyOf(entry));
     if (!queue?.entries.delete(entry) || queue.first !== entry) return;
+
     const next = queue.rest.next().value;
     if (!next) {
       queue.heartbeat?.cancel();
       this.#byLock.delete(queueKeyOf(entry));
       return;
     }
+
     queue.first = next;
     queue.isBehindExpired = !entry.wasNotified && entry.ahead >= MAX_SKIPPED;
     // The next waiter takes over an overdue heartbeat, or the polling if there is no subscription.

@@ -45,13 +45,16 @@ export class PollingSchedule {
   after(ahead: number, now: number): number {
     const { fair } = this.#caller.settings;
     this.#observe(ahead, now);
+
     // A `fair` caller pays for every request while it is queued, so it sleeps until shortly before its estimated turn.
     // Other callers did not opt in to a queue and must not slow it down, so they assume short turns.
     const shortTurn = Math.max(this.#shortestTurn, Math.min(SHORT_TURN, this.#turn / 2));
     const untilTurn = fair ? (0.7 * ahead || 0.25) * this.#turn : SHORT_TURN + shortTurn * ahead;
+
     const backoff = (now - this.#movedAt) / 4;
     const longest = fair && ahead ? LONGEST_PAUSE : this.#caller.pause();
     const pause = Math.min(Math.max(untilTurn, backoff), longest, this.next + HEARTBEAT);
+
     this.next = Math.max(0, Math.ceil(2 * pause) || 0);
     return pause;
   }
@@ -60,6 +63,7 @@ export class PollingSchedule {
     const turns = this.#ahead - ahead;
     this.#ahead = ahead;
     if (turns <= 0) return;
+
     this.#turn = Math.max(this.#shortestTurn, Math.min((now - this.#movedAt) / turns, MAX_GROWTH * this.#turn));
     this.#movedAt = now;
   }
