@@ -63,6 +63,7 @@ export function command(send: Send, options: CommandOptions = {}): Transport {
       'command(): "replicas" is not supported. Use ioredis() or nodeRedis(), which can send WAIT safely.',
     );
   }
+
   const transport = resending(
     scripted(async (args) => {
       try {
@@ -75,6 +76,7 @@ export function command(send: Send, options: CommandOptions = {}): Transport {
       }
     }),
   );
+
   const { nodes, listen } = options;
   if (nodes) transport.nodes = () => nodes().map((node) => command(node));
   if (listen) transport.wakeups = { listen };
@@ -105,6 +107,7 @@ function inRedisWords(error: unknown): unknown {
   // Deno's client leaves the protocol's leading `-` in the error message.
   const [, words] = /^-([A-Z]+ [\s\S]*)$/.exec(message) ?? [];
   if (words) return new Error(words);
+
   const [, name = "", said] = /^(?:An error was signalled by the server: - )?(\w+): ([\s\S]*)$/.exec(message) ?? [];
   const code = CODES[name] ?? (/^[A-Z]+$/.test(name) && name);
   return code ? new Error(`${code} ${said}`) : error;

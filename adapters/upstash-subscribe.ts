@@ -56,6 +56,7 @@ export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOpt
       ...noStore(),
     });
     if (response.status !== 200) throw new Error(`HTTP ${response.status}: ${(await response.text()).slice(0, 200)}`);
+
     const reader = response.body?.getReader();
     if (!reader) throw new Error("this fetch implementation does not stream responses");
     const decoder = new TextDecoder();
@@ -76,6 +77,7 @@ export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOpt
         const abort = () => controller.abort();
         signal.addEventListener("abort", abort);
         const limit = setTimeout(abort, Math.min(timeout, 2 ** 31 - 1));
+
         const closed: Promise<void> = stream(channel, controller.signal, (data) => {
           const [, kind, rest = ""] = /^\s*(\w+),(.*)/s.exec(data) ?? [];
           if (!rest.startsWith(`${channel},`)) return;

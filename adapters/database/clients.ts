@@ -12,8 +12,10 @@ const ONLY_MYSQL2 = `supports MySQL only through a mysql2 pool. Pass ${MYSQL_POO
 export function clientOf(given: object): Client {
   const driver = mysql2(given);
   if (driver) return mysqlClient(driver);
+
   const refusal = refusalOf(given);
   if (refusal) throw new TypeError(`database() ${refusal}.`);
+
   const client = given as never;
   const has = methodCheck(given);
   const { protocol, options } = Object(given);
@@ -42,6 +44,7 @@ export function clientOf(given: object): Client {
 function refusalOf(client: object): string | undefined {
   const has = methodCheck(client);
   if (client === undefined) return "got undefined instead of a client. In a Worker, check the name of the D1 binding";
+
   // Bun.SQL has an `adapter`, and TypeORM a `type`.
   const { adapter, type } = Object(Object(client).options);
   if (has("escapeId") || has("getConnection", "of") || /mysql|mariadb/.test(adapter ?? type)) return ONLY_MYSQL2;

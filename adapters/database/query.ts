@@ -44,10 +44,12 @@ export function outsideTransactions(connection: Connection, run: (text: string, 
   const inTransaction = () =>
     connection.open !== false &&
     (connection.isTransaction || connection.inTransaction || /[TE]/.test(connection.getTransactionStatus?.() ?? ""));
+
   return async (text, values) => {
     if (inTransaction()) throw openTransactionError();
     const result = run(text, values);
     if (!(result instanceof Promise)) return result;
+
     const rows = await result;
     // The statement may have been queued behind a BEGIN. It was executed, so this error is not definitive.
     if (inTransaction()) throw new AdapterError(OPEN_TRANSACTION, { hint: OWN_CONNECTION });

@@ -52,6 +52,7 @@ export class Client {
   /** Resolves to the command's response. */
   async send<Response>(command: object): Promise<Response> {
     const response = await within(this.#run(command), TIMEOUT).catch((error) => Promise.reject(explained(error)));
+
     // A standalone server sends no time. It can be converted to a replica set, and back.
     const hasTime = !!Object(response).operationTime;
     if (hasTime) this.#isStandalone = false;

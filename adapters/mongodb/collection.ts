@@ -56,6 +56,7 @@ export class Collection implements RowStore {
       { $set: { now: NOW } },
     ]);
     if (!result) throw unusable("this sharded cluster has no such database", "Create a collection in it first");
+
     // A standalone server ignores the read concern. This write matches nothing, but waits for the journal.
     if (this.#unconfirmed.has(lock)) await this.#replace(lock, NO_VERSION, {}, JOURNALED);
     return rowOf(result.found[0], result.now);
@@ -78,10 +79,12 @@ export class Collection implements RowStore {
   async write(lock: string, { from, version, expires, lives, state: entries }: Change): Promise<Outcome> {
     const state = JSON.stringify(entries);
     if (bytesOf(state).length > MAX_STATE) throw tooLarge();
+
     if (!from.version && this.#needsIndex) await this.#createIndex();
     const isStandalone = await this.#client.isStandalone();
     const document = { key: lock, version, reservedAt: 0, expires, lives: new Date(lives), state };
     const unchanged = { version: from.version, reservedAt: from.reservedAt };
+
     if (isStandalone) this.#unconfirmed.add(lock);
     const outcome = await this.#replace(lock, unchanged, document, isStandalone ? JOURNALED : MAJORITY);
     this.#unconfirmed.delete(lock);

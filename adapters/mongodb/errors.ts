@@ -36,6 +36,7 @@ export const isDenied = (error: unknown): boolean =>
 export function explained(error: unknown): unknown {
   const { code, name, keyPattern } = Object(error);
   const text = describe(error);
+
   if (isDenied(error)) {
     const hint = "Connect as a user with the readWrite role on this database";
     // The server's message quotes the command, which contains the token.

@@ -36,6 +36,7 @@ export class LastWrite {
       return await read(time);
     } catch (error) {
       if (!time || !NOT_REACHED.includes(codeOf(error))) throw error;
+
       // This may be another cluster or a restored backup, which would fail every read from now on.
       this.#time = undefined;
       this.#forgotten++;

@@ -77,6 +77,7 @@ export class ConfirmingConnection {
   async #drain(): Promise<void> {
     this.#isSending = true;
     clearTimeout(this.#idleTimer as number);
+
     while (this.#requests.length) {
       const batch = this.#requests.splice(0);
       try {
@@ -89,6 +90,7 @@ export class ConfirmingConnection {
         for (const { reject } of batch) reject(error);
       }
     }
+
     this.#isSending = false;
     if (this.#connection) this.#idleTimer = unreferenced(setTimeout(this.#close, IDLE_TIMEOUT));
   }
@@ -97,6 +99,7 @@ export class ConfirmingConnection {
   async #sendBatch(connection: Dedicated, batch: Request[]): Promise<boolean> {
     const replies = batch.map(({ args }) => connection.send(args));
     const tally = this.#confirm(connection.send, batch);
+
     let isDemoted = false;
     const settled = batch.map(async ({ replicas, needsConfirmation, resolve, reject }, index) => {
       try {
@@ -108,6 +111,7 @@ export class ConfirmingConnection {
         reject(error);
       }
     });
+
     const [result] = await Promise.all([tally.catch(() => undefined), ...settled]);
     return !isDemoted && !!result && result.confirmed >= mostRequired(batch, result.all);
   }
@@ -117,6 +121,7 @@ export class ConfirmingConnection {
     if (!batch.some(({ replicas }) => replicas === "all")) {
       return { confirmed: wanted && (await confirm(send, this.#id, wanted)), all: 0 };
     }
+
     const tally = await confirmAll(send, this.#id, wanted);
     this.#all = tally.all;
     return tally;
@@ -130,8 +135,10 @@ export class ConfirmingConnection {
     });
     this.#connection = connection;
     (this.#origin.client as Emitter).on?.("end", this.#close);
+
     // The error event has the reason. `connect()` may only report that the connection was closed.
     await within(connection.opened).catch((error) => Promise.reject(failure ?? error));
+
     this.#database ??= await within(selectedDatabase(this.#origin));
     if (this.#database) await within(connection.send(["SELECT", this.#database]));
     this.#id = await within(checkServer(connection.send));

@@ -63,6 +63,7 @@ function duplicate(client: object, { message, ended }: Events, overrides?: objec
   connection.on("error", ended);
   connection.on("end", () => ended(new Error("the connection was closed")));
   if (message) connection.on("message", message);
+
   const opened = connection.connect();
   setTimeout(unreference);
   return { connection: () => connection, opened, close: () => connection.disconnect() };
@@ -76,13 +77,16 @@ function duplicateWithSentinels(client: object, events: Events): Opening {
   const { connector, options } = Object(client);
   // Only the connector knows the Sentinels that the client has discovered.
   const sentinels = connector?.sentinelIterator?.sentinels ?? options.sentinels;
+
   let isOpen = false;
   let isClosed = false;
   let failure: unknown;
+
   function ended(error: unknown): void {
     failure ??= error;
     if (isOpen) events.ended(error);
   }
+
   let current = duplicate(client, { ...events, ended }, { ...SENTINEL_OPTIONS, sentinels });
 
   async function open(): Promise<void> {

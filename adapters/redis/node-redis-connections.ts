@@ -104,6 +104,7 @@ function connect(make: Make, ended: SubscriberEvents["ended"]) {
   async function open(): Promise<void> {
     connection = await make();
     if (closed) return;
+
     connection.unref();
     connection.on("error", ended);
     connection.on("end", () => ended());
@@ -127,6 +128,7 @@ export function dedicated(client: NodeRedisClient | NodeRedisSentinel, ended: Su
   const make = () =>
     "getMasterNode" in client ? Object(client)._execute(false, duplicate) : duplicate(client as Original);
   const { connection, opened, close } = connect(make, ended);
+
   async function send(args: string[]): Promise<unknown> {
     // The client's own error would suggest that the application has closed it.
     if (!connection()?.isOpen) throw new Error("the connection was closed");

@@ -54,6 +54,7 @@ async function count(send: Send): Promise<{ all: number; replicationId: string; 
     if (UNAVAILABLE.test(message)) throw permanent(text, `This server cannot support "all", so ${USE_A_NUMBER}`);
     throw unconfirmed(cause);
   });
+
   const [most, id, connected] = reply as unknown[];
   const all = Number(most);
   return { all, replicationId: `${id}`, hint: Number(connected) < all ? MISSING : BEHIND };
@@ -64,6 +65,7 @@ export async function confirmAll(send: Send, id: unknown, expected: number): Pro
   const ask = (replicas: number) => Promise.all([count(send), confirm(send, id, replicas)]);
   const [{ all, replicationId, hint }, confirmed] = await ask(expected);
   if (all <= Math.max(expected, confirmed)) return { confirmed, all, hint };
+
   const [later, confirmedLater] = await ask(all);
   if (later.replicationId !== replicationId) throw unconfirmed(new Error("the server changed its role"));
   return { confirmed: confirmedLater, all, hint: later.hint };

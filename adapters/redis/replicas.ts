@@ -41,6 +41,7 @@ export function withReplicas(plain: Transport, replicas: Replicas, origin: Origi
   // An application may create a transport for every request.
   const connection = OF_CLIENTS.get(origin.client) ?? new ConfirmingConnection(origin);
   OF_CLIENTS.set(origin.client, connection);
+
   const confirmed = scripted((args) => connection.send(args, replicas));
   // A release uses the same connection, so that it cannot overtake the request that it cleans up.
   const unconfirmed = scripted((args) => connection.send(args, 0));

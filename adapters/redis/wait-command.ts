@@ -33,6 +33,7 @@ export async function checkServer(send: Send): Promise<unknown> {
     if (mode !== "standalone") throw unusable(`"replicas" does not support a server in ${mode} mode`, DIRECT);
     if (id === undefined || id !== fieldsOf(second).id) throw unusable(PROXIED, DIRECT);
     if (role !== "master") throw new Error("READONLY this server is a replica");
+
     await Promise.all([send(MARKER), send(["WAIT", "0", "1"])]);
     return id;
   } catch (error) {

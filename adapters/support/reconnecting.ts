@@ -39,6 +39,7 @@ export async function reconnecting(onMessage: (message: string) => void, connect
     for (let failures = 0; !isStopped; ) {
       await pause(failures);
       if (isStopped) return;
+
       const connection = await open().catch(() => undefined);
       // Notify after a failed attempt too, so that a waiter without a connection polls at the reconnect rate.
       deliver("");

@@ -54,11 +54,13 @@ export function mysqlClient(driver: Driver): Client {
     } catch (error) {
       if (needsNewConnection(error)) session.replace();
       else session.release({ isClean: false });
+
       // Another caller has inserted the row first, which is a conflict like an UPDATE that matches nothing.
       if (codeOf(error) === "ER_DUP_ENTRY") return [];
       throw error;
     }
   };
+
   const { database, connections } = driver;
   // Statements wait here, because the pool's own queue may be limited or disabled.
   return { dialect: "mysql", database, query: atMost(connections, query), sharesProcess: true, connections };

@@ -31,6 +31,7 @@ const watched = new WeakMap<Mysql2Pool, WatchedPool>();
 export function mysql2(client: unknown): Driver | undefined {
   const pool = [client, Object(client).pool].find((each) => methodCheck(each)("getConnection", "promise", "escapeId"));
   if (!pool) return undefined;
+
   const driver = watched.get(pool) ?? new WatchedPool(pool);
   watched.set(pool, driver);
   return driver;
@@ -53,6 +54,7 @@ class WatchedPool implements Driver {
     this.database = pool.config.connectionConfig.database;
     this.connections = pool.config.connectionLimit || 10;
     this.#pool = pool;
+
     pool.on("connection", (connection) => this.#recent?.add(connection));
     pool.on("release", (connection) => {
       if (connection === this.#releasing) this.#untouched.add(connection);

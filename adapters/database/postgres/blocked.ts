@@ -37,6 +37,7 @@ export async function attemptBlocked(
     if (!row.version) await table.write(lock, found.change());
     return undefined;
   }
+
   const { state = row.state, hasTerminated = false } = found.isHeld ? {} : await terminateStalled(table, sql, attempt);
   // No further guard may pass, because overlapping transactions would block the next holder forever.
   const draft = new Draft(lock, { ...row, state, fence: 0 });
@@ -54,11 +55,13 @@ export function storedState({ kind, state }: Change): State {
 function runBlocked(draft: Draft, lock: string, script: Script): StepResult {
   const result = draft.runUnlessItGrants(script);
   if (result) return result;
+
   const wasHeld = draft.isHeld;
   const blocked = draft.runUnlessItGrants(
     script,
     wasHeld ? { [QUEUE]: ["", 0] } : { [LOCK]: [".", draft.now + BLOCKED_TTL] },
   );
+
   if (wasHeld && !draft.isHeld) {
     // Nothing announces the end of a guarded transaction, so the first waiter has to start polling.
     const queue = new QueueScript(draft, [lock, RECORD + lock, QUEUE + lock], []);
@@ -80,6 +83,7 @@ async function terminateStalled(
   const { [SIGHTINGS]: seen, ...state } = row.state;
   const earlier: Record<string, number> = JSON.parse(seen?.[0] ?? "{}");
   const sightings: typeof earlier = {};
+
   let hasTerminated = false;
   for (const blocker of await table.sendIfAllowed(sql.blockers, [rowKeyOf(lock)])) {
     const [progress = "", stalledFor, ttl] = parseColumns(blocker, "progress", "stalled", "ttl").map(String);
@@ -89,6 +93,7 @@ async function terminateStalled(
       hasTerminated = true;
     }
   }
+
   if (Object.keys(sightings).length) state[SIGHTINGS] = [JSON.stringify(sightings), now + 48 * HOUR];
   return { state, hasTerminated };
 }

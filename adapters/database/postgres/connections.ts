@@ -40,14 +40,17 @@ export function lend<Connection extends object>(connection: Connection, method: 
     const { text, sql } = Object(statement);
     const isEnd = /^(commit|rollback)$/i.test(text ?? sql ?? statement);
     if (!isEnd && state !== "open") return Promise.reject(ended());
+
     const reply = (connection[method] as Send)(statement, ...more);
     if (!isEnd) return reply;
+
     state = "ending";
     return reply?.then((result) => {
       state = "ended";
       return result;
     });
   };
+
   function get(_: unknown, key: string | symbol): unknown {
     // A callback that releases the connection out of habit would give an open transaction to the pool's next user.
     if (key === "release") return () => {};
@@ -55,6 +58,7 @@ export function lend<Connection extends object>(connection: Connection, method: 
     // Methods are bound to the connection because the proxy lacks its private fields.
     return typeof member === "function" ? member.bind(connection) : member;
   }
+
   return { lent: new Proxy<Connection>(connection, { get }), hasEnded: () => state === "ended" };
 }
 
@@ -68,6 +72,7 @@ export async function borrow(pool: PgPool, work: (lent: PgConnection) => Promise
       return error ? reject(error) : resolve(connection);
     }),
   );
+
   const { lent, hasEnded } = lend(connection, "query");
   try {
     return await work(lent);

@@ -26,6 +26,7 @@ export function postgres(name = "holdfast.locks"): Dialect {
       `database(): table must be "schema.table" in lowercase, but got ${truncate(JSON.stringify(name))}.`,
     );
   }
+
   const table = `"${schema}"."${bare}"`;
 
   const definition = `${table} (

@@ -40,6 +40,7 @@ const probed = new WeakSet<KyselyConnection>();
 async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> {
   if (probed.has(connection)) return;
   probed.add(connection);
+
   const text = "SELECT 1";
   const probe = Object.assign(Object(text), {
     text,
@@ -56,6 +57,7 @@ async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> 
     // pg wraps this function to clear the timer of query_timeout.
     callback() {},
   });
+
   await connection.executeQuery(compiled(probe)).catch(() => {});
 }
 

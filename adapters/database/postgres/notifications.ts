@@ -38,12 +38,14 @@ export function overPg(pool: Notifying, send: Send): Wakeups {
     connection.on("notification", ({ channel, payload }) => message(channel, payload));
     connection.on("error", ended);
     connection.on("end", () => ended(new Error("the connection was closed")));
+
     let last = connection.connect().then(() => connection.unref?.()) as Promise<unknown>;
     // pg expects one statement at a time on a connection.
     const run = (verb: string) => (channel: string) => {
       last = last.then(() => connection.query(`${verb} "${channel.replaceAll('"', '""')}"`));
       return last;
     };
+
     return {
       opened: last,
       subscribe: run("LISTEN"),
@@ -56,11 +58,13 @@ export function overPg(pool: Notifying, send: Send): Wakeups {
 export function overPostgresJs(sql: Listening, send: Send): Wakeups {
   return withEcho(sql, send, ({ message }) => {
     const channels = new Map<string, ReturnType<Listening["listen"]>>();
+
     async function unsubscribe(channel: string): Promise<void> {
       const listening = channels.get(channel);
       channels.delete(channel);
       await (await listening)?.unlisten();
     }
+
     return {
       opened: Promise.resolve(),
       subscribe(channel) {
@@ -88,6 +92,7 @@ function withEcho(client: object, send: Send, connect: Connect): Wakeups {
   let pollUntil = 0;
   const open: Connect = ({ message, ended }) => {
     if (Date.now() < pollUntil) throw new Error(NO_ECHO);
+
     let onEcho = () => {};
     const echoed = new Promise<void>((resolve) => {
       onEcho = resolve;
@@ -96,6 +101,7 @@ function withEcho(client: object, send: Send, connect: Connect): Wakeups {
       ended,
       message: (channel, text) => (channel === ECHO ? text && onEcho() : message(channel, text)),
     });
+
     async function test(): Promise<void> {
       await subscriber.opened;
       await subscriber.subscribe(ECHO);
@@ -106,6 +112,7 @@ function withEcho(client: object, send: Send, connect: Connect): Wakeups {
         throw new Error(NO_ECHO);
       });
     }
+
     return {
       ...subscriber,
       opened: test(),
@@ -116,6 +123,7 @@ function withEcho(client: object, send: Send, connect: Connect): Wakeups {
       },
     };
   };
+
   return subscriptionsOf(client, open, {
     isRefusal: (text) => text === NO_ECHO,
     hintFor: (text) => (text === NO_ECHO ? HINT : "Check that PostgreSQL accepts another connection from this host"),

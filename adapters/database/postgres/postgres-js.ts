@@ -40,6 +40,7 @@ const UNKNOWN = "transaction() cannot guard this version of postgres.js. Update 
 export async function confine(tx: unknown): Promise<void> {
   // Version 4 added `begin` to a transaction.
   if (!Object(tx).savepoint || Object(tx).begin) return;
+
   const connection = await connectionOf(tx as Sql);
   const checks = checksOf(connection);
   const { reserved } = connection;
@@ -50,6 +51,7 @@ export async function confine(tx: unknown): Promise<void> {
     const { reject, strings } = statement;
     const refused = refusal();
     if (refused) return refused;
+
     if (END.test(`${strings[0]}`)) end = ended();
     statement.reject = (error) => {
       // The socket has failed but not closed yet. If a rollback were sent now, the connection would wait forever for a
@@ -64,20 +66,24 @@ export async function confine(tx: unknown): Promise<void> {
     const { file, savepoint } = sql;
     // This only reads the handler, because postgres.js does not send a statement until it is awaited.
     checks.set(sql.unsafe("").handler, check);
+
     sql.file = (...args) => {
       const statement = file(...args);
       checks.set(statement.handler, check);
       return statement;
     };
+
     sql.savepoint = async (...args) => {
       const refused = refusal();
       if (refused) throw refused;
+
       if (Array.isArray(args[0])) return sql.savepoint((inner: Sql) => inner(...args));
       const callback = args.pop() as (inner: Sql) => unknown;
       return savepoint(...args, (inner: Sql) => callback(register(inner)));
     };
     return sql;
   }
+
   register(tx as Sql);
 }
 
@@ -94,6 +100,7 @@ function connectionOf(sql: Sql): Promise<Connection> {
 
 function checksOf(connection: Connection): Checks {
   if (connection[CHECKS]) return connection[CHECKS];
+
   const checks: Checks = new WeakMap();
   const { execute } = connection;
   connection[CHECKS] = checks;

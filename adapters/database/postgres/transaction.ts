@@ -72,6 +72,7 @@ function openerOf(given: object): (work: Work) => Promise<unknown> {
       "transaction() opens its own transaction. In an existing one, run store.guard(lease) first.",
     );
   }
+
   if (has("$transaction")) return (work) => db.$transaction((tx) => work(tx, (text) => tx.$executeRawUnsafe(text)));
   if (has("begin", "unsafe")) return (work) => db.begin((tx) => inPostgresJs(tx, work));
   if (has("transaction", "selectFrom")) {
@@ -100,6 +101,7 @@ function openerOf(given: object): (work: Work) => Promise<unknown> {
 
 async function inPostgresJs(tx: Tx, work: Work): Promise<unknown> {
   await confine(tx);
+
   const { rollback } = tx;
   let hasEnded = false;
   if (rollback) {
@@ -108,6 +110,7 @@ async function inPostgresJs(tx: Tx, work: Work): Promise<unknown> {
       return rollback();
     };
   }
+
   return work(
     tx,
     (text) => tx.unsafe(text),
@@ -122,10 +125,12 @@ function inDrizzle(db: Members, work: Work): Promise<unknown> {
   if (clientHas("escapeLiteral")) {
     throw new LockOptionsError("transaction() needs a dedicated connection. Give Drizzle a pg Pool, not a Client.");
   }
+
   async function run(tx: Tx): Promise<unknown> {
     await confine(tx.session?.client);
     return work(tx, (text) => tx.execute(text));
   }
+
   if (!session || !clientHas("connect", "Client")) return db.transaction(run);
   // A connection that Drizzle takes from the pool itself is never returned if BEGIN fails.
   return borrow(session.client, (value) => Object.create(session, { client: { value } }).transaction(run));
@@ -173,6 +178,7 @@ export async function transaction(
   if (isolation !== undefined && !/^(read committed|repeatable read|serializable)$/.test(isolation)) {
     rejectOption("isolation", isolation, '"read committed", "repeatable read" or "serializable"');
   }
+
   const open = openerOf(db);
   for (let tries = 0; ; tries++) {
     const began = Date.now();
@@ -182,9 +188,11 @@ export async function transaction(
         if (isolation) await run(`SET TRANSACTION ISOLATION LEVEL ${isolation}`);
         await run(guard);
         hasPassed = true;
+
         const result = await callback(tx);
         // A callback of postgres.js may return an array of statements, which are sent only when they are awaited.
         if (Array.isArray(result)) await Promise.all(result.filter((each) => each instanceof Promise));
+
         if (!hasEnded?.()) await assertGuarded(run);
         return result;
       });

@@ -15,6 +15,7 @@ export function sqlite(name = "holdfast_locks"): Dialect {
       `database(): table may only contain lowercase letters, digits and _, but got ${truncate(JSON.stringify(name))}.`,
     );
   }
+
   const table = `"${name}"`;
   const create = [
     `CREATE TABLE IF NOT EXISTS ${table} (
@@ -28,6 +29,7 @@ export function sqlite(name = "holdfast_locks"): Dialect {
 )`,
     `CREATE INDEX IF NOT EXISTS "${name}_lives" ON ${table} (lives)`,
   ];
+
   const columns = "version, revision, fence, expires, lives, state";
   const written = "RETURNING 'written' AS outcome";
   const insert = `INSERT INTO ${table} (${columns}, key) VALUES (?, 0, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING ${written}`;
@@ -37,6 +39,7 @@ export function sqlite(name = "holdfast_locks"): Dialect {
   const updateUnindexed = update("(version, revision, fence, expires, state) = (?, 0, ?, ?, ?)");
   const row = `${NOW} * 1000 AS time, coalesce(version, 0) AS version, coalesce(revision, 0) AS revision,
   coalesce(fence, 0) AS fence, coalesce(state, '{}') AS state, 0 AS applied, lives`;
+
   return {
     errors,
     schema: `${create.join(";\n")};\n`,
