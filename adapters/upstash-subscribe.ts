@@ -79,9 +79,8 @@ export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOpt
         const limit = setTimeout(abort, Math.min(timeout, 2 ** 31 - 1));
 
         const closed: Promise<void> = stream(channel, controller.signal, (data) => {
-          const [, kind, rest = ""] = /^\s*(\w+),(.*)/s.exec(data) ?? [];
-          if (!rest.startsWith(`${channel},`)) return;
-          if (kind === "message") onMessage(rest.slice(channel.length + 1));
+          const { kind, payload } = parseEvent(data, channel);
+          if (kind === "message") onMessage(payload);
           if (kind !== "subscribe") return;
           clearTimeout(limit);
           resolve({ closed });
@@ -97,4 +96,11 @@ export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOpt
   }
 
   return { listen: (channel, onMessage) => reconnecting(onMessage, connect(channel)), independent: true };
+}
+
+/** An event has the form `kind,channel,payload`. Anything else, or an event of another channel, is "unrelated". */
+function parseEvent(data: string, channel: string): { kind: string; payload: string } {
+  const [, kind = "", rest = ""] = /^\s*(\w+),(.*)/s.exec(data) ?? [];
+  if (!rest.startsWith(`${channel},`)) return { kind: "unrelated", payload: "" };
+  return { kind, payload: rest.slice(channel.length + 1) };
 }

@@ -49,7 +49,9 @@ export class LastWrite {
     while (this.#recovered < this.#forgotten) {
       const forgotten = this.#forgotten;
       // A user who may not write cannot renew a lock, but may still inspect one.
-      await this.#writeNothing().catch((error) => isDenied(error) || Promise.reject(error));
+      await this.#writeNothing().catch((error) => {
+        if (!isDenied(error)) throw error;
+      });
       this.#recovered = Math.max(this.#recovered, forgotten);
     }
     return this.#time;

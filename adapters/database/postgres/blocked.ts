@@ -89,8 +89,9 @@ async function terminateStalled(
     const [progress = "", stalledFor, ttl] = parseColumns(blocker, "progress", "stalled", "ttl").map(String);
     const since = earlier[progress] ?? now - Number(stalledFor);
     sightings[progress] = since;
-    if (now - since > Number(ttl) && (await table.sendIfAllowed(sql.terminate, [rowKeyOf(lock), progress])).length) {
-      hasTerminated = true;
+    if (now - since > Number(ttl)) {
+      const terminated = await table.sendIfAllowed(sql.terminate, [rowKeyOf(lock), progress]);
+      if (terminated.length) hasTerminated = true;
     }
   }
 

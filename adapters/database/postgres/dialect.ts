@@ -96,6 +96,7 @@ SELECT CASE WHEN EXISTS (SELECT FROM written) THEN 'written' WHEN NOT ok THEN 'g
   (SELECT count(pg_notify(m->>0, m->>1)) FROM written, json_array_elements($8::text::json) AS m) AS messages,
   CASE WHEN $7::text = 'lazy' THEN ${COMMIT_LAZILY} ELSE ${COMMIT_DURABLY} END AS commit
 FROM allowed`;
+
   const row = "$2::text::bigint, 0, $3::text::bigint, $4::text::bigint, $5::text::bigint, $6::text";
   const unchanged = "key = $1::text AND version = $9::text::bigint AND revision = $10::text::bigint";
   const insert = statement(
@@ -106,6 +107,7 @@ FROM allowed`;
     `EXISTS (SELECT FROM ${table} WHERE ${unchanged})`,
     `UPDATE ${table} SET (${COLUMNS}) = (${row}) WHERE ${unchanged} AND (SELECT ok FROM allowed)`,
   );
+
   return (key, change) => {
     const { from, version, fence, expires, lives, kind, messages } = change;
     const state = storedState(change);

@@ -77,33 +77,42 @@ extended AS (
 SELECT ${rowColumns("time", "EXISTS (SELECT FROM extended)")} FROM clock LEFT JOIN ${table} ON key = $1::text`;
 
   return (key, { name, args }) => {
-    if (name === "acquire" || name === "line-acquire") {
-      // The other arguments only matter if the lock is held, which leaves it to the script.
-      const { token, ttl, recordTtl, waited, wantsTimeLeft, address, entryTtl, fair, ...others } = {
-        ...readArguments("acquire", args),
-        ...readArguments("line-acquire", args),
-      };
-      others satisfies NoOtherArguments;
-      if (!recordTtl || waited) return undefined;
-      const values = [key, asciiJson(token), idOf(token), ttl, recordTtl];
-      return { statement: [acquire, values], reply: (time) => reply("granted", Number(ttl), `${time}`) };
-    }
-    if (name === "extend") {
-      const { token, ttl, ...others } = readArguments(name, args);
-      others satisfies NoOtherArguments;
-      if (!ttl) return undefined;
-      return { statement: [extend, [key, asciiJson(token), ttl]], reply: () => reply("held", Number(ttl)) };
-    }
-    if (name === "release" || name === "line-release") {
-      // The other arguments only matter if the lock is not held or has waiters.
-      const { token, keepFor, recordTtl, address, nextToken, nextTtl, ...others } = {
-        ...readArguments("release", args),
-        ...readArguments("line-release", args),
-      };
-      others satisfies NoOtherArguments;
-      if (keepFor !== "0" || isFlight(token)) return undefined;
-      return { statement: [release, [key, asciiJson(token)]], reply: () => reply("freed") };
-    }
+    if (name === "acquire" || name === "line-acquire") return acquirePath(acquire, key, args);
+    if (name === "extend") return extendPath(extend, key, args);
+    if (name === "release" || name === "line-release") return releasePath(release, key, args);
     return undefined;
   };
+}
+
+function acquirePath(sql: string, key: string, args: Step["args"]): FastPath | undefined {
+  // The other arguments only matter if the lock is held, which leaves it to the script.
+  const { token, ttl, recordTtl, waited, wantsTimeLeft, address, entryTtl, fair, ...others } = {
+    ...readArguments("acquire", args),
+    ...readArguments("line-acquire", args),
+  };
+  others satisfies NoOtherArguments;
+
+  if (!recordTtl || waited) return undefined;
+  const values = [key, asciiJson(token), idOf(token), ttl, recordTtl];
+  return { statement: [sql, values], reply: (time) => reply("granted", Number(ttl), `${time}`) };
+}
+
+function extendPath(sql: string, key: string, args: Step["args"]): FastPath | undefined {
+  const { token, ttl, ...others } = readArguments("extend", args);
+  others satisfies NoOtherArguments;
+
+  if (!ttl) return undefined;
+  return { statement: [sql, [key, asciiJson(token), ttl]], reply: () => reply("held", Number(ttl)) };
+}
+
+function releasePath(sql: string, key: string, args: Step["args"]): FastPath | undefined {
+  // The other arguments only matter if the lock is not held or has waiters.
+  const { token, keepFor, recordTtl, address, nextToken, nextTtl, ...others } = {
+    ...readArguments("release", args),
+    ...readArguments("line-release", args),
+  };
+  others satisfies NoOtherArguments;
+
+  if (keepFor !== "0" || isFlight(token)) return undefined;
+  return { statement: [sql, [key, asciiJson(token)]], reply: () => reply("freed") };
 }

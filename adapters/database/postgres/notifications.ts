@@ -68,13 +68,14 @@ export function overPostgresJs(sql: Listening, send: Send): Wakeups {
     return {
       opened: Promise.resolve(),
       subscribe(channel) {
-        let opened = 0;
-        // After a reconnect, an empty message signals that notifications may have been lost.
-        const listening = sql.listen(
-          channel,
-          (text) => message(channel, text),
-          () => opened++ && message(channel, ""),
-        );
+        let hasConnected = false;
+        function onListen(): void {
+          // After a reconnect, an empty message signals that notifications may have been lost.
+          if (hasConnected) message(channel, "");
+          hasConnected = true;
+        }
+
+        const listening = sql.listen(channel, (text) => message(channel, text), onListen);
         channels.set(channel, listening);
         return listening;
       },
@@ -99,7 +100,10 @@ function withEcho(client: object, send: Send, connect: Connect): Wakeups {
     });
     const subscriber = connect({
       ended,
-      message: (channel, text) => (channel === ECHO ? text && onEcho() : message(channel, text)),
+      message(channel, text) {
+        if (channel !== ECHO) message(channel, text);
+        else if (text) onEcho();
+      },
     });
 
     async function test(): Promise<void> {

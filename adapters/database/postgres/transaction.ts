@@ -164,30 +164,28 @@ async function assertGuarded(run: Run): Promise<void> {
 
 export async function transaction(
   db: object,
-  { dialect, guard, name, names, ttl }: Guarding,
+  guarding: Guarding,
   callback: (tx: unknown) => unknown,
   options: TransactionOptions = {},
 ): Promise<unknown> {
+  const { dialect, guard, ttl } = guarding;
   if (dialect === "sqlite") {
     throw new LockOptionsError(
       "transaction() only supports PostgreSQL. In SQLite, run store.guard(lease) first in your transaction or batch.",
     );
   }
   if (typeof callback !== "function") rejectOption("callback", callback, "a function");
-  const { isolation } = readObject(options, "options", ["isolation"]) as TransactionOptions;
-  if (isolation !== undefined && !/^(read committed|repeatable read|serializable)$/.test(isolation)) {
-    rejectOption("isolation", isolation, '"read committed", "repeatable read" or "serializable"');
-  }
-
+  const isolation = isolationOf(options);
   const open = openerOf(db);
+
   for (let tries = 0; ; tries++) {
-    const began = Date.now();
-    let hasPassed = false;
+    const beganAt = Date.now();
+    let hasPassedGuard = false;
     try {
       return await open(async (tx, run, hasEnded) => {
         if (isolation) await run(`SET TRANSACTION ISOLATION LEVEL ${isolation}`);
         await run(guard);
-        hasPassed = true;
+        hasPassedGuard = true;
 
         const result = await callback(tx);
         // A callback of postgres.js may return an array of statements, which are sent only when they are awaited.
@@ -197,18 +195,37 @@ export async function transaction(
         return result;
       });
     } catch (cause) {
-      if (isDisconnected(cause) && Date.now() - began >= ttl) {
-        throw new Error(
-          `The transaction lost its connection, probably because it was idle for the lease's TTL (${ttl} ms). Call slow services before the transaction, or increase "ttl".`,
-          { cause },
-        );
-      }
-      const code = hasPassed ? "" : codeOf(cause);
-      const message = `Lost lock ${quoted(names)}: another caller has claimed it, or the lock table was dropped. The transaction did not run. Acquire the lock again.`;
-      if (code === "HF001") throw new LockLostError(message, { lockName: name, reason: "taken", cause });
-      // A renewal or a waiter changed the row just after the snapshot was taken.
-      if (code !== "40001" || tries === MAX_TRIES) throw cause;
+      if (isDisconnected(cause) && Date.now() - beganAt >= ttl) throw idleTimeoutError(ttl, cause);
+      if (hasPassedGuard) throw cause;
+      throwUnlessRetryable(cause, guarding, tries);
       await pause(tries);
     }
   }
+}
+
+function isolationOf(options: TransactionOptions): TransactionOptions["isolation"] {
+  const { isolation } = readObject(options, "options", ["isolation"]) as TransactionOptions;
+  if (isolation !== undefined && !/^(read committed|repeatable read|serializable)$/.test(isolation)) {
+    rejectOption("isolation", isolation, '"read committed", "repeatable read" or "serializable"');
+  }
+  return isolation;
+}
+
+/** Handles an error from before the callback has run. */
+function throwUnlessRetryable(cause: unknown, { name, names }: Guarded, tries: number): void {
+  const code = codeOf(cause);
+  if (code === "HF001") {
+    const message = `Lost lock ${quoted(names)}: another caller has claimed it, or the lock table was dropped. The transaction did not run. Acquire the lock again.`;
+    throw new LockLostError(message, { lockName: name, reason: "taken", cause });
+  }
+
+  // 40001 means that a renewal or a waiter changed the row just after the snapshot was taken.
+  if (code !== "40001" || tries === MAX_TRIES) throw cause;
+}
+
+function idleTimeoutError(ttl: number, cause: unknown): Error {
+  return new Error(
+    `The transaction lost its connection, probably because it was idle for the lease's TTL (${ttl} ms). Call slow services before the transaction, or increase "ttl".`,
+    { cause },
+  );
 }
