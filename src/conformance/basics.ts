@@ -14,10 +14,12 @@ export function basics(scenario: Scenario, timed: TimedScenario): void {
     atLeast(lease.expiresAt, before + 19_000, "expiresAt");
     atMost(lease.remaining(), 20_000, "remaining()");
     equal(lease.held, true, "held");
+
     const { held, remaining } = await others.query("a");
     equal(held, true, "held, as seen by another client");
     atMost(remaining, 20_000, "milliseconds left in the backend");
     atLeast(remaining, 20_000 - elapsed() - 200, "milliseconds left in the backend");
+
     equal(await lease.release(), true, "release()");
     equal(lease.held, false, "held after the release");
     equal(lease.remaining(), 0, "remaining() after the release");
@@ -29,6 +31,7 @@ export function basics(scenario: Scenario, timed: TimedScenario): void {
       const lease = await locks.acquire("a");
       await isTaken("a", "by another client");
       equal(await locks.tryAcquire("a"), null, "the same client, a second time");
+
       const second = await others.acquire("b");
       ok(second.token !== lease.token, "two leases have the same token");
       equal(await lease.release(), true, "release() of the first lock");
@@ -54,6 +57,7 @@ export function basics(scenario: Scenario, timed: TimedScenario): void {
         turns++;
       }),
     );
+
     await Promise.all(callers);
     equal(most, 1, "concurrent callbacks");
     equal(turns, 10, "completed callbacks");
@@ -67,6 +71,7 @@ export function basics(scenario: Scenario, timed: TimedScenario): void {
       equal(leases[index]?.owner, `owner of ${name}`, "a lease's owner");
       equal((await locks.query(name)).holders[0]?.owner, `owner of ${name}`, "the owner in the backend");
     }
+
     equal(new Set(leases.map(({ token }) => token)).size, 10, "distinct tokens");
     await leases[3]?.release();
     await isFree("n3", "the released lock");
@@ -84,10 +89,12 @@ export function basics(scenario: Scenario, timed: TimedScenario): void {
   timed("an expired lease does not affect the next holder", async ({ locks, others, isTaken }, ms) => {
     const first = await locks.acquire("a", { ttl: ms(1000) });
     const second = await others.acquire("a", { ttl: "20s" });
+
     equal(await releaseInTime(first, ms(1000)), false, "release() of an expired lease");
     equal(await first.verify(), false, "verify() of an expired lease");
     const error = await fails(first.extend("60s"), "LOST", "extend() of an expired lease");
     equal(error.reason, "expired", "the loss reason");
+
     await isTaken("a", "after the late release");
     equal(await second.verify(), true, "verify() of the next holder's lease");
     atMost((await others.query("a")).remaining, 20_000, "milliseconds left of the next holder's lock");
@@ -96,11 +103,13 @@ export function basics(scenario: Scenario, timed: TimedScenario): void {
   timed("a crashed holder's lock expires after its TTL", async ({ transport, locks, open, isTaken }, ms) => {
     const tapped = tap(transport);
     const doomed = await open(tapped.transport).acquire("a", { ttl: ms(1000), renew: true });
+
     // Simulate a crash by dropping all further requests.
     tapped.pass = async () => {
       throw new Error("conformance: crashed");
     };
     await beforeExpiry(doomed, () => isTaken("a", "right after the crash"));
+
     const { remaining } = await locks.query("a");
     atLeast(remaining, doomed.remaining(), "milliseconds left in the backend, compared with the lease");
     await until(async () => !(await locks.query("a")).held, "the crashed holder's lock did not expire");
@@ -113,6 +122,7 @@ export function basics(scenario: Scenario, timed: TimedScenario): void {
     atLeast(await lease.extend("60s"), first + 40_000, "what extend() resolves to");
     const longer = (await others.query("a")).remaining;
     atLeast(longer, 40_000, "milliseconds left after extend(60s)");
+
     atLeast(await lease.extend("1s"), first + 40_000, "what a shorter extend() resolves to");
     atLeast((await others.query("a")).remaining, 35_000, "milliseconds left after a shorter extend()");
     atMost((await others.query("a")).remaining, 60_000, "milliseconds left");
@@ -125,6 +135,7 @@ export function basics(scenario: Scenario, timed: TimedScenario): void {
       equal((await others.query("a")).holders[0]?.owner, owner, "the owner from query()");
       equal(await lease.extend("40s").then(() => lease.release()), true, "release()");
     }
+
     const lease = await locks.acquire("a");
     equal((await others.query("a")).holders[0]?.owner, undefined, "the owner of a lock without a label");
     await lease.release();

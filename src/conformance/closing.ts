@@ -11,6 +11,7 @@ export function closing(scenario: Scenario, timed: TimedScenario): void {
     const locks = open(transport);
     const waits = [locks.acquire("a"), locks.request("a", () => {}), locks.acquire("a", { wait: "1h" })];
     const failures = waits.map((wait) => fails(wait, "CLOSED", "a wait during close()"));
+
     await locks.close();
     await Promise.all(failures);
     await holder.release();
@@ -21,6 +22,7 @@ export function closing(scenario: Scenario, timed: TimedScenario): void {
     const tapped = tap(transport);
     const locks = open(tapped.transport);
     await locks.close();
+
     await fails(locks.acquire("a"), "CLOSED", "acquire() after close()");
     await fails(locks.tryAcquire("a"), "CLOSED", "tryAcquire() after close()");
     await fails(
@@ -29,6 +31,7 @@ export function closing(scenario: Scenario, timed: TimedScenario): void {
       "request() after close()",
     );
     await fails(locks.withOptions({ ttl: "20s" }).acquire("a"), "CLOSED", "acquire() of withOptions() after close()");
+
     await locks.close();
     equal(tapped.requests.length, 0, "requests sent");
   });
@@ -37,6 +40,7 @@ export function closing(scenario: Scenario, timed: TimedScenario): void {
     const locks = open(transport);
     const lease = await locks.acquire("a");
     const { signal } = lease;
+
     await locks.close();
     ok(signal.aborted, "the signal did not abort");
     const error = await fails(Promise.reject(signal.reason), "LOST", "the signal's reason");
@@ -53,6 +57,7 @@ export function closing(scenario: Scenario, timed: TimedScenario): void {
       await closed;
       return "done";
     });
+
     const error = await fails(request, "LOST", "request() during close()");
     equal(error.reason, "closed", "the loss reason");
     equal(error.result, "done", "result");
@@ -71,6 +76,7 @@ export function closing(scenario: Scenario, timed: TimedScenario): void {
       });
       return "done";
     });
+
     equal(await unlessExpired(result), "done", "what request() resolves to");
     await closed;
     await isFree("a", "after close()");
@@ -80,6 +86,7 @@ export function closing(scenario: Scenario, timed: TimedScenario): void {
     const locks = open(transport);
     const lease = await locks.acquire("a");
     const { signal } = lease;
+
     await locks.close({ grace: "200ms" });
     equal(signal.aborted, true, "signal.aborted");
     equal(lease.held, false, "held");
@@ -98,6 +105,7 @@ export function closing(scenario: Scenario, timed: TimedScenario): void {
     const locks = open(tapped.transport);
     const lease = await locks.acquire("a", { ttl: "1s", renew: true });
     await until(() => tapped.requests.length > 1 || !lease.held, "nothing was renewed");
+
     await locks.close();
     const sent = tapped.requests.length;
     await sleep(500);

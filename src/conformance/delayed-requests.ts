@@ -27,6 +27,7 @@ export function stragglers(scenario: Scenario): void {
       const lease = await open(tapped.transport).acquire("a", { ttl: "20s" });
       await lease.extend("30s");
       const shorter = tapped.requests.at(-1);
+
       await lease.extend("60s");
       await shorter?.();
       atLeast((await others.query("a")).remaining, 40_000, "milliseconds left");
@@ -42,8 +43,10 @@ export function stragglers(scenario: Scenario): void {
     await lease.extend("60s");
     const extend = tapped.requests.at(-1);
     await lease.release();
+
     await extend?.();
     await isFree("a", "after the late extend");
+
     const next = await others.acquire("a", { ttl: "20s" });
     await extend?.();
     atMost((await others.query("a")).remaining, 20_000, "milliseconds left of the next holder's lock");
@@ -57,6 +60,7 @@ export function stragglers(scenario: Scenario): void {
     const options = { wait: "200ms", ttl: "60s", waitUntil };
     await fails(open(tapped.transport).acquire("a", options), "BACKEND", "acquire() without a response");
     await cleanedUp();
+
     await late.arrive();
     await isFree("a", "after the late acquire");
 
@@ -75,8 +79,10 @@ export function stragglers(scenario: Scenario): void {
     };
     const tapped = tap(transport, first(executedUnanswered, late.pass));
     const locks = open(tapped.transport);
+
     await fails(locks.acquire("a", { wait: "200ms", ttl: "500ms" }), "BACKEND", "acquire() without a response");
     await until(() => tapped.requests.length > 1, "no cleanup was sent");
+
     tapped.pass = asIs;
     const lease = await locks.acquire("a", { ttl: "20s" });
     await late.arrive();
@@ -96,10 +102,12 @@ export function stragglers(scenario: Scenario): void {
         await sleep(1965 - elapsed());
         return reply;
       });
+
       const lease = await open(tapped.transport).acquire("a", { ttl: "2s", wait: "1m" });
       equal(lease.held, true, "held");
       atMost(lease.remaining(), 2000, "remaining()");
       ok(tapped.requests.length > 1, "a reply was accepted although the lock had already expired");
+
       const next = await others.acquire("a");
       equal(lease.held, false, "held after another caller acquired the lock");
       equal(await next.verify(), true, "verify() of the next holder");
@@ -113,6 +121,7 @@ export function stragglers(scenario: Scenario): void {
       await sleep(500);
       return reply;
     });
+
     const lease = await open(tapped.transport).acquire("a", { ttl: "30s" });
     // The margin for clock drift accounts for only 302 ms.
     atMost(lease.remaining(), 29_500, "remaining() of a 30 s lock that took 500 ms to acquire");
@@ -129,6 +138,7 @@ export function stragglers(scenario: Scenario): void {
       await sleep(20);
       return request().finally(() => inFlight--);
     };
+
     const calls = [lease.extend("30s"), lease.verify(), lease.extend("40s"), lease.verify(), lease.release()];
     await Promise.allSettled(calls);
     equal(await calls.at(-1), true, "release()");

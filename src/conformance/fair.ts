@@ -44,6 +44,7 @@ async function queueWaiters({ transport, other, open, locks }: Fixture, length: 
       answered = true;
       return reply;
     };
+
     const wait = open(tapped.transport, FAIR).request("a", () => void served.push(index));
     wait.catch(() => {});
     waits.push(wait);
@@ -82,9 +83,11 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
     const { others, open, transport } = fixture;
     const elapsed = stopwatch();
     const { holder, served, waits } = await queueWaiters(fixture, 1);
+
     const tapped = tap(transport);
     equal(await open(tapped.transport, FAIR).tryAcquire("a"), null, "tryAcquire() of a held lock");
     equal(tapped.requests.length, 1, "requests sent");
+
     await holder.release();
     const lease = await others.tryAcquire("a", FAIR);
     if (lease) {
@@ -98,6 +101,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
 
   scenario("a waiter that aborts or times out leaves the queue", async (fixture) => {
     const { holder, served, waits } = await queueWaiters(fixture, 1);
+
     const controller = new AbortController();
     const reason = new Error("not wanted");
     const left = fixture.locks.acquire("a", { ...FAIR, signal: controller.signal, waitUntil: fixture.waitUntil });
@@ -105,10 +109,12 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
     await sleep(100);
     const short = { fair: true, wait: "300ms", waitUntil: fixture.waitUntil } as const;
     const late = rejection(fixture.others.acquire("a", short), "a short wait");
+
     controller.abort(reason);
     equal(await rejection(left, "acquire()"), reason, "what acquire() rejects with");
     await late;
     await fixture.cleanedUp();
+
     await holder.release();
     await Promise.all(waits);
     equal(served.length, 1, "waiters served");
@@ -120,6 +126,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
   scenario("fair and unfair callers exclude each other", async ({ locks, others }) => {
     const unfair = await others.acquire("a", { fair: false });
     equal(await locks.tryAcquire("a", FAIR), null, "fair tryAcquire() of a lock held by an unfair caller");
+
     const wait = locks.acquire("a", FAIR);
     await sleep(100);
     equal(await unfair.release(), true, "release()");
@@ -134,6 +141,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
     async ({ transport, locks, others, open }) => {
       const holder = await locks.acquire("a", FAIR);
       const elapsed = stopwatch();
+
       // This waiter receives nothing after its first reply, so it never learns that the lock was handed to it.
       const { tapped, answered } = respondsOnce(withLongestEntry(transport));
       const deaf = open(tapped.transport, { ...FAIR, owner: "deaf", commandTimeout: "1s" }).acquire("a", {
@@ -142,6 +150,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
       const ended = rejection(deaf, "acquire() of a waiter that gets no responses");
       ended.catch(() => {});
       await answered;
+
       await holder.release();
       const [{ held, holders }, rival] = await Promise.all([
         others.query("a"),
@@ -154,6 +163,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
         equal(rival, null, "tryAcquire() of a lock that was handed over");
         equal(await others.forceRelease("a"), true, "forceRelease()");
       });
+
       const lease = await others.acquire("a", FAIR);
       equal(await lease.release(), true, "release()");
       await ended;
@@ -163,10 +173,12 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
   scenario("a dead waiter delays the next one by only a few seconds", async (fixture) => {
     const { transport, locks, others, open } = fixture;
     const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
+
     const { tapped, answered } = respondsOnce(transport);
     const dead = open(tapped.transport, { ...FAIR, commandTimeout: "1s" }).acquire("a");
     dead.catch(() => {});
     await answered;
+
     const wait = others.acquire("a", FAIR);
     await sleep(100);
     await holder.release();
@@ -182,6 +194,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
     timed(`the order is preserved when ${what}`, async ({ transport, other, open, locks }) => {
       const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
       const elapsed = stopwatch();
+
       const fences: number[] = [];
       const served: number[] = [];
       const inside = new Set<Lease>();
@@ -200,6 +213,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
         await until(() => tapped.requests.length > 1, "nothing was sent");
         await sleep(50);
       }
+
       await holder.release();
       await Promise.all(waits);
       equal(fences.join(), [...fences].sort((a, b) => a - b).join(), "fencing tokens in acquisition order");

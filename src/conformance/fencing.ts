@@ -19,9 +19,11 @@ export function fencing(scenario: Scenario): void {
     const first = await locks.acquire("a", { ttl: "1s" });
     const second = await others.acquire("a");
     ok(second.fence > first.fence, `after expiry: ${second.fence} is not larger than ${first.fence}`);
+
     await remove(second);
     const third = await locks.acquire("a");
     ok(third.fence > second.fence, `after a deletion: ${third.fence} is not larger than ${second.fence}`);
+
     await others.forceRelease("a");
     const fourth = await others.acquire("a");
     ok(fourth.fence > third.fence, `after forceRelease(): ${fourth.fence} is not larger than ${third.fence}`);
@@ -42,12 +44,14 @@ export function fencing(scenario: Scenario): void {
     const { fence, expiresAt } = lease;
     await until(() => lease.expiresAt > expiresAt + 50 || !lease.held, "nothing was renewed");
     equal(lease.fence, fence, "the fencing token after a renewal");
+
     const second = await others.acquire("b", { ttl: "20s" });
     const minted = second.fence;
     await second.extend("40s");
     await second.verify();
     equal(second.fence, minted, "the fencing token after extend() and verify()");
     equal((await locks.query("b")).holders[0]?.fence, minted, "the fencing token from query()");
+
     await second.release();
     equal(second.fence, minted, "the fencing token after the release");
   });
@@ -61,6 +65,7 @@ export function fencing(scenario: Scenario): void {
       equal(held, true, "held");
       if (!fair) equal(holders[0]?.fence, undefined, "the fencing token from query()");
       atMost(remaining, 30_000, "milliseconds left");
+
       equal(await lease.verify(), true, "verify()");
       await lease.extend("40s");
       equal(await lease.release(), true, "release()");
@@ -74,6 +79,7 @@ export function fencing(scenario: Scenario): void {
     const second = await locks.acquire("a");
     ok(second.fence > first.fence, `fencing token ${second.fence} is not larger than ${first.fence}`);
     await second.release();
+
     const without = await others.acquire("a", { fence: false });
     const { holders } = await locks.query("a");
     if (!fair) equal(holders[0]?.fence, undefined, "the next holder's fencing token from query()");

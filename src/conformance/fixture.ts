@@ -66,6 +66,7 @@ export async function perform(
   };
   const locks = open(transport);
   const others = open(other);
+
   try {
     await run({
       transport,

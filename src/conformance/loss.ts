@@ -10,12 +10,14 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
     const lease = await locks.acquire("a", { ttl: ms(3000), renew: true });
     let fired = 0;
     lease.signal.addEventListener("abort", () => fired++);
+
     await beforeExpiry(lease, async () => {
       equal(await others.forceRelease("a"), true, "forceRelease()");
       await aborted(lease.signal, "the signal did not abort after a forced release");
       const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
       equal(error.reason, "taken", "the loss reason");
     });
+
     equal(lease.held, false, "held");
     equal(await lease.verify(), false, "verify()");
     equal(await fails(lease.extend(), "LOST", "extend()"), lease.signal.reason, "what extend() rejects with");
@@ -26,6 +28,7 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
   timed("a renewal detects that the key was deleted", async ({ locks, remove }, ms) => {
     const lease = await locks.acquire("a", { ttl: ms(3000), renew: true });
     const { signal } = lease;
+
     await beforeExpiry(lease, async () => {
       await remove(lease);
       await aborted(signal, "the signal did not abort after a deletion");
@@ -49,6 +52,7 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
       const lease = await locks.acquire("a", { ttl: "20s" });
       await remove(lease);
       const next = await others.acquire("a");
+
       equal(await lease.verify(), false, "verify() of the first lease");
       const error = await fails(lease.extend(), "LOST", "extend() of the first lease");
       equal(error.reason, "taken", "the loss reason");
@@ -63,6 +67,7 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
       await others.forceRelease("a");
       return result;
     });
+
     const error = await fails(request, "LOST", "request() whose lock was lost");
     equal(error.reason, "taken", "the loss reason");
     equal(error.result, result, "result");
@@ -74,6 +79,7 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
       await aborted(signal, "the signal did not abort at the deadline");
       return "done";
     });
+
     const error = await fails(request, "LOST", "request() without renewal");
     equal(error.reason, "expired", "the loss reason");
     equal(error.result, "done", "result");
@@ -106,11 +112,13 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
     timed(`renewals that ${what} lose the lock at the deadline`, async ({ transport, open, others }, ms) => {
       const tapped = tap(transport);
       const lease = await open(tapped.transport).acquire("a", { ttl: ms(1500), renew: true });
+
       tapped.pass = pass;
       await aborted(lease.signal, "the signal did not abort");
       const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
       inTime(error.reason !== "expired", "the lease expired before a renewal had failed");
       equal(error.reason, "unreachable", "the loss reason");
+
       tapped.pass = asIs;
       await others.acquire("a");
       equal(await releaseInTime(lease, ms(1500)), false, "release()");
@@ -122,6 +130,7 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
     const lease = await open(tapped.transport).acquire("a", { ttl: ms(2000), renew: true });
     const sent = tapped.requests.length;
     tapped.pass = (request, number) => (number === sent + 1 ? requestLost : asIs)(request, number);
+
     await sleep(ms(2300));
     await beforeExpiry(lease, async () => {
       equal(lease.held, true, "held");

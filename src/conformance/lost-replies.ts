@@ -21,6 +21,7 @@ export function lostReplies(scenario: Scenario): void {
         const [holder] = (await others.query("a")).holders;
         equal(holder?.owner, "me", "the owner in the backend");
         if (fence || !fair) equal(holder?.fence, fence ? lease.fence : undefined, "the fencing token in the backend");
+
         equal(await lease.verify(), true, "verify()");
         equal(await lease.release(), true, "release()");
         await isFree("a", "after the release");
@@ -42,12 +43,15 @@ export function lostReplies(scenario: Scenario): void {
           const next = tapped.requests.length + 1;
           tapped.pass = (request, number) => (number === next ? lost : asIs)(request, number);
         };
+
         loseNext();
         await lease.extend("60s");
         atLeast(lease.remaining(), 30_000, "remaining() after extend()");
         atLeast((await others.query("a")).remaining, 30_000, "milliseconds left in the backend");
+
         loseNext();
         equal(await lease.verify(), true, "verify()");
+
         loseNext();
         equal(await lease.release(), true, "release()");
         await isFree("a", "after the release");
@@ -56,6 +60,7 @@ export function lostReplies(scenario: Scenario): void {
 
     scenario(`query and forceRelease succeed although ${what} is lost`, async ({ transport, open, locks, isFree }) => {
       await locks.acquire("a", { owner: "me" });
+
       // Lose every third, because forceRelease sends requests in pairs and would never finish if every other one were
       // lost.
       const everyThird: Pass = (request, number) => (number % 3 === 1 ? lost : asIs)(request, number);

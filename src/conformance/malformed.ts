@@ -47,6 +47,7 @@ export function malformed(scenario: Scenario): void {
         );
         await cleanedUp();
         await isFree("a", "after the cleanup");
+
         const impatient = open(tap(transport, mangled(mangle)).transport, { commandTimeout: "300ms" });
         await fails(impatient.query("a"), "BACKEND", `query() with a malformed reply (${what})`);
       },
@@ -88,11 +89,13 @@ export function malformed(scenario: Scenario): void {
     const tapped = tap(transport);
     const lease = await open(tapped.transport, { commandTimeout: "1s" }).acquire("a", { ttl: "20s" });
     const deadline = lease.expiresAt;
+
     tapped.pass = async () => "<html>";
     await fails(lease.extend("60s"), "BACKEND", "extend() with malformed replies");
     await fails(lease.verify(), "BACKEND", "verify() with malformed replies");
     ok(Math.abs(lease.expiresAt - deadline) < 1000, "expiresAt changed");
     equal(lease.held, true, "held");
+
     tapped.pass = asIs;
     await isTaken("a", "after the malformed replies");
     equal(await lease.release(), true, "release()");

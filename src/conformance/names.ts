@@ -38,9 +38,11 @@ export function names(scenario: Scenario): void {
       equal(lease.name, name, "the lease's name");
       await isTaken(name, "while it is held");
       await isFree(`${[...name].slice(1).join("")}-`, "another name");
+
       const snapshot = await others.query(name);
       equal(snapshot.name, name, "the snapshot's name");
       equal(snapshot.holders[0]?.fence, lease.fence, "the fencing token from query()");
+
       await lease.extend("30s");
       equal(await lease.verify(), true, "verify()");
       equal(await lease.release(), true, "release()");
@@ -53,6 +55,7 @@ export function names(scenario: Scenario): void {
       const tapped = tap(transport);
       const locks = open(tapped.transport);
       const wrong = name as string;
+
       const error = await fails(locks.acquire(wrong), "OPTIONS", "acquire() with that name");
       includes(error.message, "name", "the message");
       await fails(locks.tryAcquire(wrong), "OPTIONS", "tryAcquire() with that name");

@@ -21,12 +21,14 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
     equal(restored.held, false, "held of a restored lease that was not verified");
     equal(restored.remaining(), 0, "remaining() of a restored lease that was not verified");
     equal(restored.signal.aborted, false, "signal.aborted");
+
     equal(await restored.verify(), true, "verify() of the restored lease");
     equal(restored.held, true, "held after verify()");
     atLeast(restored.remaining(), 1000, "remaining() after verify()");
     atMost(restored.remaining(), 20_000, "remaining() after verify()");
     equal(restored.fence, fence, "the fencing token");
     equal(restored.owner, "me", "the owner");
+
     await restored.extend("40s");
     atLeast((await locks.query("a")).remaining, 25_000, "milliseconds left after extend()");
     equal(await restored.release(), true, "release() of the restored lease");
@@ -37,6 +39,7 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
     const first = others.restore((await locks.acquire("a", { ttl: "20s" })).handOver());
     await first.extend("40s");
     equal(first.held, true, "held after extend()");
+
     const second = locks.restore(first.handOver());
     equal(await second.release(), true, "release()");
     await isFree("a", "after the release");
@@ -49,6 +52,7 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
       equal(await lease.verify(), true, "verify()");
       return lease;
     });
+
     await sleep(ms(2300));
     await beforeExpiry(restored, async () => {
       equal(restored.held, true, "held after its TTL");
@@ -66,6 +70,7 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
       equal(await forged().release(), false, "release() with a wrong token");
       equal(await forged().signal.aborted, false, "signal.aborted");
     }
+
     equal(await lease.verify(), true, "verify() of the holder");
     atMost((await others.query("a")).remaining, 120_000, "milliseconds left");
     equal(await lease.release(), true, "release() of the holder");
@@ -82,12 +87,14 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
     const free = await others.query("a");
     equal(free.name, "a", "name");
     ok(!free.held && !free.kept && free.holders.length === 0, "query() did not report an unused lock as free");
+
     const lease = await locks.acquire("a", { ttl: "20s", owner: "me" });
     const held = await others.query("a");
     equal(held.held, true, "held");
     equal(held.holders.length, 1, "holders");
     equal(held.holders[0]?.owner, "me", "owner");
     equal(held.holders[0]?.fence, lease.fence, "fence");
+
     await sleep(20);
     ok((await others.query("a")).remaining < held.remaining, "query() extended the lock");
     await isTaken("a", "after query()");
@@ -97,6 +104,7 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
     // The prefix contains the special characters of Redis glob patterns.
     const locks = open(transport, { prefix: `${prefix}[a-c]*?^\\` });
     const look = open(other, { prefix: `${prefix}[a-c]*?^\\` });
+
     const names = Array.from({ length: 24 }, (_, index) => `${index} {${index}}`);
     await Promise.all(names.map((name) => locks.acquire(name, { owner: `owner ${name}`, ttl: "5m" })));
     const kept = await locks.acquire("kept", { minHold: "5m" });
@@ -110,6 +118,7 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
       equal(held, name !== "kept", `held of ${JSON.stringify(name)}`);
       found.set(name, holders[0]?.owner);
     }
+
     equal([...found.keys()].sort().join(), [...names, "kept"].sort().join(), "the names from list()");
     for (const name of names) equal(found.get(name), `owner ${name}`, "an owner from list()");
     await look.forceRelease("kept");
@@ -127,11 +136,13 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
   scenario("forceRelease with a condition only frees the holder that matches it", async ({ locks, others, isFree }) => {
     const old = await locks.acquire("a", { owner: "old", ttl: "1m", minHold: "1m" });
     equal(await others.forceRelease("a", { fence: old.fence }), true, "forceRelease() by fencing token");
+
     const next = await locks.acquire("a", { owner: "next", ttl: "1m" });
     for (const holder of [{ owner: "old" }, { fence: old.fence }, { owner: "next", fence: old.fence }]) {
       equal(await others.forceRelease("a", holder), false, `forceRelease() with ${JSON.stringify(holder)}`);
     }
     equal(await next.verify(), true, "verify() of the next holder");
+
     equal(await others.forceRelease("a", { owner: "next" }), true, "forceRelease() by owner");
     await isFree("a", "after forceRelease()");
   });
@@ -142,10 +153,12 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
     const permit = (owner: string) => locks.acquire("a", { limit: 3, owner, ttl: "1m" });
     const leases = [await permit("stuck"), await permit("stuck"), await permit("healthy")];
     const fence = leases[0]?.fence ?? 0;
+
     equal(await others.forceRelease("a", { owner: "stuck", fence: fence + 1 }), false, "another fencing token");
     equal(await others.forceRelease("a", { owner: "stuck" }), true, "forceRelease() by owner");
     equal(await others.forceRelease("a", { owner: "stuck" }), false, "the second forceRelease()");
     equal(`${await Promise.all(leases.map((lease) => lease.verify()))}`, "false,false,true", "verify() of the holders");
+
     equal(await others.forceRelease("a", { fence }), true, "forceRelease() by fencing token");
     await isFree("a", "after forceRelease()");
   });
@@ -156,6 +169,7 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
       const old = await locks.acquire("a", { ttl: "60s" });
       const wait = others.acquire("a", { wait: "1m" });
       await sleep(30);
+
       equal(await locks.forceRelease("a"), true, "forceRelease()");
       const next = await wait;
       equal(await old.release(), false, "release() of the old holder");

@@ -18,11 +18,13 @@ export function neighbours(scenario: Scenario, timed: TimedScenario): void {
         const error = await fails(locks.acquire("a", { maxAttempts: 2, waitUntil }), "TIMEOUT", "acquire()");
         await cleanedUp();
         equal(error.holder, undefined, "error.holder for a holder without a label");
+
         const { held, holders } = await locks.query("a");
         equal(held, true, "held");
         equal(holders[0]?.owner, undefined, "owner");
         equal(holders[0]?.fence, undefined, "fence");
         await isTaken("a", "after our attempts");
+
         ok(await locks.forceRelease("a"), "forceRelease() found nothing");
         equal((await locks.query("a")).held, false, "held after forceRelease()");
       },
@@ -36,8 +38,10 @@ export function neighbours(scenario: Scenario, timed: TimedScenario): void {
         const theirs = () => other.set(`${prefix}a`, "theirs", { nx: true, px: 20_000 });
         const lease = await locks.acquire("a", { fence });
         equal(await theirs(), null, "their SET NX PX while we hold the lock");
+
         await lease.extend("40s");
         equal(await theirs(), null, "their SET NX PX after extend()");
+
         equal(await lease.release(), true, "release()");
         equal(await theirs(), "OK", "their SET NX PX after the release");
         equal(await lease.release(), true, "a second release()");

@@ -70,10 +70,12 @@ export function port(scenario: Scenario): void {
       replies.push(reply);
       return reply;
     });
+
     // Ignore the error, because the assertions below describe a bad reply more precisely.
     const query = open(tapped).query("a");
     query.catch(() => {});
     await until(() => replies.length, "no reply arrived");
+
     const [reply] = replies;
     const shown = JSON.stringify(reply);
     ok(Array.isArray(reply), `eval() must return the script's array, but returned ${shown}`);
@@ -92,12 +94,14 @@ export function port(scenario: Scenario): void {
   scenario("concurrent requests get their own replies", async ({ transport, prefix, locks }) => {
     const keys = Array.from({ length: 10 }, (_, index) => String(index));
     for (const key of keys.filter((_, index) => index % 2)) await put(transport, prefix + key, 20_000);
+
     const answers = await Promise.all(keys.map((key) => put(transport, prefix + key, 20_000)));
     const snapshots = await Promise.all(keys.map((key) => locks.query(key)));
     for (const [index, key] of keys.entries()) {
       equal(answers[index], index % 2 ? null : "OK", `the reply to concurrent set() ${key} of 10`);
       equal(snapshots[index]?.held, true, `whether the key of set() ${key} exists`);
     }
+
     await Promise.all(keys.map((key) => locks.forceRelease(key)));
   });
 
@@ -105,6 +109,7 @@ export function port(scenario: Scenario): void {
     const { transport, prefix, isTaken, isFree } = fixture;
     // A wrong reply fails the test. An error does not, because the library then falls back to the script.
     const deleteIf = async (value: string) => transport.deleteIf?.(`${prefix}a`, value).catch(() => undefined);
+
     const lease = await fixture.locks.acquire("a");
     ok((await deleteIf("somebody")) !== 1, "deleteIf() of another value returned 1");
     ok((await deleteIf(lease.token.slice(0, -1))) !== 1, "deleteIf() of a prefix of the value returned 1");

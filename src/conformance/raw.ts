@@ -27,6 +27,7 @@ export function raw(scenario: Scenario, commands: Commands): void {
       const left = Number(await commands(["PTTL", `${prefix}a`]));
       atMost(left, 20_000, "PTTL after acquire()");
       atLeast(left, 20_000 - elapsed() - 200, "PTTL after acquire()");
+
       await lease.extend("60s");
       atLeast(Number(await commands(["PTTL", `${prefix}a`])), 60_000 - elapsed() - 200, "PTTL after extend()");
       await lease.release();
@@ -36,12 +37,14 @@ export function raw(scenario: Scenario, commands: Commands): void {
   scenario("every key that a lock leaves behind has a TTL", async ({ transport, open, locks }) => {
     const tapped = tap(transport);
     const watched = open(tapped.transport);
+
     for (const name of ["a", "b"]) await watched.request(name, () => {});
     await locks.acquire("a");
     equal(await watched.tryAcquire("a"), null, "tryAcquire()");
     await watched.forceRelease("a");
     const kept = await watched.acquire("c", { minHold: "2s" });
     await kept.release();
+
     ok(tapped.keys.size >= 3, "the requests used fewer than 3 keys");
     for (const key of tapped.keys) {
       const left = Number(await commands(["PTTL", key]));
@@ -64,6 +67,7 @@ export function raw(scenario: Scenario, commands: Commands): void {
 
   scenario("scripts are sent again after SCRIPT FLUSH", async ({ locks, isFree }) => {
     const forget = () => commands(["SCRIPT", "FLUSH"]);
+
     await forget();
     const lease = await locks.acquire("a");
     await forget();
@@ -82,9 +86,11 @@ export function raw(scenario: Scenario, commands: Commands): void {
   scenario("another library's compare-and-delete frees its own lock, not ours", async ({ locks, prefix, isTaken }) => {
     const key = `${prefix}a`;
     const free = (token: string) => commands(["EVAL", COMPARE_AND_DELETE, "1", key, token]);
+
     equal(await commands(["SET", key, "theirs", "NX", "PX", "20000"]), "OK", "their SET NX PX");
     equal(await locks.tryAcquire("a"), null, "tryAcquire() while they have the lock");
     equal(await free("theirs"), 1, "their compare-and-delete");
+
     const lease = await locks.acquire("a");
     equal(await commands(["SET", key, "theirs", "NX", "PX", "20000"]), null, "their SET NX PX while we have the lock");
     equal(await free("theirs"), 0, "their compare-and-delete while we have the lock");
@@ -106,6 +112,7 @@ export function raw(scenario: Scenario, commands: Commands): void {
     const { held, remaining } = await locks.query("a");
     equal(held, true, "held");
     equal(remaining, Number.POSITIVE_INFINITY, "remaining");
+
     equal(await locks.forceRelease("a"), true, "forceRelease()");
     equal((await locks.query("a")).held, false, "held after forceRelease()");
   });
@@ -119,6 +126,7 @@ export function raw(scenario: Scenario, commands: Commands): void {
         const error = await fails(call, "BACKEND", "acquire() of a key that is a hash");
         includes(error.message, "WRONGTYPE", "the message of acquire()");
       }
+
       const error = await fails(locks.query("a"), "BACKEND", "query() of a key that is a hash");
       includes(error.message, "WRONGTYPE", "the message of query()");
       equal(await commands(["HGET", `${prefix}a`, "field"]), "value", "the hash's value");

@@ -39,6 +39,7 @@ export function refusals(scenario: Scenario): void {
     scenario(`an invalid ${option} option is rejected without sending a request`, async ({ transport, open }) => {
       const tapped = tap(transport);
       const locks = open(tapped.transport);
+
       for (const value of values) {
         const options: RequestOptions = { ttl: "30s", [option]: value };
         const what = `${option}: ${typeof value === "string" ? JSON.stringify(value) : String(value)}`;
@@ -50,6 +51,7 @@ export function refusals(scenario: Scenario): void {
           `${what} in request()`,
         );
       }
+
       equal(tapped.requests.length, 0, "requests sent");
     });
   }

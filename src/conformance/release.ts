@@ -26,6 +26,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
     const tapped = tap(transport);
     const lease = await open(tapped.transport).acquire("a");
     await lease.release();
+
     const sent = tapped.requests.length;
     await fails(lease.extend(), "LOST", "extend() after the release");
     equal(await lease.verify(), false, "verify() after the release");
@@ -43,6 +44,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
     const tapped = tap(transport);
     const cut = open(tapped.transport, { onEvent: ({ type, during }) => type === "failed" && failures.push(during) });
     const lost = await cut.acquire("b");
+
     tapped.pass = refused;
     await lost[Symbol.asyncDispose]();
     equal(failures.join(), "release", "the failures reported to onEvent");
@@ -71,6 +73,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
       const { transport, open, others, isTaken } = fixture;
       const tapped = tap(transport);
       const locks = open(tapped.transport, { minHold: ms(2500), fence });
+
       const elapsed = stopwatch();
       const lease = await locks.acquire("a");
       const sent = tapped.requests.length;
@@ -85,6 +88,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
         await isTaken("a", "within minHold");
         equal(await locks.tryAcquire("a"), null, "tryAcquire() of the same caller");
       });
+
       const copy = () => others.restore({ name: "a", token: lease.token });
       equal(await copy().verify(), false, "verify() of a kept lock");
       await fails(copy().extend("60s"), "LOST", "extend() of a kept lock");
@@ -96,6 +100,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
         Math.max(0, kept.remaining - 100),
         "milliseconds left after a duplicate release",
       );
+
       const next = await others.acquire("a", { ttl: "20s" });
       for (const request of releases) await request();
       equal(await next.verify(), true, "verify() of the next holder after another duplicate release");
@@ -114,6 +119,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
     const tapped = tap(transport);
     const elapsed = stopwatch();
     await open(tapped.transport).acquire("a", { ttl: "200ms", minHold: ms(2000) });
+
     tapped.pass = refused;
     await sleep(300);
     await within(ms(2000) - elapsed(), () => isTaken("a", "within minHold"));

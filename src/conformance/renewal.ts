@@ -16,10 +16,12 @@ export function keeping(scenario: Scenario, timed: TimedScenario): void {
       await isTaken("a", "while the callback runs");
       return result;
     });
+
     equal(returned, result, "what request() resolves to");
     equal(lease?.held, false, "held after the callback");
     equal(lease?.signal.aborted, false, "signal.aborted after the release");
     await isFree("a", "after the callback");
+
     equal(await locks.request("a", () => 42), 42, "what request() resolves to for a callback that is not async");
     equal(await locks.request("a", () => undefined), undefined, "what request() resolves to for no value");
   });
@@ -31,6 +33,7 @@ export function keeping(scenario: Scenario, timed: TimedScenario): void {
     });
     equal(await rejection(thrown, "request()"), error, "what request() rejects with when the callback throws");
     await isFree("a", "after the callback threw");
+
     const rejected = locks.request("a", async () => Promise.reject("no error object"));
     equal(await rejection(rejected, "request()"), "no error object", "what request() rejects with");
     await isFree("a", "after the callback rejected");
@@ -46,6 +49,7 @@ export function keeping(scenario: Scenario, timed: TimedScenario): void {
   timed("a lock is renewed for as long as the callback runs", async ({ transport, open, isTaken, isFree }, ms) => {
     const events: LockEvent["type"][] = [];
     const locks = open(transport, { onEvent: ({ type }) => events.push(type) });
+
     const request = locks.request("a", { ttl: ms(1000) }, async (lease) => {
       const { fence } = lease;
       await sleep(ms(2050));
@@ -56,6 +60,7 @@ export function keeping(scenario: Scenario, timed: TimedScenario): void {
         await isTaken("a", "after two TTLs");
       });
     });
+
     await unlessExpired(request);
     atLeast(events.filter((type) => type === "renewed").length, 2, "renewals in two TTLs");
     await isFree("a", "after the callback");
@@ -66,6 +71,7 @@ export function keeping(scenario: Scenario, timed: TimedScenario): void {
     const left = await locks.acquire("b", { ttl: ms(1200) });
     await aborted(left.signal, "the signal of a lease without renewal did not abort");
     equal(left.held, false, "held without renewal");
+
     await sleep(ms(300));
     await beforeExpiry(renewed, async () => {
       equal(renewed.held, true, "held with renewal");
@@ -79,10 +85,12 @@ export function keeping(scenario: Scenario, timed: TimedScenario): void {
     const options = { ttl: `${ms(100)}ms`, renew: true, wait: ms(2000) } as const;
     // A response that takes longer than the TTL is discarded, so a slow backend may use up the wait.
     const lease = await within(ms(1000), () => open(tapped.transport).acquire("a", options));
+
     const before = tapped.requests.length;
     const elapsed = stopwatch();
     await sleep(ms(600));
     atMost(tapped.requests.length - before, (4 * elapsed()) / ms(100) + 2, `renewals in ${Math.round(elapsed())} ms`);
+
     // On a slow machine such a short lock may be lost, and `release` could then reject.
     await lease[Symbol.asyncDispose]();
   });
@@ -103,8 +111,10 @@ export function keeping(scenario: Scenario, timed: TimedScenario): void {
       await sleep(100);
       return request();
     };
+
     await until(() => tapped.requests.length > 1 || !lease.held, "nothing was renewed");
     await releaseInTime(lease, ms(1200));
+
     const after = tapped.requests.length;
     await isFree("a", "after the release");
     await sleep(ms(700));

@@ -23,13 +23,16 @@ export function replays(scenario: Scenario): void {
         }
         equal(await locks.tryAcquire("a"), null, "tryAcquire() of a held lock");
         await isTaken("a", "after acquire()");
+
         await lease.extend("40s");
         equal(await lease.verify(), true, "verify()");
         equal((await locks.query("a")).held, true, "held");
         equal(await lease.release(), true, "release()");
         await isFree("a", "after release()");
+
         equal(await locks.request("a", () => "done"), "done", "request()");
         await isFree("a", "after request()");
+
         await others.acquire("a");
         equal(await locks.forceRelease("a"), true, "forceRelease()");
         equal(await locks.forceRelease("a"), false, "forceRelease() of a free lock");
@@ -41,6 +44,7 @@ export function replays(scenario: Scenario): void {
       const tapped = tap(transport);
       const lease = await open(tapped.transport, { fence }).acquire("a", { ttl: "20s" });
       const before = await others.query("a");
+
       await sleep(200);
       for (const request of [...tapped.requests]) await request();
       const after = await others.query("a");
@@ -59,8 +63,10 @@ export function replays(scenario: Scenario): void {
         await old.release();
         requests.push(...tapped.requests);
       }
+
       const next = await others.acquire("a", { ttl: "2m", fence });
       for (const request of [...requests, ...[...requests].reverse(), ...requests]) await request();
+
       equal(await next.verify(), true, "verify() of the next holder");
       const { holders, remaining } = await others.query("a");
       if (fence || !fair) equal(holders[0]?.fence, fence ? next.fence : undefined, "the next holder's fencing token");
@@ -76,6 +82,7 @@ export function replays(scenario: Scenario): void {
       const lease = await open(tapped.transport).acquire("a", { ttl: "60s" });
       await lease.extend("90s");
       await lease.release();
+
       for (const request of [...tapped.requests, ...[...tapped.requests].reverse()]) {
         await request();
         equal((await others.query("a")).held, false, "held after a late duplicate");
@@ -96,6 +103,7 @@ export function replays(scenario: Scenario): void {
         last = lease.fence;
         await lease.release();
       }
+
       for (const request of [...tapped.requests].reverse()) await request();
       await isFree("a", "after the late duplicates");
       const next = await locks.acquire("a");
@@ -109,6 +117,7 @@ export function replays(scenario: Scenario): void {
       await others.acquire("a");
       const tapped = tap(transport);
       equal(await open(tapped.transport).forceRelease("a"), true, "forceRelease()");
+
       const next = await locks.acquire("a");
       for (const request of [...tapped.requests, ...[...tapped.requests].reverse()]) await request();
       equal(await next.verify(), true, "verify() of the next holder");
@@ -122,6 +131,7 @@ export function replays(scenario: Scenario): void {
     const tapped = tap(transport);
     await fails(open(tapped.transport).acquire("a", { maxAttempts: 2, waitUntil }), "TIMEOUT", "acquire()");
     await cleanedUp();
+
     await holder.release();
     for (const request of tapped.requests) await request();
     await isFree("a", "after replaying an acquire that timed out");

@@ -24,6 +24,7 @@ export function sharing(scenario: Scenario): void {
       let most = 0;
       const fences = new Set<number>();
       const stay = await locks.acquire("x", { limit: 3, ttl: "1m", owner: "stays" });
+
       await Promise.all(
         [locks, others, locks, others, locks, others].map((its) =>
           its.request("x", { limit: 3, wait: "30s" }, async ({ fence }) => {
@@ -34,6 +35,7 @@ export function sharing(scenario: Scenario): void {
           }),
         ),
       );
+
       ok(most <= 2, `${most} callers held the 2 remaining permits at the same time`);
       equal([...fences].join(), `${stay.fence}`, "their fencing tokens");
       const { holders, held } = await others.query("x");
@@ -50,12 +52,14 @@ export function sharing(scenario: Scenario): void {
       const first = await locks.acquire("x", { mode: "shared" });
       const second = await others.acquire("x", { mode: "shared" });
       await isTaken("x", "with two readers");
+
       equal(await first.release(), true, "release() of the first");
       await isTaken("x", "with one reader");
       equal(await second.verify(), true, "verify() of the second");
       await second.extend("1m");
       equal(await second.release(), true, "release() of the second");
       await isFree("x", "after both");
+
       const writer = await locks.acquire("x");
       ok(writer.fence > first.fence, "the writer's fencing token is not larger than that of the earlier readers");
       equal(
@@ -73,6 +77,7 @@ export function sharing(scenario: Scenario): void {
     const old = [await locks.acquire("x", { limit: 2 }), await locks.acquire("x", { limit: 2 })];
     const first = await others.acquire("x", { steal: true });
     const second = await locks.acquire("x", { steal: true });
+
     ok(second.fence > first.fence && first.fence > (old[0]?.fence ?? 0), "the fencing tokens did not increase");
     for (const lease of [...old, first]) equal(await lease.verify(), false, "verify() of an old holder");
     equal(await second.release(), true, "release()");
@@ -87,6 +92,7 @@ export function sharing(scenario: Scenario): void {
       for (const name of ["{x}1", "{y}2"]) await isTaken(name, "while both are held");
       equal(await others.tryAcquire(["{w}0", "{x}1"]), null, "tryAcquire() of an overlapping set of names");
       await isFree("{w}0", "after that attempt");
+
       await both.extend("1m");
       equal(await both.verify(), true, "verify()");
       equal(await both.release(), true, "release()");

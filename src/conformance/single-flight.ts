@@ -37,6 +37,7 @@ export function flights(scenario: Scenario, timed: TimedScenario): void {
     const { run, begun, end } = runs();
     const calls = [locks, others, locks, others].map((each) => inBackground(singleFlight(each, "x", KEEP, run)));
     await until(begun, "no computation started");
+
     end();
     equal((await Promise.all(calls)).join(), "1,1,1,1", "the results");
     equal(await singleFlight(others, "x", KEEP, run), 1, "the result of a later call");
@@ -54,8 +55,10 @@ export function flights(scenario: Scenario, timed: TimedScenario): void {
     // Without heartbeats or an expiring lock, only a notification can end a wait in time.
     const options = { ...KEEP, ttl: "5m", wait: "5m" } as const;
     const quiet = Object.assign(tap(transport).transport, wakeups && { wakeups: withoutHeartbeat(wakeups) });
+
     const computing = inBackground(singleFlight(others, "x", options, run));
     await until(begun, "no computation started");
+
     // `fair: false` would turn notifications off.
     const waiter = () => open(quiet, { fair: undefined });
     const controller = new AbortController();
@@ -64,9 +67,11 @@ export function flights(scenario: Scenario, timed: TimedScenario): void {
     let isSettled = false;
     staying.finally(() => (isSettled = true)).catch(() => {});
     await sleep(ms(100));
+
     controller.abort();
     await leaving;
     await sleep(ms(50));
+
     end();
     await computing;
     const elapsed = stopwatch();
@@ -77,12 +82,14 @@ export function flights(scenario: Scenario, timed: TimedScenario): void {
 
   scenario("accept: a rejected result is recomputed once and never returned", async ({ locks, others }) => {
     await singleFlight(locks, "x", KEEP, () => "revoked");
+
     let refreshed = 0;
     const options = { ...KEEP, accept: (kept: string) => kept !== "revoked" };
     const refresh = async () => {
       await sleep(50);
       return `new ${++refreshed}`;
     };
+
     const calls = [locks, others, locks, others].map((each) => singleFlight(each, "x", options, refresh));
     equal((await Promise.all(calls)).join(), "new 1,new 1,new 1,new 1", "the results");
   });
@@ -111,11 +118,14 @@ async function servesLater({ locks, others }: Fixture, ask: number, meanwhile: (
   const under = inBackground(singleFlight(locks, "x", options, run));
   await until(begun, "no computation started");
   await meanwhile();
+
   const later = [others, locks, others].map((each) => inBackground(singleFlight(each, "x", options, run)));
   // Give each of them time to send its first request.
   await sleep(ask);
+
   end();
   equal(await under, 1, "the result of the first caller");
+
   await until(() => begun() === 2, "no second computation started");
   end();
   const results = await Promise.all(later);

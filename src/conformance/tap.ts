@@ -67,6 +67,7 @@ export function tap(inner: Transport, pass: Pass = asIs): Tap {
   if (inner.server) transport.server = inner.server;
   if (inner.advice) transport.advice = inner.advice;
   if (inner.nodes) transport.nodes = () => inner.nodes?.() ?? [];
+
   const tapped: Tap = { transport, requests, keys, pass };
   return tapped;
 }

@@ -11,6 +11,7 @@ async function asleep({ transport, open, others }: Fixture, controller: AbortCon
   const tapped = tap(transport);
   const events: LockEvent["type"][] = [];
   const locks = open(tapped.transport, { onEvent: ({ type }) => events.push(type), retry: () => 3_600_000 });
+
   const wait = locks.acquire("a", { wait: "1h", signal: controller.signal });
   wait.catch(() => {});
   await until(() => events.includes("waiting"), "no waiting event was emitted");
@@ -31,6 +32,7 @@ export function waiting(scenario: Scenario, timed: TimedScenario): void {
     const locks = open(tapped.transport, { fence: false, fair: false });
     ok(await locks.tryAcquire("b"), "tryAcquire() of a free lock is null");
     equal(tapped.requests.length, 1, "requests sent for a free lock");
+
     await others.acquire("a");
     equal(await locks.tryAcquire("a"), null, "tryAcquire()");
     equal(tapped.requests.length, 3, "requests sent for both");
@@ -53,9 +55,11 @@ export function waiting(scenario: Scenario, timed: TimedScenario): void {
     const onEvent = ({ type }: LockEvent) => {
       if (type === "waiting") firstResponse = elapsed();
     };
+
     const call = open(tapped.transport, { onEvent }).acquire("a", { wait: ms(1000), waitUntil });
     await rejection(call, "acquire() of a held lock");
     inTime(Math.min(firstResponse, elapsed()) < ms(400), "the first response left no time for a second attempt");
+
     const error = await fails(call, "TIMEOUT", "acquire() of a lock that is held for longer than the wait");
     atLeast(error.waited, 300, "waited");
     atMost(error.waited, elapsed() + 1, "waited");
@@ -63,6 +67,7 @@ export function waiting(scenario: Scenario, timed: TimedScenario): void {
     atMost(error.attempts, tapped.requests.length, "attempts, compared with the requests sent");
     equal(error.holder, "the holder", "holder");
     equal(error.lockName, "a", "lockName");
+
     equal(await holder.release(), true, "release() of the holder");
     await cleanedUp();
     await isFree("a", "after the timeout");
@@ -116,6 +121,7 @@ export function waiting(scenario: Scenario, timed: TimedScenario): void {
     const locks = open(tapped.transport);
     const reason = new Error("not wanted");
     const signal = AbortSignal.abort(reason);
+
     equal(await rejection(locks.acquire("a", { signal }), "acquire()"), reason, "what acquire() rejects with");
     equal(await rejection(locks.tryAcquire("a", { signal }), "tryAcquire()"), reason, "what tryAcquire() rejects with");
     const request = locks.request("a", { signal }, () => {});
@@ -126,9 +132,11 @@ export function waiting(scenario: Scenario, timed: TimedScenario): void {
   scenario("an abort interrupts the retry delay and rejects with the signal's reason", async (fixture) => {
     const controller = new AbortController();
     const { holder, wait, tapped, locks } = await asleep(fixture, controller);
+
     const reason = { any: "value" };
     controller.abort(reason);
     equal(await rejection(wait, "acquire()"), reason, "what acquire() rejects with");
+
     await holder.release();
     await locks.close();
     const sent = tapped.requests.length;
@@ -143,9 +151,11 @@ export function waiting(scenario: Scenario, timed: TimedScenario): void {
     const call = open(tapped.transport).acquire("a", { signal: controller.signal, waitUntil });
     call.catch(() => {});
     await until(() => tapped.requests.length, "nothing was sent");
+
     const reason = new Error("enough");
     controller.abort(reason);
     equal(await rejection(call, "acquire()"), reason, "what acquire() rejects with");
+
     await cleanedUp();
     atLeast(tapped.requests.length, 2, "requests sent, including the cleanup");
     await tapped.requests[0]?.();
@@ -157,6 +167,7 @@ export function waiting(scenario: Scenario, timed: TimedScenario): void {
     const tapped = tap(transport, first(unanswered));
     const patient = { wait: "300ms", ttl: "24h", commandTimeout: "1h", waitUntil } as const;
     await fails(open(tapped.transport).acquire("a", patient), "BACKEND", "acquire() without a response");
+
     await cleanedUp();
     await tapped.requests[0]?.();
     await isFree("a", "after the delayed request arrived");
@@ -171,6 +182,7 @@ export function waiting(scenario: Scenario, timed: TimedScenario): void {
       atLeast(error.errors.length, 1, "errors");
       await fails(locks.tryAcquire("a"), "BACKEND", "tryAcquire() without a connection");
       await fails(locks.query("a"), "BACKEND", "query() without a connection");
+
       tapped.pass = asIs;
       await isFree("a", "after the outage");
     },

@@ -16,6 +16,7 @@ export function wrapping(scenario: Scenario): void {
           { name: "sum" },
         ),
       };
+
       equal(await account.add(2, "!"), "42!", "what the wrapped function resolves to");
       await isFree("sum", "after the function");
     },
@@ -62,12 +63,14 @@ export function wrapping(scenario: Scenario): void {
   scenario("withOptions changes the defaults of the same locks", async ({ open, transport, others }) => {
     const locks = open(transport, { owner: "outer", ttl: "20s" });
     const inner = locks.withOptions({ owner: "inner" });
+
     const lease = await inner.acquire("a");
     equal(lease.owner, "inner", "the owner");
     ok(lease.remaining() <= 20_000, "the other defaults were not inherited");
     equal(await locks.tryAcquire("a"), null, "tryAcquire() through the parent locks");
     await lease.release();
     await locks.request("b", ({ owner }) => equal(owner, "outer", "the owner of the parent locks"));
+
     await inner.close();
     await fails(locks.acquire("a"), "CLOSED", "acquire() after either was closed");
     equal((await others.query("a")).held, false, "held");
