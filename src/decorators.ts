@@ -113,6 +113,7 @@ export function locked<Self, Args extends unknown[] = []>(
   if (typeof locks !== "function" && !Object(locks).request) {
     throw new LockOptionsError("@locked needs locks, or a function that returns the locks for an instance.");
   }
+
   // Validate the options now rather than on the first call.
   if (typeof locks !== "function") {
     (locks as Partial<Locks>).wrap?.(() => {}, { name: typeof name === "function" ? () => "" : name, ...rest });
@@ -120,6 +121,7 @@ export function locked<Self, Args extends unknown[] = []>(
 
   function under(method: unknown): (this: Self, ...args: Args) => Promise<unknown> {
     if (typeof method !== "function") throw new LockOptionsError("@locked can only decorate methods.");
+
     return like(method, async function (this: Self, ...args: Args): Promise<unknown> {
       const through = typeof locks === "function" ? locks(this) : locks;
       const called = typeof name === "function" ? name.apply(this, args) : name;
@@ -154,6 +156,7 @@ function like<Made extends object>(method: object, made: Made): Made {
     if (OWN_PROPERTIES.includes(key)) continue;
     Object.defineProperty(made, key, Object.getOwnPropertyDescriptor(method, key) as PropertyDescriptor);
   }
+
   const metadata = Reflect as unknown as Metadata;
   for (const key of metadata.getOwnMetadataKeys?.(method) ?? []) {
     metadata.defineMetadata(key, metadata.getOwnMetadata(key, method), made);

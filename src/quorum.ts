@@ -87,6 +87,7 @@ export function quorum(stores: readonly Transport[], options?: QuorumOptions): Q
   if (!Array.isArray(stores) || !stores.length) {
     rejectValue("The first argument of quorum()", stores, "a non-empty array of adapters");
   }
+
   const transports: readonly Transport[] = stores.map(assertTransport);
   const size = transports.length;
   if (new Set(transports).size < size) {
@@ -94,14 +95,17 @@ export function quorum(stores: readonly Transport[], options?: QuorumOptions): Q
       "The same adapter was passed to quorum() twice, so it would have two votes. Remove the duplicate.",
     );
   }
+
   const all: QuorumOptions = readObject(options ?? {}, "options", ["quorum", "timeout", "maxTtl"]);
   const least = Math.floor(size / 2) + 1;
   const { quorum: majority = least } = all;
   if (!Number.isInteger(majority) || majority < least || majority > size) {
     rejectOption("quorum", majority, `an integer from ${least} (the majority) to ${size}`);
   }
+
   const timeout = all.timeout === undefined ? undefined : readDuration("timeout", all.timeout, 1, Infinity);
   const maxTtl = all.maxTtl === undefined ? undefined : readDuration("maxTtl", all.maxTtl, 0, Infinity);
+
   return {
     size,
     majority,

@@ -92,6 +92,7 @@ export async function deleteResult(
   // Not shared, because other callers in this process must not receive this empty result.
   const { call, result, store } = begin(locks, name, { ...options, ...nothing, fresh: true, share: false }, () => {});
   await result;
+
   if (!call.isUnconfirmed) return;
   const failure = classify("the release was not confirmed");
   throw backendError(store, name, "delete the result of", { ...failure, hint: "Call deleteResult again" });
@@ -106,6 +107,7 @@ function begin<Value, Result>(
 ): { call: Call<Value, Result>; result: Promise<Result>; store: Backend } {
   const { context, settingsFor, keysFor, watch } = insideOf(locks, "singleFlight");
   if (typeof compute !== "function") rejectOption("compute", compute, "a function");
+
   const own = readFlight(options);
   const settings = settingsFor({ ...options, fence: true }, { renews: true, extraOptions: FLIGHT_OPTIONS });
   if (settings.limit > 1 || settings.steal) {
@@ -113,6 +115,7 @@ function begin<Value, Result>(
       'singleFlight does not support "limit", "mode" or "steal", because one caller computes the result for all.',
     );
   }
+
   const call = new Call(context, keysFor(name), settings, own);
   const result = watch ? watch(name, compute, (watched) => call.run(watched)) : call.run(compute);
   return { call, result: keepAlive(settings.waitUntil, result), store: context.store };

@@ -116,17 +116,19 @@ interface LockRequest {
 
 const isObject = (value: unknown) => Object(value) === value;
 
-/** Converts and then validates the arguments. The specification requires the Web IDL conversions to come first. */
-function readArguments(args: unknown[]): LockRequest {
+/** The Web IDL conversions, which the specification requires before any other validation. */
+function convertArguments(args: unknown[]): LockRequest {
   if (args.length < 2) {
     throw new TypeError("Pass a name and a callback: request(name, callback) or request(name, options, callback).");
   }
+
   // A template literal throws on a symbol, whereas `String()` would convert it.
   const name = `${args[0]}`;
   const options = args.length > 2 ? args[1] : undefined;
   if (options !== undefined && options !== null && !isObject(options)) {
     throw new TypeError("The options must be an object.");
   }
+
   const { ifAvailable, mode = "exclusive", signal, steal } = Object(options) as Record<string, unknown>;
   const callback = args[args.length > 2 ? 2 : 1];
   const request = {
@@ -137,6 +139,7 @@ function readArguments(args: unknown[]): LockRequest {
     signal,
     callback,
   } as LockRequest;
+
   if (request.mode !== "exclusive" && request.mode !== "shared") {
     throw new TypeError(`"mode" must be "exclusive" or "shared", but got ${truncate(JSON.stringify(request.mode))}.`);
   }
@@ -144,14 +147,21 @@ function readArguments(args: unknown[]): LockRequest {
     throw new TypeError('"signal" must be an AbortSignal.');
   }
   if (typeof callback !== "function") throw new TypeError("The callback must be a function.");
+  return request;
+}
+
+function readArguments(args: unknown[]): LockRequest {
+  const request = convertArguments(args);
+  const { name, mode, ifAvailable, steal, signal } = request;
 
   if (name.startsWith("-")) throw notSupported('Names that begin with "-" are reserved.');
-  if (request.steal && request.ifAvailable) throw notSupported('"steal" and "ifAvailable" cannot be used together.');
-  if (request.steal && request.mode === "shared") throw notSupported("Only an exclusive lock can be stolen.");
-  if (signal && (request.steal || request.ifAvailable)) {
+  if (steal && ifAvailable) throw notSupported('"steal" and "ifAvailable" cannot be used together.');
+  if (steal && mode === "shared") throw notSupported("Only an exclusive lock can be stolen.");
+  if (signal && (steal || ifAvailable)) {
     throw notSupported('"signal" cannot be used with "steal" or "ifAvailable", because they do not wait.');
   }
-  if (request.signal?.aborted) throw request.signal.reason;
+
+  if (signal?.aborted) throw signal.reason;
   return request;
 }
 
@@ -211,25 +221,30 @@ class Manager implements LockManager {
     return new Promise((resolve, reject) => {
       const { name, mode, ifAvailable, steal, signal, callback } = readArguments(args);
       const request: Request = { name, mode, steal: () => reject(abortError(name)) };
+
       /** Whether the callback has returned. After that, the only possible error is a lost lock. */
       let isDone = false;
       const granted = async (lease: Lease | null) => {
         this.#waiting.delete(request);
         // The signal may have aborted after the response arrived.
         if (signal?.aborted) throw signal.reason;
+
         if (lease) {
           this.#hold(request);
           lease.signal.addEventListener("abort", () => reject(abortError(name, lease.signal.reason)));
         }
+
         try {
           const result = await callback(lease && Object.freeze({ name, mode }));
           isDone = true;
           return result;
         } finally {
           const holders = this.#holding.get(name);
-          if (holders?.delete(request) && !holders.size) this.#holding.delete(name);
+          holders?.delete(request);
+          if (holders?.size === 0) this.#holding.delete(name);
         }
       };
+
       if (!ifAvailable) this.#waiting.add(request);
       const always: RequestOptions = { fair: true, renew: true, wait: Infinity, maxHold: Infinity };
       const options = { ...always, owner: this.#id() };
@@ -266,6 +281,7 @@ class Manager implements LockManager {
       }
       waiting.set(name, count);
     }
+
     const pending: LockInfo[] = [...this.#waiting].map(({ name, mode }) => ({ name, mode, clientId: this.#id() }));
     for (const { name } of this.#waiting) waiting.set(name, (waiting.get(name) ?? 0) - 1);
     for (const [name, count] of waiting) for (let others = count; others > 0; others--) pending.push({ name });

@@ -32,12 +32,13 @@ export function metricsOf(meter: Meter): Metrics {
     WAITS,
   );
   const holds = histogram("holdfast.hold.duration", "Time for which a lock was held.", HOLDS);
+
   const upDown = (name: string) =>
     meter.createUpDownCounter(name, { description: "Locks currently held.", unit: "{hold}" });
   const active = upDown("holdfast.hold.active");
-  // The same metric under its name in commit 1e1ffc4, which dashboards may still use. The conventions forbid the
-  // plural.
+  // The same metric under its former name, which dashboards may still use. The conventions forbid the plural.
   const activeHolds = upDown("holdfast.active_holds");
+
   const contentions = counter(
     "holdfast.contentions",
     "{contention}",

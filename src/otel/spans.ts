@@ -94,12 +94,14 @@ export function recorder(
       const name = nameOf(call);
       const wait = tracer.startSpan("holdfast.wait", { attributes: { [NAME]: name } }, parent);
       call.wait = wait;
+
       const settle = (outcome: string, error?: unknown) => {
         if (!call.wait) return;
         delete call.wait;
         wait.setAttribute(OUTCOME, outcome).end();
         measured().waited(seconds(), { ...grouped(name), [OUTCOME]: outcome, ...typeOf(error) });
       };
+
       return {
         call,
         inside: within(call, trace.setSpan(parent, wait)),
@@ -118,6 +120,7 @@ export function recorder(
       const { signal } = lease;
       const name = nameOf(call);
       const seconds = stopwatch();
+
       const attributes = { [NAME]: name, "holdfast.lock.owner": lease.owner, "holdfast.lock.fence": fenceOf(lease) };
       const span = tracer.startSpan("holdfast.hold", { attributes: defined(attributes) }, parent);
       measured().holding(1, grouped(name));
@@ -127,12 +130,14 @@ export function recorder(
       const end: HoldSpan["end"] = (ending, error = signal.aborted ? signal.reason : undefined) => {
         if (ended) return;
         ended = true;
+
         const { outcome, reason } = call.ending ?? ending;
         const how = defined({ [OUTCOME]: outcome, [REASON]: reason });
         span.setAttributes(how);
         measured().holding(-1, grouped(name));
         measured().held(seconds(), { ...grouped(name), ...how, ...typeOf(error) });
       };
+
       signal.addEventListener("abort", () => {
         const { reason } = signal.reason as { reason: string };
         span.addEvent("holdfast.lost", { [REASON]: reason });
@@ -152,29 +157,41 @@ export function recorder(
     },
 
     reported(event) {
-      const { type, name, attempts, owner, reason, during } = event;
-      measured().event(event, grouped(name));
+      measured().event(event, grouped(event.name));
+
       const call = context.active().getValue(CALL) as Call | undefined;
-      if (!call?.names.includes(name)) return;
-      if (type === "waiting" || type === "acquired" || during === "acquire") {
-        call.wait?.setAttributes(defined({ [ATTEMPTS]: call.sent + attempts, "holdfast.lock.owner": owner }));
-      }
-      if (type === "waiting") call.wait?.setAttribute("holdfast.contended", true);
-      if (event.retrying) call.wait?.addEvent("holdfast.failed", failureOf(event));
-      if (type === "acquired") call.sent += attempts;
-      // There may be no hold yet, because a multi-key call renews and can lose its first names while it waits for the
-      // rest.
-      const { hold, names } = call;
-      if (!hold) return;
-      if (type === "renewed") call.renewals++;
-      // The release of one name says nothing about the other names of a multi-key lock.
-      if (type === "released" && names.length === 1) call.ending = { outcome: "released" };
-      if (type === "lost") call.ending = { outcome: "lost", reason };
-      if (type !== "failed" || during === "acquire") return;
-      if (during === "release") call.ending = { outcome: "not released" };
-      hold.addEvent("holdfast.failed", failureOf(event));
+      if (!call?.names.includes(event.name)) return;
+      addToWait(call, event);
+      addToHold(call, event);
     },
   };
+}
+
+function addToWait(call: Call, event: LockEvent): void {
+  const { type, attempts, owner, during } = event;
+
+  if (type === "waiting" || type === "acquired" || during === "acquire") {
+    call.wait?.setAttributes(defined({ [ATTEMPTS]: call.sent + attempts, "holdfast.lock.owner": owner }));
+  }
+  if (type === "waiting") call.wait?.setAttribute("holdfast.contended", true);
+  if (event.retrying) call.wait?.addEvent("holdfast.failed", failureOf(event));
+  if (type === "acquired") call.sent += attempts;
+}
+
+function addToHold(call: Call, event: LockEvent): void {
+  const { type, reason, during } = event;
+  // There may be no hold yet, because a multi-key call renews and can lose its first names while it waits for the rest.
+  const { hold, names } = call;
+  if (!hold) return;
+
+  if (type === "renewed") call.renewals++;
+  // The release of one name says nothing about the other names of a multi-key lock.
+  if (type === "released" && names.length === 1) call.ending = { outcome: "released" };
+  if (type === "lost") call.ending = { outcome: "lost", reason };
+
+  if (type !== "failed" || during === "acquire") return;
+  if (during === "release") call.ending = { outcome: "not released" };
+  hold.addEvent("holdfast.failed", failureOf(event));
 }
 
 function failureOf({ during, error }: LockEvent): Attributes {

@@ -45,12 +45,14 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
   let timer: Pick<Timer, "cancel"> | undefined;
   let abandon: (() => void) | undefined;
   let ended = false;
+
   return {
     async decide(votes, judge) {
       try {
         return await new Promise((resolve, reject) => {
           abandon = () => reject(new Error("cancelled"));
           if (ended) return abandon();
+
           const seen: Vote<never>[] = votes.map(() => ({}));
           // Set to 0 once there is a verdict, so that later votes are ignored.
           let open = votes.length;
@@ -64,6 +66,7 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
             }
             open = 0;
           };
+
           const room = Math.max(0, Math.min(limit, until - clock.monotonic()));
           timer = responseTimer(clock, room, () => {
             const late = responseTimeout(room);
@@ -73,6 +76,7 @@ export function rounds(clock: Clock, limit: number, total: number = Infinity): R
             open = 0;
             look();
           });
+
           const take = (index: number) => (settled: Vote<unknown>) => {
             if (!open) return;
             seen[index] = settled as Vote<never>;

@@ -35,6 +35,7 @@ export class ClientStream {
   constructor(clock: Clock, onDisconnect: () => void) {
     this.#clock = clock;
     this.#onDisconnect = onDisconnect;
+
     const body = new ReadableStream<Uint8Array>(
       {
         start: (controller) => {
@@ -48,6 +49,7 @@ export class ClientStream {
       },
       { highWaterMark: 0 },
     );
+
     // workerd reports a disconnect only to its own kind of stream, at the next write.
     const { IdentityTransformStream } = Object(globalThis);
     this.body = IdentityTransformStream ? body.pipeThrough(new IdentityTransformStream()) : body;
@@ -57,8 +59,11 @@ export class ClientStream {
   write(chunk: Uint8Array): Promise<void> {
     // Without a client there is no backpressure, so a source that never waits would block the event loop.
     if (this.#end) return new Promise((resolve) => void this.#clock.timer(1, resolve));
+
     this.#bytes += sizeOf(chunk);
-    if (this.#chunks.push(chunk) === 1) this.#restartStallTimer();
+    this.#chunks.push(chunk);
+    if (this.#chunks.length === 1) this.#restartStallTimer();
+
     return new Promise((resolve) => {
       this.#resume = resolve;
       this.#deliver();

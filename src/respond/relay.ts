@@ -38,6 +38,7 @@ export class Relay {
   async copy(source: ReadableStream<Uint8Array>, onFirstChunk: (chunk: Uint8Array) => void): Promise<void> {
     const reader = source.getReader();
     const { signal } = this.#stop;
+
     let canceled: Promise<void> | undefined;
     const cancel = () => {
       canceled = this.#cancel(reader, signal.reason);
@@ -48,6 +49,7 @@ export class Relay {
       if (this.#isOutOfTime) this.#timer = this.#clock.timer(ABORT_TIMEOUT, cancel);
       else cancel();
     });
+
     try {
       let next = await reader.read();
       if (!next.done) onFirstChunk(next.value);

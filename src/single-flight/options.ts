@@ -95,6 +95,7 @@ export function readFlight<Value, Result>(options: SingleFlightOptions<Value, Re
     share,
     ...others
   } = Object(options) as typeof options & AcquireOptions;
+
   if (onFailure !== "retry" && onFailure !== "fail") rejectOption("onFailure", onFailure, '"retry" or "fail"');
   for (const [option, value] of Object.entries({ encode, decode, accept })) {
     if (typeof value !== "function") rejectOption(option, value, "a function");
@@ -102,6 +103,7 @@ export function readFlight<Value, Result>(options: SingleFlightOptions<Value, Re
   for (const [option, value] of Object.entries({ fresh, share: share ?? true })) {
     if (typeof value !== "boolean") rejectOption(option, value, "a boolean");
   }
+
   if (others.fence === false) {
     throw new LockOptionsError(
       "singleFlight does not support fence: false, because it orders results by fencing token.",
@@ -112,19 +114,20 @@ export function readFlight<Value, Result>(options: SingleFlightOptions<Value, Re
       "singleFlight does not support fair: true. All waiters get the same result, so remove the option.",
     );
   }
+
   const failing = onFailure === "fail";
-  const steady = typeof keep === "function" ? undefined : readKeep(keep);
+  const fixedTtl = typeof keep === "function" ? undefined : readKeep(keep);
   // A waiter must wake up before the stored result expires.
-  const pause = Math.min(steady === undefined ? PAUSE : (steady || MONTH) / 2, failing ? PAUSE : MONTH);
-  const ttlOf = (value: Value) => steady ?? readResultTtl((keep as (value: Value) => Duration)(value));
+  const pause = Math.min(fixedTtl === undefined ? PAUSE : (fixedTtl || MONTH) / 2, failing ? PAUSE : MONTH);
+  const ttlOf = (value: Value) => fixedTtl ?? readResultTtl((keep as (value: Value) => Duration)(value));
   return { encode, decode, accept, fresh, share, failing, ttlOf, pause };
 }
 
 /** Lenient on purpose, because the value is already computed and may be irreplaceable, such as a single-use token. */
-function readResultTtl(life: Duration): number {
+function readResultTtl(ttl: Duration): number {
   // A string may be computed too, as in `${seconds - 60}s`.
-  if (Number.parseFloat(`${life}`) < 0) return 0;
-  return Math.min(MONTH, readDuration("keep", typeof life === "number" ? Math.floor(life) : life, 0, Infinity));
+  if (Number.parseFloat(`${ttl}`) < 0) return 0;
+  return Math.min(MONTH, readDuration("keep", typeof ttl === "number" ? Math.floor(ttl) : ttl, 0, Infinity));
 }
 
 function readKeep(keep: unknown): number {

@@ -125,6 +125,7 @@ export function virtualClock(seed = 1): VirtualClock {
     async advance(ms) {
       const until = mono + ms;
       await settled();
+
       for (let fired = 0; ; fired++) {
         if (fired > MANY) throw new Error(`more than ${MANY} timers within ${ms} ms`);
         const next = earliest();
@@ -132,6 +133,7 @@ export function virtualClock(seed = 1): VirtualClock {
         fire(next);
         await settled();
       }
+
       // A call to `block` may have moved the clock past the end.
       pass(Math.max(0, until - mono));
     },
@@ -143,6 +145,7 @@ export function virtualClock(seed = 1): VirtualClock {
       };
       promise.then(end, end);
       await settled();
+
       for (let fired = 0; !done; fired++) {
         if (fired > MANY) throw new Error(`not settled after ${MANY} timers`);
         const next = earliest();

@@ -1,0 +1,49 @@
+/** The value of `after` that accepts any result, because every fencing token is larger. */
+export const ANY_RESULT = 0;
+
+interface FlightOptions extends Pick<Flight, "failing" | "longestPause" | "joins" | "after"> {
+  /** Returns how many calls have started in this process. The response to a request sent now is valid for all of them. */
+  calls(): number;
+}
+
+/** Determines which results and failures end one caller's wait. Fencing tokens show which result is newer. */
+export class Flight {
+  /** Whether another caller's failure ends the wait, once this caller has waited. */
+  readonly failing: boolean;
+  /** The maximum delay between attempts, in milliseconds, so that a result cannot expire while the caller sleeps. */
+  readonly longestPause: number;
+  /** Whether the wait ends once the last fencing token is known, so that the caller can join others in its process. */
+  readonly joins: boolean;
+  /** Only a result with a larger fencing token counts. `undefined` until the backend has returned the last one. */
+  after: number | undefined;
+  /** Only a failure with a larger fencing token counts. `undefined` until this caller has waited. */
+  failuresAfter: number | undefined;
+  /** How many calls had started when this caller sent its last request. */
+  readFor: number | undefined;
+  /** How many calls had started when this caller sent its last request that found the lock held. */
+  waitedFor: number | undefined;
+  readonly #calls: () => number;
+
+  constructor({ failing, longestPause, joins, after, calls }: FlightOptions) {
+    this.failing = failing;
+    this.longestPause = longestPause;
+    this.joins = joins;
+    this.after = after;
+    this.failuresAfter = after === ANY_RESULT ? undefined : after;
+    this.#calls = calls;
+  }
+
+  onRequest(): void {
+    this.readFor = this.#calls();
+  }
+
+  onBusy(): void {
+    this.waitedFor = this.readFor;
+  }
+
+  /** The first fencing token that the backend reports marks the caller's arrival. Later ones change nothing. */
+  onFence(fence: number): void {
+    this.failuresAfter ??= fence;
+    this.after ??= fence;
+  }
+}
