@@ -1,5 +1,7 @@
 import { expect, test, vi } from "vitest";
-import { createLocks, type Lease, type Locks } from "../../../src/index.ts";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, type Lease, type LockEvent, type Locks, type Transport } from "../../../src/index.ts";
+import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { rejection } from "../../support/outcome.ts";
 import { virtualLocks } from "../../support/virtual-locks.ts";
@@ -142,4 +144,26 @@ test("minHold keeps the lock held, and the cached result is still served", async
   expect(await singleFlight(one, "x", options, () => 1)).toBe(1);
   expect(await createLocks(store, { clock }).tryAcquire("x")).toBeNull();
   expect(await singleFlight(two, "x", options, () => 2)).toBe(1);
+});
+
+test.each([1, 3])("the event for a refused result counts from the acquisition, with %i servers", async (count) => {
+  const { clock } = virtualLocks();
+  const refusing = (): Transport => {
+    const store = memory({ clock });
+    return {
+      ...store,
+      async eval(script, keys, args) {
+        if (args.join().includes("too large")) throw new Error("ERR max request size exceeded.");
+        return store.eval(script, keys, args);
+      },
+    };
+  };
+  const events: LockEvent[] = [];
+  const backend = count === 1 ? refusing() : quorum(Array.from({ length: count }, refusing));
+  const locks = createLocks(backend, { clock, owner: "me", onEvent: (event) => events.push(event) });
+
+  await locks.acquire("x", { ttl: "2s" });
+  await clock.runUntilSettled(singleFlight(locks, "x", KEEP, () => sleep(clock, 300).then(() => "too large")));
+
+  expect(events.filter(({ type }) => type === "failed")).toMatchObject([{ during: "release", ms: 300, owner: "me" }]);
 });
