@@ -23,6 +23,7 @@ function read(path: string): string {
     const { code } = error as NodeJS.ErrnoException;
     throw usage(`could not read --env-file ${JSON.stringify(path)} (${code}). Check the path and its permissions.`);
   }
+
   // Node reads the option's file before holdfast starts. Carrying on without it would select the default server.
   if (text === "" && statSync(path).isFIFO()) {
     throw usage(

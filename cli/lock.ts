@@ -25,12 +25,14 @@ export async function lock(common: GlobalOptions, name: string, ms: string, opti
     const waiting = { ttl: ttlOf(ms), wait: durationOption(options.wait), ...sharing(options) };
     warnIfShort(output, options.wait, "--wait");
     const locks = await open({ ...waiting, owner, fence }, [name]);
+
     const interrupted = interruption();
     let lease: Lease | undefined;
     try {
       lease = await locks.acquire(name, { signal: interrupted.signal });
       interrupted.signal.throwIfAborted();
       await printToken(lease, output.json, fence);
+
       output.note(`acquired lock "${escapeControls(name)}" until ${new Date(lease.expiresAt).toISOString()}`);
       warnIfShort(output, ms);
       lease.handOver();

@@ -17,6 +17,7 @@ export function matches(pattern: string, name: string): boolean {
   const [first = "", ...parts] = pattern.split("*");
   const last = parts.pop();
   if (last === undefined) return name === pattern;
+
   let end = first.length;
   for (const part of parts) {
     const start = name.indexOf(part, end);
@@ -36,6 +37,7 @@ export async function lookUp(locks: Locks, names: readonly string[]): Promise<Lo
     names.map(async (name) => {
       const exact = await locks.query(name);
       if (isInUse(exact) || !hasWildcard(name)) return [exact];
+
       listing ??= listAll(locks);
       const matching = (await listing).filter((lock) => matches(name, lock.name));
       return matching.length > 0 ? matching : [exact];

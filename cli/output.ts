@@ -39,6 +39,7 @@ export function table(rows: readonly (readonly string[])[], columns: number = 0)
     const room = Math.floor(columns / 4);
     widths[0] = widthOf(rows.map(([first]) => first).filter((first = "") => first.length <= room));
   }
+
   return rows
     .map((row) => {
       const cells = row.map((cell, column) => cell.padEnd(widths[column] ?? 0));
@@ -54,6 +55,7 @@ export function table(rows: readonly (readonly string[])[], columns: number = 0)
  */
 export function wrapText(text: string, indent: number, columns: number = 0): string {
   if (columns < indent + 10) return text;
+
   const lines: string[] = [];
   let line = "";
   for (const word of text.split(" ")) {

@@ -206,6 +206,7 @@ export async function main(args: string[]): Promise<Exit> {
       exit = { code };
     }
   }
+
   return distinct(args) && exit.code >= EXIT.refused && exit.code <= EXIT.unreachable && !exit.passed
     ? { code: exit.code + DISTINCT_OFFSET }
     : exit;

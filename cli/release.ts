@@ -19,6 +19,7 @@ export async function tryRelease(lease: Lease, limit: number): Promise<boolean |
       .verify()
       .catch(() => {})
       .then(() => lease.release());
+
   const { signal, ignore } = interruption();
   let timer: NodeJS.Timeout | undefined;
   try {

@@ -43,6 +43,7 @@ async function confirm(found: readonly LockSnapshot[], warnings: readonly string
     ...(process.stdin.isTTY ? [] : ["stdin is not a terminal. Use --yes to skip this prompt."]),
     `Force-release ${found.length === 1 ? "this lock" : `these ${found.length} locks`}? [y/N] `,
   ];
+
   const answer = await prompt(lines.join("\n"));
   if (answer === undefined) {
     throw new CliError(EXIT.refused, "no locks released because the prompt was not answered. Use --yes to skip it.");

@@ -105,6 +105,7 @@ async function ready(connections: readonly Connection[], clean: (text: string) =
       else if (open === 0) resolve();
       else if (connected >= majority) void sleep(STRAGGLER_TIMEOUT, undefined, { ref: true }).then(resolve);
     };
+
     for (const { server, ready } of connections) {
       ready().then(
         () => {
@@ -143,6 +144,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
   const backend = database ? "the database" : "Redis";
   const timeout = parseMilliseconds("--timeout", common.timeout, 1, 86_400_000);
   const clean = (text: string) => scrub(text, servers);
+
   let opened: Connection[] = [];
   let locks: Locks | undefined;
   let abandoned = false;
@@ -156,6 +158,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
       const message = redactUrls(escapeControls(clean(error.message)));
       warn(output, `${message} Retrying until --wait ends.`, { event: "retrying", name });
     }
+
     granted ||= type === "acquired";
     // A quorum tolerates a failed cleanup on one server.
     if (during === "clean-up" && servers.length === 1) uncertain.add(name);
@@ -186,6 +189,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
       const options = { prefix: common.prefix, commandTimeout: timeout, ...given };
       const checked = createLocks(NOOP_TRANSPORT, options);
       for (const name of names) checked.wrap(() => {}, { name });
+
       await ready(await session.connections(), clean);
       const transports = opened.map(({ transport }) => transport);
       const [first] = transports;
@@ -202,6 +206,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
     async close() {
       const closed = locks?.close().catch(() => {});
       if (!abandoned) await closed;
+
       // Releases that `close` aborted emit their events on the next turn of the event loop.
       await sleep(0);
       for (const name of granted ? [] : uncertain) {

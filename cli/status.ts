@@ -42,10 +42,12 @@ or pass --owner to holdfast lock.`;
 function print({ output, servers }: Session, prefix: string, found: LockSnapshot[]): void {
   const where = escapeControls(searched(prefix, servers));
   const text = found.length > 0 ? tableOf(found, process.stdout) : `No locks are held ${where}.`;
+
   const allFree = found.length > 0 && !found.some(isInUse);
   // A key without an expiry is not a holdfast lock, so no option would give it an owner.
   const unowned = found.some(({ holders }) => holders.some(({ owner, remaining }) => !owner && remaining < Infinity));
   const footer = allFree ? `Looked ${where}.` : unowned && NO_OWNER;
+
   // Only on a terminal, because scripts parse every piped line as a row.
   output.result(footer && process.stdout.isTTY ? `${text}\n\n${footer}` : text, {
     prefix,

@@ -13,12 +13,14 @@ async function leaseOf({ open }: Session, name: string, key: string | undefined,
       `missing token. Pass the token that "holdfast lock" printed, or set HOLDFAST_TOKEN. If you lost it, force-release the lock with: holdfast reset ${escapeControls(name)}`,
     );
   }
+
   try {
     // Have the library validate the token before connecting. `open` validates the name.
     createLocks(NOOP_TRANSPORT).restore({ name: "any", token });
   } catch {
     throw usage('invalid lock token: a token starts with "t" followed by 22 characters.');
   }
+
   return (await open({ ttl }, [name])).restore({ name, token });
 }
 
@@ -27,6 +29,7 @@ export async function unlock(common: GlobalOptions, name: string, key: string | 
   return inSession({ ...common, maxTtl: undefined }, async (session) => {
     const lease = await leaseOf(session, name, key);
     const unlocked = await lease.release();
+
     session.output.result("", { name, unlocked });
     session.output.note(
       unlocked ? `released lock "${escapeControls(name)}"` : `lock "${escapeControls(name)}" is not held by this token`,
@@ -39,6 +42,7 @@ export async function extend(common: GlobalOptions, name: string, key: string | 
   return inSession(common, async (session) => {
     const { output } = session;
     const lease = await leaseOf(session, name, key, ttlOf(ms));
+
     try {
       const expiresAt = await lease.extend();
       lease.handOver();

@@ -117,6 +117,7 @@ const NO_HANDSHAKE =
 export function adviceFor(reason: string, { kind, label, from }: Server): string {
   const known = failuresOf(kind).causes.find(([pattern]) => pattern.test(reason));
   if (known) return known[1];
+
   if (!NO_HANDSHAKE.test(reason)) {
     return from === FROM_DEFAULT
       ? `${RUNNING}. To use PostgreSQL, MySQL or MongoDB, add --database DATABASE_URL`

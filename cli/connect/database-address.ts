@@ -19,6 +19,7 @@ export function databaseOf({ redis, database = [], table }: ServerFlags, env: No
     if (table !== undefined) throw usage("--table requires --database.");
     return undefined;
   }
+
   if (redis.length > 0) throw usage("--database and --redis cannot be used together, because they do not share locks.");
   if (database.length > 1) {
     throw usage("--database can only be given once, because the CLI does not support a quorum of databases.");
@@ -55,6 +56,7 @@ function read(source: Source): Server {
   if (!scheme || hasStrayAt || !hosts.split(",").every((host) => HOST.test(host))) {
     throw usage(`${from} is not a valid URL. ${ENCODED}.`);
   }
+
   // Include the delimiters, because the password is often "postgres", and redacting that word everywhere would reveal
   // it.
   const secrets = [login, ...(query.match(SECRET_PARAMETERS) ?? [])].filter(Boolean);

@@ -28,6 +28,7 @@ export async function loadDriver<T>(drivers: Record<string, (driver: never) => T
       return adapt((driver.default ?? driver) as never);
     }
   }
+
   const names = Object.keys(drivers);
   throw usage(
     `--database requires the "${names.join('" or "')}" package, which was not found from ${process.cwd()}. Run holdfast in your project directory, or run: npm install ${names[0]}`,

@@ -29,6 +29,7 @@ export async function connectMongo(server: Server, timeout: number): Promise<Mon
     mongodb: (driver: Driver) => driver,
     mongoose: ({ mongo }: { mongo: Driver }) => mongo,
   });
+
   const options = { appName: "holdfast", connectTimeoutMS: timeout, serverSelectionTimeoutMS: timeout };
   const rejected = (reason: string) => `the driver rejected the URL in ${from}: ${reason}.`;
   const client = orUsage(() => new MongoClient(url, options), rejected);
@@ -37,6 +38,7 @@ export async function connectMongo(server: Server, timeout: number): Promise<Mon
     () => mongodb(db, { collection: table }),
     (reason) => `invalid --table ${JSON.stringify(table)}: ${reason}`,
   );
+
   return {
     server,
     transport,

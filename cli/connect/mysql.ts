@@ -19,11 +19,13 @@ const CONNECTIONS = 2;
 export async function connectMysql(server: Server, timeout: number): Promise<MysqlConnection> {
   const { from, table } = server;
   const driver = await loadDriver({ mysql2: (driver: Driver) => driver });
+
   const rejected = (reason: string) => `the driver rejected the URL in ${from}: ${reason}.`;
   const url = orUsage(() => new URL(server.url), rejected);
   if (url.pathname.length < 2 && !table?.includes(".")) {
     throw usage(`the URL in ${from} names no database. Add the one that has the locks, as in mysql://host/app.`);
   }
+
   // This option prints every packet to stdout, including the login.
   url.searchParams.delete("debug");
   const options = { uri: url.href, connectionLimit: CONNECTIONS, connectTimeout: timeout };
@@ -35,10 +37,12 @@ export async function connectMysql(server: Server, timeout: number): Promise<Mys
         ? reason
         : `invalid --table ${JSON.stringify(table)}: expected "table" or "database.table" in lowercase.`,
   );
+
   async function query<Row>(sql: string): Promise<Row[]> {
     const [rows] = await withTimeout(timeout, pool.query({ sql, rowsAsArray: false, nestTables: false }));
     return rows as Row[];
   }
+
   return {
     server,
     transport: { ...transport, advice: "Check that the database is running and the URL is correct" },

@@ -72,12 +72,14 @@ export async function connectPostgres(server: Server, timeout: number): Promise<
     pg: (driver: typeof pg) => () => pgPool(driver, url, timeout),
     postgres: (driver: typeof postgres) => () => postgresJsPool(driver, url, timeout),
   });
+
   const pool = orUsage(createPool, (reason) => `the driver rejected the URL in ${from}: ${reason}.`);
   const { wakeups, ...transport } = orUsage(
     () => database(pool.client, { table }),
     (reason) =>
       table === undefined ? reason : `invalid --table ${JSON.stringify(table)}: expected "schema.table" in lowercase.`,
   );
+
   return {
     server,
     transport: { ...transport, advice: "Check that the database is running and the URL is correct" },

@@ -16,12 +16,14 @@ export function connectRest(server: Server, timeout: number): RedisConnection {
       redirect: "manual",
       signal: AbortSignal.timeout(timeout),
     });
+
     const answer = await response.text();
     let body: { result?: unknown; error?: unknown } = {};
     try {
       body = Object(JSON.parse(answer));
     } catch {}
     if (response.ok && "result" in body) return body.result;
+
     const text = `${body.error ?? `HTTP ${response.status} (not an Upstash response)`}`;
     throw Object.assign(new Error(text), { definitive: true });
   }

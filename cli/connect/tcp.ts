@@ -24,13 +24,16 @@ export function connectTcp(server: Server, timeout: number): RedisConnection {
     disableClientInfo: true,
     retryStrategy: (times) => Math.min(times * 50, 500),
   });
+
   let reason: Error | undefined;
   client.on("error", (error) => {
     reason = error;
   });
+
   // Start now, so that the servers of a quorum connect in parallel. `ready` reports the result.
   const connected = withTimeout(timeout, client.connect());
   connected.catch(() => {});
+
   return {
     server,
     transport: ioredis(client, { wakeups: false, replicas: server.replicas }),

@@ -27,9 +27,11 @@ const INDENT = WIDTH + 10;
 function together(examined: readonly Examination[]): Finding[] {
   const size = examined.length;
   if (size < 2) return [];
+
   const majority = Math.floor(size / 2) + 1;
   const reached = examined.filter(({ reachable }) => reachable).length;
   const ids = examined.flatMap(({ runId }) => runId ?? []);
+
   const findings: Finding[] = [];
   const found = `${reached} of ${size} servers are reachable (${majority} required)`;
   const advice = "Restore the unreachable servers";
@@ -38,10 +40,12 @@ function together(examined: readonly Examination[]): Finding[] {
       ? { check: "majority", status: "fail", found, advice }
       : { check: "majority", status: reached < size ? "warn" : "ok", found, ...(reached < size && { advice }) },
   );
+
   if (new Set(ids).size < ids.length) {
     const same = "two URLs point to the same server, which gives it two votes";
     findings.push({ check: "independence", status: "fail", found: same, advice: "List each server only once" });
   }
+
   if (ids.length < reached) {
     findings.push({
       check: "restarts",
@@ -50,10 +54,12 @@ function together(examined: readonly Examination[]): Finding[] {
       advice: "Allow this user to run INFO. Otherwise, keep a server that lost its data offline for one TTL",
     });
   }
+
   if (size % 2 === 0) {
     const even = `${size} servers tolerate no more failures than ${size - 1}`;
     findings.push({ check: "number", status: "note", found: even, advice: "Use three or five servers" });
   }
+
   return findings;
 }
 
@@ -79,6 +85,7 @@ async function examine(connection: Connection, options: CheckOptions): Promise<E
     const found = errorText(error as Error);
     return unreachable(found, adviceFor(found, connection.server));
   }
+
   if (isRedis(connection)) return examineRedis(connection, options);
   if (connection.server.kind === "mongodb") return examineMongo(connection as MongoConnection, options);
   if (connection.server.kind === "mysql") return examineMysql(connection as MysqlConnection, options);
@@ -103,6 +110,7 @@ export async function doctor(common: GlobalOptions, options: { ttl: string }): P
     const ttl = parseMilliseconds("--ttl", options.ttl, 20, 86_400_000);
     const examined = await examineAll(session, common.prefix, ttl);
     const quorum = together(examined);
+
     const failed = [...quorum, ...examined.flatMap(({ findings }) => findings)].filter(
       ({ status }) => status === "fail",
     );
@@ -117,6 +125,7 @@ export async function doctor(common: GlobalOptions, options: { ttl: string }): P
       section(`${label} (from ${from})`, (examined[index]?.findings ?? []).map(downgrade)),
     );
     if (quorum.length > 0) parts.push(section("quorum", quorum));
+
     const data = servers.map(({ kind, label, from }, index) => ({
       [isDatabase(kind) ? "database" : "redis"]: label,
       from,

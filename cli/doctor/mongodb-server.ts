@@ -52,12 +52,15 @@ export async function checkPersistence(
   const warn = (cause: string, advice: string): Finding[] => [
     { check, status: "warn", found: `${cause}, so a crash can lose locks that are still held`, advice },
   ];
+
   if (msg === "isdbgrid") {
     const found = "this is a sharded cluster, whose router does not report the settings of its shards";
     return [{ check, status: "note", found, advice: "Check writeConcernMajorityJournalDefault on each shard" }];
   }
+
   const { storageEngine } = await command<{ storageEngine?: { persistent: boolean } }>({ serverStatus: 1 }, "admin");
   if (storageEngine?.persistent === false) return warn("the storage engine keeps its data in memory", "Use WiredTiger");
+
   if (setName !== undefined) {
     type Reply = { config: { writeConcernMajorityJournalDefault?: boolean } };
     const { config } = await command<Reply>({ replSetGetConfig: 1 }, "admin");
@@ -66,5 +69,6 @@ export async function checkPersistence(
       return warn("writeConcernMajorityJournalDefault is false", "Set it to true with rs.reconfig()");
     }
   }
+
   return [{ check, status: "ok", found: "every acquisition is written to the journal before it is acknowledged" }];
 }

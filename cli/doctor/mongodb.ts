@@ -65,6 +65,7 @@ export function examineMongo(connection: MongoConnection, options: CheckOptions)
     const names = await list({ listCollections: 1, filter: { name }, nameOnly: true, authorizedCollections: true });
     const exists = names.length > 0;
     findings.push(...(exists ? await collection().catch(ifDenied("collection", "note", grant)) : [missing(namespace)]));
+
     const cleanUp = (key: string) =>
       command({ delete: name, deletes: [{ q: { _id: Buffer.from(key) }, limit: 1 }] }).catch(
         (error) => isServerError(error) || Promise.reject(error),

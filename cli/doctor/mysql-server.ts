@@ -26,6 +26,7 @@ export function judgeServer(variables: Variables): Finding[] {
   const { version = "of an unknown version", autocommit, log_bin } = variables;
   const product = version.includes("MariaDB") ? `MariaDB ${version.split("-")[0]}` : `MySQL ${version}`;
   const findings: Finding[] = [{ check: "version", status: "ok", found: product }, primary(variables)];
+
   if (autocommit === "OFF") {
     const found = "autocommit is off, so no lock would be committed";
     findings.push({ check: "autocommit", status: "fail", found, advice: "Set autocommit to 1 on the server" });
@@ -56,6 +57,7 @@ function persistence({ innodb_flush_log_at_trx_commit: flush, log_bin, sync_binl
     found: `${name} is ${value}, so ${failure} can lose locks that are still held`,
     advice: `Set ${name} to 1`,
   });
+
   if (flush === undefined) {
     return { check, status: "note", found: "this server does not report innodb_flush_log_at_trx_commit" };
   }

@@ -38,6 +38,7 @@ export function examineMysql(connection: MysqlConnection, options: CheckOptions)
     const [row] = await query<{ engine: string }>(`SELECT engine AS engine FROM information_schema.tables
       WHERE table_schema = ${schema ? `'${schema}'` : "DATABASE()"} AND table_name = '${bare}'`);
     if (row?.engine === "InnoDB") return { check: "table", status: "ok", found: `${name} exists` };
+
     const found = `${name} uses ${row?.engine} instead of InnoDB, so a crash can lose locks that are still held`;
     return { check: "table", status: "warn", found, advice: `Run ALTER TABLE ${name} ENGINE = InnoDB` };
   }
@@ -46,12 +47,14 @@ export function examineMysql(connection: MysqlConnection, options: CheckOptions)
   async function checkTable(findings: Finding[]): Promise<string | undefined> {
     const check = "permissions";
     const advice = `Grant this user SELECT, INSERT, UPDATE and DELETE on ${name}`;
+
     const unreadable = await failureOf(`SELECT 1 FROM ${table} LIMIT 0`, NO_SUCH_TABLE, ACCESS_DENIED);
     if (unreadable) {
       const isMissing = unreadable.errno === NO_SUCH_TABLE;
       findings.push(isMissing ? missing(name) : { check, status: "fail", found: errorText(unreadable), advice });
       return "because that would create the table";
     }
+
     findings.push(await engine());
     // Unlike the statement itself, EXPLAIN does not write to the binary log.
     if (!(await failureOf(`EXPLAIN DELETE FROM ${table} WHERE FALSE`, ACCESS_DENIED))) return undefined;

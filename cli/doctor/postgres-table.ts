@@ -51,6 +51,7 @@ export async function checkTable({
   const { name, schema, bare } = tableOf(server);
   const [state] = (await query<TableState>(STATE, schema, bare)) as [TableState];
   if (!state.exists) return { findings: [missing(state, name)], noTrial: "because that would create the table" };
+
   const noTrial = state.lacks ? "because its row could not be deleted" : undefined;
   return { findings: [...table(state, name), permissions(state, name, schema)], noTrial };
 }
@@ -79,6 +80,7 @@ function table({ is_unlogged, has_row_security, blocking_pids }: TableState, nam
   const findings: Finding[] = [];
   const add = (status: Finding["status"], problem: string, advice: string) =>
     findings.push({ check: "table", status, found: `${name} ${problem}`, advice });
+
   if (is_unlogged) {
     add("warn", "is UNLOGGED, so a crash or a failover loses all locks", `Run ALTER TABLE ${name} SET LOGGED`);
   }
@@ -89,6 +91,7 @@ function table({ is_unlogged, has_row_security, blocking_pids }: TableState, nam
     const advice = "Wait for that transaction, or roll it back with SELECT pg_terminate_backend(pid)";
     add("fail", `is locked by pid ${blocking_pids}, which blocks acquisitions and renewals`, advice);
   }
+
   return findings.length > 0 ? findings : [{ check: "table", status: "ok", found: `${name} exists` }];
 }
 
@@ -96,6 +99,7 @@ function permissions({ role, lacks_usage, lacks }: TableState, name: string, sch
   const check = "permissions";
   const needed = [lacks_usage && `USAGE ON SCHEMA ${schema}`, lacks && `${lacks} ON ${name}`].filter(Boolean);
   if (needed.length === 0) return { check, status: "ok", found: `role ${role} can read and write the table` };
+
   const found = `role ${role} lacks ${needed.join(" and ")}`;
   const advice = `Run ${needed.map((privilege) => `GRANT ${privilege} TO ${role}`).join("; ")}`;
   if (lacks_usage || lacks !== "DELETE") return { check, status: "fail", found, advice };

@@ -19,6 +19,7 @@ export function version(info: Info): Finding {
   const versionOf = (product: string) => info.get(`${product.toLowerCase()}_version`);
   const name = PRODUCTS.find(versionOf);
   if (!name) return { check, status: "note", found: "the server does not report its version" };
+
   const found = `${name} ${versionOf(name)}`;
   const [major = 0, minor = 0] = `${versionOf(name)}`.split(".").map(Number);
   const isOld = major < MIN_VERSION[0] || (major === MIN_VERSION[0] && minor < MIN_VERSION[1]);
@@ -43,6 +44,7 @@ export function eviction(info: Info): Finding {
       found: "noeviction: when memory is full, Redis rejects new locks and keeps existing ones",
     };
   }
+
   const when = limit > 0 ? `at ${Math.round(limit / 1e6)} MB` : "if maxmemory is set (currently it is not)";
   const found = `${policy}: ${when}, Redis evicts keys, including locks, so a second process can acquire a held lock`;
   return {
@@ -73,6 +75,7 @@ export function persistence(info: Info, settings: Info): Finding {
       advice: "Check the server's log and disk",
     };
   }
+
   const advise = (fix: string) =>
     `Set ${fix}, or wait one TTL after a restart before acquiring locks (a quorum waits automatically)`;
   if (info.get("aof_enabled") === "1") {
@@ -88,6 +91,7 @@ export function persistence(info: Info, settings: Info): Finding {
       advice: advise("appendfsync always"),
     };
   }
+
   if (!info.has("aof_enabled")) {
     return { check, status: "note", found: "the server does not report its persistence settings" };
   }

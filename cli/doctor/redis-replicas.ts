@@ -15,15 +15,19 @@ export function replication(info: Info, replicas: number | "all" = 0, stored = "
     const primary = `${info.get("master_host")}:${info.get("master_port")}`;
     return { check, status: "fail", found: `this is a replica of ${primary}`, advice: "Connect to the primary" };
   }
+
   const count = Number(info.get("connected_slaves") ?? Number.NaN);
   if (Number.isNaN(count)) return { check, status: "note", found: "the server does not report its replicas" };
+
   const stopped = outage(replicasIn(info), required(info, stored));
   if (stopped) return stopped;
   if (count === 0) return { check, status: "ok", found: "none, so a lock cannot be lost in a failover" };
+
   const isCluster = info.get("cluster_enabled") === "1";
   if (!isCluster && (replicas === "all" || replicas >= count)) {
     return { check, status: "ok", found: `${count}: locks wait for them, if every process sets the option` };
   }
+
   const found = `${count}: replication is asynchronous, so a failover can lose a lock and let a second process acquire it`;
   const advice = isCluster
     ? "Check fencing tokens at the resource, because locks cannot wait for replicas in a Cluster"
@@ -61,10 +65,12 @@ function replicasIn(info: Info): Replica[] {
 function outage(replicas: Replica[], wanted: number): Finding | undefined {
   const which = (state: Replica["state"]) => replicas.filter((one) => one.state === state).map((one) => one.address);
   if (which("confirming").length >= wanted) return undefined;
+
   const failure = (reason: string, advice: string): Finding => {
     const found = `locks with replicas: "all" have stopped, because ${COUNT_KEY} is ${wanted} but ${reason}`;
     return { check, status: "fail", found, advice };
   };
+
   if (which("silent").length > 0) {
     return failure(
       `${which("silent").join(" and ")} stopped responding`,

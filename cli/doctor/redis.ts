@@ -26,12 +26,14 @@ export async function examineRedis(connection: RedisConnection, options: CheckOp
   const findings: Finding[] = [];
   const { wakeups, server } = connection;
   const work: Work = { ...failFast(connection), ...options, wakeups, replicas: server.replicas, info: new Map() };
+
   for (const check of [time, scripts, testLocks, settings]) {
     const found = await check(work);
     const outage = work.outage();
     if (outage) return unreachable(`the server stopped responding during the checks: ${outage}`, RUNNING, findings);
     findings.push(...found);
   }
+
   return { reachable: true, runId: work.info.get("run_id"), findings };
 }
 
@@ -40,6 +42,7 @@ async function time({ command, ttl }: Work): Promise<Finding[]> {
     const [seconds = 0, micros = 0] = ((await command("TIME")) as unknown[]).map(Number);
     return seconds * 1000 + micros / 1000;
   }
+
   // Locks only call TIME inside scripts, which a proxy may allow although it rejects the command itself.
   return timing(serverTime, ttl).catch((error) => [{ ...refused("round trip", error), status: "note" }]);
 }
@@ -48,6 +51,7 @@ async function scripts({ command, prefix, outage }: Work): Promise<Finding[]> {
   try {
     const { reply, needsKeys } = await tryScript({ command, isServerError: () => !outage() }, prefix);
     if (Number(reply) !== 1) throw new Error(`unexpected response: ${reply}`);
+
     const runs: Finding = { check: "EVAL", status: "ok", found: "Lua scripts are supported" };
     if (!needsKeys) return [runs];
     return [runs, { check: "list", status: "warn", found: `the server ${NEEDS_KEYS}: ${PARTIAL}`, advice: BY_NAME }];
@@ -89,6 +93,7 @@ async function settings(work: Work): Promise<Finding[]> {
     const info = judge.parseInfo(await command("INFO"));
     work.info = info;
     const config = await configuration(work);
+
     const basics = [judge.version(info), judge.eviction(info), judge.memory(info), judge.persistence(info, config)];
     const count = await command("GET", COUNT_KEY).catch(() => "");
     const rest = [replication(info, work.replicas, `${count}`), judge.cluster(info), judge.age(info, ttl)];

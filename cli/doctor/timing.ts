@@ -14,6 +14,7 @@ export async function timing(serverTime: () => Promise<number>, ttl: number): Pr
     trips.push(trip);
     if (trip < best.trip) best = { trip, ahead: time - (Date.now() - trip / 2) };
   }
+
   return [roundTrip(trips, ttl), clock(best.ahead, best.trip)];
 }
 

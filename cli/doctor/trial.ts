@@ -99,6 +99,7 @@ export async function trial(subject: Subject): Promise<Finding[]> {
   const { notifications, timeout } = subject;
   const locks = await attempt(subject, LOCKS);
   if (locks.status !== "ok") return [locks];
+
   const queue = await attempt(subject, QUEUE);
   const messages = queue.status === "ok" && notifications ? [await tryNotifications(notifications, timeout)] : [];
   return [locks, queue, ...messages, await attempt(subject, SEMAPHORES), await attempt(subject, LISTING)];
@@ -112,6 +113,7 @@ async function attempt({ transport, prefix, timeout, cleanUp }: Subject, feature
   const commandTimeout = `${Math.min(timeout + 1000, DAY)}ms`;
   const locks = createLocks(transport, { prefix, ttl, wait: 0, commandTimeout });
   const name = `holdfast-doctor-${uniqueId()}`;
+
   try {
     await run(locks, name);
     return { check, status: "ok", found: works };
@@ -129,6 +131,7 @@ async function tryNotifications({ name, wakeups, publish, advice }: Notification
   const check = "messages";
   const polling = `${name} is unavailable, so waiters fall back to polling`;
   const channel = `holdfast:doctor:${uniqueId()}`;
+
   const arrival = new AbortController();
   let stop = () => {};
   try {

@@ -49,6 +49,7 @@ async function runIn(session: Session, name: string, command: string[], options:
   warnIfShort(output, options.minHold, "--min-hold");
   warnIfShort(output, options.grace ?? "", "--grace");
   warnIfShort(output, options.wait, "--wait");
+
   let renewed = () => {};
 
   function onEvent({ type }: LockEvent): void {
@@ -57,6 +58,7 @@ async function runIn(session: Session, name: string, command: string[], options:
     if (Number.parseFloat(options.wait) === 0) output.event(`${title} is already held`, { event: "held", name });
     else output.event(`${title} is already held; waiting (--wait ${options.wait})`, { event: "waiting", name });
   }
+
   const locks = await session.open(
     {
       ttl: durationOption(options.ttl),
@@ -94,6 +96,7 @@ async function runIn(session: Session, name: string, command: string[], options:
   const { token, expiresAt } = lease;
   const fence = options.fence ? lease.fence : undefined;
   if (output.json) output.event("", { event: "acquired", name, fence, expiresAt });
+
   const env: NodeJS.ProcessEnv = {
     ...process.env,
     HOLDFAST_NAME: name,
@@ -101,6 +104,7 @@ async function runIn(session: Session, name: string, command: string[], options:
     HOLDFAST_FENCE: fence?.toString(),
     HOLDFAST_EXPIRES_AT: String(expiresAt),
   };
+
   const ended = await runUnder(lease, {
     command,
     grace,

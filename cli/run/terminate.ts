@@ -53,12 +53,14 @@ export async function endGroup(group: Group, grace: number, left: () => number):
     // A suspended process cannot handle SIGTERM.
     group.send("SIGCONT");
   }
+
   for (;;) {
     const rest = Math.min(until(graceEnd), left());
     if (rest <= 0) break;
     if (!group.left()) return true;
     await sleep(Math.min(rest, POLL_INTERVAL));
   }
+
   // Check for strays before SIGKILL, because a nested `run` that is killed cannot terminate its own command.
   const strays = group.hasStrays();
   const end = deadlineIn(KILL_TIMEOUT);

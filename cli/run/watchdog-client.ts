@@ -21,6 +21,7 @@ export function startWatchdog(onLoss: () => void): WatchdogClient {
     // processes.
     env: {},
   });
+
   let over = false;
   const lost = () => {
     if (!over) onLoss();
@@ -29,6 +30,7 @@ export function startWatchdog(onLoss: () => void): WatchdogClient {
   watchdog.on("exit", lost);
   watchdog.stdin?.on("error", () => {});
   watchdog.unref();
+
   return {
     send(message) {
       over ||= message.over === true;

@@ -50,6 +50,7 @@ async function end(): Promise<void> {
   if (done || !command || !deadline) return;
   const pid = pidOf(command);
   if (pid === undefined) return;
+
   done = true;
   clearTimeout(timer);
   const { grace, margin } = command;
@@ -60,6 +61,7 @@ async function end(): Promise<void> {
 function watch(): void {
   clearTimeout(timer);
   if (done || over || !command || !deadline) return;
+
   const rest = watchdogDelay(until(deadline) - command.margin, command.grace, ending === true);
   if (rest <= 0) void end();
   // Keep polling past the deadline until the command exists, because `run` may have been suspended before spawning it.
@@ -73,6 +75,7 @@ lines.on("line", (line) => {
   deadline = message.deadline ?? deadline;
   ending ??= message.ending;
   over ??= message.over;
+
   if (over && !done) process.exit();
   watch();
 });
