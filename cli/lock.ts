@@ -2,7 +2,7 @@ import type { Lease } from "holdfast";
 import { durationOption } from "./durations.ts";
 import { bySignal, CliError, EXIT, type Exit } from "./exits.ts";
 import { escapeControls, jsonOf } from "./output.ts";
-import { tryRelease } from "./release.ts";
+import { releaseUnused } from "./release.ts";
 import type { GlobalOptions, SharingFlags } from "./session.ts";
 import { inSession, sharing, warnIfShort } from "./session.ts";
 import { Interrupted, interruption } from "./signals.ts";
@@ -20,7 +20,8 @@ export function ttlOf(text: string): string {
 }
 
 export async function lock(common: GlobalOptions, name: string, ms: string, options: LockOptions): Promise<Exit> {
-  return inSession(common, async ({ output, open, timeout, reportUnreleased }) => {
+  return inSession(common, async (session) => {
+    const { output, open } = session;
     const { owner, fence } = options;
     const waiting = { ttl: ttlOf(ms), wait: durationOption(options.wait), ...sharing(options) };
     warnIfShort(output, options.wait, "--wait");
@@ -39,10 +40,12 @@ export async function lock(common: GlobalOptions, name: string, ms: string, opti
       return { code: EXIT.done };
     } catch (error) {
       // The user never received the token, so they cannot release the lock themselves.
-      const released = !lease || (await tryRelease(lease, timeout)) !== undefined;
-      if (!released) reportUnreleased(name);
+      let isReleased = true;
+      if (lease) isReleased = await releaseUnused(lease, session);
+
       if (error instanceof Interrupted) return bySignal(error.signal);
-      if (error instanceof StdoutError) throw new CliError(released ? EXIT.refused : EXIT.unreachable, error.message);
+      const code = isReleased ? EXIT.refused : EXIT.unreachable;
+      if (error instanceof StdoutError) throw new CliError(code, error.message);
       throw error;
     } finally {
       interrupted.ignore();

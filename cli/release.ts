@@ -1,4 +1,5 @@
 import type { Lease } from "holdfast";
+import type { Session } from "./session.ts";
 import { interruption } from "./signals.ts";
 
 /**
@@ -36,4 +37,11 @@ export async function tryRelease(lease: Lease, limit: number): Promise<boolean |
     clearTimeout(timer);
     ignore();
   }
+}
+
+/** Releases a lease that will not be used, and tells the user if that fails. Resolves to whether it succeeded. */
+export async function releaseUnused(lease: Lease, { timeout, reportUnreleased }: Session): Promise<boolean> {
+  const hasResponded = (await tryRelease(lease, timeout)) !== undefined;
+  if (!hasResponded) reportUnreleased(lease.name);
+  return hasResponded;
 }

@@ -3,10 +3,26 @@ import type { LockHolder, LockSnapshot, Locks } from "holdfast";
 import { CliError, EXIT, type Exit, usage } from "./exits.ts";
 import { hasWildcard, isInUse, listAll, matches, searched } from "./lookup.ts";
 import { escapeControls } from "./output.ts";
-import type { GlobalOptions } from "./session.ts";
+import type { GlobalOptions, Session } from "./session.ts";
 import { inSession } from "./session.ts";
 import { shardsWarning } from "./shards.ts";
 import { tableOf } from "./status.ts";
+
+/** The options of `reset`. */
+interface ResetOptions {
+  all?: boolean;
+  yes?: boolean;
+}
+
+/** What the steps of a reset share. */
+interface Context {
+  common: GlobalOptions;
+  session: Session;
+  locks: Locks;
+}
+
+/** Whether a lock was released, has changed since it was shown, or was already free. */
+type Outcome = "freed" | "changed" | "free";
 
 /** When to explain why a forced release is slow, in milliseconds. */
 const NOTICE_AFTER = 2000;
@@ -90,82 +106,129 @@ function newHolders(now: LockSnapshot, shown: LockSnapshot): LockHolder[] {
   });
 }
 
-/** Releases the holders that were shown, and no later one. `onPermits` reports each owner that is released alone. */
-async function releaseShown(
-  locks: Locks,
-  shown: LockSnapshot,
-  onPermits: (owner: string) => void,
-): Promise<"freed" | "changed" | "free"> {
+/** Releases the holders that were shown, and no later one. */
+async function releaseShown(context: Context, shown: LockSnapshot): Promise<Outcome> {
+  const { locks } = context;
   const { name, holders } = shown;
   const now = await locks.query(name);
   if (!isInUse(now)) return "free";
+
   const arrived = newHolders(now, shown);
-  if (arrived.length > 0 || (holders.length > 0 && !now.held)) {
-    for (const { owner, fence, mode } of holders) {
-      if (!mode || !owner || arrived.some((holder) => holder.owner === owner)) continue;
-      if (await locks.forceRelease(name, { owner, fence })) onPermits(owner);
-    }
+  const haveHoldersLeft = holders.length > 0 && !now.held;
+  if (arrived.length > 0 || haveHoldersLeft) {
+    await releaseShownPermits(context, shown, arrived);
     return "changed";
   }
-  const { owner, fence } = holders[0] ?? {};
-  const condition = fence ? { fence } : owner && { owner };
-  if (!condition) return (await locks.forceRelease(name)) ? "freed" : "free";
-  return (await locks.forceRelease(name, condition)) ? "freed" : "changed";
+
+  const condition = conditionFor(holders[0]);
+  if (condition) {
+    const isReleased = await locks.forceRelease(name, condition);
+    return isReleased ? "freed" : "changed";
+  }
+
+  const isReleased = await locks.forceRelease(name);
+  return isReleased ? "freed" : "free";
 }
 
-export async function reset(
-  common: GlobalOptions,
-  names: string[],
-  options: { all?: boolean; yes?: boolean },
-): Promise<Exit> {
-  const { all = false, yes = false } = options;
-  if (all === names.length > 0) throw usage("specify either lock names or --all, but not both.");
-  // A lock table contains no application data.
-  const mayBeData = !common.database;
+/** What tells this holder from a later one, if anything does. */
+function conditionFor(holder: LockHolder | undefined): { fence: number } | { owner: string } | undefined {
+  if (holder?.fence) return { fence: holder.fence };
+  if (holder?.owner) return { owner: holder.owner };
+  return undefined;
+}
+
+/** The holders of a shared lock have the same fencing token, so only their owners tell them from those that arrived. */
+async function releaseShownPermits(
+  { locks, session }: Context,
+  { name, holders }: LockSnapshot,
+  arrived: readonly LockHolder[],
+): Promise<void> {
+  for (const { owner, fence, mode } of holders) {
+    const isExclusive = mode === undefined;
+    if (isExclusive || !owner) continue;
+    // Releasing this owner would also release its new permit.
+    if (arrived.some((holder) => holder.owner === owner)) continue;
+
+    const isReleased = await locks.forceRelease(name, { owner, fence });
+    if (isReleased) session.output.note(escapeControls(`force-released the permits of "${owner}" on lock "${name}"`));
+  }
+}
+
+/** Says how to roll back the guarded transactions that may block a lock. Only PostgreSQL has them. */
+function suggestRollback({ common, session }: Context, name: string, problem: string): void {
+  if (session.servers[0]?.kind !== "postgres") return;
+  session.output.note(`${problem}. To roll that back, run:${rollbackSql(common, name)}`);
+}
+
+/** Releases the locks one at a time, reports each outcome, and returns their names by outcome. */
+async function releaseAll(context: Context, shown: readonly LockSnapshot[]): Promise<Record<Outcome, string[]>> {
+  const { output } = context.session;
+  const names: Record<Outcome, string[]> = { freed: [], changed: [], free: [] };
+
+  for (const snapshot of shown) {
+    const title = `lock "${escapeControls(snapshot.name)}"`;
+    const problem = `still waiting for ${title}, whose holder may be in a guarded transaction`;
+    const notice = setTimeout(() => suggestRollback(context, snapshot.name, problem), NOTICE_AFTER);
+    const outcome = await releaseShown(context, snapshot).finally(() => clearTimeout(notice));
+
+    names[outcome].push(snapshot.name);
+    if (outcome === "freed") output.note(`force-released ${title}`);
+    if (outcome === "changed") output.note(`${title} has changed since it was read, so any new holder keeps it`);
+  }
+  return names;
+}
+
+/** Reads the named locks, or all of them if there are no names, and says why some may be missing. */
+async function findLocks(
+  { common, session, locks }: Context,
+  names: readonly string[],
+): Promise<{ inUse: LockSnapshot[]; freeNames: string[] }> {
+  const wantsAll = names.length === 0;
+  const warning = wantsAll ? shardsWarning(session, common.prefix) : undefined;
+  const snapshots = await (wantsAll ? listAll(locks) : Promise.all(names.map((name) => locks.query(name))));
+  const freeNames = snapshots.filter((lock) => !isInUse(lock)).map(({ name }) => name);
+
+  for (const note of await patternNotes(locks, freeNames)) session.output.note(note);
+  const warnIfPartial = await warning;
+  warnIfPartial?.();
+
+  return { inUse: snapshots.filter(isInUse), freeNames };
+}
+
+function checkUsage(common: GlobalOptions, names: readonly string[], { all, yes }: ResetOptions): void {
+  const namesOrAll = "specify either lock names or --all, but not both.";
+  if (all && names.length > 0) throw usage(namesOrAll);
+  if (!all && names.length === 0) throw usage(namesOrAll);
+
   if (all && common.prefix === "") {
-    throw usage(
-      `--all requires a prefix, because it would otherwise reset everything in ${mayBeData ? "Redis" : "the table"}.`,
-    );
+    const where = common.database ? "the table" : "Redis";
+    throw usage(`--all requires a prefix, because it would otherwise reset everything in ${where}.`);
   }
-  if (!yes && (common.json || common.quiet)) {
-    throw usage("cannot ask for confirmation with --json or --quiet. Add --yes.");
-  }
+
+  const canPrompt = !common.json && !common.quiet;
+  if (!yes && !canPrompt) throw usage("cannot ask for confirmation with --json or --quiet. Add --yes.");
+}
+
+export async function reset(common: GlobalOptions, names: string[], options: ResetOptions): Promise<Exit> {
+  checkUsage(common, names, options);
+
   return inSession(common, async (session) => {
-    const { output, open } = session;
-    const locks = await open({}, names);
-    const warning = all ? shardsWarning(session, common.prefix) : undefined;
-    const snapshots = await (all ? listAll(locks) : Promise.all(names.map((name) => locks.query(name))));
-    const found = snapshots.filter(isInUse);
-    const free = snapshots.filter((lock) => !isInUse(lock)).map(({ name }) => name);
-    for (const note of await patternNotes(locks, free)) output.note(note);
-    (await warning)?.();
-    const warnings = mayBeData ? found.flatMap((snapshot) => dataWarning(snapshot, common.prefix) ?? []) : [];
-    if (found.length > 0 && !yes) await confirm(found, warnings);
-    const hasGuards = session.servers[0]?.kind === "postgres";
-    const freed: string[] = [];
-    const changed: string[] = [];
-    for (const snapshot of found) {
-      const { name } = snapshot;
-      const waiting = `still waiting for lock "${escapeControls(name)}", whose holder may be in a guarded transaction. To roll that back, run:${rollbackSql(common, name)}`;
-      const notice = hasGuards ? setTimeout(() => output.note(waiting), NOTICE_AFTER) : undefined;
-      const onPermits = (owner: string) =>
-        output.note(escapeControls(`force-released the permits of "${owner}" on lock "${name}"`));
-      const outcome = await releaseShown(locks, snapshot, onPermits).finally(() => clearTimeout(notice));
-      if (outcome === "freed") {
-        freed.push(name);
-        output.note(`force-released lock "${escapeControls(name)}"`);
-      } else if (outcome === "changed") {
-        changed.push(name);
-        output.note(`lock "${escapeControls(name)}" has changed since it was read, so any new holder keeps it`);
-      }
-    }
+    const { output } = session;
+    const context: Context = { common, session, locks: await session.open({}, names) };
+    const { inUse, freeNames } = await findLocks(context, names);
+
+    // A lock table contains no application data.
+    const warnings = common.database ? [] : inUse.flatMap((snapshot) => dataWarning(snapshot, common.prefix) ?? []);
+    if (inUse.length > 0 && !options.yes) await confirm(inUse, warnings);
+
+    const { freed, changed } = await releaseAll(context, inUse);
+
     if (freed.length + changed.length === 0) {
       output.note(`no locks to release ${escapeControls(searched(common.prefix, session.servers))}`);
     }
-    for (const name of hasGuards ? free : []) {
-      output.note(
-        `if callers cannot acquire "${escapeControls(name)}" although it is free, a guarded transaction has outlasted its lease. To roll that back, run:${rollbackSql(common, name)}`,
-      );
+    for (const name of freeNames) {
+      const problem = `if callers cannot acquire "${escapeControls(name)}" although it is free, a guarded transaction has outlasted its lease`;
+      suggestRollback(context, name, problem);
     }
     output.result("", { prefix: common.prefix, freed, ...(changed.length > 0 && { changed }) });
     return { code: EXIT.done };

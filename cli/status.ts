@@ -65,42 +65,62 @@ export async function status(
   const named = typeof options.watch === "string" && !/^\d/.test(options.watch) ? [options.watch] : [];
   const names = [...named, ...given];
   const watch = named.length > 0 ? true : options.watch;
+  const interval = watch === true ? "1s" : watch;
+
   return inSession(common, async (session) => {
-    const { output, open } = session;
-    const pause = watch ? parseMilliseconds("--watch", watch === true ? "1s" : watch, 100, 86_400_000) : 0;
-    const locks = await open({}, names);
-    const all = names.length === 0;
-    const warning = all || names.some(hasWildcard) ? shardsWarning(session, common.prefix) : undefined;
-    const find = async () => (all ? [await listAll(locks)] : lookUp(locks, names));
-    const load = () => Promise.all([find(), warning]);
-    if (!watch) {
-      const [found, warn] = await load();
-      print(session, common.prefix, found.flat());
-      warn?.();
-      return { code: all || found.every((matching) => matching.some(({ held }) => held)) ? EXIT.done : EXIT.refused };
-    }
-    // Watch until a signal arrives or the reader closes the pipe.
-    const { signal: interrupted, ignore } = interruption();
-    const controller = new AbortController();
-    const { signal } = controller;
-    interrupted.addEventListener("abort", () => controller.abort());
-    // Node still reports stdout as writable after this error.
-    process.stdout.once("error", () => controller.abort());
-    try {
-      const clears = process.stdout.isTTY && !output.json;
-      for (let first = true; !signal.aborted; first = false) {
-        const [found, warn] = (await unlessAborted(load(), signal)) ?? [];
-        if (!found) break;
-        if (clears) process.stdout.write(CLEAR);
-        print(session, common.prefix, found.flat());
-        if (first || clears) warn?.();
-        await sleep(pause, undefined, { signal }).catch(() => {});
-      }
-      return { code: EXIT.done };
-    } finally {
-      ignore();
-    }
+    const pause = interval ? parseMilliseconds("--watch", interval, 100, 86_400_000) : undefined;
+    const load = await openLoader(session, common.prefix, names);
+    if (pause !== undefined) return printRepeatedly(session, common.prefix, load, pause);
+
+    const { found, warnIfPartial } = await load();
+    print(session, common.prefix, found.flat());
+    warnIfPartial?.();
+
+    if (names.length === 0) return { code: EXIT.done };
+    const areAllHeld = found.every((matching) => matching.some(({ held }) => held));
+    return { code: areAllHeld ? EXIT.done : EXIT.refused };
   });
+}
+
+/** Reads the locks. `found` has one list for each name, or a single list of all locks if no name was given. */
+type Loader = () => Promise<{ found: LockSnapshot[][]; warnIfPartial: (() => void) | undefined }>;
+
+async function openLoader(session: Session, prefix: string, names: readonly string[]): Promise<Loader> {
+  const locks = await session.open({}, names);
+  const wantsAll = names.length === 0;
+  const warning = wantsAll || names.some(hasWildcard) ? shardsWarning(session, prefix) : undefined;
+  const find = async () => (wantsAll ? [await listAll(locks)] : lookUp(locks, names));
+
+  return async () => {
+    const [found, warnIfPartial] = await Promise.all([find(), warning]);
+    return { found, warnIfPartial };
+  };
+}
+
+/** Prints the locks every `pause` milliseconds, until a signal arrives or the reader closes the pipe. */
+async function printRepeatedly(session: Session, prefix: string, load: Loader, pause: number): Promise<Exit> {
+  const { signal: interrupted, ignore } = interruption();
+  const controller = new AbortController();
+  const { signal } = controller;
+  interrupted.addEventListener("abort", () => controller.abort());
+  // Node still reports stdout as writable after this error.
+  process.stdout.once("error", () => controller.abort());
+
+  try {
+    const clearsScreen = process.stdout.isTTY && !session.output.json;
+    for (let isFirst = true; !signal.aborted; isFirst = false) {
+      const loaded = await unlessAborted(load(), signal);
+      if (!loaded) break;
+
+      if (clearsScreen) process.stdout.write(CLEAR);
+      print(session, prefix, loaded.found.flat());
+      if (isFirst || clearsScreen) loaded.warnIfPartial?.();
+      await sleep(pause, undefined, { signal }).catch(() => {});
+    }
+    return { code: EXIT.done };
+  } finally {
+    ignore();
+  }
 }
 
 /** Resolves to the result of `work`, or to undefined as soon as the signal fires, even if Redis does not respond. */

@@ -3,10 +3,10 @@ import { once } from "node:events";
 import type { Lease } from "holdfast";
 import { tryRelease } from "../release.ts";
 import { onEverySignal, TERMINAL_SIGNALS } from "../signals.ts";
-import { groupOf } from "./group.ts";
+import { type Group, groupOf } from "./group.ts";
 import { inForeground, ownSession } from "./processes.ts";
-import { deadlineIn, endGroup, margin, until } from "./terminate.ts";
-import { startWatchdog } from "./watchdog-client.ts";
+import { type Deadline, deadlineIn, endGroup, margin, until } from "./terminate.ts";
+import { startWatchdog, type WatchdogClient } from "./watchdog-client.ts";
 
 /**
  * How often to check the deadline, in milliseconds. Polling is needed because timers do not run while the machine is
@@ -47,17 +47,22 @@ export interface Work {
   onWatchdogLost(): void;
 }
 
+type ExitStatus = Pick<Ended, "code" | "signal">;
+
+/** A command that has been spawned. */
+interface Spawned {
+  exited: Promise<ExitStatus>;
+  group: Group;
+  watchdog: WatchdogClient;
+  /** The deadline that the watchdog was given. */
+  deadline: Deadline;
+}
+
 /** Runs a command while the lease is held. Resolves when all of its processes have exited. */
 export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
   const { command, grace, ttl, leads, env } = work;
   const reserve = margin(ttl);
-  let deadline = deadlineIn(lease.remaining());
-  let lost: string | undefined;
-  let ending: Promise<boolean> | undefined;
-  let timer: NodeJS.Timeout | undefined;
-  let exited = false;
-  /** Whether `onLost` was called. */
-  let reported = false;
+  const deadline = deadlineIn(lease.remaining());
 
   // Do everything that can fail before spawning, because a later failure would leave the command running without the
   // lock.
@@ -67,6 +72,7 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
   const watched = { leads, mark, session, grace, margin: reserve };
   // Sent before spawning, because this process may be suspended or killed immediately afterwards.
   watchdog.send({ command: watched, deadline });
+
   const [program = "", ...args] = command;
   const child = spawn(program, args, { stdio: "inherit", detached: leads, env });
   const { pid } = child;
@@ -76,81 +82,152 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
     work.interrupted.ignore();
     throw error;
   }
-  const ended = new Promise<[number | null, NodeJS.Signals | null]>((resolve) => {
-    child.once("exit", (code, by) => resolve([code, by]));
+
+  const exited = new Promise<ExitStatus>((resolve) => {
+    child.once("exit", (code, signal) => resolve({ code, signal }));
   });
   const group = groupOf({ pid, leads, mark, session });
   watchdog.send({ command: { ...watched, pid } });
 
-  const left = () => until(deadline) - reserve;
-  function end(): Promise<boolean> {
-    watchdog.send({ ending: true });
-    ending ??= endGroup(group, grace, left);
-    return ending;
+  return new Supervisor(lease, work, { exited, group, watchdog, deadline }).run();
+}
+
+/** Forwards signals to a running command, terminates it if the lock is lost, and releases the lock afterwards. */
+class Supervisor {
+  readonly #lease: Lease;
+  readonly #work: Work;
+  readonly #exited: Promise<ExitStatus>;
+  readonly #group: Group;
+  readonly #watchdog: WatchdogClient;
+  /** When the lease expires. */
+  #deadline: Deadline;
+  #deadlineTimer: NodeJS.Timeout | undefined;
+  #hasExited = false;
+  /** Why the lock was lost, and whether the command had already exited by then. */
+  #loss: { reason: string; isLate: boolean } | undefined;
+  /** Set once termination has begun. Resolves to whether all of the command's processes are gone. */
+  #termination: Promise<boolean> | undefined;
+
+  constructor(lease: Lease, work: Work, { exited, group, watchdog, deadline }: Spawned) {
+    this.#lease = lease;
+    this.#work = work;
+    this.#exited = exited;
+    this.#group = group;
+    this.#watchdog = watchdog;
+    this.#deadline = deadline;
   }
-  function lose(reason: string): void {
-    if (lost !== undefined) return;
-    lost = reason;
-    if (exited) return;
-    reported = true;
-    work.onLost(reason);
-    void end();
+
+  async run(): Promise<Ended> {
+    const stopWatchingLease = this.#watchLease();
+    const stopForwarding = this.#forwardSignals();
+
+    try {
+      const status = await this.#exited;
+      this.#checkDeadline();
+      this.#hasExited = true;
+      const wasHeldAtExit = !this.#loss && this.#lease.held;
+
+      // Leftover processes must not keep running without the lock.
+      if (!this.#termination && this.#group.left()) this.#work.onLeftBehind();
+      let areAllGone = true;
+      if (this.#termination || this.#group.left()) areAllGone = await this.#terminate();
+
+      if (wasHeldAtExit) return await this.#releaseHeld(status);
+      if (areAllGone) await this.#releaseLost();
+      return { ...status, lost: this.#loss?.reason ?? "expired", late: this.#loss?.isLate ?? true };
+    } finally {
+      stopWatchingLease();
+      stopForwarding();
+      this.#watchdog.send({ over: true });
+    }
   }
+
+  /** Watches for the loss of the lock until the returned function is called. */
+  #watchLease(): () => void {
+    this.#work.onRenewed(() => this.#onRenewed());
+
+    const { signal } = this.#lease;
+    const onAbort = () => this.#onLost((signal.reason as { reason?: string }).reason ?? "expired");
+    signal.addEventListener("abort", onAbort);
+    if (signal.aborted) onAbort();
+    this.#checkDeadline();
+
+    return () => {
+      clearTimeout(this.#deadlineTimer);
+      signal.removeEventListener("abort", onAbort);
+    };
+  }
+
+  /** Takes over from the listener of the wait, and forwards signals until the returned function is called. */
+  #forwardSignals(): () => void {
+    const { leads, interrupted } = this.#work;
+    const stopListening = onEverySignal(leads, (received) => {
+      // A command that shares our foreground process group already gets the terminal's signals.
+      if (leads || !TERMINAL_SIGNALS.has(received) || !inForeground()) this.#group.pass(received);
+      // This process may have been suspended for a long time.
+      this.#checkDeadline();
+    });
+
+    interrupted.ignore();
+    return stopListening;
+  }
+
+  #onRenewed(): void {
+    // A renewal only counts if it arrives before the grace period should have begun.
+    this.#checkDeadline();
+    if (this.#loss || !this.#lease.held) return;
+
+    this.#deadline = deadlineIn(this.#lease.remaining());
+    this.#watchdog.send({ deadline: this.#deadline });
+    this.#checkDeadline();
+  }
+
   /**
    * Declares the lock lost early enough for the grace period to end before the deadline. This is irreversible, because
    * the watchdog may already be terminating the command.
    */
-  function watch(): void {
-    clearTimeout(timer);
-    if (lost !== undefined || exited) return;
-    const rest = left() - grace;
-    if (rest <= 0) lose("expired");
-    else timer = setTimeout(watch, Math.min(rest, POLL_INTERVAL));
-  }
-  work.onRenewed(() => {
-    watch();
-    if (lost !== undefined || !lease.held) return;
-    deadline = deadlineIn(lease.remaining());
-    watchdog.send({ deadline });
-    watch();
-  });
-  const { signal } = lease;
-  const onAbort = () => lose((signal.reason as { reason?: string }).reason ?? "expired");
-  signal.addEventListener("abort", onAbort);
-  if (signal.aborted) onAbort();
-  watch();
+  #checkDeadline(): void {
+    clearTimeout(this.#deadlineTimer);
+    if (this.#loss || this.#hasExited) return;
 
-  const stopListening = onEverySignal(leads, (received) => {
-    if (leads || !TERMINAL_SIGNALS.has(received) || !inForeground()) group.pass(received);
-    // This process may have been suspended for a long time.
-    watch();
-  });
-  // From here on, signals are forwarded to the command.
-  work.interrupted.ignore();
-  try {
-    const [code, by] = await ended;
-    watch();
-    exited = true;
-    const inTime = lost === undefined && lease.held;
-    // Leftover processes must not keep running without the lock.
-    if (!ending && group.left()) work.onLeftBehind();
-    const gone = ending || group.left() ? await end() : true;
-    if (!inTime) {
-      // The lock no longer protects anything, so release it, unless it has already expired.
-      const rest = until(deadline);
-      if (gone && rest > 0 && (await tryRelease(lease, Math.min(work.timeout, rest))) === undefined) {
-        work.onUnreleased();
-      }
-      return { code, signal: by, lost: lost ?? "expired", late: !reported };
-    }
-    // The lease was held according to the local clock, but Redis may disagree.
-    const held = await tryRelease(lease, work.timeout);
-    if (held === undefined) work.onUnreleased();
-    return held === false ? { code, signal: by, lost: lost ?? "deleted", late: true } : { code, signal: by };
-  } finally {
-    clearTimeout(timer);
-    stopListening();
-    signal.removeEventListener("abort", onAbort);
-    watchdog.send({ over: true });
+    const timeUntilGrace = this.#timeUntilKill() - this.#work.grace;
+    if (timeUntilGrace <= 0) this.#onLost("expired");
+    else this.#deadlineTimer = setTimeout(() => this.#checkDeadline(), Math.min(timeUntilGrace, POLL_INTERVAL));
+  }
+
+  #timeUntilKill(): number {
+    return until(this.#deadline) - margin(this.#work.ttl);
+  }
+
+  #onLost(reason: string): void {
+    if (this.#loss) return;
+    this.#loss = { reason, isLate: this.#hasExited };
+    if (this.#hasExited) return;
+
+    this.#work.onLost(reason);
+    void this.#terminate();
+  }
+
+  #terminate(): Promise<boolean> {
+    this.#watchdog.send({ ending: true });
+    this.#termination ??= endGroup(this.#group, this.#work.grace, () => this.#timeUntilKill());
+    return this.#termination;
+  }
+
+  /** The lease was held according to the local clock, but the backend may disagree. */
+  async #releaseHeld(status: ExitStatus): Promise<Ended> {
+    const wasHeld = await tryRelease(this.#lease, this.#work.timeout);
+    if (wasHeld === undefined) this.#work.onUnreleased();
+    if (wasHeld === false) return { ...status, lost: this.#loss?.reason ?? "deleted", late: true };
+    return status;
+  }
+
+  /** The lock no longer protects anything, so this releases it, unless it has already expired. */
+  async #releaseLost(): Promise<void> {
+    const timeLeft = until(this.#deadline);
+    if (timeLeft <= 0) return;
+
+    const wasHeld = await tryRelease(this.#lease, Math.min(this.#work.timeout, timeLeft));
+    if (wasHeld === undefined) this.#work.onUnreleased();
   }
 }

@@ -3,11 +3,11 @@ import type { Lease, LockEvent } from "holdfast";
 import { durationOption, parseMilliseconds } from "../durations.ts";
 import { bySignal, CliError, EXIT, type Exit, usage } from "../exits.ts";
 import { escapeControls, formatDuration } from "../output.ts";
-import { tryRelease } from "../release.ts";
+import { releaseUnused } from "../release.ts";
 import type { GlobalOptions, Session, SharingFlags } from "../session.ts";
 import { inSession, sharing, warnIfShort } from "../session.ts";
 import { Interrupted, interruption } from "../signals.ts";
-import { runUnder } from "./child.ts";
+import { type Ended, runUnder } from "./child.ts";
 import { hasTerminal } from "./processes.ts";
 
 /** The unparsed options of `run`. */
@@ -23,6 +23,8 @@ export interface RunOptions extends SharingFlags {
 }
 
 const DAY = 86_400_000;
+
+const titleOf = (name: string): string => `lock "${escapeControls(name)}"`;
 
 export async function run(common: GlobalOptions, name: string, command: string[], options: RunOptions): Promise<Exit> {
   if (process.platform === "win32") {
@@ -45,7 +47,7 @@ async function runIn(session: Session, name: string, command: string[], options:
   const minHold = parseMilliseconds("--min-hold", options.minHold, 0, DAY);
   const ttl = Math.max(parseMilliseconds("--ttl", options.ttl, 20, DAY), minHold);
   const grace = graceOf(options, ttl);
-  const title = `lock "${escapeControls(name)}"`;
+  const title = titleOf(name);
   warnIfShort(output, options.minHold, "--min-hold");
   warnIfShort(output, options.grace ?? "", "--grace");
   warnIfShort(output, options.wait, "--wait");
@@ -79,7 +81,7 @@ async function runIn(session: Session, name: string, command: string[], options:
   try {
     lease = await locks.acquire(name, { signal: interrupted.signal });
     if (interrupted.signal.aborted) {
-      if ((await tryRelease(lease, session.timeout)) === undefined) session.reportUnreleased(name);
+      await releaseUnused(lease, session);
       throw interrupted.signal.reason;
     }
   } catch (error) {
@@ -124,19 +126,24 @@ async function runIn(session: Session, name: string, command: string[], options:
     onUnreleased: () => session.reportUnreleased(name),
     onWatchdogLost: () => output.note("the watchdog exited. If holdfast is killed, the command will keep running."),
   }).catch(async (error: NodeJS.ErrnoException) => {
-    if ((await tryRelease(lease, session.timeout)) === undefined) session.reportUnreleased(name);
+    await releaseUnused(lease, session);
     if (error.syscall?.startsWith("spawn") !== true) throw error;
     const missing = error.code === "ENOENT";
     const text = missing ? "command not found" : `cannot be executed (${error.code})`;
     throw new CliError(missing ? EXIT.notFound : EXIT.notExecutable, `${escapeControls(command[0] ?? "")}: ${text}`);
   });
 
-  const { code, signal, lost, late } = ended;
+  return reportEnd(session, name, ended);
+}
+
+/** Reports how the command ended, and returns how this process should exit. */
+function reportEnd({ output }: Session, name: string, { code, signal, lost, late }: Ended): Exit {
   if (output.json) output.event("", { event: "ended", name, code, signal, lost });
+
   if (lost !== undefined) {
     const how = signal ?? `code ${code}`;
     if (late) {
-      output.error(`lost ${title} before the command exited (${how}), so its work was unprotected`, EXIT.lost);
+      output.error(`lost ${titleOf(name)} before the command exited (${how}), so its work was unprotected`, EXIT.lost);
     }
     return { code: EXIT.lost };
   }
