@@ -12,6 +12,20 @@ const adapters = (...folders) => `^adapters/(${folders.join("|")})/`;
 const backend = (...names) => `^adapters/(${names.join("|")})(/|\\.ts$)`;
 const STATEFUL = backend("memory", "ports", "durable-object", "engine", "database", "mongodb");
 const COMMON = [TRANSPORT, SHARED, adapters("support")];
+/**
+ * The internal modules that the CLI may import. Its bundle gets its own copies, so what it uses from them must not
+ * depend on state or on the identity of a class.
+ */
+const STATELESS = [
+  "src/backend/redis-errors",
+  "src/core/duration",
+  "src/protocol/keys",
+  "adapters/database/postgres/sql",
+  "adapters/database/row-key",
+  "adapters/mongodb/errors",
+  "adapters/redis/replica-count",
+  "adapters/support/default-tables",
+].map((path) => `^${path}\\.ts$`);
 
 const forbid = (name, from, to) => ({ name, severity: "error", from, to });
 const only = (name, path, allowed, pathNot) => forbid(name, { path, pathNot }, { pathNot: allowed });
@@ -49,7 +63,7 @@ module.exports = {
       { pathNot: ["^adapters/", SHARED], dependencyTypesNot: ["type-only"] },
     ),
 
-    forbid("cli-uses-the-public-api", { path: "^cli/" }, { path: "^(src|adapters)/" }),
+    forbid("cli-uses-the-public-api", { path: "^cli/" }, { path: "^(src|adapters)/", pathNot: STATELESS }),
     forbid("nothing-imports-cli", { pathNot: "^(test/)?cli/" }, { path: "^cli/" }),
   ],
   options: {

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Command, CommanderError, Option } from "commander";
+import { DEFAULT_POSTGRES_TABLE, DEFAULT_TABLE } from "../adapters/support/default-tables.ts";
 import { DISTINCT_OFFSET, EXIT, EXIT_DESCRIPTIONS, type Exit, usage } from "./exits.ts";
 import { createOutput, redactUrls } from "./output.ts";
 import type { GlobalOptions } from "./session.ts";
@@ -61,7 +62,7 @@ export function createProgram(args: readonly string[], end: (exit: Exit) => void
     )
     .option(
       "--table <name>",
-      "lock table or collection (default: holdfast.locks in PostgreSQL, otherwise holdfast_locks)",
+      `lock table or collection (default: ${DEFAULT_POSTGRES_TABLE} in PostgreSQL, otherwise ${DEFAULT_TABLE})`,
     )
     .option("--env-file <path>", "load environment variables from a file", collect)
     .option("--prefix <text>", "key prefix", "lock:")

@@ -1,5 +1,8 @@
 import { createInterface } from "node:readline";
 import type { LockHolder, LockSnapshot, Locks } from "holdfast";
+import { advisoryPrefix } from "../adapters/database/postgres/sql.ts";
+import { rowKeyOf } from "../adapters/database/row-key.ts";
+import { DEFAULT_POSTGRES_TABLE } from "../adapters/support/default-tables.ts";
 import { CliError, EXIT, type Exit, usage } from "./exits.ts";
 import { hasWildcard, isInUse, listAll, matches, searched } from "./lookup.ts";
 import { escapeControls } from "./output.ts";
@@ -88,8 +91,8 @@ function literalOf(text: string): string {
 }
 
 /** The SQL that ends a lock's guarded transactions. They share an advisory lock, which is the same in all versions. */
-function rollbackSql({ table = "holdfast.locks", prefix }: GlobalOptions, name: string): string {
-  const key = `holdfast ${table} ${(prefix + name).replaceAll("%", "%25")}`;
+function rollbackSql({ table = DEFAULT_POSTGRES_TABLE, prefix }: GlobalOptions, name: string): string {
+  const key = advisoryPrefix(table) + rowKeyOf(prefix + name);
   return `
   SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)
   WHERE datname = current_database() AND locktype = 'advisory' AND mode = 'ShareLock'

@@ -2,9 +2,10 @@
 import { permanent } from "../support/errors.ts";
 import { confirm, type Send, unconfirmed } from "./wait-command.ts";
 
-const KEY = "holdfast.replicas";
+/** Where the primary stores its count. */
+export const COUNT_KEY = "holdfast.replicas";
 
-const MISSING = `A replica is not connected. Restore it, or if it is gone for good, run DEL ${KEY} on the current primary`;
+const MISSING = `A replica is not connected. Restore it, or if it is gone for good, run DEL ${COUNT_KEY} on the current primary`;
 const BEHIND = "They are all connected, so one is loading its data, lagging or unreachable. Run holdfast doctor";
 const USE_A_NUMBER = 'set "replicas" to a number';
 
@@ -33,6 +34,19 @@ redis.call('DEL', KEYS[1])
 redis.call('SET', KEYS[1], most .. ' ' .. run .. ' ' .. id)
 return { most, id, connected }`;
 
+/**
+ * The script's rule for `holdfast doctor`, which must not change the count: the value `stored` in `COUNT_KEY` applies
+ * unless the fields of INFO show a promotion since then.
+ */
+export function countInEffect(info: ReadonlyMap<string, string>, stored: string): number {
+  const [, most = 0, run, id] = /^(\d+) (\w+) (\w+)$/.exec(stored) ?? [];
+  const hasPreviousId = info.get("second_repl_offset") !== "-1";
+  const received = info.get("total_net_repl_input_bytes");
+  const wasReplica = received === undefined ? hasPreviousId : received !== "0";
+  const isPromoted = id !== info.get("master_replid") && wasReplica && (run !== info.get("run_id") || hasPreviousId);
+  return isPromoted ? 0 : Number(most);
+}
+
 /** The wording of Redis and Valkey for a key or a command that this user's scripts may not use. */
 const DENIED = /NOPERM|ACL failure|user executing the script/i;
 /** Their wording for a command that no script may use, and the script's own refusal. */
@@ -47,10 +61,10 @@ export interface Tally {
 }
 
 async function count(send: Send): Promise<{ all: number; replicationId: string; hint: string }> {
-  const reply = await send(["EVAL", COUNT, "1", KEY]).catch((cause) => {
+  const reply = await send(["EVAL", COUNT, "1", COUNT_KEY]).catch((cause) => {
     const { message } = Object(cause);
     const text = `could not count the replicas: ${message}`;
-    if (DENIED.test(message)) throw permanent(text, `Grant this user +info ~${KEY}, or ${USE_A_NUMBER}`);
+    if (DENIED.test(message)) throw permanent(text, `Grant this user +info ~${COUNT_KEY}, or ${USE_A_NUMBER}`);
     if (UNAVAILABLE.test(message)) throw permanent(text, `This server cannot support "all", so ${USE_A_NUMBER}`);
     throw unconfirmed(cause);
   });

@@ -1,10 +1,11 @@
+import { DEFAULT_POSTGRES_TABLE, DEFAULT_TABLE } from "../../adapters/support/default-tables.ts";
 import { usage } from "../exits.ts";
 
 /** The backends of `--database`, with the table or collection that their adapters use by default. */
 export const DATABASES: Readonly<Record<Database, { name: string; scheme: RegExp; table: string }>> = {
-  postgres: { name: "PostgreSQL", scheme: /^postgres(ql)?:\/\//, table: "holdfast.locks" },
-  mysql: { name: "MySQL", scheme: /^mysql:\/\//, table: "holdfast_locks" },
-  mongodb: { name: "MongoDB", scheme: /^mongodb(\+srv)?:\/\//, table: "holdfast_locks" },
+  postgres: { name: "PostgreSQL", scheme: /^postgres(ql)?:\/\//, table: DEFAULT_POSTGRES_TABLE },
+  mysql: { name: "MySQL", scheme: /^mysql:\/\//, table: DEFAULT_TABLE },
+  mongodb: { name: "MongoDB", scheme: /^mongodb(\+srv)?:\/\//, table: DEFAULT_TABLE },
 };
 
 export type Database = "postgres" | "mysql" | "mongodb";

@@ -1,3 +1,4 @@
+import { isDenied } from "../../adapters/mongodb/errors.ts";
 import type { MongoConnection } from "../connect/connection.ts";
 import { DATABASES } from "../connect/servers.ts";
 import { errorText } from "../session.ts";
@@ -13,18 +14,6 @@ interface Collection {
 
 interface Index {
   expireAfterSeconds?: number;
-}
-
-const UNAUTHORIZED = 13;
-
-/** Atlas has one code for everything that its proxy refuses. */
-const ATLAS_ERROR = 8000;
-
-function isDenied(error: Error): boolean {
-  const { code } = Object(error);
-  return (
-    code === UNAUTHORIZED || (code === ATLAS_ERROR && /not allowed to do action|not authorized/.test(error.message))
-  );
 }
 
 const isServerError = (error: unknown): boolean => Object(error).name === "MongoServerError";
@@ -67,9 +56,9 @@ export function examineMongo(connection: MongoConnection, options: CheckOptions)
     findings.push(...(exists ? await collection().catch(ifDenied("collection", "note", grant)) : [missing(namespace)]));
 
     const cleanUp = (key: string) =>
-      command({ delete: name, deletes: [{ q: { _id: Buffer.from(key) }, limit: 1 }] }).catch(
-        (error) => isServerError(error) || Promise.reject(error),
-      );
+      command({ delete: name, deletes: [{ q: { _id: Buffer.from(key) }, limit: 1 }] }).catch((error) => {
+        if (!isServerError(error)) throw error;
+      });
     const reason = exists ? undefined : "because that would create the collection";
     return skippedTrial(findings, reason) ?? trial({ ...options, transport, cleanUp });
   }

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { rowKeyOf } from "../../adapters/database/row-key.ts";
 import type { MysqlConnection } from "../connect/connection.ts";
 import { DATABASES } from "../connect/servers.ts";
 import { errorText } from "../session.ts";
@@ -16,8 +17,8 @@ const NO_SUCH_TABLE = 1146;
 /** The SQLSTATE class 08 means that the connection has failed. */
 const isServerError = (error: unknown): boolean => /^(?!08)./.test(Object(error).sqlState ?? "");
 
-/** The primary key of a lock's row. The adapter percent-encodes the key before it hashes it. */
-const idOf = (key: string): string => createHash("sha256").update(key.replaceAll("%", "%25")).digest("hex");
+/** The primary key of a lock's row. */
+const idOf = (key: string): string => createHash("sha256").update(rowKeyOf(key)).digest("hex");
 
 /** Checks the server and the lock table, and acquires test locks if that creates no table and leaves no row. */
 export function examineMysql(connection: MysqlConnection, options: CheckOptions): Promise<Examination> {
@@ -64,9 +65,9 @@ export function examineMysql(connection: MysqlConnection, options: CheckOptions)
 
   // If this is not a lock table, the test lock's error says so more clearly.
   const cleanUp = (key: string) =>
-    query(`DELETE FROM ${table} WHERE id = x'${idOf(key)}'`).catch(
-      (error) => isServerError(error) || Promise.reject(error),
-    );
+    query(`DELETE FROM ${table} WHERE id = x'${idOf(key)}'`).catch((error) => {
+      if (!isServerError(error)) throw error;
+    });
 
   async function tableAndLocks(findings: Finding[]): Promise<Finding[]> {
     const noTrial = await checkTable(findings);

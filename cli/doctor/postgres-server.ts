@@ -1,3 +1,4 @@
+import { GUARD_MARK } from "../../adapters/database/postgres/sql.ts";
 import type { PostgresConnection } from "../connect/connection.ts";
 import { formatDuration } from "../output.ts";
 import type { Finding } from "./findings.ts";
@@ -37,7 +38,7 @@ const STATE = `SELECT current_setting('server_version') AS version,
   string_agg(DISTINCT pid::text, ', ') AS guarded_pids,
   (extract(epoch FROM clock_timestamp() - min(xact_start)) * 1000)::float8 AS guarded_for
 FROM pg_stat_activity JOIN pg_locks USING (pid)
-WHERE locktype = 'advisory' AND classid = 1752132708 AND objsubid = 2 AND datname = current_database()`;
+WHERE locktype = 'advisory' AND classid = ${GUARD_MARK} AND objsubid = 2 AND datname = current_database()`;
 
 const MIN_VERSION = 14;
 

@@ -1,3 +1,4 @@
+import { rowKeyOf } from "../../adapters/database/row-key.ts";
 import type { PostgresConnection } from "../connect/connection.ts";
 import { examineDatabase, skippedTrial } from "./database.ts";
 import type { CheckOptions, Examination, Finding } from "./findings.ts";
@@ -27,11 +28,11 @@ export function examinePostgres(connection: PostgresConnection, options: CheckOp
     trial({
       ...options,
       transport: connection.transport,
-      // The adapter percent-encodes the key. If this is not a lock table, the test lock's error says so more clearly.
+      // If this is not a lock table, the test lock's error says so more clearly.
       cleanUp: (key) =>
-        query(`DELETE FROM ${tableOf(server).quoted} WHERE key = replace($1::text, '%', '%25')`, key).catch(
-          (error) => isServerError(error) || Promise.reject(error),
-        ),
+        query(`DELETE FROM ${tableOf(server).quoted} WHERE key = $1::text`, rowKeyOf(key)).catch((error) => {
+          if (!isServerError(error)) throw error;
+        }),
       notifications: {
         name: "LISTEN/NOTIFY",
         wakeups: connection.wakeups,

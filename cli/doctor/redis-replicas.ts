@@ -1,8 +1,6 @@
+import { COUNT_KEY, countInEffect } from "../../adapters/redis/replica-count.ts";
 import type { Finding } from "./findings.ts";
 import type { Info } from "./redis-info.ts";
-
-/** Where `replicas: "all"` stores how many replicas it waits for. See "Counting replicas" in the protocol page. */
-export const COUNT_KEY = "holdfast.replicas";
 
 /** A replica acknowledges every second, so after this many seconds its connection is probably dead. */
 const MAX_LAG = 5;
@@ -19,7 +17,7 @@ export function replication(info: Info, replicas: number | "all" = 0, stored = "
   const count = Number(info.get("connected_slaves") ?? Number.NaN);
   if (Number.isNaN(count)) return { check, status: "note", found: "the server does not report its replicas" };
 
-  const stopped = outage(replicasIn(info), required(info, stored));
+  const stopped = outage(replicasIn(info), countInEffect(info, stored));
   if (stopped) return stopped;
   if (count === 0) return { check, status: "ok", found: "none, so a lock cannot be lost in a failover" };
 
@@ -33,16 +31,6 @@ export function replication(info: Info, replicas: number | "all" = 0, stored = "
     ? "Check fencing tokens at the resource, because locks cannot wait for replicas in a Cluster"
     : 'Check fencing tokens at the resource. If the set of replicas is fixed and locks may stop while one restarts, pass { replicas: "all" } to ioredis() or nodeRedis() and --replicas all to the CLI. If servers come and go, use a quorum';
   return { check, status: "warn", found, advice };
-}
-
-/** How many replicas the next request with `"all"` waits for. Like the adapter's script, it ignores a count from before a promotion. */
-function required(info: Info, stored: string): number {
-  const [, most = 0, run, id] = /^(\d+) (\w+) (\w+)$/.exec(stored) ?? [];
-  const hasPreviousId = info.get("second_repl_offset") !== "-1";
-  const received = info.get("total_net_repl_input_bytes");
-  const wasReplica = received === undefined ? hasPreviousId : received !== "0";
-  const isPromoted = id !== info.get("master_replid") && wasReplica && (run !== info.get("run_id") || hasPreviousId);
-  return isPromoted ? 0 : Number(most);
 }
 
 interface Replica {

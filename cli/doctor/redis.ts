@@ -1,3 +1,6 @@
+import { COUNT_KEY } from "../../adapters/redis/replica-count.ts";
+import { ACL_COMMANDS, ACL_KEYS } from "../../src/backend/redis-errors.ts";
+import { HOLDERS, RECORD } from "../../src/protocol/keys.ts";
 import { RUNNING } from "../connect/advice.ts";
 import type { RedisConnection } from "../connect/connection.ts";
 import type { Server } from "../connect/servers.ts";
@@ -7,7 +10,7 @@ import { type FailFast, failFast } from "./fail-fast.ts";
 import { type CheckOptions, type Examination, type Finding, unreachable } from "./findings.ts";
 import type { Info } from "./redis-info.ts";
 import * as judge from "./redis-info.ts";
-import { COUNT_KEY, replication } from "./redis-replicas.ts";
+import { replication } from "./redis-replicas.ts";
 import { timing } from "./timing.ts";
 import { trial } from "./trial.ts";
 
@@ -66,7 +69,7 @@ function testLocks(work: Work): Promise<Finding[]> {
     ...work,
     async cleanUp(key) {
       // Separately, because DEL fails as a whole if the user may not access one of its keys.
-      for (const keys of [[key, `fence.7t5:${key}`], [`shared.nla:${key}`]]) {
+      for (const keys of [[key, RECORD + key], [HOLDERS + key]]) {
         if (outage()) return sendAnyway("DEL", ...keys);
         await command("DEL", ...keys).catch(() => {});
       }
@@ -118,7 +121,7 @@ async function configuration({ command }: Work): Promise<Info> {
 function refused(check: string, error: unknown): Finding {
   const found = errorText(error as Error);
   const advice = /NOPERM/.test(found)
-    ? "Allow this user to run eval evalsha set get del pttl pexpire time scan @sortedset on keys under the prefix and on fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*"
+    ? `Allow this user to run ${ACL_COMMANDS} on keys under the prefix and on ${ACL_KEYS}`
     : "See the Redis error above";
   return { check, status: "fail", found, advice };
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks, isLockError, type Locks, type Transport, type Wakeups } from "holdfast";
+import { DAY } from "../../src/core/duration.ts";
 import { errorText } from "../session.ts";
 import { causeAndAdvice, type Finding } from "./findings.ts";
 
@@ -26,7 +27,6 @@ interface Notifications {
   advice(reason?: string): string;
 }
 
-const DAY = 86_400_000;
 /** The minimum TTL of the test locks, in milliseconds. */
 const TRIAL_TTL = 10_000;
 

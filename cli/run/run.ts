@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
 import type { Lease, LockEvent } from "holdfast";
+import { DAY } from "../../src/core/duration.ts";
 import { durationOption, parseMilliseconds } from "../durations.ts";
 import { bySignal, CliError, EXIT, type Exit, usage } from "../exits.ts";
 import { escapeControls, formatDuration } from "../output.ts";
@@ -21,8 +22,6 @@ export interface RunOptions extends SharingFlags {
   fence: boolean;
   foreground?: boolean;
 }
-
-const DAY = 86_400_000;
 
 const titleOf = (name: string): string => `lock "${escapeControls(name)}"`;
 

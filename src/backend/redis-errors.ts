@@ -1,8 +1,12 @@
 // The core has these, rather than the Redis adapters, because custom adapters pass Redis's errors through unchanged.
+import { HOLDERS, QUEUE, RECORD, RESULT } from "../protocol/keys.ts";
 import { classify, type Failure } from "./failures.ts";
 
-const PERMISSIONS =
-  "Grant this user ACL permissions for eval evalsha set get del pttl pexpire time scan @sortedset, on this key and on fence.7t5:* queue.b0v5:* shared.nla:* and result.qdb:*";
+/** The commands that the locks need permission for, and the keys that they use in addition to their own. */
+export const ACL_COMMANDS = "eval evalsha set get del pttl pexpire time scan @sortedset";
+export const ACL_KEYS: string = `${RECORD}* ${QUEUE}* ${HOLDERS}* and ${RESULT}*`;
+
+const PERMISSIONS = `Grant this user ACL permissions for ${ACL_COMMANDS}, on this key and on ${ACL_KEYS}`;
 
 const TOO_OLD = "Use Redis 6.2 or later";
 const NO_TIME = "This server does not seem to allow TIME in scripts, so only exclusive locks with fence: false work";

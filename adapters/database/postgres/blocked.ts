@@ -6,8 +6,9 @@ import { Draft, LOCK, type Script } from "../../engine/draft.ts";
 import { type Change, HOUR, type State } from "../../engine/row.ts";
 import type { BlockedAttempt, StepResult } from "../../engine/store.ts";
 import { QueueScript } from "../../ports/queue-scripts.ts";
-import { rowKeyOf, type SqlStore } from "../dialect.ts";
+import type { SqlStore } from "../dialect.ts";
 import { parseColumns } from "../results.ts";
+import { rowKeyOf } from "../row-key.ts";
 
 /** The SQL for the sessions that block a free lock. Both statements take its key. */
 export interface BlockerSql {

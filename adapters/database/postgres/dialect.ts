@@ -1,5 +1,6 @@
 import { truncate } from "../../../src/backend/redact.ts";
 import type { Change } from "../../engine/row.ts";
+import { DEFAULT_POSTGRES_TABLE } from "../../support/default-tables.ts";
 import type { Dialect, Statement } from "../dialect.ts";
 import { attemptBlocked, storedState } from "./blocked.ts";
 import { errors } from "./errors.ts";
@@ -19,7 +20,7 @@ import {
 } from "./sql.ts";
 
 /** The name must include the schema, or two roles with different search paths would use different tables. */
-export function postgres(name = "holdfast.locks"): Dialect {
+export function postgres(name: string = DEFAULT_POSTGRES_TABLE): Dialect {
   const [, schema, bare] = /^([a-z_][a-z\d_]{0,62})\.([a-z_][a-z\d_]{0,55})$/.exec(name) ?? [];
   if (!bare) {
     throw new TypeError(

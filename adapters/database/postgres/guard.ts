@@ -1,9 +1,6 @@
 import { type Dialect, hexOf, quoted } from "../dialect.ts";
 import type { BlockerSql } from "./blocked.ts";
-import { advisoryLock, NOW, type PgTable } from "./sql.ts";
-
-/** "hold" in ASCII. A guarded transaction shows its TTL to other sessions by taking the advisory lock (MARK, ttl). */
-const MARK = 1752132708;
+import { advisoryLock, GUARD_MARK, NOW, type PgTable } from "./sql.ts";
 
 /** The guard sets this until its transaction ends. */
 const GUARD_SETTING = "holdfast.guarded";
@@ -67,7 +64,7 @@ LOOP
   keys = ARRAY(SELECT json_array_elements_text(lease->'keys'));
   ttl = lease->>'ttl';
   ${LIMIT_IDLE_TIME}
-  PERFORM pg_try_advisory_xact_lock_shared(${MARK}, ttl);
+  PERFORM pg_try_advisory_xact_lock_shared(${GUARD_MARK}, ttl);
   PERFORM pg_advisory_xact_lock_shared(${advisoryLock(target, "key")}) FROM unnest(keys) AS key;
   ${requireCurrentSnapshot}
   IF (SELECT count(*) ${rows} AND fence = (lease->>'fence')::bigint) < cardinality(keys) THEN
@@ -88,7 +85,7 @@ END $holdfast$`;
     THEN extract(epoch FROM statement_timestamp() - state_change) * 1000 ELSE 0 END::text AS stalled,
   ttl::text, pid
 FROM pg_stat_activity AS session LEFT JOIN pg_stat_progress_copy USING (pid),
-  LATERAL (SELECT min(objid::bigint) AS ttl ${advisoryLocks} AND objsubid = 2 AND classid = ${MARK}) AS guard
+  LATERAL (SELECT min(objid::bigint) AS ttl ${advisoryLocks} AND objsubid = 2 AND classid = ${GUARD_MARK}) AS guard
 WHERE session.datname = current_database() AND wait_event IN ('ClientRead', 'ClientWrite')
   AND (state = 'active' OR state LIKE 'idle in transaction%') AND ttl IS NOT NULL
   AND ${advisoryLock(target, "$1::text")} IN (SELECT (classid::bigint << 32) | objid::bigint ${advisoryLocks} AND objsubid = 1)

@@ -32,9 +32,15 @@ export const COMMIT_LAZILY = "set_config('synchronous_commit', 'off', true)";
 export const COMMIT_DURABLY =
   "CASE WHEN current_setting('synchronous_commit') = 'off' THEN set_config('synchronous_commit', 'on', true) END";
 
+/** "hold" in ASCII. A guarded transaction shows its TTL to other sessions with the advisory lock (GUARD_MARK, ttl). */
+export const GUARD_MARK = 1752132708;
+
+/** The advisory lock of a row is the hash of this prefix and the row's key. */
+export const advisoryPrefix = (tableName: string): string => `holdfast ${tableName} `;
+
 /** The advisory lock that guarded transactions share and a grant takes exclusively. All versions must agree on it. */
 export const advisoryLock = ({ name }: PgTable, key: string): string =>
-  `hashtextextended('holdfast ${name} ' || ${key}, 0)`;
+  `hashtextextended('${advisoryPrefix(name)}' || ${key}, 0)`;
 
 /** JSON in pure ASCII, because the database's encoding may lack the characters of a result or an owner. */
 export const asciiJson = (value: unknown): string =>
