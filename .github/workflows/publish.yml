@@ -1,4 +1,4 @@
-# On a tag `v1.2.3`: tests, then publishes to npm and JSR what was tested. CONTRIBUTING.md says what has to be set before.
+# Tests a tag such as `v1.2.3`, and then publishes it to npm and JSR. CONTRIBUTING.md describes the setup.
 name: publish
 on:
   push:
@@ -39,8 +39,8 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-      # The tarball that was tested; this job runs nothing of the repository's or of its dependencies. Trusted publishing:
-      # npm knows this workflow by its id-token, so there is no secret.
+      # Publishes the tested tarball. This job runs no code from the repository or its dependencies.
+      # With trusted publishing, npm identifies this workflow by its ID token, so it needs no secret.
       - run: npm publish ./holdfast-*.tgz --provenance --access public --ignore-scripts
   jsr:
     needs: npm

@@ -44,7 +44,7 @@ async function measure(stage: Stage, title: string, work: Work, site: Site): Pro
 
 export const databaseSuite: Suite = {
   name: "database",
-  summary: "locks in SQL databases and MongoDB beside Redis, advisory locks and verrou; a guarded transaction",
+  summary: "SQL and MongoDB locks compared with Redis, advisory locks and verrou; guarded transactions",
   packages: ["ioredis", "pg", "postgres", "mysql2", "@verrou/core", "knex"],
   async *run(stage) {
     const { defer, close } = cleanup();

@@ -122,8 +122,7 @@ async function measureCost(stage: Stage, { names, cycles, ...work }: (typeof COS
 
 export const failoverSuite: Suite = {
   name: "failover",
-  summary:
-    "overlaps, downtime and lost holders in Sentinel failovers, with and without the replicas option, and what it costs",
+  summary: "overlaps, downtime and lost locks in Sentinel failovers, and the cost of the replicas option",
   packages: ["ioredis", "redis", ...PEERS],
   async *run(stage) {
     if (SAFETY.includes(stage.only)) yield await measureSafety(stage);

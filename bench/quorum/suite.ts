@@ -74,7 +74,7 @@ async function age(stage: Stage, began: number): Promise<void> {
 
 export const quorumSuite: Suite = {
   name: "quorum",
-  summary: "one lock over three and five servers, all well and one hanging: how long it takes to get it",
+  summary: "acquisition latency on three and five servers, all healthy or with one unresponsive",
   packages: ["ioredis", "redis", "redlock", "redlock-universal"],
   async *run(stage) {
     const scenarios = SCENARIOS.filter(({ title }) => title.includes(stage.only));

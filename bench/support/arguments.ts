@@ -12,16 +12,18 @@ export interface Choice {
 
 export function usage(suites: readonly Pick<Suite, "name" | "summary">[]): string {
   const list = suites.map(({ name, summary }) => `  ${name.padEnd(14)} ${summary}`).join("\n");
-  return `Measures this package beside its peers, in turns, on servers of its own.
+  return `Compares holdfast with other lock libraries in interleaved rounds. Starts its own servers.
 
-usage: npm run bench -- [suite ...] [options]      without a suite: all of them
+usage: npm run bench -- [suite ...] [options]
 
+Suites (all by default):
 ${list}
 
-  --only <text>   only the parts of a suite whose title contains this
-  --scale <n>     a share of the turns of a full run, above 0: 0.1 is a quick look
-  --quick         as little of everything as shows that it works; the figures mean nothing
-  --help          this text`;
+Options:
+  --only <text>   run only the sections whose title contains this text
+  --scale <n>     multiply the number of rounds, such as by 0.1 for a rough result
+  --quick         only check that the benchmarks run (the results are meaningless)
+  --help          show this help`;
 }
 
 /** @throws if the arguments are invalid. */

@@ -136,7 +136,7 @@ async function measure(stage: Stage, redis: RedisServer): Promise<Section> {
 
 export const flightSuite: Suite = {
   name: "flight",
-  summary: "100 callers of one flight, 20 and 50 ms away: when the last has the result",
+  summary: "time until 100 single-flight callers have the result, with 20 and 50 ms of latency",
   packages: ["ioredis", "miniflare"],
   run: (stage) =>
     withRedis(async function* (redis) {

@@ -150,7 +150,7 @@ function sectionOf(
 
 export const isolateSuite: Suite = {
   name: "isolate",
-  summary: "import and first lock in a fresh isolate of workerd",
+  summary: "import time and first acquisition in a new workerd isolate",
   packages: ["@upstash/lock", "@upstash/redis", "miniflare", "esbuild"],
   run: (stage) =>
     withRedis(async function* (redis) {

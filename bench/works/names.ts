@@ -31,7 +31,7 @@ function fastestPeer({ names, time }: Figures): string {
 
 export const namesSuite: Suite = {
   name: "names",
-  summary: "64 locks of different names at once, over one connection",
+  summary: "64 different locks in parallel over one connection",
   packages: ["ioredis", "redis", ...TCP_PEERS],
   run(stage) {
     return withRedis(async function* (server) {

@@ -7,7 +7,7 @@ import { requestsTo, withRedis } from "./redis.ts";
 
 export const processesSuite: Suite = {
   name: "processes",
-  summary: "four processes with five waiters each want one lock, for 5 ms at a time",
+  summary: "four processes with five waiters each compete for one lock and hold it for 5 ms",
   packages: ["ioredis", "redis", ...TCP_PEERS],
   run(stage) {
     const [processes, waiters, times] = stage.quick ? [2, 4, 1] : [4, 20, 10];

@@ -103,7 +103,7 @@ async function measure(stage: Stage, server: RedisServer): Promise<Section> {
 
 export const randomSuite: Suite = {
   name: "random",
-  summary: "callers that come at random in two to four processes, and how long they wait",
+  summary: "wait times of callers that arrive at random in two to four processes",
   packages: ["ioredis", "redis", ...TCP_PEERS],
   run: (stage) =>
     withRedis(async function* (server) {

@@ -51,23 +51,28 @@ function suite(
 
 export const restSuite: Suite = suite(
   "rest",
-  "ten waiters apart over REST, 20 ms away, that poll for one lock",
+  "ten independent waiters poll for one lock over REST, with 20 ms of latency",
   [REQUEST, UPSTASH_LOCK],
   () => ({
     title: "REST, 10 waiters, polling",
     judge: (figure) =>
       (["requests", "gap"] as const).map((measure) => ({
-        what: `${REQUEST}: ${measure === "gap" ? "mean gap in ms" : "requests an acquisition"}, against ${UPSTASH_LOCK}`,
+        what: `${REQUEST}: ${measure === "gap" ? "mean gap in ms" : "requests per acquisition"}, against ${UPSTASH_LOCK}`,
         limit: figure(UPSTASH_LOCK, measure),
         measured: figure(REQUEST, measure),
       })),
   }),
 );
 
-export const eventsSuite: Suite = suite("events", "the same with server-sent events", [EVENTS, UPSTASH_LOCK], () => ({
-  title: "REST, 10 waiters, server-sent events",
-  judge: (figure) => [
-    { what: `${EVENTS}: total over the holds`, limit: 1.7, measured: figure(EVENTS, "stretch") },
-    { what: `${EVENTS}: requests an acquisition`, limit: 4, measured: figure(EVENTS, "requests") },
-  ],
-}));
+export const eventsSuite: Suite = suite(
+  "events",
+  "like rest, but notified by server-sent events",
+  [EVENTS, UPSTASH_LOCK],
+  () => ({
+    title: "REST, 10 waiters, server-sent events",
+    judge: (figure) => [
+      { what: `${EVENTS}: total over the holds`, limit: 1.7, measured: figure(EVENTS, "stretch") },
+      { what: `${EVENTS}: requests per acquisition`, limit: 4, measured: figure(EVENTS, "requests") },
+    ],
+  }),
+);

@@ -19,7 +19,7 @@ export async function uncontendedBatch({ contender, opened }: Present, cycles: n
 
 export const uncontendedSuite: Suite = {
   name: "uncontended",
-  summary: "one lock that nobody else wants, taken and given back",
+  summary: "acquire and release an uncontended lock",
   packages: ["ioredis", "redis", ...TCP_PEERS],
   run(stage) {
     return withRedis(async function* (server) {

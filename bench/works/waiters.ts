@@ -166,7 +166,7 @@ function sectionOf(
 
 export const waitersSuite: Suite = {
   name: "waiters",
-  summary: "10, 100 and 1,000 waiters: what a hand-over costs",
+  summary: "the cost of a handover with 10, 100 and 1,000 waiters",
   packages: ["ioredis", "redis", ...TCP_PEERS],
   run: (stage) =>
     withRedis(async function* (server) {

@@ -65,7 +65,7 @@ test("seeds are split across processes, and the report lists failures and missin
 
 test.each([
   [["--seed", "many"], "--seed takes a whole number"],
-  [["--stores", "1,3"], "by itself"],
+  [["--stores", "1,3"], "cannot combine"],
   [["--seats", "3"], "--seats"],
 ])("rejects the arguments %j", async (args, message) => {
   const { code, output } = await run("main.ts", ...args);

@@ -12,16 +12,16 @@ import { shrink, sizeOf } from "./shrink.ts";
 
 const HELP = `npm run simulate -- [options]
 
-  --seeds N        run N seeds on every core, 10000 by default
-  --from N         the first of them, 1 by default
+  --seeds N        number of seeds to run, spread over all cores (default: 10000)
+  --from N         first seed (default: 1)
   --seed N         run one seed and print its history
-  --plan FILE      run the plan in this file, as a failure printed it
-  --regime NAME    "kept" or "broken"; by default even seeds keep the assumptions, odd ones break them
-  --stores N       servers, 1 by default, up to 9: clients are over a quorum of them; "3,5" takes turns
+  --plan FILE      run a plan that a failed run printed
+  --regime NAME    whether the assumptions are "kept" or "broken" (default: kept for even seeds)
+  --stores N       number of servers, up to 9 (default: 1); several form a quorum, and "3,5" alternates
   --report FILE    write the counts as JSON to this file
   --contended      only runs in which callers queue for one lock
   --sharing        only runs with shared locks and semaphores
-  --quiet          only the checks, not how often everything occurred`;
+  --quiet          print only the checks, without the coverage counts`;
 
 const { values } = parseArgs({
   options: {
@@ -50,7 +50,8 @@ function stores(): number[] {
   const counts = values.stores.split(",").map(Number);
   if (!counts.every((count) => Number.isInteger(count) && count >= 1 && count <= 9))
     throw new Error(`--stores takes a number from 1 to 9, not ${values.stores}.`);
-  if (new Set(counts.map((count) => count > 1)).size > 1) throw new Error("--stores: 1 is looked at by itself.");
+  if (new Set(counts.map((count) => count > 1)).size > 1)
+    throw new Error("--stores cannot combine 1 with quorum sizes. Run them separately.");
   return counts;
 }
 
@@ -59,7 +60,7 @@ const mostServers = () => Math.max(...stores());
 function regime(): Plan["regime"] | undefined {
   const { regime: name } = values;
   if (name === undefined || name === "kept" || name === "broken") return name;
-  throw new Error('--regime is "kept" or "broken".');
+  throw new Error('--regime must be "kept" or "broken".');
 }
 
 /** Prints the history of one plan. If it fails, also prints a shrunk plan and its history. */
@@ -68,7 +69,7 @@ async function one(plan: Plan): Promise<boolean> {
   const [first] = whole.violations;
   if (!first) {
     console.log(whole.lines.join("\n"));
-    console.log(`\n${name(plan)} holds every invariant. Digest of its history: ${whole.digest.slice(0, 16)}`);
+    console.log(`\n${name(plan)} satisfies every invariant. Digest of its history: ${whole.digest.slice(0, 16)}`);
     return true;
   }
   const small = await shrink(plan, first.invariant);
