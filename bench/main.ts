@@ -1,5 +1,5 @@
 // `npm run bench` builds the package if needed, runs the benchmarks, and prints the results and targets.
-import { SUITES, WORKS } from "./suites.ts";
+import { SUITES, WORKLOADS } from "./suites.ts";
 import { type Choice, readArguments, usage } from "./support/arguments.ts";
 import { build } from "./support/built.ts";
 import { describeMachine } from "./support/machine.ts";
@@ -13,7 +13,7 @@ const NAMES = SUITES.map(({ name }) => name);
 function suitesOf({ suites, quick }: Choice): readonly Suite[] {
   if (suites.length) return SUITES.filter(({ name }) => suites.includes(name));
   // A quick run skips the suites with several servers. Quorum servers must be up for one TTL before they count.
-  return quick ? WORKS : SUITES;
+  return quick ? WORKLOADS : SUITES;
 }
 
 async function measure(choice: Choice): Promise<Report> {

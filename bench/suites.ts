@@ -2,18 +2,18 @@ import { databaseSuite } from "./database/suite.ts";
 import { failoverSuite } from "./failover/suite.ts";
 import { quorumSuite } from "./quorum/suite.ts";
 import type { Suite } from "./support/suite.ts";
-import { billedSuite } from "./works/billed.ts";
-import { flightSuite } from "./works/flight.ts";
-import { isolateSuite } from "./works/isolate.ts";
-import { namesSuite } from "./works/names.ts";
-import { processesSuite } from "./works/processes.ts";
-import { randomSuite } from "./works/random.ts";
-import { eventsSuite, restSuite } from "./works/rest.ts";
-import { uncontendedSuite } from "./works/uncontended.ts";
-import { waitersSuite } from "./works/waiters.ts";
+import { billedSuite } from "./workloads/billed.ts";
+import { flightSuite } from "./workloads/flight.ts";
+import { isolateSuite } from "./workloads/isolate.ts";
+import { namesSuite } from "./workloads/names.ts";
+import { processesSuite } from "./workloads/processes.ts";
+import { randomSuite } from "./workloads/random.ts";
+import { eventsSuite, restSuite } from "./workloads/rest.ts";
+import { uncontendedSuite } from "./workloads/uncontended.ts";
+import { waitersSuite } from "./workloads/waiters.ts";
 
 /** The suites that use a single backend. */
-export const WORKS: readonly Suite[] = [
+export const WORKLOADS: readonly Suite[] = [
   uncontendedSuite,
   namesSuite,
   randomSuite,
@@ -26,4 +26,4 @@ export const WORKS: readonly Suite[] = [
   isolateSuite,
 ];
 
-export const SUITES: readonly Suite[] = [...WORKS, quorumSuite, databaseSuite, failoverSuite];
+export const SUITES: readonly Suite[] = [...WORKLOADS, quorumSuite, databaseSuite, failoverSuite];

@@ -4,13 +4,16 @@ import { type Section, type Stage, type Suite, turnsOf } from "../support/suite.
 import { number } from "../support/table.ts";
 import { VERROU_ON_MYSQL } from "./lockers.ts";
 import { cleanup, describeSite, type Site, startSites } from "./site.ts";
-import { DATABASE_WORKS, type Work } from "./works.ts";
+import { DATABASE_WORKLOADS, type Workload } from "./workloads.ts";
 
 function ratioOf(played: Map<string, Played>, measure: string, name: string, against: string): number {
   return median(ratios(series(played.get(name), measure), series(played.get(against), measure)));
 }
 
-function tableOf(played: Map<string, Played>, [first, ...others]: Work["measures"]): Pick<Section, "head" | "rows"> {
+function tableOf(
+  played: Map<string, Played>,
+  [first, ...others]: Workload["measures"],
+): Pick<Section, "head" | "rows"> {
   const [reference = ""] = played.keys();
   const references = played.has(VERROU_ON_MYSQL) ? [reference, VERROU_ON_MYSQL] : [reference];
   const rows = [...played].map(([name, turns]) => {
@@ -22,7 +25,7 @@ function tableOf(played: Map<string, Played>, [first, ...others]: Work["measures
   return { head: ["contender", first, "quartiles", ...references.map((name) => `× ${name}`), ...others], rows };
 }
 
-async function measure(stage: Stage, title: string, work: Work, site: Site): Promise<Section> {
+async function measure(stage: Stage, title: string, work: Workload, site: Site): Promise<Section> {
   const { defer, close } = cleanup();
   try {
     const rounds = turnsOf(stage, work.rounds);
@@ -51,7 +54,7 @@ export const databaseSuite: Suite = {
     try {
       stage.progress("starting the servers");
       const sites = await startSites(defer);
-      for (const work of DATABASE_WORKS) {
+      for (const work of DATABASE_WORKLOADS) {
         for (const site of sites) {
           const title = `${work.title}, ${site.distance}`;
           if (title.includes(stage.only)) yield await measure(stage, title, work, site);

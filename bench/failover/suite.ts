@@ -8,10 +8,10 @@ import { ALL_REPLICAS, PLAIN, REPLICATED } from "../contenders/holdfast.ts";
 import { median } from "../support/statistics.ts";
 import { type Section, type Stage, type Suite, turnsOf } from "../support/suite.ts";
 import { number } from "../support/table.ts";
-import { compare } from "../works/batches.ts";
-import { NAMES, parallelBatch } from "../works/names.ts";
-import { requestsTo } from "../works/redis.ts";
-import { uncontendedBatch } from "../works/uncontended.ts";
+import { compare } from "../workloads/batches.ts";
+import { NAMES, parallelBatch } from "../workloads/names.ts";
+import { requestsTo } from "../workloads/redis.ts";
+import { uncontendedBatch } from "../workloads/uncontended.ts";
 
 const PEERS = ["redlock", "redis-semaphore"];
 const CLIENTS = ["ioredis 6", "node-redis 6"] as const;

@@ -1,7 +1,7 @@
 import { memory } from "../../adapters/memory.ts";
 import { createLocks } from "../../src/index.ts";
 import { virtualClock } from "../../src/testing.ts";
-import { BLUE, GREY } from "./colours.ts";
+import { BLUE, GREY } from "./colors.ts";
 
 const REQUESTS = 9;
 const [LEFT, TOP, ROW, WIDTH] = [84, 38, 20, 360];

@@ -1,5 +1,5 @@
 /** The diagrams that explain leases. Time runs from left to right, and each process has a row. */
-import { BLUE, GREY, RED } from "./colours.ts";
+import { BLUE, GREY, RED } from "./colors.ts";
 
 /** The drawing is as wide as a phone, so that its text stays legible there. Wider screens enlarge it to `SHOWN`. */
 const [WIDTH, SHOWN] = [360, 480];

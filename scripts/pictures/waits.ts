@@ -1,4 +1,4 @@
-import { BLUE, GREY } from "./colours.ts";
+import { BLUE, GREY } from "./colors.ts";
 
 const [LEFT, TOP, ROW, WIDTH] = [180, 12, 26, 500];
 

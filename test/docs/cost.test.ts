@@ -5,11 +5,11 @@ import { upstash } from "../../adapters/upstash.ts";
 import { createLocks, type Locks, type LocksOptions, type LockTimeoutError, type Transport } from "../../src/index.ts";
 import { type Quorum, quorum } from "../../src/quorum.ts";
 import { type SingleFlightOptions, singleFlight } from "../../src/single-flight.ts";
+import { virtualClock } from "../../src/testing/virtual-clock.ts";
 import { outcome } from "../support/outcome.ts";
 import { type RedisServer, startRedis } from "../support/redis-server.ts";
 import { type RestServer, startRestServer } from "../support/rest-server.ts";
 import { until } from "../support/until.ts";
-import { virtualClock } from "../support/virtual-clock.ts";
 import { read, tableUnder } from "./markdown.ts";
 
 const page = read("docs/internals/costs.md");

@@ -67,7 +67,7 @@ test.each(["a free lock", "a lock acquired from the wait queue"])(
     const seconds = 19.6;
     expect(figuresIn(sectionUnder(read("docs/concepts.md"), "A blocked event loop"))).toContain(`${seconds}`);
     for (const begin of [0, 5000, 9999, 10_000, 14_000, 19_999]) {
-      const { clock, process } = await virtualQueue("listening together", { fair: undefined, ttl: "30s" });
+      const { clock, process } = await virtualQueue("shared subscription", { fair: undefined, ttl: "30s" });
       const holder = lock === "a free lock" ? undefined : await process().locks.acquire("job");
       const { locks, network } = process();
       const call = locks.acquire("job", { renew: true });

@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { describe, expect, test } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { createLocks, type Lease, type Transport } from "../../src/index.ts";
-import { virtualClock } from "../support/virtual-clock.ts";
+import { virtualClock } from "../../src/testing/virtual-clock.ts";
 import { sampleOf } from "./fleet.ts";
 import { blocksOf, read } from "./markdown.ts";
 import { AsyncFunction, declared } from "./programs.ts";

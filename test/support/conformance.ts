@@ -27,7 +27,7 @@ export function conformsOnCluster(connect: ConnectCluster, runs?: Runs): void {
 function run(
   connect: () => Promise<Connected>,
   urls: string[],
-  { withFair: inLine = false, only = /^/, concurrency = 40 }: Runs = {},
+  { withFair: alsoFair = false, only = /^/, concurrency = 40 }: Runs = {},
 ): void {
   vi.setConfig({ maxConcurrency: concurrency, testTimeout: 60_000 });
   const open: Connected[] = [];
@@ -42,7 +42,7 @@ function run(
     commands: commands.send,
   };
   conformance({ ...shared, test: (name, fn) => only.test(name) && test.concurrent(name, fn) });
-  if (inLine) conformance({ ...shared, test: (name, fn) => test.concurrent(`fair, ${name}`, fn), fair: true });
+  if (alsoFair) conformance({ ...shared, test: (name, fn) => test.concurrent(`fair, ${name}`, fn), fair: true });
   afterAll(async () => {
     commands.close();
     for (const { close } of open) await close();

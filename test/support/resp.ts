@@ -26,9 +26,9 @@ const CLOSED = "the connection to Redis was closed";
  * A minimal Redis client. It never resends a command, and does not transform arguments or replies. After a dropped
  * connection, the next command reconnects.
  *
- * @param heard Called with every reply and every published message, and with `undefined` when the connection closes.
+ * @param received Called with every reply and every published message, and with `undefined` when the connection closes.
  */
-export function respClient(url: string, heard: (reply?: RespReply) => void = () => {}): RespClient {
+export function respClient(url: string, received: (reply?: RespReply) => void = () => {}): RespClient {
   const target = new URL(url);
   let link: Promise<Link> | undefined;
   let closed = false;
@@ -46,7 +46,7 @@ export function respClient(url: string, heard: (reply?: RespReply) => void = () 
       socket.setNoDelay(true);
       socket.once(secure ? "secureConnect" : "connect", () => resolve({ socket, waiting }));
       readReplies(socket, (reply) => {
-        heard(reply);
+        received(reply);
         waiting.shift()?.resolve(reply);
       });
       socket.on("error", (error) => {
@@ -56,7 +56,7 @@ export function respClient(url: string, heard: (reply?: RespReply) => void = () 
         link = undefined;
         reject(reason);
         for (const one of waiting.splice(0)) one.reject(reason);
-        heard();
+        received();
       });
     }).then(logIn);
   }

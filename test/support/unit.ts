@@ -1,5 +1,5 @@
 import type { Clock, Lease, Locks } from "../../src/index.ts";
-import type { VirtualClock } from "./virtual-clock.ts";
+import type { VirtualClock } from "../../src/testing/virtual-clock.ts";
 import type { VirtualQuorum } from "./virtual-quorum.ts";
 import type { Treatment, Wire } from "./wire.ts";
 

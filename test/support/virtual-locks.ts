@@ -1,6 +1,6 @@
 import { type MemoryTransport, memory } from "../../adapters/memory.ts";
 import { createLocks, type LockEvent, type Locks, type LocksOptions } from "../../src/index.ts";
-import { type VirtualClock, virtualClock } from "./virtual-clock.ts";
+import { type VirtualClock, virtualClock } from "../../src/testing/virtual-clock.ts";
 import { type Wire, wire } from "./wire.ts";
 
 /** Locks on an in-memory backend behind a simulated network, all on one virtual clock. */

@@ -1,10 +1,10 @@
 import { type MemoryTransport, memory } from "../../adapters/memory.ts";
 import { createLocks, type Lease, type Locks, type LocksOptions } from "../../src/index.ts";
-import { type VirtualClock, virtualClock } from "./virtual-clock.ts";
+import { type VirtualClock, virtualClock } from "../../src/testing/virtual-clock.ts";
 import { BLACK_HOLE, type Wire, wire } from "./wire.ts";
 
 /** How waiters learn of a release: they poll, each call subscribes, or the calls of a process share a subscription. */
-export const MODES = ["polling", "listening", "listening together"] as const;
+export const MODES = ["polling", "listening", "shared subscription"] as const;
 export type Mode = (typeof MODES)[number];
 
 /** A simulated process: its locks, and the network between them and the shared store. */
@@ -65,7 +65,7 @@ export async function virtualQueue(mode: Mode = "polling", defaults: LocksOption
         network.treat = () => BLACK_HOLE;
       },
     };
-    if (its === "listening together") network.sharesProcess = true;
+    if (its === "shared subscription") network.sharesProcess = true;
     if (its !== "polling")
       network.wakeups = {
         async listen(channel, onMessage) {

@@ -3,7 +3,7 @@ import { createLocks, type LockEvent, type Locks, type LocksOptions, type Transp
 import { FORCE, RELEASE } from "../../src/protocol/lock-scripts.ts";
 import { QUORUM_ACQUIRE } from "../../src/protocol/quorum-scripts.ts";
 import { type QuorumOptions, quorum } from "../../src/quorum.ts";
-import { type VirtualClock, virtualClock } from "./virtual-clock.ts";
+import { type VirtualClock, virtualClock } from "../../src/testing/virtual-clock.ts";
 import { type Call, type Treatment, type Wire, wire } from "./wire.ts";
 
 /** An independent in-memory server whose data, clock and uptime a test can change. */

@@ -316,11 +316,11 @@ describe("during a guarded transaction", () => {
   ] as const)(
     "a release notifies the first waiter: %s holder, %s waiter in %s process",
     async (held, wanted, where) => {
-      const heard: string[] = [];
+      const received: string[] = [];
       let isListening = false;
       const listen: Wakeups["listen"] = (channel, onMessage) =>
         (store.wakeups as Wakeups)
-          .listen(channel, (text) => heard.push(text) && onMessage(text))
+          .listen(channel, (text) => received.push(text) && onMessage(text))
           .finally(() => {
             isListening = true;
           });
@@ -330,7 +330,7 @@ describe("during a guarded transaction", () => {
       const waiter = waiters.acquire(name, { mode: wanted });
       await until(async () => isListening, "the waiter did not listen");
       await lease.release();
-      await until(async () => heard.length > 0, "the waiter was not notified", 10_000);
+      await until(async () => received.length > 0, "the waiter was not notified", 10_000);
       await nobodyGetsIt();
       await tx.query("COMMIT");
       expect(await verdict(await waiter)).toBe("passed");

@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type MemoryTransport, memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks, isLockError, type Lease, type Locks, type Transport } from "../../../src/index.ts";
+import { type VirtualClock, virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { outcome, rejection } from "../../support/outcome.ts";
-import { type VirtualClock, virtualClock } from "../../support/virtual-clock.ts";
 import { wire } from "../../support/wire.ts";
 
 /** The clock of a deployed Worker, which shows the time of the last I/O no matter how long it has computed since. */

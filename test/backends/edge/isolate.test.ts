@@ -62,8 +62,8 @@ describe.each(["workerd", "edge-runtime"] as const)("in %s", (runtime) => {
   test("each request receives its own pub/sub message, and leaves no stream open", async () => {
     const channels = times(5, () => fixture.rest.fresh().key);
     for (const some of [channels.slice(0, 1), channels]) {
-      const heard = await Promise.all(some.map((name) => send("listen", { name })));
-      expect(heard).toEqual(some.map((name) => ({ value: `for ${name}` })));
+      const received = await Promise.all(some.map((name) => send("listen", { name })));
+      expect(received).toEqual(some.map((name) => ({ value: `for ${name}` })));
     }
     // In workerd an abandoned stream closes with its request. In edge-runtime, requests share one lifetime, so it would
     // stay open.

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { createLocks, type Lease } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import type { Subject } from "../../support/key-ring.ts";
 import { type RestFixture, restFixture } from "../../support/rest-fixture.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 import { isRelease } from "./support/fixture.ts";
 
 let rest: RestFixture;

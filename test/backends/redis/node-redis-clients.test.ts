@@ -56,18 +56,18 @@ test.each(Object.entries(SENTINELS))(
     try {
       const transport = nodeRedis(client);
       await works(transport);
-      const heard: string[] = [];
-      const stop = await transport.wakeups?.listen("news", (message) => heard.push(message));
+      const received: string[] = [];
+      const stop = await transport.wakeups?.listen("news", (message) => received.push(message));
       await client.publish("news", "first");
-      await expect.poll(() => heard).toEqual(["first"]);
+      await expect.poll(() => received).toEqual(["first"]);
       stop?.(true);
-      const again = await transport.wakeups?.listen("news", (message) => heard.push(message));
+      const again = await transport.wakeups?.listen("news", (message) => received.push(message));
       await client.publish("news", "again");
-      await expect.poll(() => heard).toEqual(["first", "again"]);
+      await expect.poll(() => received).toEqual(["first", "again"]);
       again?.();
       await client.publish("news", "second");
       await works(transport);
-      expect(heard).toEqual(["first", "again"]);
+      expect(received).toEqual(["first", "again"]);
     } finally {
       await client.close();
       await Promise.all([primary.stop(), sentinel.stop()]);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { passageOf, type Take } from "../../../bench/crowd/takes.ts";
+import { passageOf, type Take } from "../../../bench/contention/acquisitions.ts";
 import { FENCED, nameOf, ONE_ROUND, REFERENCE, TWO_ROUNDS, UNFENCED } from "../../../bench/quorum/names.ts";
 import { SCENARIOS } from "../../../bench/quorum/scenario.ts";
 import { sectionOf } from "../../../bench/quorum/section.ts";

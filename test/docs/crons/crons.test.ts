@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks, isLockError, type Locks, type Transport } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { seededRandom } from "../../support/random.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 import { blocksOf, read } from "../markdown.ts";
 
 type Recipe = (locks: Locks, sendReport: () => Promise<void>, date: object) => Promise<void>;

@@ -6,9 +6,9 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type RespClient, text } from "../../support/resp.ts";
 import { countCommands } from "../../support/rest-server.ts";
 import { deployed } from "./support/deployed.ts";
-import { outside } from "./support/outside.ts";
+import { outside } from "./support/mock-service.ts";
+import { stated } from "./support/readme-costs.ts";
 import { BUN, CLOCK_AHEAD, NODE, start } from "./support/run.ts";
-import { stated } from "./support/stated.ts";
 import { startWorker } from "./support/worker.ts";
 
 /** Simulates the passing of time in Redis by reducing the TTL of every key by `ms`. */

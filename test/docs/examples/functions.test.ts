@@ -5,9 +5,9 @@ import { build } from "esbuild";
 import { describe, expect, test, vi } from "vitest";
 import { latch } from "../../support/fault-plan.ts";
 import { deployed } from "./support/deployed.ts";
-import { outside } from "./support/outside.ts";
+import { outside } from "./support/mock-service.ts";
+import { stated } from "./support/readme-costs.ts";
 import { NODE, start } from "./support/run.ts";
-import { stated } from "./support/stated.ts";
 import { startSite } from "./support/worker.ts";
 
 describe("cloudflare-worker", () => {

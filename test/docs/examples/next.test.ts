@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { outside } from "./support/mock-service.ts";
 import { builtExample, LONG } from "./support/next.ts";
-import { outside } from "./support/outside.ts";
 
 const { instance } = builtExample();
 

@@ -7,9 +7,9 @@ import { latch } from "../../support/fault-plan.ts";
 import { text } from "../../support/resp.ts";
 import { countCommands } from "../../support/rest-server.ts";
 import { deployed } from "./support/deployed.ts";
-import { outside } from "./support/outside.ts";
+import { outside } from "./support/mock-service.ts";
+import { stated } from "./support/readme-costs.ts";
 import { DENO, NODE, type Service, serve } from "./support/run.ts";
-import { stated } from "./support/stated.ts";
 
 async function post(service: Service | undefined, path: string, body = ""): Promise<string> {
   const response = await fetch(`${service?.url}${path}`, { method: "POST", body });

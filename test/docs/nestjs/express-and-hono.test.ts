@@ -72,7 +72,7 @@ async function serve(app: Express) {
 type Load = ReturnType<typeof setUp>["load"];
 type Client = Omit<Awaited<ReturnType<typeof serve>>, "get">;
 
-const FRAMEWORKS: Record<string, (load: Load) => Promise<Client>> = {
+const FRAMEWORKLOADS: Record<string, (load: Load) => Promise<Client>> = {
   Express: (load) => serve(load<{ app: Express }>("express()").app),
   async Hono(load) {
     const { app } = load<{ app: Hono }>("new Hono");
@@ -84,7 +84,7 @@ const FRAMEWORKS: Record<string, (load: Load) => Promise<Client>> = {
   },
 };
 
-describe.each(Object.entries(FRAMEWORKS))("the %s example", (_, start) => {
+describe.each(Object.entries(FRAMEWORKLOADS))("the %s example", (_, start) => {
   test("charges once for six concurrent requests", async () => {
     const { load, calls, queued } = setUp();
     const { post } = await start(load);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 
 test("fencing tokens increase even if the server clock goes backward", async () => {
   const clock = virtualClock();

@@ -8,7 +8,7 @@ import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 test("the lock is released even if Redis refuses to store the result", async () => {
   const { locks, network, store, events } = virtualLocks();
   const refuses = Object.assign(new Error("ERR max request size exceeded"), { definitive: true });
-  network.treat = ({ command }) => (command === "land" ? { refuses } : undefined);
+  network.treat = ({ command }) => (command === "result-release" ? { refuses } : undefined);
   expect(await singleFlight(locks, "x", { keep: "1m" }, () => "made")).toBe("made");
   expect(lockKeys(store)).toEqual([]);
   expect(events.map(({ type }) => type)).toEqual(["acquired", "failed", "released"]);
@@ -18,7 +18,7 @@ test("the lock is released even if Redis refuses to store the result", async () 
 });
 
 test("with pub/sub and fence: false, a release that is retried after a lost response returns true", async () => {
-  const { clock, process } = await virtualQueue("listening together", { fair: undefined, fence: false });
+  const { clock, process } = await virtualQueue("shared subscription", { fair: undefined, fence: false });
   const { locks, network } = process();
   const lease = await locks.acquire("x");
   network.treat = ({ command, nth }) => (command === "line-release" && nth === 1 ? LOST_REPLY : undefined);

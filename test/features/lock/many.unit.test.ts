@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 
 /** Counts the members of sets and maps that a call iterates over. */
 async function looks(call: () => Promise<unknown>): Promise<number> {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type LocksOptions } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { rejection } from "../../support/outcome.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 import { virtualLocks } from "../../support/virtual-locks.ts";
 
 const DURATIONS = ["ttl", "wait", "commandTimeout", "maxHold", "minHold"];

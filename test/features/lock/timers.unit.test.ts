@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks, type Timer } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { rejection } from "../../support/outcome.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 import { virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 

@@ -11,7 +11,7 @@ interface Grant {
   options?: AcquireOptions;
 }
 
-const message: Grant = { way: "listening together", before: "another process" };
+const message: Grant = { way: "shared subscription", before: "another process" };
 const GRANTS: Record<string, Grant> = {
   "a free lock": { ...message, before: "nobody" },
   "queued, notified": message,

@@ -190,7 +190,7 @@ test("a lock that is lost while waiting for another is reacquired within the sam
 });
 
 test("a lock acquired after a notification counts immediately, without being released and queued for again", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const [holder, caller] = [all.process(), all.process()];
   const held = await holder.locks.acquire("x");
   const both = caller.locks.acquire(["a", "x"]);

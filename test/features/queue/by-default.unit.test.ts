@@ -28,13 +28,13 @@ async function waited(ms: number, way: Mode, its: Mode = way, options: LocksOpti
 
 describe("with pub/sub, a caller that finds the lock held", () => {
   test("acquires it as soon as it is released", async () => {
-    const { all, served } = await waited(500, "listening together");
+    const { all, served } = await waited(500, "shared subscription");
     expect(all.queued()).toHaveLength(1);
     expect(await served()).toBe(0);
   });
 
   test("resumes before a releasing caller in the same process, whose next steps could delay it", async () => {
-    const all = await virtualQueue("listening together", DEFAULT);
+    const all = await virtualQueue("shared subscription", DEFAULT);
     const { locks } = all.process({ renew: true });
     const first = await locks.acquire("x");
     const order: string[] = [];
@@ -46,14 +46,14 @@ describe("with pub/sub, a caller that finds the lock held", () => {
   });
 
   test("polls if it sets fair: false", async () => {
-    const { all, waiter, served } = await waited(500, "listening together", undefined, { fair: false });
+    const { all, waiter, served } = await waited(500, "shared subscription", undefined, { fair: false });
     expect(all.queued()).toEqual([]);
     await served();
     expect(waiter.network.sent("line-acquire")).toBe(0);
   });
 
   test("retries immediately if it is notified before the response that says it is queued", async () => {
-    const all = await virtualQueue("listening together", DEFAULT);
+    const all = await virtualQueue("shared subscription", DEFAULT);
     const waiter = all.process({ renew: true });
     const others = all.process();
     // The process stays subscribed for a while after its first wait.
@@ -77,7 +77,7 @@ describe("with pub/sub, a caller that finds the lock held", () => {
 });
 
 test("a waiter subscribed on another cluster node keeps its turn, although PUBLISH does not count it", async () => {
-  const all = await virtualQueue("listening together", DEFAULT);
+  const all = await virtualQueue("shared subscription", DEFAULT);
   const holder = await all.process().locks.acquire("x");
   const far = all.process();
   far.network.nodes = () => [far.network];
@@ -91,7 +91,7 @@ test("a waiter subscribed on another cluster node keeps its turn, although PUBLI
 
 describe("a polling caller", () => {
   test("joins the queue after a second if the lock can pass between holders without becoming free", async () => {
-    const { all, waiter, served } = await waited(950, "listening together", "polling");
+    const { all, waiter, served } = await waited(950, "shared subscription", "polling");
     expect(waiter.network.sent("line-acquire")).toBe(0);
     await all.clock.advance(2000);
     expect(all.queued()).toHaveLength(1);
@@ -102,7 +102,7 @@ describe("a polling caller", () => {
     "in a queue of %i is served in order, within one polling interval plus 25 ms per waiter",
     async (count) => {
       const all = await virtualQueue("polling", { ...DEFAULT, wait: "10s" });
-      const holder = await all.process({}, "listening together").locks.acquire("x");
+      const holder = await all.process({}, "shared subscription").locks.acquire("x");
       const turns = Array.from({ length: count }, (_, at) => all.turn(all.process(), `${at}`, 1));
       await all.clock.advance(3000);
       const standing = all.queued().map((token) => token.split(" ")[1]);
@@ -115,7 +115,7 @@ describe("a polling caller", () => {
   );
 
   test("waits as long as retry specifies, and its queue entry lasts until its next request", async () => {
-    const { all, waiter, served } = await waited(30_000, "listening together", "polling", { retry: () => 6000 });
+    const { all, waiter, served } = await waited(30_000, "shared subscription", "polling", { retry: () => 6000 });
     await all.clock.advance(20_000);
     const [before, last] = waiter.network.calls.slice(-2);
     expect(last!.at - before!.at).toBe(6000);
@@ -135,7 +135,7 @@ describe("a polling caller", () => {
   });
 
   test("is not starved by callers that acquire the lock whenever it is free", async () => {
-    const all = await virtualQueue("listening together", DEFAULT);
+    const all = await virtualQueue("shared subscription", DEFAULT);
     const busy = all.process();
     let over = false;
     const pause = (ms: number) => new Promise<void>((resolve) => all.clock.timer(ms, resolve));
@@ -161,7 +161,7 @@ describe("a polling caller", () => {
 });
 
 test("a process without permission to use the queue polls, and tries the queue only once a second", async () => {
-  const all = await virtualQueue("listening together", DEFAULT);
+  const all = await virtualQueue("shared subscription", DEFAULT);
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process();
   waiter.network.treat = ({ command }) => (/^line-/.test(command) ? { refuses: NOPERM } : undefined);
@@ -180,7 +180,7 @@ test.each([
   [true, ["line-acquire", "acquire"]],
   [false, ["set", "line-acquire", "acquire"]],
 ])("with fence: %s, a caller that is denied access to the queue sends one extra request", async (fence, sent) => {
-  const all = await virtualQueue("listening together", DEFAULT);
+  const all = await virtualQueue("shared subscription", DEFAULT);
   await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process();
   waiter.network.treat = ({ command }) => (command === "line-acquire" ? { refuses: NOPERM } : undefined);

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { sleep } from "../../support/unit.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 import { inOrder, virtualQueue } from "../../support/virtual-queue.ts";
 
 test("after the server clock is set back an hour, a crashed holder blocks a contended lock only for its TTL", async () => {
@@ -42,7 +42,7 @@ test("after the server clock is set back an hour, a crashed holder blocks a cont
 });
 
 test("after the server clock is set back an hour, a waiter that crashes during a handoff blocks the lock for only 3 s", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const waiter = all.process();
   await inOrder(all.clock, [() => waiter.locks.acquire("x")]);
@@ -56,7 +56,7 @@ test("after the server clock is set back an hour, a waiter that crashes during a
 });
 
 test("after the server clock is set back, a released permit stays released", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const { locks } = all.process();
   const [first, second] = [await locks.acquire("x", { limit: 2 }), await locks.acquire("x", { limit: 2 })];
   await first.release();

@@ -36,7 +36,7 @@ describe.each(Object.entries(LISTENERS))("%s on a Cluster", (_name, connect) => 
     const { transport, again = () => transport, close } = await connect(cluster.nodes);
     // The first channel's slot is in the last third of the Cluster, and the second channel's is in the first third.
     const channels = ["{a}:1", "{b}:2"];
-    const { onMessage, heard } = ear();
+    const { onMessage, received } = ear();
     const stops = await Promise.all(channels.map((channel) => (again().wakeups as Wakeups).listen(channel, onMessage)));
     expect(sum(await listening())).toBe(1);
 
@@ -47,8 +47,8 @@ describe.each(Object.entries(LISTENERS))("%s on a Cluster", (_name, connect) => 
         await ask(server, "PUBLISH", channel, `${channel} at ${index}`);
       }
     }
-    await until(async () => heard.length === sent.length, "a message was not heard");
-    expect([...heard].sort()).toEqual(sent.sort());
+    await until(async () => received.length === sent.length, "a message was not received");
+    expect([...received].sort()).toEqual(sent.sort());
 
     for (const stop of stops) stop();
     await until(async () => sum(await listening()) === 0, "the connection was not closed");
@@ -77,7 +77,7 @@ test("when a node goes down, its subscribers move to another node", async () => 
   );
 
   await ask(others[0], "PUBLISH", "news", "still here");
-  await until(async () => ears.every(({ heard }) => heard.includes("still here")), "one did not hear it");
+  await until(async () => ears.every(({ received }) => received.includes("still here")), "one did not hear it");
   for (const stop of stops) stop();
   for (const { close } of connected) await close();
 });

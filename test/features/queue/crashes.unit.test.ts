@@ -4,9 +4,9 @@ import { inOrder, MODES, type Mode, virtualQueue } from "../../support/virtual-q
 import { BLACK_HOLE } from "../../support/wire.ts";
 
 /** The longest time that a crashed waiter may delay the others, in milliseconds. */
-const LONGEST: Record<Mode, number> = { polling: 11_000, listening: 3000, "listening together": 3000 };
+const LONGEST: Record<Mode, number> = { polling: 11_000, listening: 3000, "shared subscription": 3000 };
 /** The longest polling interval of a waiter further back in the queue. */
-const POLL: Record<Mode, number> = { polling: 5000, listening: 1000, "listening together": 1000 };
+const POLL: Record<Mode, number> = { polling: 5000, listening: 1000, "shared subscription": 1000 };
 
 describe.each(MODES)("%s: crashed waiters cost one queue entry expiry, plus one poll if there are many", (way) => {
   test.each([
@@ -33,7 +33,7 @@ describe.each(MODES)("%s: crashed waiters cost one queue entry expiry, plus one 
 test.each([0, 1000, 2500, 4000])(
   "a waiter that crashed %i ms before the release delays the next one only for the rest of its 3 s",
   async (ago) => {
-    const all = await virtualQueue("listening together", { fair: undefined });
+    const all = await virtualQueue("shared subscription", { fair: undefined });
     const holder = await all.process().locks.acquire("x", { ttl: "1m" });
     const dies = all.process();
     const [, next] = await inOrder(all.clock, [() => dies.locks.acquire("x"), () => all.process().locks.acquire("x")]);

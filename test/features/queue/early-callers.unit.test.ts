@@ -12,7 +12,7 @@ test.each<[string, (all: VirtualQueue) => void]>([
   ["their process stalled for 4 s", ({ clock }) => clock.block(4000)],
   ["Redis lost the queue", (all) => all.flush()],
 ])("callers that were waiting before %s are served before one that arrives 5 s later", async (_, happens) => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const busy = all.process();
   // Make the queue an old one, which hundreds of waiters have passed through.
@@ -39,7 +39,7 @@ test.each<[string, (all: VirtualQueue) => void]>([
 });
 
 test("the order is restored within 5 s if Redis loses the queue and the next response is lost too", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const [early, late] = [all.process(), all.process()];
   const turns = await inOrder(all.clock, [
@@ -63,7 +63,7 @@ test("the order is restored within 5 s if Redis loses the queue and the next res
 });
 
 test("the order is preserved if the queue is deleted and the first waiter finds the lock free", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const early = all.process();
   await all.process().locks.acquire("x", { ttl: "900ms" });
   const turns = [all.turn(early, "first", 200)];
@@ -79,7 +79,7 @@ test("the order is preserved if the queue is deleted and the first waiter finds 
 });
 
 test("the order is restored within 5 s if Redis loses the queue and a later caller from the same process joins first", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const early = all.process();
   const turns = await inOrder(all.clock, [() => all.turn(early, "first"), () => all.turn(early, "second")]);
@@ -93,7 +93,7 @@ test("the order is restored within 5 s if Redis loses the queue and a later call
 });
 
 test("a process keeps its queue entries even if its first waiter changes before every heartbeat", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const processes = [all.process(), all.process()];
   const callers = Array.from({ length: 55 }, (_, at) => `${at}`);

@@ -23,18 +23,18 @@ async function connect() {
 
 const { transport, close } = await connect();
 const { wakeups } = transport;
-let heard: (() => void) | undefined;
+let received: (() => void) | undefined;
 if (wakeups) {
   transport.wakeups = {
     async listen(channel, onMessage) {
       const stop = await wakeups.listen(channel, onMessage);
-      heard?.();
+      received?.();
       return stop;
     },
   };
 }
 const listening = new Promise<void>((resolve) => {
-  heard = resolve;
+  received = resolve;
 });
 const locks = createLocks(transport, { fair: true, ttl: "1m", wait: "1m" });
 const lease = await locks.acquire(name);

@@ -13,12 +13,12 @@ describe("pub/sub through faulty()", () => {
     };
     const transport: Transport = { set: async () => "OK", eval: async () => null, wakeups };
     const network = faulty(transport);
-    const heard: string[] = [];
+    const received: string[] = [];
     return {
       network,
-      heard,
+      received,
       listeners,
-      listen: () => (network.wakeups as Wakeups).listen("a", (message) => void heard.push(message)),
+      listen: () => (network.wakeups as Wakeups).listen("a", (message) => void received.push(message)),
       publish(message: string) {
         for (const onMessage of listeners) onMessage(message);
       },
@@ -26,30 +26,30 @@ describe("pub/sub through faulty()", () => {
   }
 
   test("messages are forwarded, and wakeups is undefined if the wrapped adapter has none", async () => {
-    const { listen, publish, heard } = stage();
+    const { listen, publish, received } = stage();
     const stop = await listen();
     publish("1");
     stop();
     publish("2");
-    expect(heard).toEqual(["1"]);
+    expect(received).toEqual(["1"]);
     expect(faulty({ set: async () => "OK", eval: async () => null }).wakeups).toBeUndefined();
   });
 
   test("lose drops a message, and delay holds it until clear() unless the listener has stopped", async () => {
-    const { network, listen, publish, heard } = stage();
+    const { network, listen, publish, received } = stage();
     const stop = await listen();
     network.next("lose", { on: "message" });
     network.next("delay");
     for (const message of ["lost", "late", "in time"]) publish(message);
-    expect(heard).toEqual(["in time"]);
+    expect(received).toEqual(["in time"]);
     network.clear();
-    expect(heard).toEqual(["in time", "late"]);
+    expect(received).toEqual(["in time", "late"]);
 
     network.next("delay", { times: Infinity });
     publish("too late");
     stop();
     network.clear();
-    expect(heard).toEqual(["in time", "late"]);
+    expect(received).toEqual(["in time", "late"]);
   });
 
   test("a listen that fails, hangs or loses its response leaves no listener, and its faults are separate from those of commands", async () => {

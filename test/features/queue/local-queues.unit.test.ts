@@ -5,7 +5,7 @@ import type { Wakeups } from "../../../src/index.ts";
 import { Channels } from "../../../src/queue/channel.ts";
 import { LocalQueues } from "../../../src/queue/local-queues.ts";
 import { QueueEntry } from "../../../src/queue/queue-entry.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 
 /** Waiters a and b wait for lock x, and c waits for lock y. The subscription ends when the last waiter leaves. */
 async function waiting({ confirms = true } = {}) {

@@ -50,7 +50,7 @@ test.each<[string, "at first" | "later", Fault]>([
     },
   ],
 ])("a process keeps acquiring the lock, and is soon notified again, when %s", async (_, when, fault) => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const processes = [all.process(), all.process(), all.process()] as const;
   const [deaf] = processes;
   const its = subscriptionsOf(deaf);
@@ -82,7 +82,7 @@ test.each<[string, "at first" | "later", Fault]>([
 });
 
 test("a waiter that misses its notification loses at most a second, and its process resubscribes", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const waiter = all.process();
   const its = subscriptionsOf(waiter);
   const delays: number[] = [];
@@ -101,7 +101,7 @@ test("a waiter that misses its notification loses at most a second, and its proc
 });
 
 test("a process whose subscription Redis does not count still hands the lock to its own earlier waiter first", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const uncounted = all.process();
   let say = (_: string) => {};
@@ -125,7 +125,7 @@ test("a process whose subscription Redis does not count still hands the lock to 
 });
 
 test("being denied access to the queue once delays a caller by at most a few seconds", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const others = [all.process(), all.process()];
   const refused = all.process();
   let over = false;
@@ -146,7 +146,7 @@ test("being denied access to the queue once delays a caller by at most a few sec
 });
 
 test("a failure to subscribe is reported to onEvent once, during acquire, with relevant advice", async () => {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const failed: LockEvent[] = [];
   const deaf = all.process({ onEvent: (event) => event.type === "failed" && failed.push(event) });
@@ -165,7 +165,7 @@ test("a failure to subscribe is reported to onEvent once, during acquire, with r
 });
 
 test("a reader with a delayed response and a lost notification delays a writer by 3 s and acquires within 5 s", async () => {
-  const all = await virtualQueue("listening together");
+  const all = await virtualQueue("shared subscription");
   const [holder, deaf] = [all.process(), all.process()];
   deaf.receive = () => {};
   // The writer gets its reply before the reader, so the writer sends the heartbeats.

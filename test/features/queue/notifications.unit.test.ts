@@ -3,7 +3,7 @@ import type { Lease } from "../../../src/index.ts";
 import { covered, inOrder, type Process, type VirtualQueue, virtualQueue } from "../../support/virtual-queue.ts";
 import { BLACK_HOLE, LOST_REPLY } from "../../support/wire.ts";
 
-const LISTENING = ["listening", "listening together"] as const;
+const LISTENING = ["listening", "shared subscription"] as const;
 
 interface Pair {
   all: VirtualQueue;
@@ -119,7 +119,7 @@ describe.each(LISTENING)("%s", (way) => {
 
 describe("several waiters in one process", () => {
   test("if a notification is lost, the response to the next request wakes the waiter that was handed the lock", async () => {
-    const { all, holder, waiter, wait } = await pair("listening together");
+    const { all, holder, waiter, wait } = await pair("shared subscription");
     waiter.receive = () => {};
     const other = all.turn(all.process(), "of another process");
     await all.clock.advance(1);
@@ -134,7 +134,7 @@ describe("several waiters in one process", () => {
   });
 
   test("stay subscribed for 30 s after the last wait, or until close()", async () => {
-    const all = await virtualQueue("listening together", { renew: true });
+    const all = await virtualQueue("shared subscription", { renew: true });
     let refused = 1;
     const listening = new Set<string>();
     function ear(): Process {

@@ -45,9 +45,9 @@ test.each(TROUBLES)(
     const answer = await ask("c", "2");
     await redis.send("CONFIG", "SET", option, off);
     const holder = String(await redis.send("GET", "lock:x"));
-    const heard = await messages();
-    expect({ heard: heard.length, holder }).toEqual(
-      answer instanceof RespError ? { heard: 0, holder: "null" } : { heard: 1, holder: `?${tokenOf("b")}` },
+    const received = await messages();
+    expect({ received: received.length, holder }).toEqual(
+      answer instanceof RespError ? { received: 0, holder: "null" } : { received: 1, holder: `?${tokenOf("b")}` },
     );
     stop();
   },
@@ -57,14 +57,14 @@ test.each(TROUBLES)(
 async function listen(channel: string): Promise<{ messages(): Promise<string[]>; stop(): void }> {
   const { Redis } = await import("ioredis");
   const client = new Redis(server.url);
-  const heard: string[] = [];
-  client.on("message", (_, message) => heard.push(message));
+  const received: string[] = [];
+  client.on("message", (_, message) => received.push(message));
   await client.subscribe(channel);
   return {
     async messages() {
       await redis.send("PUBLISH", channel, "end");
-      await until(async () => heard.at(-1) === "end", "no message comes");
-      return heard.slice(0, -1);
+      await until(async () => received.at(-1) === "end", "no message comes");
+      return received.slice(0, -1);
     },
     stop: () => client.disconnect(),
   };

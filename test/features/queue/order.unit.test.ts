@@ -66,8 +66,8 @@ describe.each(MODES)("%s", (way) => {
 
 test.each<[Mode, number]>([
   ["listening", 100],
-  ["listening together", 100],
-  ["listening together", 700],
+  ["shared subscription", 100],
+  ["shared subscription", 700],
 ])("%s: a lock with a minHold of %i ms is granted as soon as it is free", async (way, minHold) => {
   const all = await virtualQueue(way, { minHold });
   const began = all.clock.monotonic();
@@ -81,8 +81,8 @@ test.each<[Mode, number]>([
 // send only one between them.
 test.each<[Mode, number, number]>([
   ["listening", 2, 4 * 8],
-  ["listening together", 2, 3 * 8 + 3],
-  ["listening together", 1, 2 * 8 + 1],
+  ["shared subscription", 2, 3 * 8 + 3],
+  ["shared subscription", 1, 2 * 8 + 1],
 ])(
   "%s: a handoff is immediate and takes one request, or none within a process: %i processes",
   async (way, count, most) => {
@@ -98,7 +98,7 @@ test.each<[Mode, number, number]>([
 
 test("nothing is published when no waiter is subscribed", async () => {
   const all = await virtualQueue("polling");
-  const bystander = all.process({}, "listening together");
+  const bystander = all.process({}, "shared subscription");
   await everyone(all, 8);
   expect(bystander.messages).toEqual([]);
 });

@@ -69,13 +69,13 @@ async function start(kind: string): Promise<Waiter> {
 const standing = async (name: string) => Number(await redis.send("ZCOUNT", `queue.b0v5:${prefix}${name}`, "0", "1e12"));
 
 /** Sends an order to a process, and waits until its caller has joined the queue. */
-async function stands(waiter: Waiter, order: Order): Promise<void> {
+async function enqueue(waiter: Waiter, order: Order): Promise<void> {
   const before = await standing(order.name);
   waiter.send(order);
   await until(async () => (await standing(order.name)) > before, `${order.id} is not queued`, TIME_LIMIT);
 }
 
-async function heard(from: Waiter[], id: string, event: Said["event"]): Promise<Said> {
+async function received(from: Waiter[], id: string, event: Said["event"]): Promise<Said> {
   const all = () => from.flatMap(({ said }) => said);
   const found = () => all().find((each) => each.id === id && each.event === event);
   await until(async () => !!found(), `${id} was not ${event}`, TIME_LIMIT);
@@ -101,9 +101,9 @@ describe.concurrent("across processes and clients", { timeout: 3 * TIME_LIMIT },
     const holder = await locks.acquire(name);
     const ids = [..."abcdefghi"].map((letter) => `${name}-${letter}`);
     for (const [index, id] of ids.entries())
-      await stands(waiters[index % 3] as Waiter, { id, name, hold: 20, options: { renew: index % 2 === 0 } });
+      await enqueue(waiters[index % 3] as Waiter, { id, name, hold: 20, options: { renew: index % 2 === 0 } });
     await holder.release();
-    for (const id of ids) await heard(waiters, id, "released");
+    for (const id of ids) await received(waiters, id, "released");
     expect(turns(waiters, name)).toEqual(ids);
   });
 
@@ -111,16 +111,16 @@ describe.concurrent("across processes and clients", { timeout: 3 * TIME_LIMIT },
     const name = "holder";
     const doomed = await start("ioredis 6");
     doomed.send({ id: "doomed", name, hold: 60_000, options: { ttl: "2s" } });
-    await heard([doomed], "doomed", "granted");
+    await received([doomed], "doomed", "granted");
     const ids = [0, 1, 2].map((index) => `${name}-${index}`);
-    for (const [index, id] of ids.entries()) await stands(waiters[index] as Waiter, { id, name, hold: 5 });
+    for (const [index, id] of ids.entries()) await enqueue(waiters[index] as Waiter, { id, name, hold: 5 });
     await doomed.killed();
     const before = Date.now();
     const left = Number(await redis.send("PTTL", prefix + name));
-    const { at } = await heard(waiters, ids[0] as string, "granted");
+    const { at } = await received(waiters, ids[0] as string, "granted");
     // Redis expires a key at most a few milliseconds late, and never early.
     expect(at).toBeGreaterThanOrEqual(before + left - 1);
-    await heard(waiters, ids[2] as string, "released");
+    await received(waiters, ids[2] as string, "released");
     expect(turns(waiters, name)).toEqual(ids);
   });
 
@@ -130,13 +130,13 @@ describe.concurrent("across processes and clients", { timeout: 3 * TIME_LIMIT },
       const name = `handed ${kind}`;
       const doomed = await start(kind);
       const holder = await locks.acquire(name);
-      await stands(doomed, { id: "doomed", name, hold: 60_000 });
-      await stands(waiters[0] as Waiter, { id: `${name}-next`, name, hold: 5 });
+      await enqueue(doomed, { id: "doomed", name, hold: 60_000 });
+      await enqueue(waiters[0] as Waiter, { id: `${name}-next`, name, hold: 5 });
       doomed.kill("SIGSTOP");
       await holder.release();
       expect((await locks.query(name)).holders).toMatchObject([{ owner: "doomed" }]);
       await doomed.killed();
-      await heard(waiters, `${name}-next`, "released");
+      await received(waiters, `${name}-next`, "released");
       expect(doomed.said.filter(({ event }) => event === "granted")).toEqual([]);
     },
   );
@@ -145,14 +145,14 @@ describe.concurrent("across processes and clients", { timeout: 3 * TIME_LIMIT },
     const name = "stopped";
     const stopped = await start("node-redis 6");
     const holder = await locks.acquire(name);
-    await stands(stopped, { id: `${name}-first`, name, hold: 5 });
-    await stands(waiters[0] as Waiter, { id: `${name}-next`, name, hold: 500 });
+    await enqueue(stopped, { id: `${name}-first`, name, hold: 5 });
+    await enqueue(waiters[0] as Waiter, { id: `${name}-next`, name, hold: 500 });
     stopped.kill("SIGSTOP");
     // The paused waiter is handed the lock, but does not find out until the handoff has expired.
     await holder.release();
-    await heard(waiters, `${name}-next`, "granted");
+    await received(waiters, `${name}-next`, "granted");
     stopped.kill("SIGCONT");
-    await heard([stopped], `${name}-first`, "released");
+    await received([stopped], `${name}-first`, "released");
     expect(turns([...waiters, stopped], name)).toEqual([`${name}-next`, `${name}-first`]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type LocksOptions } from "../../../src/index.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { inOrder, type VirtualQueue, virtualQueue } from "../../support/virtual-queue.ts";
 
 /** A process whose requests take `latency` milliseconds in each direction. */
@@ -62,7 +62,7 @@ test("20 fair polling callers that hold the lock for 2 s each send fewer than 30
 test.each([1, 2])(
   "behind 2,000 expired entries, waiters with limit %i are delayed by only one heartbeat",
   async (limit) => {
-    const all = await virtualQueue("listening together");
+    const all = await virtualQueue("shared subscription");
     const holder = await all.process().locks.acquire("x");
     const [doomed, living] = [all.process(), all.process()];
     const abort = new AbortController();
@@ -83,7 +83,7 @@ test.each([1, 2])(
 );
 
 test("a shared waiter that is restored ahead of an earlier exclusive one in its process is admitted", async () => {
-  const all = await virtualQueue("listening together");
+  const all = await virtualQueue("shared subscription");
   await all.process().locks.acquire("x", { mode: "shared", ttl: "1m" });
   const { locks, network } = all.process();
   const abort = new AbortController();

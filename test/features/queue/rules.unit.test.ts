@@ -4,7 +4,7 @@ import type { AcquireOptions, Wakeups } from "../../../src/index.ts";
 import { inOrder, type Mode, type VirtualQueue, virtualQueue } from "../../support/virtual-queue.ts";
 
 async function held(options: AcquireOptions = {}, way?: Mode) {
-  const all = await virtualQueue("listening together", { fair: undefined });
+  const all = await virtualQueue("shared subscription", { fair: undefined });
   const process = all.process({}, way);
   return { all, process, holder: await process.locks.acquire("x", { ttl: "1m", ...options }) };
 }

@@ -106,26 +106,26 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     const [one, two] = [ear(), ear()];
     const [stop, stopTwo] = await Promise.all([listen(channels[0], one.onMessage), listen(channels[0], two.onMessage)]);
     expect(await publish(channels[0], "1")).toBe(1);
-    await Promise.all([one.hears("1"), two.hears("1")]);
+    await Promise.all([one.receives("1"), two.receives("1")]);
 
     stop();
     stop();
     await publish(channels[0], "2");
-    await two.hears("2");
-    expect(one.heard).toEqual(["1"]);
+    await two.receives("2");
+    expect(one.received).toEqual(["1"]);
 
     stopTwo();
     await until(async () => (await subscribers(channels[0])) === 0, "the channel is still subscribed");
     const stopThree = await listen(channels[0], one.onMessage);
     await publish(channels[0], "3");
-    await one.hears("3");
-    expect(two.heard).toEqual(["1", "2"]);
+    await one.receives("3");
+    expect(two.received).toEqual(["1", "2"]);
     stopThree();
     // Listen again right after each stop.
     for (const message of ["4", "5", "6"]) {
       const stopAgain = await listen(channels[0], one.onMessage);
       await publish(channels[0], message);
-      await one.hears(message);
+      await one.receives(message);
       stopAgain();
     }
     await close();
@@ -135,14 +135,14 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     const { hostname, port } = new URL(url);
     const proxy = await startTcpProxy(Number(port), hostname);
     const { listen, publish, subscribers, channels, close } = await stage(connect, proxy.url);
-    const { onMessage, hears } = ear();
+    const { onMessage, receives } = ear();
     const stop = await listen(channels[0], onMessage);
     proxy.delay(100);
     stop();
     await until(async () => (await subscribers(channels[0])) === 0, "it is still subscribed");
     const stopAgain = await listen(channels[0], onMessage);
     await publish(channels[0], "again");
-    await hears("again");
+    await receives("again");
     stopAgain();
     await close();
     await proxy.close();
@@ -162,8 +162,8 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     expect(others).toEqual([]);
     await publish(channels[1], "to the second");
     await publish(channels[0], "to the first");
-    await Promise.all([second.hears("to the second"), first.hears("to the first")]);
-    expect([first.heard, second.heard]).toEqual([["to the first"], ["to the second"]]);
+    await Promise.all([second.receives("to the second"), first.receives("to the first")]);
+    expect([first.received, second.received]).toEqual([["to the first"], ["to the second"]]);
 
     stops[0]?.();
     await until(async () => (await subscribers(channels[0])) === 0, "the channel is still subscribed");
@@ -173,7 +173,7 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
 
     const later = await listen(channels[0], first.onMessage);
     await publish(channels[0], "later");
-    await first.hears("later");
+    await first.receives("later");
     const [another] = await listening();
     later();
     await closed(another);
@@ -188,9 +188,9 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
       ears.map(({ onMessage }, n) => (again().wakeups as Wakeups).listen(`${channels[0]}${n}`, onMessage)),
     );
     expect(await listening()).toHaveLength(1);
-    for (const [n, { hears }] of ears.entries()) {
+    for (const [n, { receives }] of ears.entries()) {
       await publish(`${channels[0]}${n}`, `${n}`);
-      await hears(`${n}`);
+      await receives(`${n}`);
     }
     stops.pop()?.();
     await until(async () => (await subscribers(`${channels[0]}4`)) === 0, "it is still subscribed");
@@ -214,8 +214,8 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     stops[1]?.(true);
     await publish(channels[0], "to the first");
     await publish(channels[1], "to the third");
-    await Promise.all([first.hears("to the first"), third.hears("to the third")]);
-    expect(second.heard).toEqual([]);
+    await Promise.all([first.receives("to the first"), third.receives("to the third")]);
+    expect(second.received).toEqual([]);
     expect(await listening()).toEqual([replaced]);
     stopThird();
     // The connection closes with its last listener.
@@ -236,7 +236,7 @@ describe.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     }
     expect(await listening()).not.toEqual([id]);
     for (const channel of channels) await publish(channel, "still there");
-    await Promise.all([first.hears("still there"), second.hears("still there")]);
+    await Promise.all([first.receives("still there"), second.receives("still there")]);
     for (const stop of stops) stop();
     await until(async () => (await connections()).length < all, "the connection was not closed");
     await close();
@@ -266,7 +266,7 @@ describe.concurrent.each(Object.entries(CLIENTS))("%s", (_, connect) => {
     proxy.retarget(Number(port));
     const stopSecond = await listening;
     await publish(channels[1], "back");
-    await Promise.all([first.hears("back"), second.hears("back")]);
+    await Promise.all([first.receives("back"), second.receives("back")]);
     stopFirst();
     stopSecond();
     await until(async () => proxy.connections <= 2, "the connection was not closed");
@@ -447,8 +447,8 @@ describe("a failed subscription reports the cause and a hint, and the next liste
     const lives = Object.values(CLIENTS).map(async (connect) => {
       const { transport, close } = await connect(`redis://it:secret@127.0.0.1:${server.port}`);
       const { listen } = transport.wakeups as Wakeups;
-      const { onMessage, hears } = ear();
-      return { listen, hears, close, stop: await listen("holdfast:it", onMessage) };
+      const { onMessage, receives } = ear();
+      return { listen, receives, close, stop: await listen("holdfast:it", onMessage) };
     });
     const all = await Promise.all(lives);
     // Redis closes the connections that are subscribed.
@@ -466,8 +466,8 @@ describe("a failed subscription reports the cause and a hint, and the next liste
     const subscribed = async () => ((await admin.send("PUBSUB", "NUMSUB", "holdfast:it")) as unknown[])[1];
     await until(async () => (await subscribed()) === all.length, "not all are subscribed again");
     await admin.send("PUBLISH", "holdfast:it", "again");
-    for (const { hears, stop, close } of all) {
-      await hears("again");
+    for (const { receives, stop, close } of all) {
+      await receives("again");
       stop();
       await close();
     }

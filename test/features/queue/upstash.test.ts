@@ -57,12 +57,12 @@ async function read(...pieces: string[]): Promise<string[]> {
     },
   });
   const answer = async () => ({ status: 200, text: async () => "", body });
-  const { onMessage, hears, heard } = ear();
+  const { onMessage, receives, received } = ear();
   const { listen } = subscribe({ url: "https://example.upstash.io", token: "secret", fetch: answer });
   const stop = await listen("c", onMessage);
-  await hears("end");
+  await receives("end");
   stop();
-  return heard.slice(0, -1);
+  return received.slice(0, -1);
 }
 
 test("events are parsed with any line ending and any chunk boundary", async () => {
@@ -72,7 +72,7 @@ test("events are parsed with any line ending and any chunk boundary", async () =
   expect(await read(text)).toEqual(whole);
   expect(await read(...text)).toEqual(whole);
   const cuts = Array.from(text, (_, at) => read(text.slice(0, at), text.slice(at)));
-  for (const heard of await Promise.all(cuts)) expect(heard).toEqual(whole);
+  for (const received of await Promise.all(cuts)) expect(received).toEqual(whole);
 });
 
 test("events are parsed without a global Request, as in Jest's jsdom", async () => {
@@ -87,16 +87,16 @@ test("events are parsed without a global Request, as in Jest's jsdom", async () 
 describe.concurrent("over server-sent events", () => {
   test("messages are delivered from the time listen resolves until stop closes the stream", async () => {
     const { listen, channel, publish, streams, closed, asked } = await stage();
-    const { onMessage, hears, heard } = ear();
+    const { onMessage, receives, received } = ear();
     const stop = await listen(channel, onMessage);
     for (const message of ["1", "a,b", "", "zwölf ✓", "two\nlines"]) {
       await publish(message);
-      await hears(message);
+      await receives(message);
     }
     stop();
     streams.write(`data: message,${channel},late\n\n`);
     await closed();
-    expect(heard).toEqual(["1", "a,b", "", "zwölf ✓", "two\nlines"]);
+    expect(received).toEqual(["1", "a,b", "", "zwölf ✓", "two\nlines"]);
     expect(asked()).toBe(1);
   });
 
@@ -109,15 +109,15 @@ describe.concurrent("over server-sent events", () => {
     const listening = async () => Number(((await redis.send("PUBSUB", "NUMSUB", channel)) as unknown[])[1]);
     await until(async () => streams.count === 1 && (await listening()) === 1, "the first stream is still open");
     expect(await redis.send("PUBLISH", channel, "to the second")).toBe(1);
-    await two.hears("to the second");
-    expect(one.heard).toEqual([]);
+    await two.receives("to the second");
+    expect(one.received).toEqual([]);
     stops[1]?.();
     await closed();
   });
 
   test("a stream that missed a message is closed, and the next listen opens a new one", async () => {
     const { listen, channel, publish, streams, asked } = await stage();
-    const { onMessage, hears } = ear();
+    const { onMessage, receives } = ear();
     const stop = await listen(channel, () => {});
     stop(true);
     const stopAgain = await listen(channel, onMessage);
@@ -128,21 +128,21 @@ describe.concurrent("over server-sent events", () => {
       "two are subscribed",
     );
     await publish("again");
-    await hears("again");
+    await receives("again");
     stopAgain();
   });
 
   test("split multi-byte characters are decoded, and comments and other channels are ignored", async () => {
     const { listen, channel, streams, closed } = await stage();
-    const { onMessage, hears, heard } = ear();
+    const { onMessage, receives, received } = ear();
     const stop = await listen(channel, onMessage);
     const text = `: ping\r\n\r\ndata: message,${channel}x,other\r\n\r\ndata: message,${channel},✓\r\n\r\n`;
     for (const byte of Buffer.from(`${text}nonsense\n\ndata: unsubscribe,${channel},0\n\n`)) {
       streams.write(Uint8Array.of(byte));
       await new Promise((resolve) => setImmediate(resolve));
     }
-    await hears("✓");
-    expect(heard).toEqual(["✓"]);
+    await receives("✓");
+    expect(received).toEqual(["✓"]);
     stop();
     await closed();
   });
@@ -151,7 +151,7 @@ describe.concurrent("over server-sent events", () => {
     "a stream that ends (%s) is reopened while it has a listener",
     async (how) => {
       const { listen, channel, publish, server, streams, opened, closed, asked } = await stage();
-      const { onMessage, hears } = ear();
+      const { onMessage, receives } = ear();
       const stop = await listen(channel, onMessage);
       const subscribes = (command: string[]) => command[0] === "SUBSCRIBE";
       server.faults.next("badGateway", { when: subscribes });
@@ -159,12 +159,12 @@ describe.concurrent("over server-sent events", () => {
       streams.end(how);
       await until(async () => asked() === 4, "it was not asked for again");
       // An empty message says that others may have been lost.
-      await hears("");
+      await receives("");
       await opened();
       await until(async () => (await redis.send("PUBLISH", channel, "again")) === 1, "it is not subscribed");
-      await hears("again");
+      await receives("again");
       await publish("and again");
-      await hears("and again");
+      await receives("and again");
       streams.end(how);
       stop();
       await closed();

@@ -9,7 +9,7 @@ import { decoded } from "../../support/resp.ts";
 import { startRestServer } from "../../support/rest-server.ts";
 import type { TcpClient } from "../../support/tcp-clients.ts";
 import { until } from "../../support/until.ts";
-import { type Patience, patience } from "./patience.ts";
+import { type PacedClock, pacedClock } from "./paced-clock.ts";
 import { type RealStores, realStores } from "./stores.ts";
 
 const TTL = 60_000;
@@ -58,7 +58,7 @@ function old({ set, eval: run }: Transport, isOld: () => boolean): Transport {
 }
 
 /** Creates locks over all five servers. The clock does not wait for responses from a paused server. */
-function locksIn(time: Patience, settings: QuorumOptions = {}, options: LocksOptions = {}): Locks {
+function locksIn(time: PacedClock, settings: QuorumOptions = {}, options: LocksOptions = {}): Locks {
   const parts = clients.map(({ transport }, at) =>
     time.over(
       old(transport, () => !young.has(at)),
@@ -114,7 +114,7 @@ test("a quorum can mix ioredis, node-redis, REST, a command function and memory"
 });
 
 test("with two of five servers paused, a lock is acquired, renewed and released as usual", async () => {
-  const time = patience();
+  const time = pacedClock();
   const locks = locksIn(time);
   const before = await time.settle(locks.acquire("before", { renew: true }));
   await signal("SIGSTOP", 1, 3);
@@ -132,7 +132,7 @@ test("with two of five servers paused, a lock is acquired, renewed and released 
 });
 
 test("with three of five servers paused, the signal fires within the TTL and no other caller acquires the lock", async () => {
-  const time = patience();
+  const time = pacedClock();
   const [locks, others] = [locksIn(time), locksIn(time)];
   const lease = await time.settle(locks.acquire("majority stopped", { renew: true }));
   await time.pass(TTL / 2);
@@ -154,7 +154,7 @@ test("with three of five servers paused, the signal fires within the TTL and no 
 });
 
 test("during a rolling restart with data loss, the holder restores the lock on each server and keeps it exclusive", async () => {
-  const time = patience();
+  const time = pacedClock();
   const lease = await time.settle(locksIn(time).acquire("rolling", { renew: true }));
   // One client waits before trusting a restarted server, and the other trusts it immediately.
   const others = [locksIn(time), locksIn(time, { maxTtl: 0 })];
@@ -174,7 +174,7 @@ test("during a rolling restart with data loss, the holder restores the lock on e
 });
 
 test("a majority that restarts empty gets no vote, is reported in the error, and cannot grant a second lease", async () => {
-  const time = patience();
+  const time = pacedClock();
   const [holders, others, careless] = [locksIn(time), locksIn(time), locksIn(time, { maxTtl: 0 })];
   const lease = await time.settle(holders.acquire("forgotten"));
   await restart(0, 1, 2);
@@ -196,7 +196,7 @@ test("a server's vote counts if the user lacks permission to read its uptime wit
   const user = ["on", ">word", "~*", "+@all", "-info"];
   await Promise.all(real.stores.map(({ redis }) => redis.send("ACL", "SETUSER", "limited", ...user)));
   const limited = await real.clients(real.stores.map(({ server }) => server.url.replace("//", "//limited:word@")));
-  const time = patience();
+  const time = pacedClock();
   const parts = limited.map(({ transport }) => time.over(transport));
   const locks = createLocks(quorum(parts), { wait: 0, ttl: "30m", clock: time.clock });
   expect(await time.settle((await time.settle(locks.acquire("limited"))).release())).toBe(true);

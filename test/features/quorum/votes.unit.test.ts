@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type LockEvent, type LocksOptions, type Transport } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { failsWith, noUnhandledRejections } from "../../support/outcome.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 
 noUnhandledRejections();
 

@@ -31,11 +31,11 @@ function name() {
     // The most common replies are a single number: 1 for a release, or the fencing token for a grant.
     return Array.isArray(reply) ? reply.map(String) : [Number(reply) === 1 ? "freed" : "granted"];
   };
-  /** With `stands`, the caller joins the queue if no permit is available. */
-  const acquire = async (who: string, ttl = 60_000, stands = false, fair = stands) => {
+  /** With `enqueue`, the caller joins the queue if no permit is available. */
+  const acquire = async (who: string, ttl = 60_000, enqueue = false, fair = enqueue) => {
     const [script, count] = who.length > 1 ? ([SHARED_ACQUIRE, 4] as const) : ([QUEUE_ACQUIRE, 3] as const);
     const id = token(who).slice(0, 23);
-    const place = stands ? "11000" : "";
+    const place = enqueue ? "11000" : "";
     return run(script, count, token(who), `${ttl}`, RECORD_TTL, id, place, "", fair ? "1" : "");
   };
   return {

@@ -18,7 +18,7 @@ test("minHold reserves the permit of a holder that has released", async () => {
 });
 
 test("steal acquires the lock immediately, and all previous holders learn that they lost it", async () => {
-  const all = await virtualQueue("listening together", DEFAULT);
+  const all = await virtualQueue("shared subscription", DEFAULT);
   const [old, thief, waiting] = [all.process(), all.process(), all.process()];
   const leases = [
     await old.locks.acquire("x", { mode: "shared", renew: true, owner: "first" }),
@@ -62,7 +62,7 @@ test.each<[string, AcquireOptions, number]>([
   ["dies", {}, 3000],
 ])("a queued writer that %s delays readers only briefly: %o, at most %i ms", async (how, options, longest) => {
   for (const later of [100, 250, 400]) {
-    const all = await virtualQueue("listening together", DEFAULT);
+    const all = await virtualQueue("shared subscription", DEFAULT);
     await all.process().locks.acquire("x", { mode: "shared", ttl: "1m" });
     const writer = all.process();
     const gaveUp = writer.locks.acquire("x", options).catch(() => {});
@@ -77,7 +77,7 @@ test.each<[string, AcquireOptions, number]>([
 });
 
 test("a waiter that is first in Redis but not in its process acquires within 5 s if it misses its notification", async () => {
-  const all = await virtualQueue("listening together", DEFAULT);
+  const all = await virtualQueue("shared subscription", DEFAULT);
   const [holder, writer, process] = [all.process(), all.process(), all.process()];
   await holder.locks.acquire("x", { limit: 2, ttl: "10m" });
   const controller = new AbortController();
@@ -100,7 +100,7 @@ test("a waiter that is first in Redis but not in its process acquires within 5 s
 });
 
 test("the first waiter in a process sends a request every second, and the others every 5 s", async () => {
-  const all = await virtualQueue("listening together");
+  const all = await virtualQueue("shared subscription");
   const { locks, network } = all.process();
   await locks.acquire("x", { ttl: "10m" });
   await inOrder(all.clock, [() => locks.acquire("x"), () => locks.acquire("x")]);

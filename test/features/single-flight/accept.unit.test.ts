@@ -42,7 +42,7 @@ test("accept adds no requests for an acceptable cached result, and is not called
   expect(accept).not.toHaveBeenCalled();
   expect(await singleFlight(locks, "x", { ...KEEP, accept }, () => 2)).toBe(1);
   expect(accept).toHaveBeenCalledExactlyOnceWith(1);
-  expect(network.calls.map(({ command }) => command)).toEqual(["flight-acquire", "land", "flight-acquire"]);
+  expect(network.calls.map(({ command }) => command)).toEqual(["flight-acquire", "result-release", "flight-acquire"]);
 });
 
 test("a result that another caller computes before the retry is offered to accept first", async () => {

@@ -20,7 +20,12 @@ test("deleteResult makes the next call compute again, and does nothing if no res
   await deleteResult(locks, "x");
   await clock.advance(2);
   expect(resultOf(store, "x")).toBeUndefined();
-  expect(network.calls.map(({ command }) => command)).toEqual(["flight-acquire", "land", "flight-acquire", "land"]);
+  expect(network.calls.map(({ command }) => command)).toEqual([
+    "flight-acquire",
+    "result-release",
+    "flight-acquire",
+    "result-release",
+  ]);
   expect(await singleFlight(rival, "x", KEEP, () => 2)).toBe(2);
 });
 
@@ -92,7 +97,7 @@ test.each(["deleteResult", "a fresh run"])(
 test("deleteResult rejects if Redis does not confirm the deletion", async () => {
   const { clock, locks, rival, network } = virtualLocks();
   await singleFlight(rival, "x", KEEP, () => "old");
-  network.treat = ({ command }) => (command === "land" ? { arrives: Infinity } : undefined);
+  network.treat = ({ command }) => (command === "result-release" ? { arrives: Infinity } : undefined);
   await expect(clock.runUntilSettled(deleteResult(locks, "x"))).rejects.toMatchObject({
     code: "BACKEND",
     message: expect.stringContaining("Call deleteResult again"),

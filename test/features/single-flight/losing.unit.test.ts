@@ -15,7 +15,7 @@ test("if the lease expires during the computation, the result is not cached but 
     return "too late";
   });
   expect(await rejection(flight)).toMatchObject({ code: "LOST", reason: "expired", result: "too late" });
-  expect(network.sent("land")).toBe(0);
+  expect(network.sent("result-release")).toBe(0);
   expect(resultOf(store, "x")).toBeUndefined();
   expect(await singleFlight(locks, "x", KEEP, () => "in time")).toBe("in time");
 });
@@ -27,7 +27,7 @@ test("the result is not cached if the lock was taken without this process notici
     return "forced";
   });
   expect(await rejection(flight)).toMatchObject({ code: "LOST", reason: "taken", result: "forced" });
-  expect(network.sent("land")).toBe(1);
+  expect(network.sent("result-release")).toBe(1);
   expect(resultOf(store, "x")).toBeUndefined();
 });
 
@@ -41,14 +41,14 @@ test("the result is not cached after close() or maxHold, even though Redis still
   const closing = locks.close();
   expect(await clock.runUntilSettled(rejection(closed))).toMatchObject({ code: "LOST", reason: "closed" });
   await clock.runUntilSettled(closing);
-  expect(network.sent("land")).toBe(0);
+  expect(network.sent("result-release")).toBe(0);
   expect([resultOf(store, "x"), resultOf(store, "y")]).toEqual([undefined, undefined]);
 });
 
 test("a stale computation does not overwrite a later one, whenever its request arrives", async () => {
   const { clock, locks, rival, store, network } = virtualLocks();
   // The result is sent in time, but stays in flight for longer than the lock's TTL.
-  network.treat = ({ command }) => (command === "land" ? { arrives: 10_000 } : undefined);
+  network.treat = ({ command }) => (command === "result-release" ? { arrives: 10_000 } : undefined);
   const stale = singleFlight(locks, "x", { ...KEEP, ttl: "2s" }, () => "stale");
   await clock.advance(5000);
   expect(await singleFlight(rival, "x", KEEP, () => "later")).toBe("later");
@@ -56,7 +56,7 @@ test("a stale computation does not overwrite a later one, whenever its request a
   await clock.advance(20_000);
   expect(await clock.runUntilSettled(stale)).toBe("stale");
   expect(resultOf(store, "x")?.value).toBe(kept?.value);
-  expect(network.sent("land")).toBeGreaterThan(0);
+  expect(network.sent("result-release")).toBeGreaterThan(0);
 });
 
 test("a late duplicate request neither extends a cached result nor restores an expired one", async () => {
@@ -74,11 +74,11 @@ test("a late duplicate request neither extends a cached result nor restores an e
 
 test("a result whose confirmation is lost is stored once and returned to its caller", async () => {
   const { clock, locks, store, network } = virtualLocks();
-  network.treat = ({ command, nth }) => (command === "land" && nth === 1 ? LOST_REPLY : undefined);
+  network.treat = ({ command, nth }) => (command === "result-release" && nth === 1 ? LOST_REPLY : undefined);
   const compute = vi.fn(() => "made");
   expect(await clock.runUntilSettled(singleFlight(locks, "x", KEEP, compute))).toBe("made");
   await clock.advance(10_000);
-  expect(network.sent("land")).toBe(2);
+  expect(network.sent("result-release")).toBe(2);
   expect(resultOf(store, "x")?.value).toMatch(/ =made$|="made"$/);
   expect(compute).toHaveBeenCalledTimes(1);
   // The result's TTL counts from when it was first stored, not from the retry.
@@ -87,7 +87,7 @@ test("a result whose confirmation is lost is stored once and returned to its cal
 
 test("the caller gets its result even if it could not be stored in Redis", async () => {
   const { clock, locks, events, network } = virtualLocks();
-  network.treat = ({ command }) => (command === "land" ? BLACK_HOLE : undefined);
+  network.treat = ({ command }) => (command === "result-release" ? BLACK_HOLE : undefined);
   expect(await clock.runUntilSettled(singleFlight(locks, "x", KEEP, () => "made"))).toBe("made");
   await clock.advance(30_000);
   expect(events).toContainEqual(expect.objectContaining({ type: "failed", during: "release" }));

@@ -3,8 +3,8 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { SingleFlightError, singleFlight } from "../../../src/single-flight.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { rejection } from "../../support/outcome.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 import { virtualLocks } from "../../support/virtual-locks.ts";
 import { BLACK_HOLE } from "../../support/wire.ts";
 import { fleet, KEEP, resultOf, sleep } from "./support.ts";
@@ -69,7 +69,8 @@ test.each<[string, (args: readonly unknown[]) => string]>([
   const { clock, locks, network, events } = virtualLocks();
   await singleFlight(locks, "x", KEEP, () => "hush");
   await singleFlight(locks, "x", KEEP, () => "other");
-  network.treat = ({ command: sent, args }) => (sent === "land" ? { refuses: new Error(says(args)) } : undefined);
+  network.treat = ({ command: sent, args }) =>
+    sent === "result-release" ? { refuses: new Error(says(args)) } : undefined;
   await clock.runUntilSettled(singleFlight(locks, "y", KEEP, () => "hush"));
   await clock.advance(30_000);
   expect(events.map(({ type, during }) => during ?? type)).toEqual(["acquired", "released", "acquired", "release"]);

@@ -3,8 +3,8 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type LockBackendError, type LockEvent, type Locks, type Transport } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { rejection } from "../../support/outcome.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 import { KEEP, settle, sleep } from "./support.ts";
 
 /** Creates three servers that can each be made unreachable, and independent callers. */

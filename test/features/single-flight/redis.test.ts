@@ -140,11 +140,11 @@ test.each(["a release", "forceRelease"])(
     const transport = ioredis(redis);
     const locks = createLocks(transport, { prefix });
     const name = `é🔒 ${how}`.repeat(40);
-    const heard = vi.fn();
-    const unsubscribe = await transport.wakeups?.listen(channelOf(prefix + name), heard);
+    const received = vi.fn();
+    const unsubscribe = await transport.wakeups?.listen(channelOf(prefix + name), received);
     try {
       await singleFlight(locks, name, KEEP, () => how === "forceRelease" && locks.forceRelease(name)).catch(() => {});
-      await vi.waitFor(() => expect(heard).toHaveBeenCalledOnce(), 10_000);
+      await vi.waitFor(() => expect(received).toHaveBeenCalledOnce(), 10_000);
     } finally {
       unsubscribe?.();
       redis.disconnect();

@@ -23,7 +23,7 @@ test("sharing callers send only one caller's requests, and each gets its own cop
   const calls = Array.from({ length: 50 }, () => singleFlight(locks, "x", SHARED, compute));
   const ends = await settle(clock, calls);
   expect(compute).toHaveBeenCalledTimes(1);
-  expect(network.calls.map(({ command }) => command)).toEqual(["flight-acquire", "land"]);
+  expect(network.calls.map(({ command }) => command)).toEqual(["flight-acquire", "result-release"]);
   const values = ends.map((end) => (end.status === "fulfilled" ? end.value : undefined));
   expect(values).toEqual(Array(50).fill({ list: [1] }));
   expect(new Set(values).size).toBe(50);

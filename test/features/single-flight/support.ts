@@ -1,7 +1,7 @@
 import type { MemoryTransport } from "../../../adapters/memory.ts";
 import { createLocks, type Lease, type Locks, type Transport } from "../../../src/index.ts";
 import { type SingleFlightOptions, singleFlight } from "../../../src/single-flight.ts";
-import type { VirtualClock } from "../../support/virtual-clock.ts";
+import type { VirtualClock } from "../../../src/testing/virtual-clock.ts";
 
 export { sleep } from "../../support/unit.ts";
 

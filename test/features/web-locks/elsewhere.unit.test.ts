@@ -82,20 +82,20 @@ test("query reports the holders, and only the number of waiters on other machine
 
 test("a steal is detected immediately in the same manager, and at the next renewal in others", async () => {
   const { clock, here, there, never } = world();
-  const heard: string[] = [];
+  const received: string[] = [];
   const hold = (manager: LockManager, who: string, options: LockOptions) =>
     manager
       .request("a", options, () => {
-        heard.push(`${who} holds`);
+        received.push(`${who} holds`);
         return never;
       })
-      .catch((error) => heard.push(`${who}: ${error.name}`));
+      .catch((error) => received.push(`${who}: ${error.name}`));
   void hold(there, "first reader", { mode: "shared" });
   void hold(here, "second reader", { mode: "shared" });
   await clock.advance(100);
   void hold(here, "thief", { steal: true });
   await clock.advance(100);
-  expect(heard.splice(0)).toEqual([
+  expect(received.splice(0)).toEqual([
     "first reader holds",
     "second reader holds",
     "thief holds",
@@ -103,7 +103,7 @@ test("a steal is detected immediately in the same manager, and at the next renew
   ]);
   expect((await there.query()).held).toMatchObject([{ name: "a", mode: "exclusive" }]);
   await clock.advance(10_000);
-  expect(heard).toEqual(["first reader: AbortError"]);
+  expect(received).toEqual(["first reader: AbortError"]);
 });
 
 test("a lost lock rejects immediately with an AbortError that has the reason as its cause", async () => {

@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { lockManager } from "../../../src/web-locks.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 import { LockTaskQueue, type Requested, type State } from "./specification.ts";
 
 type Asked = Omit<Requested, "id"> & { signal: boolean };

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { lockManager } from "../../../src/web-locks.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 import { PROGRAMS, run } from "./programs.ts";
 
 test.for(Object.keys(PROGRAMS))("matches the native lock manager: %s", async (program) => {

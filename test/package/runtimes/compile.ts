@@ -22,9 +22,9 @@ export async function compileProject(folder: string): Promise<void> {
     JSON.stringify({ name: "matrix", private: true, dependencies: { holdfast: "*", ioredis: "*", redis: "*" } }),
   );
   const options: BuildOptions = { outdir: folder, packages: "external" };
-  const entryPoints = { process: "in/process.ts", deno: "in/deno.ts", using: "suite/using.ts" };
+  const entryPoints = { process: "entries/process.ts", deno: "entries/deno.ts", using: "suite/using.ts" };
   await compile({ ...options, entryPoints, format: "esm", splitting: true, outExtension: { ".js": ".mjs" } });
-  await compile({ ...options, entryPoints: ["in/process.ts"], format: "cjs", outExtension: { ".js": ".cjs" } });
+  await compile({ ...options, entryPoints: ["entries/process.ts"], format: "cjs", outExtension: { ".js": ".cjs" } });
 }
 
 /** Bundles an entry point and the built package into one string, for runtimes that take source code. */

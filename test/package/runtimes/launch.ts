@@ -4,9 +4,9 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { shareRedis } from "../../support/redis-server.ts";
 import { removeKeys } from "../../support/remove-keys.ts";
-import { type Station, startStation } from "../../support/rest-station.ts";
+import { type Station, startStation } from "../../support/rest-control.ts";
 import { groupsOf, type Runtime, shortOf } from "./list.ts";
-import type { Place, Report } from "./suite/place.ts";
+import type { Place, Report } from "./suite/environment.ts";
 
 const here = dirname(fileURLToPath(import.meta.url));
 /** How long a runtime may run before it is killed, in ms, even if only a leaked timer or socket keeps it alive. */

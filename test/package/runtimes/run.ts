@@ -8,7 +8,7 @@ import { parseArgs } from "node:util";
 import { compileProject } from "./compile.ts";
 import { launch } from "./launch.ts";
 import { groupsOf, nameOf, RUNTIMES, type Runtime, shortOf } from "./list.ts";
-import type { Group, Report } from "./suite/place.ts";
+import type { Group, Report } from "./suite/environment.ts";
 import { tableIsCurrent, writeTable } from "./table.ts";
 
 const { values, positionals } = parseArgs({

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { nameOf, RUNTIMES, type Runtime, wiresOf } from "./list.ts";
-import type { Wire } from "./suite/place.ts";
+import type { Wire } from "./suite/environment.ts";
 
 const PAGE = new URL("../../../docs/internals/runtimes.md", import.meta.url);
 const BEGIN = "<!-- runtimes: written by `node test/package/runtimes/run.ts --write` -->";

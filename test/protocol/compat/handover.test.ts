@@ -6,8 +6,8 @@
 import { Redis } from "ioredis";
 import { afterAll, expect, inject, test } from "vitest";
 import type { Lease, Transport } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { until } from "../../support/until.ts";
-import { virtualClock } from "../../support/virtual-clock.ts";
 import { FENCE, LINE, LONGEST_PLACE, RECORD } from "./keys.ts";
 import { RELEASED, today, type Version } from "./versions.ts";
 

@@ -37,7 +37,7 @@ const name = () => `name-${++count}`;
 describe.each(places)("keys that released versions left in %s", (_, transport) => {
   const locksWith = (options: LocksOptions = {}) => createLocks(transport, { prefix, wait: "1m", ...options });
   const locks = locksWith();
-  const inLine = locksWith({ fair: true });
+  const queued = locksWith({ fair: true });
 
   async function write(lock: string, keys: Record<string, string>, px = 60_000): Promise<void> {
     for (const [before, value] of Object.entries(keys)) {
@@ -50,7 +50,7 @@ describe.each(places)("keys that released versions left in %s", (_, transport) =
   test.concurrent.each(Object.entries(TAKEN))("%s: the lock cannot be acquired before it expires", async (_, state) => {
     const lock = name();
     await write(lock, state.keys);
-    for (const others of [locks, inLine]) expect(await others.tryAcquire(lock)).toBeNull();
+    for (const others of [locks, queued]) expect(await others.tryAcquire(lock)).toBeNull();
     expect(await locks.request(lock, { ifAvailable: true, fence: false }, (none) => none)).toBeNull();
 
     const snapshot = await locks.query(lock);
@@ -68,7 +68,7 @@ describe.each(places)("keys that released versions left in %s", (_, transport) =
     async (_, state) => {
       const lock = name();
       await write(lock, state.keys, 300);
-      const fences = await Promise.all([locks, inLine].map((others) => others.request(lock, ({ fence }) => fence)));
+      const fences = await Promise.all([locks, queued].map((others) => others.request(lock, ({ fence }) => fence)));
       if (state.keys[RECORD]) expect(Math.min(...fences)).toBeGreaterThan(FENCE);
     },
   );
@@ -111,7 +111,7 @@ describe.each(places)("keys that released versions left in %s", (_, transport) =
     const first = await locks.acquire(lock);
     expect(first.fence).toBeGreaterThan(FENCE);
     expect(await first.release()).toBe(true);
-    expect((await inLine.acquire(lock)).fence).toBeGreaterThan(first.fence);
+    expect((await queued.acquire(lock)).fence).toBeGreaterThan(first.fence);
   });
 
   test.concurrent("a stored single-flight result is reused, but an earlier failure is not", async () => {
@@ -135,16 +135,16 @@ async function stand(lock: string, lasting: number): Promise<void> {
 }
 
 test.concurrent("a new waiter queues behind the stored entries until they expire", async () => {
-  const inLine = createLocks(ioredis(redis), { prefix, fair: true, wait: "1m" });
+  const queued = createLocks(ioredis(redis), { prefix, fair: true, wait: "1m" });
   const lock = name();
   await stand(lock, LONGEST_PLACE);
-  expect(await inLine.query(lock)).toMatchObject({ held: false, waiting: 2 });
-  expect(await inLine.tryAcquire(lock)).toBeNull();
+  expect(await queued.query(lock)).toMatchObject({ held: false, waiting: 2 });
+  expect(await queued.tryAcquire(lock)).toBeNull();
   // The lock was handed to a stored waiter. Simulate the crash of that waiter and of the rest of the queue.
   expect((await redis.get(prefix + lock))?.[0]).toBe("?");
   await redis.del(prefix + lock);
   await stand(lock, -1);
-  expect(await (await inLine.acquire(lock)).release()).toBe(true);
+  expect(await (await queued.acquire(lock)).release()).toBe(true);
 
   const left = name();
   await stand(left, -1);
@@ -179,7 +179,7 @@ async function writeTimes(key: string, times: Record<string, number>): Promise<v
 
 describe("a shared lock held by callers of ab04b0e", () => {
   const locks = createLocks(ioredis(redis), { prefix, wait: "1m" });
-  const inLine = locks.withOptions({ fair: true });
+  const queued = locks.withOptions({ fair: true });
 
   async function share(times: Record<string, number>, px = 60_000): Promise<string> {
     const lock = name();
@@ -193,7 +193,7 @@ describe("a shared lock held by callers of ab04b0e", () => {
 
   test.concurrent("admits other shared callers up to their limits, but no exclusive caller", async () => {
     const lock = await share({ ...SHARING, ...SHARED_KEPT, ...SHARED_BEFORE });
-    for (const others of [locks, inLine]) {
+    for (const others of [locks, queued]) {
       expect(await others.tryAcquire(lock)).toBeNull();
       expect(await others.tryAcquire(lock, { fence: false })).toBeNull();
       expect(await others.tryAcquire(lock, { limit: 4 })).toBeNull();
@@ -244,7 +244,7 @@ describe("a shared lock held by callers of ab04b0e", () => {
 
   test.concurrent("waiters acquire it once every holder has expired", async () => {
     const lock = await share(Object.fromEntries(Object.keys(SHARING).map((token) => [token, 300])), 300);
-    const fences = await Promise.all([locks, inLine].map((others) => others.request(lock, ({ fence }) => fence)));
+    const fences = await Promise.all([locks, queued].map((others) => others.request(lock, ({ fence }) => fence)));
     expect(Math.min(...fences)).toBeGreaterThan(FENCE);
   });
 });

@@ -41,7 +41,7 @@ test("a version 1 waiter is notified with its token id and fencing token", async
   const socket = listening.webSocket;
   if (!socket) throw new Error("the object made no socket");
   socket.accept();
-  const heard = new Promise((resolve) => socket.addEventListener("message", ({ data }) => resolve(data)));
+  const received = new Promise((resolve) => socket.addEventListener("message", ({ data }) => resolve(data)));
   const [holder, waiter] = ["tGu5JcU2vJ3KyJrs8Vq9a3F:", "tZk2sWq0pX7yLr5Td9Bn4hM:"];
   const ask = async (operation: string, args: string[]) => {
     const body = [["lock:a", "fence.7t5:lock:a", "queue.b0v5:lock:a"], args];
@@ -50,7 +50,7 @@ test("a version 1 waiter is notified with its token id and fencing token", async
   await ask("line-acquire/1", [holder, "30000", "90000000", "holdfast:b.1", "3000", "", "", "0.25"]);
   await ask("line-acquire/1", [waiter, "30000", "90000000", "holdfast:a.1", "3000", "", "", "0.25"]);
   await ask("line-release/1", [holder, "0", "90000000", "holdfast:b.1"]);
-  expect(await heard).toMatch(/^tZk2sWq0pX7yLr5Td9Bn4hM [1-9]\d{15}$/);
+  expect(await received).toMatch(/^tZk2sWq0pX7yLr5Td9Bn4hM [1-9]\d{15}$/);
   socket.close();
 });
 

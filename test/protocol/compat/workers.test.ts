@@ -1,7 +1,7 @@
 /** Workers and their Durable Objects are deployed separately. These tests hang if a waiter is never notified. */
 import { describe, expect, test } from "vitest";
 import { fleet } from "../../backends/durable-object/support/fleet.ts";
-import type { Visit } from "../../backends/durable-object/workers/visitors.ts";
+import type { Visit } from "../../backends/durable-object/workers/clients.ts";
 import { until } from "../../support/until.ts";
 
 const VERSIONS = ["today", "d8d891c"] as const;

@@ -10,8 +10,8 @@ import {
   type Transport,
 } from "../../../src/index.ts";
 import { RELEASE } from "../../../src/protocol/lock-scripts.ts";
+import { type VirtualClock, virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { fuzz } from "../../support/fuzz.ts";
-import { type VirtualClock, virtualClock } from "../../support/virtual-clock.ts";
 import { text, value } from "./arbitraries.ts";
 import { assertInside, ending, texts, type Watched, watched } from "./watch.ts";
 

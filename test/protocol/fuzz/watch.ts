@@ -1,6 +1,6 @@
 import { type MemoryTransport, memory } from "../../../adapters/memory.ts";
 import { isLockError, type LockEvent, type Transport } from "../../../src/index.ts";
-import { type VirtualClock, virtualClock } from "../../support/virtual-clock.ts";
+import { type VirtualClock, virtualClock } from "../../../src/testing/virtual-clock.ts";
 
 /** The prefixes of a lock's auxiliary keys. */
 export const AUXILIARY: readonly string[] = ["fence.7t5:", "queue.b0v5:", "result.qdb:", "shared.nla:"];

@@ -1,5 +1,5 @@
 import type { Client } from "./client.ts";
-import { idOf } from "./company.ts";
+import { idOf } from "./lock-state.ts";
 import type { WakeFault } from "./plan.ts";
 import { randomOf } from "./random.ts";
 import type { Server } from "./server.ts";
@@ -15,7 +15,7 @@ interface Connection {
 interface Subscription {
   client: Client;
   channel: string;
-  heard: (message: string) => void;
+  received: (message: string) => void;
   over: Connection;
 }
 
@@ -56,7 +56,7 @@ export class Channels {
    * Subscribes and resolves to an unsubscribe function. Passing `true` to that reports a dead connection and
    * reconnects.
    */
-  listen(client: Client, channel: string, heard: (message: string) => void): Promise<(broken?: boolean) => void> {
+  listen(client: Client, channel: string, received: (message: string) => void): Promise<(broken?: boolean) => void> {
     const { timeline, plan, witness, history } = this.#world;
     const [server] = this.#world.servers as [Server];
     const number = this.#number(`listen ${client.id}`);
@@ -75,7 +75,7 @@ export class Channels {
           settle(() => reject(new Error(why)));
           return;
         }
-        const mine: Subscription = { client, channel, heard, over: this.#of(client)[0]?.over ?? fresh() };
+        const mine: Subscription = { client, channel, received, over: this.#of(client)[0]?.over ?? fresh() };
         this.#subscriptions.add(mine);
         settle(() =>
           resolve((broken) => {
@@ -122,8 +122,8 @@ export class Channels {
     timeline.after(after, () =>
       subscription.client.clock.whenAwake(() => {
         if (!this.#subscriptions.has(subscription)) return;
-        witness.count("message: heard");
-        subscription.heard(message);
+        witness.count("message: received");
+        subscription.received(message);
       }),
     );
   }

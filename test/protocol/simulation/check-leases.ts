@@ -1,7 +1,7 @@
 import type { Client } from "./client.ts";
-import { companyOf } from "./company.ts";
 import type { Holding, TokenFacts } from "./facts.ts";
 import { isTaken } from "./holdings.ts";
+import { companyOf } from "./lock-state.ts";
 import type { Execution } from "./network.ts";
 import type { Server } from "./server.ts";
 import type { Witness } from "./witness.ts";

@@ -1,6 +1,6 @@
 import { labelOf } from "./command.ts";
-import type { Company } from "./company.ts";
 import type { TokenFacts } from "./facts.ts";
+import type { Company } from "./lock-state.ts";
 import type { Execution } from "./network.ts";
 import type { Witness } from "./witness.ts";
 

@@ -1,6 +1,6 @@
 import { limitOf } from "../../../src/protocol/token.ts";
 import { labelOf } from "./command.ts";
-import { type Company, idOf, type Place } from "./company.ts";
+import { type Company, idOf, type Place } from "./lock-state.ts";
 import type { Execution } from "./network.ts";
 import type { Witness } from "./witness.ts";
 

@@ -2,9 +2,9 @@ import { limitOf } from "../../../src/protocol/token.ts";
 import { believes, checkGrant } from "./check-beliefs.ts";
 import { checkLife, checkOthers } from "./check-permits.ts";
 import { labelOf } from "./command.ts";
-import { type Company, idOf } from "./company.ts";
 import { tallyExecution } from "./coverage.ts";
 import type { TokenFacts } from "./facts.ts";
+import { type Company, idOf } from "./lock-state.ts";
 import type { Execution } from "./network.ts";
 import type { Witness } from "./witness.ts";
 

@@ -5,7 +5,7 @@ import { planOf } from "./planner.ts";
 
 /** The file that choose.ts writes, with one line per run. */
 export const CHOSEN: URL = new URL("chosen.txt", import.meta.url);
-const CATALOGUE = new URL("../mutants/catalog.txt", import.meta.url);
+const CATALOG = new URL("../mutants/catalog.txt", import.meta.url);
 
 /** Builds a plan from the options of `npm run simulate`. `offset` is added to the seed. */
 export function planOfOptions(options: string, offset = 0): Plan {
@@ -27,6 +27,6 @@ export function planOfOptions(options: string, offset = 0): Plan {
 export function chosenWorlds(): Set<string> {
   return new Set([
     ...(readFileSync(CHOSEN, "utf8").match(/^--.*/gm) ?? []),
-    ...(readFileSync(CATALOGUE, "utf8").match(/(?<=^> simulation: \S+ ).*/gm) ?? []),
+    ...(readFileSync(CATALOG, "utf8").match(/(?<=^> simulation: \S+ ).*/gm) ?? []),
   ]);
 }

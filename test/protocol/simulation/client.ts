@@ -58,7 +58,7 @@ export class Client {
         ttl: `${world.longest}ms`,
         commandTimeout: plan.commandTimeout,
         retry: plan.retry,
-        onEvent: (event: LockEvent) => world.witness.heard(this, event),
+        onEvent: (event: LockEvent) => world.witness.received(this, event),
         waitUntil: (promise: Promise<unknown>) => {
           this.background.add(promise);
           void promise.then(() => this.background.delete(promise));
@@ -117,7 +117,7 @@ export class Client {
     return {
       ...port,
       ...(shares && { sharesProcess: true }),
-      ...(listens && { wakeups: { listen: (channel, heard) => channels.listen(this, channel, heard) } }),
+      ...(listens && { wakeups: { listen: (channel, received) => channels.listen(this, channel, received) } }),
       set: (key, value, options) => {
         witness.requests.asked(this, store, [value], key);
         return port.set(key, value, options);

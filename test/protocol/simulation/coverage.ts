@@ -2,8 +2,8 @@ import type { Execution } from "./network.ts";
 import {
   ALLOWED,
   BREAKING,
-  LINE_TROUBLES,
   MESSAGE_FAULTS,
+  QUEUE_FAULTS,
   QUORUM_ALLOWED,
   WAITING_ALLOWED,
   WAKE_FAULTS,
@@ -93,7 +93,7 @@ const OF_A_LINE = names(`
   line-release: freed | freed, handed on | freed, handed on unseen | freed, and kept
   line-release: granted | gone | forced | unrecorded
   join: held | gone
-  message: heard | nobody listened
+  message: received | nobody listened
   server: NOPERM | OOM | TRYAGAIN
   queue entry: expired | restored
   queue: handed to a waiter that had crashed
@@ -176,7 +176,7 @@ export function expectedWith(
 ): Record<"faults" | "branches" | "seen", readonly string[]> {
   if (servers === 1)
     return {
-      faults: faults(...FAULTS, ...WAKE_FAULTS, ...WAITING_ALLOWED, ...LINE_TROUBLES, "block"),
+      faults: faults(...FAULTS, ...WAKE_FAULTS, ...WAITING_ALLOWED, ...QUEUE_FAULTS, "block"),
       branches: contended
         ? OF_A_LINE
         : sharing

@@ -128,8 +128,8 @@ class World {
       eval: (script, keys, args) => send(() => run(script, keys, this.#tamper(args))),
     };
     if (!listens || !wakeups) return line;
-    const listen: NonNullable<Transport["wakeups"]>["listen"] = (channel, heard) =>
-      wakeups.listen(channel, (message) => void after(trip(), () => clock.whenAwake(() => heard(message))));
+    const listen: NonNullable<Transport["wakeups"]>["listen"] = (channel, received) =>
+      wakeups.listen(channel, (message) => void after(trip(), () => clock.whenAwake(() => received(message))));
     const sharesProcess = this.#random.chance(0.5);
     return { ...line, sharesProcess, wakeups: { listen, independent: this.#random.chance(0.5) } };
   }

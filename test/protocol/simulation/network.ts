@@ -2,7 +2,7 @@ import { checkReply } from "./check-replies.ts";
 import type { Client } from "./client.ts";
 import type { Meaning } from "./command.ts";
 import { labelOf, meaningOf } from "./command.ts";
-import { type Company, companyOf } from "./company.ts";
+import { type Company, companyOf } from "./lock-state.ts";
 import type { MessageFault } from "./plan.ts";
 import type { Random } from "./random.ts";
 import { randomOf } from "./random.ts";

@@ -183,7 +183,7 @@ export const WAITING_ALLOWED = ["deaf"] as const;
  * - `full`: Redis rejects a script whose first write may need memory.
  * - `slot-moves`: Redis rejects a script if one of its keys is missing.
  */
-export const LINE_TROUBLES = [
+export const QUEUE_FAULTS = [
   "silence",
   "refuse-listen",
   "forge",
@@ -202,7 +202,7 @@ export interface Mishap {
     | Exclude<(typeof BREAKING)[number], "drift">
     | (typeof QUORUM_ALLOWED)[number]
     | (typeof WAITING_ALLOWED)[number]
-    | (typeof LINE_TROUBLES)[number];
+    | (typeof QUEUE_FAULTS)[number];
   at: number;
   /** The affected client or server. */
   whom: number;

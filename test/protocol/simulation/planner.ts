@@ -2,11 +2,11 @@ import type { MessageFault, Mishap, Plan } from "./plan.ts";
 import { ALLOWED, BREAKING, MESSAGE_FAULTS } from "./plan.ts";
 import { planClient, planRate } from "./planner-clients.ts";
 import { planContended } from "./planner-contended.ts";
+import { planUsual } from "./planner-defaults.ts";
 import { planSeveral } from "./planner-multi-key.ts";
+import { planTroubled } from "./planner-queue-faults.ts";
 import { planQuorum } from "./planner-quorum.ts";
 import { planSharing } from "./planner-sharing.ts";
-import { planTroubled } from "./planner-troubled.ts";
-import { planUsual } from "./planner-usual.ts";
 import type { Random } from "./random.ts";
 import { randomOf } from "./random.ts";
 

@@ -1,6 +1,6 @@
 import { checkEnd } from "./check-end.ts";
+import { schedule } from "./faults.ts";
 import type { Violation } from "./invariants.ts";
-import { schedule } from "./mishaps.ts";
 import type { Plan } from "./plan.ts";
 import { runProgram } from "./tasks.ts";
 import { warmUp } from "./warm-up.ts";

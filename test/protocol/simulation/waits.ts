@@ -2,7 +2,7 @@ import { limitOf } from "../../../src/protocol/token.ts";
 import { isQueued, PLACE_TTL } from "./check-queue.ts";
 import type { Client } from "./client.ts";
 import { labelOf } from "./command.ts";
-import { type Company, companyOf, idOf } from "./company.ts";
+import { type Company, companyOf, idOf } from "./lock-state.ts";
 import type { Execution, Message } from "./network.ts";
 import type { Server } from "./server.ts";
 import type { Witness } from "./witness.ts";

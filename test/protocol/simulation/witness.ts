@@ -3,9 +3,9 @@ import { checkBeliefs } from "./check-beliefs.ts";
 import { checkExecution } from "./check-execution.ts";
 import { checkLost } from "./check-leases.ts";
 import { checkLine } from "./check-queue.ts";
+import { Election } from "./check-quorum.ts";
 import { Companies } from "./check-sharing.ts";
 import type { Client } from "./client.ts";
-import { Election } from "./election.ts";
 import type { Holding, TokenFacts } from "./facts.ts";
 import { newToken } from "./facts.ts";
 import type { Violation } from "./invariants.ts";
@@ -108,7 +108,7 @@ export class Witness {
     if (facts) facts.evicted ??= how;
   }
 
-  heard(client: Client, { type, owner, reason, during }: LockEvent): void {
+  received(client: Client, { type, owner, reason, during }: LockEvent): void {
     this.count(`event: ${type}${during ? ` during ${during}` : ""}`);
     this.world.history.add(() => `c${client.id} hears ${type} ${owner} ${reason ?? during ?? ""}`);
     if (type !== "lost") return;

@@ -6,7 +6,7 @@ import { afterAll, beforeAll } from "vitest";
 import type { LockSnapshot } from "../../../../src/index.ts";
 import { until } from "../../../support/until.ts";
 import { type Call, call } from "../../edge/support/isolate.ts";
-import type { Reply, Steps, Visit } from "../workers/visitors.ts";
+import type { Reply, Steps, Visit } from "../workers/clients.ts";
 import { storageFolder } from "./site.ts";
 
 /** One lock on one Worker. */
@@ -34,7 +34,7 @@ const ENTRIES = ["holdfast", "holdfast/durable-object", "holdfast/single-flight"
 async function bundle(version: string): Promise<string> {
   const released = pathOf(`../../../protocol/compat/released/${version}.js`);
   const { outputFiles } = await build({
-    entryPoints: [pathOf("../workers/visitors.ts")],
+    entryPoints: [pathOf("../workers/clients.ts")],
     alias: version === "today" ? {} : Object.fromEntries(ENTRIES.map((entry) => [entry, released])),
     bundle: true,
     write: false,
@@ -63,7 +63,7 @@ function pageAt(url: URL, subject: Subject): Page {
 }
 
 /**
- * Starts one workerd for a test file, with a workers/visitors.ts Worker for each version ("today" or a released
+ * Starts one workerd for a test file, with a workers/clients.ts Worker for each version ("today" or a released
  * commit). Each Worker has a binding to the objects of every version. Returns a function that opens a page on a Worker,
  * by default the first.
  */

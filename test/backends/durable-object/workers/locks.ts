@@ -3,8 +3,8 @@ import type { ObjectState } from "../../../../adapters/durable-object/platform.t
 import { durableObject, type LocksNamespace } from "../../../../adapters/durable-object.ts";
 import { type AcquireOptions, createLocks, isLockError, type SerializedLease } from "../../../../src/index.ts";
 import { singleFlight } from "../../../../src/single-flight.ts";
+import { virtualClock } from "../../../../src/testing/virtual-clock.ts";
 import { lockManager } from "../../../../src/web-locks.ts";
-import { virtualClock } from "../../../support/virtual-clock.ts";
 
 /** An operation that a test asks the Worker to perform. */
 export interface Order {

@@ -108,9 +108,9 @@ const ROUTES: Record<string, (order: Order, locks: Locks) => unknown> = {
       body: JSON.stringify(["PUBLISH", name, `for ${name}`]),
     });
     await published.text();
-    const heard = await message;
+    const received = await message;
     end?.();
-    return heard;
+    return received;
   },
 
   /** Operations on a lease object that belongs to an earlier request. */

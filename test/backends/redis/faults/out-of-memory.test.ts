@@ -46,7 +46,7 @@ beforeEach(async () => {
 });
 
 /** Returns a lease that was acquired from the wait queue, after another holder released the lock. */
-async function inLine(name: string, options: object = {}): Promise<Lease | SharedLease> {
+async function acquireQueued(name: string, options: object = {}): Promise<Lease | SharedLease> {
   const first = await others.acquire(name);
   const next = locks.acquire(name, options);
   await until(async () => (await others.query(name)).waiting === 1, "nobody waits");
@@ -59,11 +59,11 @@ describe("when Redis is out of memory, a held lock can be verified, extended and
     ["a lock", () => locks.acquire("x")],
     ["a lock without a fencing token", () => locks.acquire("x", { fence: false })],
     ["a lock acquired by polling", () => locks.acquire("x", { fair: false })],
-    ["a lock acquired from the wait queue", () => inLine("x")],
+    ["a lock acquired from the wait queue", () => acquireQueued("x")],
     ["a lock with minHold", () => locks.acquire("x", { minHold: "5m" })],
     ["a semaphore permit", () => locks.acquire("x", { limit: 2 })],
     ["a permit with minHold", () => locks.acquire("x", { limit: 2, minHold: "5m" })],
-    ["a shared lock acquired from the wait queue", () => inLine("x", { mode: "shared" })],
+    ["a shared lock acquired from the wait queue", () => acquireQueued("x", { mode: "shared" })],
     ["a multi-key lock", () => locks.acquire(["x", "y"])],
     [
       "a stolen lock",

@@ -13,7 +13,9 @@ noUnhandledRejections();
 
 /** Runs the process until it exits. A process that hangs is killed, and has no exit code. */
 async function run(...args: string[]): Promise<{ code: number | null; printed: string }> {
-  const child = spawn(process.execPath, [program("life-child"), ...args], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.execPath, [program("process-exit-child"), ...args], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const limit = setTimeout(() => child.kill("SIGKILL"), 45_000);
   let printed = "";
   child.stdout.on("data", (chunk) => {

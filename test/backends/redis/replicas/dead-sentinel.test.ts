@@ -34,14 +34,14 @@ describe.concurrent.each(KINDS.filter((kind) => kind !== "node-redis 4"))("%s", 
   test.for([1, 2])("locks and pub/sub work while the first of %i Sentinels hangs", async (count, context) => {
     const { primary, listed, transport, locks } = await setUp(context, kind, count);
     await listed.kill("SIGSTOP");
-    const heard: string[] = [];
+    const received: string[] = [];
     const [lease, stop] = await Promise.all([
       locks.tryAcquire("x"),
-      transport.wakeups?.listen("news", (message) => heard.push(message)),
+      transport.wakeups?.listen("news", (message) => received.push(message)),
     ]);
     context.expect(lease).toMatchObject({ held: true });
     await askOnce(primary.url, "PUBLISH", "news", "hello");
-    await context.expect.poll(() => heard).toEqual(["hello"]);
+    await context.expect.poll(() => received).toEqual(["hello"]);
     stop?.();
   });
 });

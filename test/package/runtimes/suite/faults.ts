@@ -1,6 +1,6 @@
 import type { FaultKind } from "../../../support/rest-faults.ts";
 import { equal, ok, refusal } from "./check.ts";
-import { type AddScenario, SLACK } from "./lab.ts";
+import { type AddScenario, SLACK } from "./fixture.ts";
 
 /** Faults that each runtime's `fetch` reports differently. A silent one is only detected by a timeout. */
 const MISHAPS: [kind: FaultKind, silent: boolean][] = [

@@ -3,7 +3,7 @@ import { memory } from "holdfast/memory";
 import { upstash } from "holdfast/upstash";
 import { lockManager } from "holdfast/web-locks";
 import { equal, ok, refusal } from "./check.ts";
-import type { Feature, Place } from "./place.ts";
+import type { Feature, Place } from "./environment.ts";
 
 export type Using = typeof import("./using.ts");
 type Add = (name: string, fn: () => Promise<void>) => void;

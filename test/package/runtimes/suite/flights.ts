@@ -2,8 +2,8 @@ import { createLocks, type Locks } from "holdfast";
 import { memory } from "holdfast/memory";
 import { singleFlight } from "holdfast/single-flight";
 import { equal } from "./check.ts";
-import type { AddScenario } from "./lab.ts";
-import type { Test } from "./place.ts";
+import type { Test } from "./environment.ts";
+import type { AddScenario } from "./fixture.ts";
 
 const OPTIONS = { keep: "60s", wait: "60s", retry: { min: 10, max: 40 } } as const;
 

@@ -1,5 +1,5 @@
+import type { Place, Result, Test } from "./environment.ts";
 import { type Given, suite } from "./index.ts";
-import type { Place, Result, Test } from "./place.ts";
 
 /** The timeout for one test, long enough for a slow machine. */
 const LIMIT = 120_000;

@@ -1,0 +1,50 @@
+import { beforeAll, describe, expect, test } from "vitest";
+import { WORKLOADS } from "../../../bench/suites.ts";
+import type { Section, Stage } from "../../../bench/support/suite.ts";
+
+/** The smallest run that shows that the benchmarks work, without other libraries. Tests check counts, not times. */
+const stage: Stage = { progress() {}, scale: 1, only: "", quick: true, peers: false };
+
+describe("every workload runs", () => {
+  const shown = new Map<string, Section>();
+  beforeAll(async () => {
+    await Promise.all(
+      WORKLOADS.map(async (suite) => {
+        for await (const section of suite.run(stage)) shown.set(suite.name, section);
+      }),
+    );
+  }, 60_000);
+
+  const column = (suite: string, title: string): Record<string, number> => {
+    const { head, rows } = shown.get(suite)!;
+    return Object.fromEntries(rows.map((row) => [row[0], Number(row[head.indexOf(title)])]));
+  };
+
+  test.for(WORKLOADS.map(({ name }) => name))("%s: no failures and no overlapping holders", (name) => {
+    const { rows, notes } = shown.get(name)!;
+    expect(rows.some(([first]) => first?.startsWith("holdfast"))).toBe(true);
+    expect(notes.filter((note) => /failed|AT ONCE/.test(note))).toEqual([]);
+  });
+
+  test.for(["uncontended", "names"])("%s: a cycle takes two requests, like the raw commands", (name) => {
+    expect(column(name, "requests a cycle")).toMatchObject({
+      "raw SET NX PX, EVALSHA": 2,
+      holdfast: 2,
+      "holdfast, fence: false": 2,
+    });
+  });
+
+  test.for(["processes", "rest"])("%s: an acquisition takes at least one request", (name) => {
+    expect(column(name, "requests per acquisition")["holdfast, request"]).toBeGreaterThanOrEqual(1);
+  });
+
+  test("waiters: measures the requests and the server CPU time per handover", () => {
+    expect(column("waiters", "requests a hand-over, 4")["holdfast, request"]).toBeGreaterThanOrEqual(1);
+    expect(column("waiters", "Redis CPU µs, 4")["holdfast, request"]).toBeGreaterThan(0);
+  });
+
+  test("billed: counts commands the way Upstash bills them", () => {
+    expect(column("billed", "an uncontended cycle")).toMatchObject({ holdfast: 6, "holdfast, fence: false": 2 });
+    expect(column("billed", "a failed poll")).toMatchObject({ holdfast: 2, "holdfast, fence: false": 2 });
+  });
+});

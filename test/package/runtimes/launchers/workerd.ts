@@ -1,0 +1,28 @@
+import { Miniflare } from "miniflare";
+import { bundle, nodeModules } from "../compile.ts";
+import type { Result } from "../suite/environment.ts";
+import { nodePaths, place, print, versionOf } from "./main.ts";
+
+/** Runs the whole suite in one request to a Worker, with or without Node.js modules. */
+const [, , compatibilityDate = "2026-07-30", ...compatibilityFlags] = process.argv;
+const entry = compatibilityFlags.length > 0 ? "entries/worker-node.ts" : "entries/worker.ts";
+const contents = await bundle({
+  entryPoints: [entry],
+  nodePaths,
+  format: "esm",
+  plugins: compatibilityFlags.length > 0 ? [nodeModules] : [],
+});
+const miniflare = new Miniflare({
+  modules: [{ type: "ESModule", path: "worker.mjs", contents }],
+  compatibilityDate,
+  compatibilityFlags,
+  cf: false,
+});
+try {
+  const response = await miniflare.dispatchFetch("http://worker/", { method: "POST", body: JSON.stringify(place) });
+  const answer = await response.text();
+  if (!response.ok) throw new Error(answer);
+  print(versionOf("workerd"), JSON.parse(answer) as Result[]);
+} finally {
+  await miniflare.dispose();
+}
