@@ -98,7 +98,7 @@ export class Channels {
   #publish(channel: string, message: string): number {
     const { timeline, plan, witness, history } = this.#world;
     const subscriptions = [...this.#subscriptions].filter((each) => each.channel === channel);
-    if (!subscriptions.length) witness.count("message: nobody listened");
+    if (!subscriptions.length) witness.count("message: no subscriber");
     for (const subscription of subscriptions) {
       const { client } = subscription;
       const number = this.#number(`wake ${client.id}`);

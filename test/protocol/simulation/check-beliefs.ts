@@ -57,7 +57,7 @@ export function checkGrant(witness: Witness, fresh: TokenFacts, byForce: boolean
     const inTime = client.clock.lateness <= promised(ttl) && holding.suspensions === client.suspensions;
     const awake = !client.dead && !client.clock.paused;
     if (!holding.ended && holding.wasHeld && inTime && awake) {
-      witness.fail(2, `${fresh.label} is granted while the signal of ${token.label} is quiet`);
+      witness.fail(2, `${fresh.label} is granted while the signal of ${token.label} has not aborted`);
     }
     const keptUntil = (token.grantedAt ?? 0) + token.minHold * 0.985 - 3;
     if (token.grantedAt !== undefined && timeline.now < keptUntil) {

@@ -9,11 +9,11 @@ export function checkEnd(world: World): void {
     if (client.clock.pending) witness.fail(9, `${client.clock.pending} timers of c${client.id} are left`);
     const { channels } = world;
     if (channels.left(client)) witness.fail(9, `${channels.left(client)} subscriptions of c${client.id} are left`);
-    if (client.background.size) witness.fail(9, `${client.background.size} clean-ups of c${client.id} are left`);
+    if (client.background.size) witness.fail(9, `${client.background.size} cleanups of c${client.id} are left`);
   }
   for (const holding of witness.holdings) {
     if (!holding.client.dead && holding.lease.held && holding.wasHeld)
-      witness.fail(9, `${holding.token.label} is held in the end`);
+      witness.fail(9, `${holding.token.label} is still held at the end`);
   }
   if (witness.election) witness.election.checkEnd();
   else checkGivenBack(world);
@@ -56,9 +56,9 @@ function checkGivenBack({ witness }: World): void {
     const over = spent || ranOut || foundFree || taken;
     if (grantedAt !== undefined && !leased && !releaseSent && !over && !client.dead) {
       // The reply that the caller got was true at the time, or the Redis client's own retry made it false.
-      if (byCopy || denied) witness.count("late copy: of a call that had its answer, it holds the lock, idle");
+      if (byCopy || denied) witness.count("late duplicate: leaves an orphaned lock after its call got a response");
       // Nothing is sent after close, so a lock that is force-acquired then stays held until its TTL expires.
-      else if (byForce && client.closed) witness.count("force: answered after close, it holds the lock, idle");
+      else if (byForce && client.closed) witness.count("force: a response after close leaves an orphaned lock");
       else
         witness.fail(
           9,

@@ -21,8 +21,8 @@ export function checkFences(witness: Witness, execution: Execution, facts: Token
     if (Number(fence) <= last) {
       const lost = (Number.parseInt(recordBefore ?? "", 10) || 0) < last;
       const behind = Math.floor(clock) * 1000 <= last;
-      if (lost && behind) witness.count("fence went back: a server lost the record and its clock is behind");
-      else witness.fail(3, `${facts.label} gets fence ${fence} after ${last}`);
+      if (lost && behind) witness.count("fencing token decreased: a server lost the record and its clock is behind");
+      else witness.fail(3, `${facts.label} gets fencing token ${fence} after ${last}`);
     }
     witness.fences.set(lock, Number(fence));
     const minted = `${lock} ${fence}`;
@@ -34,7 +34,8 @@ export function checkFences(witness: Witness, execution: Execution, facts: Token
     // released token also gets a new one if a late request is granted after the record has forgotten it.
     const forgot = server.losses > facts.lossesAtFence || facts.releasedAt !== undefined;
     const known = recordBefore?.includes(facts.id) && !facts.fences.has(fence);
-    if (known || !forgot) witness.fail(3, `${facts.label} is told fence ${fence}, and before that ${facts.fence}`);
+    if (known || !forgot)
+      witness.fail(3, `${facts.label} receives fencing token ${fence}, but earlier received ${facts.fence}`);
   }
   facts.fence = fence;
   facts.fences.add(facts.fence);
@@ -47,7 +48,8 @@ function joinFences(witness: Witness, { message, server, reply }: Execution, fac
   const [, , fence = ""] = more;
   if (!Array.isArray(reply) || reply[0] !== "held") return;
   const last = Number.parseInt(server.peek(record)?.value ?? "", 10);
-  if (last < Number(fence)) witness.fail(3, `${facts.label} has fence ${fence}, and the record of ${lock} has ${last}`);
+  if (last < Number(fence))
+    witness.fail(3, `${facts.label} has fencing token ${fence}, but the record of ${lock} has ${last}`);
   witness.fences.set(lock, Math.max(last, witness.fences.get(lock) ?? 0));
   facts.fence = fence;
   facts.fences.add(fence);

@@ -33,13 +33,14 @@ function wrongOf(
   if (READING.includes(kind)) return "changed a key";
   if (kind === "join" && before && (handed || before.value === token))
     return after && after.value === token && after.expires >= before.expires ? undefined : "shortened a TTL";
-  if (!before) return MAKING.includes(kind) ? undefined : "made a key";
+  if (!before) return MAKING.includes(kind) ? undefined : "created a key";
   if (kind === "force") {
     if (before.value !== more[2]) return `took ${before.value.slice(0, 6)}…, which it had not read`;
     return;
   }
   if (before.value === `.${token}`) return "changed a lock that minHold keeps";
-  if (handed && MAKING.includes(kind)) return after?.value === token ? undefined : "lost what it was handed";
+  if (handed && MAKING.includes(kind))
+    return after?.value === token ? undefined : "lost the lock that was handed over to it";
   if (before.value !== token && !handed) return `changed the key of ${labelOf(before.value)}`;
   if (MAKING.includes(kind)) return "changed its own key when it was repeated";
   if ((kind === "extend" || kind === "quorum-extend") && (after?.expires ?? 0) < before.expires)
@@ -62,7 +63,7 @@ export function checkLateCopies(
   const { kind, more } = message;
   if (releasedAt === undefined || kind === "force") return;
   if (kind === "set" || more[1] === "" || witness.unfenced.has(facts.label)) {
-    witness.count("late copy: an acquire without a fence holds the lock, idle");
+    witness.count("late duplicate: an acquire without fencing leaves an orphaned lock");
     return;
   }
   const since = entries - releasedAt;
@@ -73,6 +74,6 @@ export function checkLateCopies(
   if (known || !(since >= remembered || lost)) {
     witness.fail(7, `${facts.label} is granted after its own release, ${since} entries later`);
   } else {
-    witness.count("late copy: its token was forgotten, it holds the lock, idle");
+    witness.count("late duplicate: a forgotten token leaves an orphaned lock");
   }
 }

@@ -74,11 +74,11 @@ export function hasNoCause(witness: Witness, holding: Holding, alone: boolean): 
 /** Called when the client reports a lost lock. */
 export function checkLost(witness: Witness, holding: Holding, reason: string): void {
   if (reason !== "max-hold" && reason !== "closed" && hasNoCause(witness, holding, true))
-    witness.fail(17, `${holding.token.label} is told that it lost its lock (${reason}), which it kept`);
+    witness.fail(17, `${holding.token.label} reports a lost lock (${reason}), but still holds it`);
 }
 
 /** Called when a server grants the lock to another token. */
 export function checkTaken(witness: Witness, fresh: TokenFacts, holding: Holding): void {
   if (hasNoCause(witness, holding, false))
-    witness.fail(17, `${fresh.label} is granted what ${holding.token.label} has, which renews and reaches Redis`);
+    witness.fail(17, `${fresh.label} is granted the lock of ${holding.token.label}, which is still renewing it`);
 }

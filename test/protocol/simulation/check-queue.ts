@@ -70,7 +70,7 @@ function checkRelease(witness: Witness, execution: Execution, first: Place | und
   const { message, companyBefore: before, companyAfter: after } = execution;
   const label = labelOf(message.token);
   if (first && before.places.has(message.token) && hasRoom(after, first.token))
-    witness.fail(13, `the release of ${label} hands nothing to ${labelOf(first.token)}`);
+    witness.fail(13, `the release of ${label} does not hand the lock over to ${labelOf(first.token)}`);
   // An entry under another address is harmless once Redis knows that its token is spent.
   const isSpent =
     after.listed.has(message.token) || execution.server.peek(message.record)?.value.includes(idOf(message.token));

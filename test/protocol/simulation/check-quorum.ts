@@ -121,12 +121,15 @@ export class Election {
     if (voted && granted) {
       if (fence <= last) {
         if (forgot && Math.floor(clock) * 1000 <= last)
-          witness.count("a server's counter went back: it lost the record");
-        else witness.fail(3, `${facts.label} gets fence ${fence} from server ${store} after ${last}`);
+          witness.count("a server's counter decreased: it lost the record");
+        else witness.fail(3, `${facts.label} gets fencing token ${fence} from server ${store} after ${last}`);
       }
       ballot.knew = knew;
     } else if (voted && fence !== ballot.fence && server.losses === ballot.lossesAtFence) {
-      witness.fail(3, `${facts.label} is told fence ${fence} by server ${store}, and before that ${ballot.fence}`);
+      witness.fail(
+        3,
+        `${facts.label} receives fencing token ${fence} by server ${store}, but earlier received ${ballot.fence}`,
+      );
     } else if (raised && fence < last && !forgot) {
       witness.fail(3, `the counter of server ${store} goes from ${last} to ${fence}`);
     }
@@ -147,14 +150,14 @@ export class Election {
     // A repair that is in flight when the lease is released will be released too.
     if (plan.regime !== "kept" || others.length >= majority || facts.releaseSent) return;
     const mine = [...witness.holdings].filter(({ token }) => token === facts);
-    if (!mine.length) witness.fail(6, `a repair of ${facts.label}, which nobody was given`);
+    if (!mine.length) witness.fail(6, `a repair of ${facts.label}, which no caller acquired`);
     const over = mine.every(({ lease, client, ended }) => {
       const { clock } = client;
       if (clock.dead || clock.stale || client.suspensions || ended === "released" || ended === "handed over")
         return false;
       return lease.expiresAt <= clock.now();
     });
-    if (mine.length && over) witness.fail(6, `a repair of ${facts.label}, whose time is over`);
+    if (mine.length && over) witness.fail(6, `a repair of ${facts.label}, which has expired`);
   }
 
   /** A grant that is already gone when its call ends does not need a release. */
@@ -193,7 +196,8 @@ export class Election {
     for (const one of earlier) this.#compare(one, { facts, fence });
     this.#given.set(lock, [...earlier, { facts, fence }]);
     const agreed = ballots.filter(({ counters }) => counters.has(fence)).length;
-    if (agreed < world.majority) witness.fail(3, `${label} is given fence ${fence}, which ${agreed} servers know`);
+    if (agreed < world.majority)
+      witness.fail(3, `${label} is given fencing token ${fence}, which ${agreed} servers have stored`);
   }
 
   /** Invariant 3: successive leases have increasing fencing tokens. */
@@ -216,9 +220,9 @@ export class Election {
       return known && counted ? [{ ballot, server: world.servers[store] as Server }] : [];
     });
     const forgot = shared.every(({ ballot, server }) => ballot.knew < one.fence && (server.losses || server.jumps));
-    const text = `${other.facts.label} is given fence ${other.fence} after ${one.facts.label} was given ${one.fence}`;
+    const text = `${other.facts.label} is given fencing token ${other.fence} after ${one.facts.label} was given ${one.fence}`;
     if (shared.length && forgot) {
-      witness.count("fence went back: servers lost the record and their clocks are behind");
+      witness.count("fencing token decreased: servers lost the record and their clocks are behind");
       if (same) witness.givenTwice.add(other.facts.lock);
     } else witness.fail(3, text);
   }
@@ -236,11 +240,11 @@ export class Election {
       for (const [store, ballot] of ballots.entries()) {
         if (!ballot?.granted || ballot.releaseSent || ballot.over) continue;
         if (ballot.byCopy || ballot.denied)
-          witness.count("late copy: of a call that had its answer, it holds the lock, idle");
+          witness.count("late duplicate: leaves an orphaned lock after its call got a response");
         // Nothing is sent after close.
-        else if (byForce && client.closed) witness.count("force: answered after close, it holds the lock, idle");
+        else if (byForce && client.closed) witness.count("force: a response after close leaves an orphaned lock");
         else if (this.crowd.excuses(facts, store))
-          witness.count("close: a server was not told of one token too many, which holds the lock, idle");
+          witness.count("close: too many pending releases leave an orphaned lock");
         else
           witness.fail(
             9,

@@ -20,7 +20,7 @@ export function checkReply(witness: Witness, message: Message, value: unknown): 
     if (took > Math.min(client.plan.commandTimeout, holding.ttl / 3) / 1.01 - 1) continue;
     timeline.after(0, () => {
       if (!holding.ended && holding.wasHeld && !holding.token.releaseSent)
-        witness.fail(2, `${holding.token.label} goes on after the answer ${value[0]}`);
+        witness.fail(2, `${holding.token.label} continues after the response ${value[0]}`);
     });
   }
 }

@@ -116,7 +116,7 @@ export class Companies {
     const lost = server.losses > 0 || server.jumps > 0 || this.deleted.has(facts.lock);
     if (!plain && !lost && (recordBefore.includes(facts.id) || remembered))
       this.#witness.fail(7, `${facts.label} is granted ${facts.releasedAt ? "after its own release" : "again"}`);
-    else this.#witness.count("late copy: its token was forgotten, it holds the lock, idle");
+    else this.#witness.count("late duplicate: a forgotten token leaves an orphaned lock");
   }
 
   /** Invariant 3: concurrent holders have the same fencing token, and later holders have a larger one. */
@@ -131,7 +131,7 @@ export class Companies {
     const forgot = server.losses > 0 || server.jumps > 0;
     const joins = entered || after.places.size > fresh.length;
     if ((joins ? Number(fence) !== highest : Number(fence) <= highest) && !forgot)
-      witness.fail(3, `${fresh.map(labelOf)} get fence ${fence}, and the last was ${highest}`);
+      witness.fail(3, `${fresh.map(labelOf)} get fencing token ${fence}, but the last was ${highest}`);
     // If fencing tokens went backward, two holders that are not concurrent can get the same one.
     if (!joins && Number(fence) <= highest) witness.givenTwice.add(lock);
     this.#fences.set(lock, Math.max(highest, Number(fence)));

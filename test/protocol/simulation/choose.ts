@@ -26,10 +26,10 @@ for (const { from, seeds, stores } of CANDIDATES) {
     for (const [item, worlds] of wanted) reached.set(item, worlds + 1);
     if (broken || wanted.length) chosen.push(world);
   }
-  for (const [item, worlds] of reached) if (!worlds) fail(`no world with --stores ${stores} reaches "${item}"`);
+  for (const [item, worlds] of reached) if (!worlds) fail(`no run with --stores ${stores} reaches "${item}"`);
 }
 writeFileSync(CHOSEN, `Written by \`node test/protocol/simulation/choose.ts\`.\n\n${chosen.join("\n")}\n`);
-console.log(`${chosen.length} worlds chosen`);
+console.log(`${chosen.length} runs chosen`);
 
 function fail(message: string): void {
   console.error(message);

@@ -22,7 +22,7 @@ export function tallyExecution(witness: Witness, execution: Execution): void {
   if (timeline.now - sentAt > client.plan.commandTimeout) witness.count("message: executed after its sender gave up");
   const outcome = Array.isArray(reply) ? reply[0] : kind === "line-release" && Number(reply) > 1 ? "granted" : reply;
   if (kind === "quorum-acquire" && outcome === "granted" && server.uptime() * 1000 < (plan.quorum?.maxTtl ?? longest))
-    witness.count("quorum-acquire: granted by a young server");
+    witness.count("quorum-acquire: granted by a recently started server");
   witness.count(kind === "shared-query" ? "shared-query: answered" : `${kind}: ${outcome}${detailOf(execution)}`);
 }
 
@@ -58,7 +58,7 @@ function detailOf({ message, before, after, recordBefore = "", reply }: Executio
       return before?.value === `?${token}` ? ", it was handed it" : own ? ", replayed" : "";
     case "shared-release freed":
     case "line-release freed":
-      if (handsOn) return before?.value === `?${token}` ? ", handed on unseen" : ", handed on";
+      if (handsOn) return before?.value === `?${token}` ? ", handed over unseen" : ", handed over";
       return more[0] === "0" ? "" : ", and kept";
     default:
       return kind === "line-acquire" && handsOn ? ", a free lock went to another" : "";
@@ -90,10 +90,10 @@ const OF_ONE_SERVER = names(`
 const OF_A_LINE = names(`
   line-acquire: granted | granted, it was handed it | granted, replayed | busy | handed | watch | waiting | spent
   line-acquire: busy, a free lock went to another | handed, a free lock went to another
-  line-release: freed | freed, handed on | freed, handed on unseen | freed, and kept
+  line-release: freed | freed, handed over | freed, handed over unseen | freed, and kept
   line-release: granted | gone | forced | unrecorded
   join: held | gone
-  message: received | nobody listened
+  message: received | no subscriber
   server: NOPERM | OOM | TRYAGAIN
   queue entry: expired | restored
   queue: handed to a waiter that had crashed
@@ -102,7 +102,7 @@ const OF_A_LINE = names(`
 const OF_A_COMPANY = names(`
   shared-acquire: granted | granted, it was handed it | busy | handed | watch | waiting | spent | let one in | let several in
   shared-extend: held | gone | forced | busy
-  shared-release: freed | freed, handed on | freed, and kept | gone | forced | unrecorded | let one in | let several in
+  shared-release: freed | freed, handed over | freed, and kept | gone | forced | unrecorded | let one in | let several in
   shared-query: answered
   force: granted
 `);
@@ -125,7 +125,7 @@ const OF_ANY = names(`
 `);
 
 const OF_A_QUORUM = names(`
-  quorum-acquire: granted | granted, no fence | granted, replayed | granted by a young server
+  quorum-acquire: granted | granted, no fence | granted, replayed | granted by a recently started server
   quorum-acquire: busy | busy, timed | busy, kept | spent
   quorum-raise: held | gone
   quorum-extend: held | gone | forced | busy
@@ -148,7 +148,7 @@ const OF_A_MINORITY = names(`
 const SEEN = [
   ...names(`
   exclusion fails: force | delete | a shared lease | a clock that does not advance, without verify()
-  late copy: an acquire without a fence holds the lock, idle | its token was forgotten, it holds the lock, idle
+  late duplicate: an acquire without fencing leaves an orphaned lock | a forgotten token leaves an orphaned lock
   resource without fences: accepted a stale write | lost an update
   resource with fences: refused a stale request
 `),
@@ -182,14 +182,14 @@ export function expectedWith(
         : sharing
           ? OF_A_COMPANY
           : [...OF_ONE_SERVER, ...OF_ANY, ...OF_A_LINE, ...OF_A_COMPANY],
-      seen: sharing ? [] : [...SEEN, "fence went back: a server lost the record and its clock is behind"],
+      seen: sharing ? [] : [...SEEN, "fencing token decreased: a server lost the record and its clock is behind"],
     };
   return {
     faults: faults(...FAULTS, ...QUORUM_FAULTS),
     branches: [...OF_ANY, ...OF_A_QUORUM, ...(servers > 2 ? OF_A_MINORITY : [])],
     seen: [
       ...SEEN,
-      "fence went back: servers lost the record and their clocks are behind",
+      "fencing token decreased: servers lost the record and their clocks are behind",
       "more servers down than tolerated: no lock",
     ],
   };

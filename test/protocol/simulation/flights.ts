@@ -80,7 +80,7 @@ class World {
     this.timeline.after(4 * FAR, () => {
       const locks = this.#servers.flatMap((server) => server.entries().filter(({ key }) => key === "lock:x"));
       if (!clock.dead && locks.some(({ value }) => value.endsWith(` ${owner}`)))
-        this.fail(`${owner} has ended, and holds the lock`);
+        this.fail(`${owner} has ended, but still holds the lock`);
     });
   }
 
@@ -185,7 +185,7 @@ async function program(world: World, client: Client, random: Random, pace: numbe
 
   async function run(lease: Lease): Promise<Made> {
     const { version } = world;
-    if (world.runs.some((other) => other.lease.held)) world.fail(`${who} computes beside another`);
+    if (world.runs.some((other) => other.lease.held)) world.fail(`${who} computes at the same time as another caller`);
     world.runs.push({ lease, began: world.timeline.now });
     world.count("run");
     await sleep(random.between(0, pace));
@@ -211,7 +211,8 @@ async function program(world: World, client: Client, random: Random, pace: numbe
       const accept = (kept: Made) => kind !== "accept" || kept.version >= version;
       const made = await singleFlight(locks, "x", { ...options, keep: "10m", fresh: kind === "fresh", accept }, run);
       const least = kind === "plain" ? dropped : version;
-      if (made.version < least) world.fail(`${who}, ${kind}: got version ${made.version}, and ${least} was there`);
+      if (made.version < least)
+        world.fail(`${who}, ${kind}: got version ${made.version}, but ${least} already existed`);
       // A caller gets its own result even if its release is lost.
       if (kind === "fresh" && !world.faulty) world.dropped = Math.max(world.dropped, version);
       world.count(`${kind}: done`);

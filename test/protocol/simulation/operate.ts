@@ -45,7 +45,7 @@ async function close(world: World, client: Client, grace: number): Promise<void>
   for (let hop = 0; hop < 16; hop++) await undefined;
   const open = [...world.calls].filter((each) => each.client === client);
   for (const { what } of open)
-    if (/^(acquire|try|request|ifAvailable) /.test(what)) witness.fail(11, `${what} goes on after close()`);
+    if (/^(acquire|try|request|ifAvailable) /.test(what)) witness.fail(11, `${what} continues after close()`);
   const { pending } = client.clock;
   // A release after the first `close` may leave a timer that retries an unresponsive quorum server.
   if (!open.length && pending && !(again && witness.election))

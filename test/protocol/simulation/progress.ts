@@ -10,7 +10,7 @@ function progressLine({ seeds, failed }: Sum, total: number, seconds: number): s
   const bar = `${"█".repeat(filled)}${"░".repeat(width - filled)}`;
   const percent = `${Math.floor(done * 100)} %`.padStart(5);
   const which = failed.slice(0, 5).map(({ seed }) => ` ${seed}`);
-  return `${bar} ${percent}  ${seeds} of ${total} seeds, ${Math.round(rate)} a second, ${left} left, ${failed.length} failed${which.join("")}`;
+  return `${bar} ${percent}  ${seeds} of ${total} seeds, ${Math.round(rate)} per second, ${left} left, ${failed.length} failed${which.join("")}`;
 }
 
 function duration(seconds: number): string {

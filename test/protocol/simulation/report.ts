@@ -50,8 +50,8 @@ export function reportLines(sum: Sum, servers: number, seconds: number, checks: 
   };
   table("Faults", faults);
   table("Branches of the protocol and of the client", branches);
-  table("What is not prevented, and was seen", seen);
-  lines.push("", `${sum.seeds} seeds in ${seconds.toFixed(1)} s, ${Math.round(sum.seeds / seconds)} a second`);
+  table("Observed failures that the protocol does not prevent", seen);
+  lines.push("", `${sum.seeds} seeds in ${seconds.toFixed(1)} s, ${Math.round(sum.seeds / seconds)} per second`);
   for (const { text, ok } of checks) lines.push(`${ok ? "ok  " : "FAIL"} ${text}`);
   return lines;
 }

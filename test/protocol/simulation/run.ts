@@ -47,7 +47,7 @@ export async function simulate(plan: Plan, recorded = false): Promise<Outcome> {
   }
   process.off("unhandledRejection", noticed);
   checkEnd(world);
-  for (const thrown of unhandled) witness.fail(10, `nobody handled ${(thrown as Error)?.stack ?? thrown}`);
+  for (const thrown of unhandled) witness.fail(10, `unhandled rejection: ${(thrown as Error)?.stack ?? thrown}`);
   return { violations: witness.violations, tally: witness.tally, lines: history.lines, digest: history.digest() };
 }
 

@@ -84,7 +84,8 @@ export class Session {
     owners.set(key, token.id);
     // If fencing tokens went backward, two holders can have the same one, and the resource cannot tell them apart.
     if (this.witness.givenTwice.has(`lock:${name}`)) return;
-    if (other !== undefined && other !== token.id) this.witness.fail(4, `two tokens wrote with fence ${lease.fence}`);
+    if (other !== undefined && other !== token.id)
+      this.witness.fail(4, `two tokens wrote with fencing token ${lease.fence}`);
     if (resource.lost && !this.world.shared)
       this.witness.fail(4, `the fenced resource lost an update, by ${token.label}`);
   }
@@ -101,11 +102,11 @@ export class Session {
       try {
         const [first, second] = await Promise.all([lease.release(), lease.release()]);
         witness.count(`release: ${first}`);
-        if (first !== second) witness.fail(10, `release of ${token.label} answers ${first}, then ${second}`);
+        if (first !== second) witness.fail(10, `release of ${token.label} returns ${first}, then ${second}`);
         const executed = witness.election?.isReleased(token) ?? token.releasedAt !== undefined;
-        if (first && !executed) witness.fail(10, `release of ${token.label} is true, and none was executed`);
+        if (first && !executed) witness.fail(10, `release of ${token.label} returns true, but none was executed`);
         if (first && witness.companies?.taken.has(token.id))
-          witness.failIfKept(10, `release of ${token.label} is true, and it was taken by force`);
+          witness.failIfKept(10, `release of ${token.label} returns true, but it was force-released`);
         if (first && !ours && !token.shared && holding.ended === "handed over")
           witness.fail(10, `${token.label} is released after it was handed over`);
       } catch (thrown) {

@@ -24,13 +24,13 @@ for (const [title, sum, servers] of [
   ["one Redis", single, 1],
   ["a quorum", quorum, 5],
 ] as const) {
-  console.log(`${sum.seeds} worlds with ${title}`);
+  console.log(`${sum.seeds} runs with ${title}`);
   for (const { text, ok } of checksOf(sum, servers)) {
     counts[ok ? "passed" : "failed"]++;
     if (!ok) console.log(`FAIL ${text}`);
   }
 }
-if (counts.failed && !notes.length) notes.push("choose the worlds again: node test/protocol/simulation/choose.ts");
+if (counts.failed && !notes.length) notes.push("choose the runs again: node test/protocol/simulation/choose.ts");
 if (values.report) writeFileSync(values.report, JSON.stringify({ ...counts, notes: notes.slice(0, 20) }));
 else for (const note of notes) console.log(note);
 process.exitCode = notes.length ? 1 : 0;

@@ -87,7 +87,7 @@ function granted(world: World, client: Client, task: Take, label: string, lease:
   const { witness } = world;
   if (!lease) {
     witness.count("call: busy");
-    if (!witness.busy.has(label)) witness.fail(10, `${label} is told that another holds it, which Redis never said`);
+    if (!witness.busy.has(label)) witness.fail(10, `${label} reports a held lock, but Redis never responded with busy`);
     return undefined;
   }
   witness.count("call: granted");
@@ -99,7 +99,7 @@ function granted(world: World, client: Client, task: Take, label: string, lease:
   });
   const { token } = holding;
   if (token.grantedAt === undefined) witness.fail(10, `${label} has a lease that no server granted`);
-  if (token.releaseSent) witness.fail(7, `${label} has a lease of a token whose release was sent before`);
+  if (token.releaseSent) witness.fail(7, `${label} has a lease although the release of its token was already sent`);
   if (!witness.look(holding)) witness.fail(10, `${label} has a lease that is not held`);
   void lease.signal;
   witness.beliefs();
@@ -111,8 +111,9 @@ function refused(world: World, client: Client, what: string, label: string, thro
   const code = codeOf(world, what, thrown, "TIMEOUT BACKEND CLOSED LOST", reason);
   witness.count(`call: ${code === "known" ? "aborted" : code}`);
   if (code === "BACKEND" && world.away) witness.count("more servers down than tolerated: no lock");
-  if (code === "TIMEOUT" && !witness.busy.has(label)) witness.fail(10, `${what} timed out, and Redis never said busy`);
-  if (code === "CLOSED" && !client.closed) witness.fail(10, `${what} is told that the locks were closed`);
+  if (code === "TIMEOUT" && !witness.busy.has(label))
+    witness.fail(10, `${what} timed out, but Redis never responded with busy`);
+  if (code === "CLOSED" && !client.closed) witness.fail(10, `${what} unexpectedly reports that the locks were closed`);
 }
 
 interface Asked {
@@ -167,7 +168,7 @@ async function request(world: World, client: Client, task: Take, asked: Asked): 
     witness.count(`request: ${result}`);
     const handed = session?.holding.ended === "handed over";
     if (session && !heldInTheEnd && !handed)
-      witness.fail(10, `${what} resolves, and the lease was lost before its end`);
+      witness.fail(10, `${what} resolves, but the lease was lost before it ended`);
   } catch (thrown) {
     if (!session) throw thrown;
     const code = codeOf(world, what, thrown, "LOST", own);
@@ -182,7 +183,7 @@ async function request(world: World, client: Client, task: Take, asked: Asked): 
     // An earlier duplicate of the release also looks like a deletion if the server has forgotten it.
     const forgotten = thrown.reason === "deleted" && witness.companies?.deleted.has(token.lock);
     if (heldInTheEnd && !isTaken(witness, session.holding) && !token.shared && !late && !forgotten && !world.forgets)
-      witness.failIfKept(10, `${what} is lost as ${thrown.reason}, and it was held in the end`);
+      witness.failIfKept(10, `${what} is lost as ${thrown.reason}, but it was held until the end`);
     session.checkLoss(thrown.reason);
   } finally {
     finished();

@@ -39,7 +39,7 @@ export class Timeline {
       if (!next || next.at > until) break;
       this.#drop();
       if (!next.run) continue;
-      if (this.happened++ > this.most) throw new Error(`more than ${this.most} happenings`);
+      if (this.happened++ > this.most) throw new Error(`more than ${this.most} events`);
       this.now = next.at;
       next.run();
       await (this.happened % 8 ? drained() : settled());

@@ -110,7 +110,7 @@ export class Waits {
     wait.pause = Math.min(HEARTBEAT + longer, RAREST);
     const truly = client.clock.face.monotonic() - wait.began;
     if (waited ? !wait.hasQueued || Math.abs(Number(waited) - truly) > 1 : wait.knows)
-      this.#witness.fail(12, `${label} says that it has waited "${waited}" ms, after ${truly.toFixed(0)} ms`);
+      this.#witness.fail(12, `${label} reports a wait of "${waited}" ms, after ${truly.toFixed(0)} ms`);
   }
 
   replied({ token, lock, kind, askedAt, client }: Message, reply: unknown): void {

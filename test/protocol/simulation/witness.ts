@@ -124,11 +124,11 @@ export class Witness {
   look(holding: Holding): boolean {
     const { lease, token } = holding;
     const { held } = lease;
-    if (held && holding.wasOver) this.fail(6, `${token.label} is held again after it was over`);
+    if (held && holding.wasOver) this.fail(6, `${token.label} is held again after it ended`);
     holding.wasHeld ||= held;
     holding.wasOver ||= holding.wasHeld && !held;
     if (held && holding.fence && `${lease.fence}` !== holding.fence) {
-      this.fail(3, `${token.label} shows another fence than it was granted`);
+      this.fail(3, `${token.label} reports a different fencing token than it was granted`);
     }
     return held;
   }
