@@ -28,7 +28,7 @@ export async function call<T>(
   } finally {
     world.calls.delete(open);
     const took = client.clock.running() - began;
-    world.history.add(() => `c${client.id} is done with ${what}`);
+    world.history.add(() => `c${client.id} finishes ${what}`);
     // Lateness can add up: one late timer ends a sleep, and another times out the command that follows.
     const allowed = limit * 1.001 + SLACK + 3 * client.clock.lateness;
     if (took > allowed) world.witness.fail(11, `${what} took ${took.toFixed(1)} ms, its limit is ${limit.toFixed(1)}`);

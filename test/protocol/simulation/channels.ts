@@ -64,7 +64,7 @@ export class Channels {
     const [there, back] = [random.between(0.05, plan.trip), random.between(0.05, plan.trip)];
     const { kind, ms = 0 } = this.#faults.get(`listen ${client.id} ${number}`) ?? {};
     if (kind) witness.count(`fault: ${kind}`);
-    history.add(() => `c${client.id} listens on ${channel}${kind ? `, ${kind} ${ms}` : ""}`);
+    history.add(() => `c${client.id} subscribes to ${channel}${kind ? `, ${kind} ${ms}` : ""}`);
     return new Promise((resolve, reject) => {
       const settle = (then: () => void) =>
         timeline.after(back + (kind === "listen-late" ? ms : 0), () => client.clock.whenAwake(then));

@@ -8,7 +8,7 @@ export function schedule(world: World, mishap: Mishap): void {
   world.timeline.after(mishap.at, () => {
     if (!befall(world, mishap)) return;
     world.witness.count(`fault: ${mishap.kind}`);
-    world.history.add(() => `mishap: ${mishap.kind} of ${mishap.whom}, ${mishap.ms} ms, ${mishap.by}`);
+    world.history.add(() => `fault: ${mishap.kind} of ${mishap.whom}, ${mishap.ms} ms, ${mishap.by}`);
     if (!world.witness.election) world.witness.waits.changed(world.servers[0] as Server);
   });
 }
@@ -103,7 +103,7 @@ function befall(world: World, { kind, whom, ms, by, store = 0 }: Mishap): boolea
       else server.movesUntil = world.timeline.now + ms;
       for (const each of world.clients) each.unsettle(world.timeline.now + ms);
       return true;
-    case "no-rights":
+    case "no-permission":
       if (client) client.lacksRights = true;
       return !!client;
     case "forge":

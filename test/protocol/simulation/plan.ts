@@ -179,7 +179,7 @@ export const WAITING_ALLOWED = ["deaf"] as const;
  * - `refuse-listen`: Redis rejects new subscriptions for a while.
  * - `forge`: someone publishes a false notification or replays an old one.
  * - `forget-line`: the queue keys are deleted, but no others.
- * - `no-rights`: Redis rejects a single request on a queue with NOPERM.
+ * - `no-permission`: Redis rejects a single request on a queue with NOPERM.
  * - `full`: Redis rejects a script whose first write may need memory.
  * - `slot-moves`: Redis rejects a script if one of its keys is missing.
  */
@@ -188,7 +188,7 @@ export const QUEUE_FAULTS = [
   "refuse-listen",
   "forge",
   "forget-line",
-  "no-rights",
+  "no-permission",
   "full",
   "slot-moves",
 ] as const;

@@ -110,7 +110,7 @@ export class Witness {
 
   received(client: Client, { type, owner, reason, during }: LockEvent): void {
     this.count(`event: ${type}${during ? ` during ${during}` : ""}`);
-    this.world.history.add(() => `c${client.id} hears ${type} ${owner} ${reason ?? during ?? ""}`);
+    this.world.history.add(() => `c${client.id} emits ${type} ${owner} ${reason ?? during ?? ""}`);
     if (type !== "lost") return;
     this.count(`lost: ${reason}`);
     for (const holding of this.holdings) {
