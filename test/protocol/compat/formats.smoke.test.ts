@@ -5,6 +5,7 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks } from "../../../src/index.ts";
 import * as formats from "../../../src/protocol/formats.ts";
 import { AUXILIARY, channelOf } from "../../../src/protocol/keys.ts";
+import { KEPT, RESERVED } from "../../../src/protocol/token.ts";
 
 test("the stored formats are those that released versions read", () => {
   expect({ ...formats }).toEqual({
@@ -12,9 +13,10 @@ test("the stored formats are those that released versions read", () => {
     RECORD_ITEM_LENGTH: 24,
     FULL_RECORD_LENGTH: 192,
     OLDER_ITEMS_LENGTH: 168,
-    LAST_GRANT: "+".charCodeAt(0),
-    KEPT: ".".charCodeAt(0),
-    HANDED_OVER: "?".charCodeAt(0),
+    LAST_GRANT: "+",
+    SPENT: ".",
+    FORCED_OUT: "!",
+    RELEASED: ",",
     QUEUE_EPOCH: 1_700_000_000_000,
     MAX_ENTRY_SCORE: 1_000_000_000_000,
     ENTRY_TTL: 3000,
@@ -34,6 +36,7 @@ test("the stored formats are those that released versions read", () => {
     HASH_BASE: 257,
     HASH_MODULUS: 2 ** 31 - 1,
   });
+  expect({ KEPT, RESERVED }).toEqual({ KEPT: ".", RESERVED: "?" });
   expect(AUXILIARY).toEqual(["fence.7t5:", "queue.b0v5:", "result.qdb:", "shared.nla:"]);
   expect(channelOf("ab")).toBe(`holdfast:flight.${97 * 257 + 98}`);
 });
