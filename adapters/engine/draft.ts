@@ -1,4 +1,6 @@
 import { QUEUE, RECORD } from "../../src/protocol/keys.ts";
+import { sharedFenceOf, withoutMarker } from "../../src/protocol/token.ts";
+import { readRecord } from "../ports/record.ts";
 import { SortedSet } from "../ports/sorted-set.ts";
 import type { Store } from "../ports/store.ts";
 import { type Change, type Entry, HOUR, type Row, type State } from "./row.ts";
@@ -10,7 +12,7 @@ export type Script = (store: Store) => unknown;
 export const LOCK = "";
 
 /** The token in a lock's value. A shared lock has none, but it gets a new fencing token each time it is opened. */
-const holderOf = (value = "") => value.replace(/^[.?]|^t\d+:$/, "");
+const holderOf = (value = ""): string => (sharedFenceOf(value) ? "" : withoutMarker(value));
 
 /** An in-memory copy of a row, which scripts read and change as if it were Redis. */
 export class Draft implements Store {
@@ -38,6 +40,7 @@ export class Draft implements Store {
     this.now = Math.floor(row.time / 1000);
     this.#fence = row.fence;
     this.#entries = new Map(Object.entries(row.state));
+
     // The record lasts as long as the row, so that no fencing token is reused while a guard may compare it.
     const record = this.#entries.get(RECORD);
     if (record) this.#entries.set(RECORD, [record[0], Math.max(record[1], this.now)]);
@@ -60,6 +63,7 @@ export class Draft implements Store {
   run(script: Script): { reply: unknown } {
     const [holder, fence] = this.#lastGrant();
     const reply = script(this);
+
     const [newHolder, newFence] = this.#lastGrant();
     if (newFence > fence || (newHolder && newHolder !== holder)) {
       this.#kind = "grant";
@@ -72,11 +76,13 @@ export class Draft implements Store {
   runUnlessItGrants(script: Script, overrides: State = {}): { reply: unknown } | undefined {
     this.#storeSorted();
     const [entries, messages, kind, fence] = [new Map(this.#entries), [...this.#messages], this.#kind, this.#fence];
+
     this.#overrides = overrides;
     const result = this.run(script);
     this.#storeSorted();
     this.#overrides = {};
     if (this.#kind !== "grant") return result;
+
     [this.#entries, this.#messages, this.#kind, this.#fence] = [entries, messages, kind, fence];
     return undefined;
   }
@@ -99,7 +105,7 @@ export class Draft implements Store {
   }
 
   #lastGrant(): [holder: string, fence: number] {
-    return [holderOf(this.#live(LOCK)?.[0]), Number.parseInt(this.#live(RECORD)?.[0] ?? "", 10) || 0];
+    return [holderOf(this.#live(LOCK)?.[0]), Number(readRecord(this.#live(RECORD)?.[0]).lastFence)];
   }
 
   #live(prefix: string): Entry | undefined {

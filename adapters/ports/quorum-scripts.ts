@@ -1,49 +1,53 @@
-import { OLDER_ITEMS_LENGTH } from "../../src/protocol/formats.ts";
-import { idOf } from "../../src/protocol/token.ts";
-import { extend, fenceOf, release, reply, type ScriptPort } from "./lock-scripts.ts";
+import { FORCED_OUT, LAST_GRANT, RELEASED, SPENT } from "../../src/protocol/formats.ts";
+import { readArguments } from "../../src/protocol/signatures.ts";
+import { extend, release, reply, type ScriptPort } from "./lock-scripts.ts";
+import { readRecord } from "./record.ts";
 
 export const quorumExtend: ScriptPort = (data, keys, args) => {
-  const answer = extend(data, keys, args) as unknown[];
-  if (answer[0] === "gone") answer[2] = String(data.time());
-  return answer;
+  const response = extend(data, keys, args) as unknown[];
+  if (response[0] === "gone") response[2] = String(data.time());
+  return response;
 };
 
-export const quorumRepair: ScriptPort = (data, [lock, record], [token = "", ttl, life = "", agreed, last]) => {
-  const id = idOf(token);
-  const was = data.get(record) ?? "";
-  const [, counter = "", entries = ""] = /^(\d*)([\s\S]*)$/.exec(life ? was : "") ?? [];
-  const at = entries.indexOf(id);
-  const mark = at < 0 ? "" : entries[at - 1];
+export const quorumRepair: ScriptPort = (data, [lock, recordKey], args) => {
+  const { token, ttl, recordTtl, fence: agreed, deadline } = readArguments("quorum-repair", args);
+  const record = readRecord(recordTtl ? data.get(recordKey) : "");
+  const mark = record.markOf(token);
   const now = data.time();
-  if (data.get(lock) === undefined && ttl && mark !== "," && mark !== "!" && now <= Number(last)) {
-    data.set(lock, token, Number(ttl));
-  }
+
+  // Restore the lock.
+  const hasEnded = mark === RELEASED || mark === FORCED_OUT;
+  if (data.get(lock) === undefined && ttl && !hasEnded && now <= Number(deadline)) data.set(lock, token, Number(ttl));
   if (data.get(lock) !== token) return reply("gone");
-  if (!life) return reply("held", data.pttl(lock));
-  const fence = Math.max(Number(agreed), Number(counter) || 0);
-  if (mark !== "+" || Number(counter) < fence) {
-    const others = at < 0 ? entries : entries.slice(0, at - 1) + entries.slice(at + id.length);
-    const text = `${fence}+${id}${others.replaceAll("+", ".").slice(0, OLDER_ITEMS_LENGTH)}`;
-    data.set(record, text, Math.max(0, Math.ceil((fence - now) / 1000)) + Number(life));
+  if (!recordTtl) return reply("held", data.pttl(lock));
+
+  // Make this token the last grant, with at least the agreed fencing token.
+  const recorded = Number(record.lastFence);
+  const fence = Math.max(Number(agreed), recorded);
+  if (mark !== LAST_GRANT || recorded < fence) {
+    const ahead = Math.max(0, Math.ceil((fence - now) / 1000));
+    data.set(recordKey, record.without(token).withGrant(token, fence).text, ahead + Number(recordTtl));
   }
   return reply("held", data.pttl(lock), String(fence));
 };
 
 export const quorumRelease: ScriptPort = (data, keys, args) => {
-  const answer = release(data, keys, args) as unknown[];
-  const [, record] = keys;
-  const was = data.get(record) ?? "";
-  const id = idOf(args[0] ?? "");
-  const at = was.indexOf(id) - 1;
-  if (args[2] && at >= 0 && "+.".includes(was[at] as string)) {
-    data.set(record, `${was.slice(0, at)},${id}${was.slice(at + 1 + id.length)}`, data.pttl(record));
+  const [, recordKey] = keys;
+  const { token, recordTtl } = readArguments("quorum-release", args);
+  const response = release(data, keys, args);
+  if (!recordTtl) return response;
+
+  const record = readRecord(data.get(recordKey));
+  const mark = record.markOf(token);
+  if (mark === LAST_GRANT || mark === SPENT) {
+    data.set(recordKey, record.withMark(token, RELEASED).text, data.pttl(recordKey));
   }
-  return answer;
+  return response;
 };
 
-export const quorumQuery: ScriptPort = (data, [lock, record]) => {
+export const quorumQuery: ScriptPort = (data, [lock, recordKey]) => {
   const value = data.get(lock);
   if (value === undefined) return reply("free");
-  const fence = fenceOf(data.get(record), value);
+  const fence = readRecord(data.get(recordKey)).fenceOf(value);
   return ["held", data.pttl(lock), fence, `=${value}`];
 };
