@@ -24,7 +24,7 @@ export class ObjectStore implements Store {
    * The messages published in the current transaction. They are buffered because a failed transaction must send none.
    */
   #messages: [socket: Socket, message: string][] = [];
-  #last = 0;
+  #lastTime = 0;
   /** When the next alarm fires. */
   #alarm = 0;
 
@@ -39,6 +39,7 @@ export class ObjectStore implements Store {
   transaction<Result>(run: () => Result): Result {
     this.#messages = [];
     const alarm = this.#alarm;
+
     try {
       const result = this.#state.storage.transactionSync(run);
       for (const [socket, message] of this.#messages) {
@@ -56,8 +57,8 @@ export class ObjectStore implements Store {
   }
 
   time(): number {
-    this.#last = nextTime(Date.now(), this.#last);
-    return this.#last;
+    this.#lastTime = nextTime(Date.now(), this.#lastTime);
+    return this.#lastTime;
   }
 
   #live(key: string): Entry | undefined {
@@ -124,6 +125,7 @@ export class ObjectStore implements Store {
     const ends = [...this.#state.storage.kv.list()].map(([, entry]) => (entry as Entry)[1]);
     const at = Math.max(0, ...ends) + GRACE;
     if (at > Date.now()) return this.setAlarmBy(at);
+
     this.#alarm = 0;
     // With a compatibility date before 2026-02-24, `deleteAll` does not delete the alarm.
     await this.#state.storage.deleteAlarm();

@@ -17,6 +17,7 @@ export class HeldRows {
   remember(lock: string, from: Row, { version, fence, expires, lives, state }: Change, readAt: number): void {
     this.#rows.delete(lock);
     if (!expires || Object.keys(state).some((prefix) => prefix !== LOCK && prefix !== RECORD)) return;
+
     if (this.#rows.size >= MAX_ROWS) this.#rows.clear();
     const row = { time: from.time, version, reservedAt: 0, fence, lives, state };
     this.#rows.set(lock, { row, until: readAt + expires - from.time / 1000 });

@@ -6,7 +6,7 @@ import { HeldRows } from "./held-rows.ts";
 import { Limiter, Priority } from "./limiter.ts";
 import type { Reservation } from "./row.ts";
 import type { Step } from "./step.ts";
-import type { RowStore } from "./store.ts";
+import type { RowStore, StepResult } from "./store.ts";
 
 /** How long steps wait for an earlier attempt on their row, whose connection may hang, in milliseconds. */
 const HUNG_AFTER = 1000;
@@ -80,6 +80,7 @@ export class Scheduler {
     return new Promise((resolve, reject) => {
       const priority = this.#prioritize(step);
       const job: Job = { step, priority, began: performance.now(), conflicts: 0, resolve, reject };
+
       const batch = this.#batches?.get(lock);
       // A renewal that shared an attempt would lose its fast path, and wait for the round trips of the other steps.
       if (isRenewal(job) && this.#store.fastPath?.(lock, step)) void this.#drain({ lock, jobs: [job] });
@@ -92,6 +93,7 @@ export class Scheduler {
   #prioritize({ priority, token }: Step): Priority {
     if (!token) return priority;
     if (priority === Priority.release) return this.#unsent.has(token) ? Priority.cleanup : priority;
+
     if (this.#unsent.size >= MAX_UNSENT) this.#unsent.clear();
     this.#unsent.add(token);
     return priority;
@@ -100,10 +102,16 @@ export class Scheduler {
   #join(batch: Batch, job: Job): void {
     batch.jobs.push(job);
     if (isUrgent(job)) batch.resume?.();
+
+    if (batch.running) {
+      batch.running.timer ??= setTimeout(() => this.#close(batch), HUNG_AFTER);
+      return;
+    }
+
+    // A waiting batch has the priority of its most urgent job, unless its only caller has given up.
     const isAbandoned =
       job.priority === Priority.cleanup && batch.jobs.every(({ step }) => step.token === job.step.token);
-    if (batch.running) batch.running.timer ??= setTimeout(() => this.#close(batch), HUNG_AFTER);
-    else if (isAbandoned || job.priority < (batch.priority ?? 0)) {
+    if (isAbandoned || job.priority < (batch.priority ?? 0)) {
       batch.priority = job.priority;
       this.#limiter.move(batch, job.priority);
     }
@@ -124,6 +132,7 @@ export class Scheduler {
   async #drain(batch: Batch): Promise<void> {
     // Lets the steps that start in the same tick join.
     await undefined;
+
     let tookBefore = 0;
     while (batch.jobs.length) {
       const began = performance.now();
@@ -133,12 +142,14 @@ export class Scheduler {
       } catch (error) {
         for (const job of batch.jobs.splice(0)) job.reject(error);
       }
+
       const conflicts = batch.jobs[0]?.conflicts;
       const took = performance.now() - began;
       // The first retry is immediate because it reserves the row. A single slow attempt may have been just a stall.
       if (conflicts && conflicts > 1) await backOff(batch, conflicts, Math.min(took, tookBefore));
       tookBefore = took;
     }
+
     this.#close(batch);
   }
 
@@ -147,19 +158,13 @@ export class Scheduler {
     const { lock } = batch;
     const jobs = batch.jobs.splice(0);
     for (const job of jobs) if (job.priority === Priority.request) this.#unsent.delete(job.step.token);
+
     batch.running = {};
     try {
       const steps = jobs.map((job) => job.step);
       const send = () => attempt(this.#store, this.#held, lock, steps, reservationFor(jobs));
       const results = await this.#resender.send(send);
-      const retries: Job[] = [];
-      for (const [index, job] of jobs.entries()) {
-        const result = results?.[index];
-        if (result && "reply" in result) job.resolve(result.reply);
-        else if (result) job.reject(result.error);
-        else if (++job.conflicts >= MAX_TRIES) job.reject(contended());
-        else retries.push(job);
-      }
+      const retries = settle(jobs, results);
       batch.jobs = retries.concat(batch.jobs);
     } catch (error) {
       for (const job of jobs) {
@@ -172,6 +177,24 @@ export class Scheduler {
       batch.running = undefined;
     }
   }
+}
+
+/** Settles each job that has a result or has had too many conflicts, and returns the others. */
+function settle(jobs: Job[], results: StepResult[] = []): Job[] {
+  const retries: Job[] = [];
+  for (const [index, job] of jobs.entries()) {
+    const result = results[index];
+    if (result) {
+      if ("reply" in result) job.resolve(result.reply);
+      else job.reject(result.error);
+      continue;
+    }
+
+    job.conflicts++;
+    if (job.conflicts >= MAX_TRIES) job.reject(contended());
+    else retries.push(job);
+  }
+  return retries;
 }
 
 const isRenewal = (job: Job): boolean => job.priority === Priority.renewal;

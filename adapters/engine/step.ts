@@ -30,6 +30,7 @@ const PRIORITIES: Record<(typeof SIGNATURES)[ScriptName]["kind"], Priority> = {
 export function stepOf(source: string, keys: string[], args: string[]): Step {
   const name = NAMES.get(source);
   if (!name) throw unusable("a database can only run holdfast's own scripts", "Use a single version of holdfast");
+
   const { kind } = SIGNATURES[name];
   const { token, wantsValue } = readArguments(name, args);
   const isSecondRound = name === "join" || name === "quorum-repair";
@@ -56,7 +57,9 @@ export const isRelease = ({ priority }: Step): boolean => priority === Priority.
 /** Whether this reply grants a lock or gives it a new TTL. `verify` is an extension without a TTL. */
 export function isConfirming({ name, args }: Step, reply: unknown): boolean {
   const outcome = Array.isArray(reply) && reply[0];
-  if (outcome !== "held" || name === "set") return outcome === "granted";
+  if (outcome === "granted") return true;
+  if (outcome !== "held" || name === "set") return false;
+
   const { kind } = SIGNATURES[name];
   return kind === "acquire" || (kind === "extend" && !!readArguments(name, args).ttl);
 }

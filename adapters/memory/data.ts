@@ -13,15 +13,15 @@ export class MemoryData implements Store {
   readonly #entries = new Map<string, Entry>();
   readonly #listeners = new Map<string, Set<(message: string) => void>>();
   #sweepAt = 1024;
-  #last = 0;
+  #lastTime = 0;
 
   constructor(now: () => number) {
     this.#now = now;
   }
 
   time(): number {
-    this.#last = nextTime(this.#now(), this.#last);
-    return this.#last;
+    this.#lastTime = nextTime(this.#now(), this.#lastTime);
+    return this.#lastTime;
   }
 
   #live(key: string): Entry | undefined {
@@ -48,6 +48,7 @@ export class MemoryData implements Store {
   set(key: string, value: string | SortedSet, px: number): void {
     this.#entries.set(key, { value, expires: Math.floor(this.#now()) + px });
     if (this.#entries.size < this.#sweepAt) return;
+
     for (const each of this.#entries.keys()) this.#live(each);
     this.#sweepAt = Math.max(1024, this.#entries.size * 2);
   }
@@ -74,7 +75,9 @@ export class MemoryData implements Store {
   publish(channel: string, message: string): number {
     const listeners = [...(this.#listeners.get(channel) ?? [])];
     for (const listener of listeners) {
-      void Promise.resolve().then(() => this.#listeners.get(channel)?.has(listener) && listener(message));
+      void Promise.resolve().then(() => {
+        if (this.#listeners.get(channel)?.has(listener)) listener(message);
+      });
     }
     return listeners.length;
   }
@@ -84,6 +87,7 @@ export class MemoryData implements Store {
     const listener = (message: string) => onMessage(message);
     const listeners = this.#listeners.get(channel) ?? new Set();
     this.#listeners.set(channel, listeners.add(listener));
+
     return () => {
       listeners.delete(listener);
       if (!listeners.size && this.#listeners.get(channel) === listeners) this.#listeners.delete(channel);
