@@ -16,7 +16,6 @@ import {
   isTaggedValue,
   KEPT,
   ownerOf,
-  RESERVED,
   sharedFenceOf,
   withoutMarker,
 } from "../../src/protocol/token.ts";
@@ -77,10 +76,10 @@ export const acquire: ScriptPort = (data, keys, args) => {
 };
 
 export const extend: ScriptPort = (data, [lock, recordKey], [token = "", ttl]) => {
-  const value = data.get(lock)?.replace(RESERVED + token, token);
-  if (value === token) {
+  const value = data.get(lock);
+  if (belongsTo(value, token)) {
     if (ttl) data.prolong(lock, Number(ttl));
-    if (data.get(lock) !== token) data.set(lock, token, data.pttl(lock));
+    if (value !== token) data.set(lock, token, data.pttl(lock));
     return reply("held", ttl ? Number(ttl) : data.pttl(lock));
   }
 
