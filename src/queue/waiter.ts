@@ -5,7 +5,7 @@ import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { QUEUE_ACQUIRE } from "../protocol/queue-scripts.ts";
 import { SHARED_ACQUIRE } from "../protocol/shared-scripts.ts";
 import { listArguments } from "../protocol/signatures.ts";
-import { idOf, ownerOf, type Tag } from "../protocol/token.ts";
+import { idOf, ownerOf, type Tag, withoutMarker } from "../protocol/token.ts";
 import { HEARTBEAT } from "./channel.ts";
 import type { LocalQueues } from "./local-queues.ts";
 import { LONGEST_PAUSE, PollingSchedule } from "./polling-schedule.ts";
@@ -203,7 +203,7 @@ export class Waiter implements Wait {
     const { clock, transport } = this.#queues.runner;
     const { value: reservation } = reply;
     // The lock is reserved for another waiter. Wake it if it is in this process, in case its message was lost.
-    if (reservation) this.#local?.wake(idOf(reservation.slice(1)));
+    if (reservation) this.#local?.wake(idOf(withoutMarker(reservation)));
 
     this.#hasQueued = true;
     entry.ahead = reply.waiters ?? 0;

@@ -2,6 +2,7 @@
 
 import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { QUEUE, RECORD } from "../../../src/protocol/keys.ts";
+import { KEPT } from "../../../src/protocol/token.ts";
 import { Draft, LOCK, type Script } from "../../engine/draft.ts";
 import { type Change, HOUR, type State } from "../../engine/row.ts";
 import type { BlockedAttempt, StepResult } from "../../engine/store.ts";
@@ -60,7 +61,7 @@ function runBlocked(draft: Draft, lock: string, script: Script): StepResult {
   const wasHeld = draft.isHeld;
   const blocked = draft.runUnlessItGrants(
     script,
-    wasHeld ? { [QUEUE]: ["", 0] } : { [LOCK]: [".", draft.now + BLOCKED_TTL] },
+    wasHeld ? { [QUEUE]: ["", 0] } : { [LOCK]: [KEPT, draft.now + BLOCKED_TTL] },
   );
 
   if (wasHeld && !draft.isHeld) {
