@@ -111,7 +111,8 @@ async function attempt({ transport, prefix, timeout, cleanUp }: Subject, feature
   const ttl = `${Math.min(Math.max(TRIAL_TTL, 3 * timeout), DAY)}ms`;
   // The connection's own timeout must fire first, because it distinguishes no response from an error response.
   const commandTimeout = `${Math.min(timeout + 1000, DAY)}ms`;
-  const locks = createLocks(transport, { prefix, ttl, wait: 0, commandTimeout });
+  // A short `maxHold` shortens the life of the fencing record that the trial may leave behind.
+  const locks = createLocks(transport, { prefix, ttl, maxHold: ttl, wait: 0, commandTimeout });
   const name = `holdfast-doctor-${uniqueId()}`;
 
   try {
