@@ -156,8 +156,7 @@ function verdict({ name }: Mutant, killed: boolean, why: string): void {
 /** `npm test -- core` runs only the seed in the catalog, so it misses a bug that has moved to a later seed. */
 function noteMovedSeed({ name, killer }: Mutant, [first = ""]: string[]): void {
   const found = /^seed (\d+) /.exec(first)?.[1];
-  if (found && found !== /--seed (\d+)/.exec(killer)?.[1])
-    console.log(`${name}: write --seed ${found} in the catalog`);
+  if (found && found !== /--seed (\d+)/.exec(killer)?.[1]) console.log(`${name}: write --seed ${found} in the catalog`);
 }
 
 for (const mutant of chosen) if (mutant.stale) verdict(mutant, false, mutant.stale);
