@@ -27,6 +27,8 @@ const MAX_UNSENT = 100_000;
 export interface Capacity {
   /** Whether it belongs to one process or one request. A binding or an HTTP client may serve all requests of a Worker. */
   sharesProcess?: boolean;
+  /** Whether the platform manages the connections, so that it has no pool that could be full of dead ones. */
+  isBinding?: boolean;
   /** The size of its pool. */
   connections?: number | undefined;
 }

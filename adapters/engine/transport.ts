@@ -16,6 +16,7 @@ export function transportOver(
   return {
     ...identity,
     redisErrors: false,
+    connection: capacity.isBinding ? undefined : "pool",
     sharesProcess: !!capacity.sharesProcess,
     set: (key, value, { px }) => scheduler.run(key, setStep(key, value, px)),
     async eval(script, keys, args) {

@@ -6,13 +6,16 @@ import { AdapterError } from "./adapter-error.ts";
 import { failureOn } from "./backend-error.ts";
 import { FailureError, withoutText } from "./failures.ts";
 import { isUnrecognized } from "./redis-errors.ts";
-import type { Reply, ReplySchema } from "./reply.ts";
+import type { Instant, Reply, ReplySchema } from "./reply.ts";
 import { instant, malformed, parseReply, parseStrings } from "./reply.ts";
-import type { Attempt, Claim, ReleaseOutcome, Result, Send } from "./store.ts";
+import type { Attempt, Claim, OnLate, ReleaseOutcome, Result, Send } from "./store.ts";
 
 const ACQUIRE_REPLIES = { outcomes: ["granted", "busy", "relayed", "spent"] } as const;
 const RELEASE_REPLIES = { outcomes: ["freed", "granted", "gone", "forced", "unrecorded"] } as const;
 const STORE_REPLIES = { outcomes: [...RELEASE_REPLIES.outcomes, "refused"], texts: { refused: "reason" } } as const;
+
+/** A response, and the time just before its request was sent. */
+type Stamped = { reply: unknown; sentAt: Instant };
 
 /** A quorum applies its timeouts itself. */
 const timeoutOf = (limit: number) => (limit < Infinity ? limit : undefined);
@@ -30,18 +33,34 @@ export class Runner {
     this.clock = clock;
   }
 
+  /** Pass `args` as a function if they depend on the time, because the command may be repeated. */
   run<Outcome extends string>(
     send: Send,
     script: string,
     replies: ReplySchema<Outcome>,
     keys: string[],
-    args: string[],
+    args: string[] | (() => string[]),
+    onLate?: OnLate<Reply<Outcome>>,
   ): Promise<Reply<Outcome>> {
+    const parse = ({ reply, sentAt }: Stamped) => parseReply(reply, replies, sentAt);
+    let response: Promise<Stamped>;
+    const command = (ms: number) => {
+      const currentArgs = typeof args === "function" ? args() : args;
+      response = this.#stamp(() => this.transport.eval(script, keys, currentArgs, timeoutOf(ms)));
+      return response;
+    };
+
+    return send(command).then(parse, (thrown) => {
+      const failure = failureOn(this.transport, thrown);
+      if (onLate && failure.kind === "timeout") response.then(parse).then(onLate, () => {});
+      throw new FailureError(failure);
+    });
+  }
+
+  /** A command may be sent twice, and a deadline must count from the copy whose response it uses. */
+  #stamp(command: () => Promise<unknown>): Promise<Stamped> {
     const sentAt = instant(this.clock);
-    return send((ms) => this.transport.eval(script, keys, args, timeoutOf(ms))).then(
-      (reply) => parseReply(reply, replies, sentAt),
-      this.#fail,
-    );
+    return command().then((reply) => ({ reply, sentAt }));
   }
 
   /** Runs a script that returns a list of strings. */
@@ -53,9 +72,9 @@ export class Runner {
    * Acquires the lock with a plain SET. Resolves to `undefined` if it is held, possibly by a duplicate of this command.
    */
   set({ keys, token, settings }: Claim, send: Send): Promise<Reply<"granted"> | undefined> {
-    const { mono, wall } = instant(this.clock);
     const options = { nx: true, px: settings.ttl } as const;
-    return send((ms) => this.transport.set(keys.lock, token, options, ms)).then((reply) => {
+    const command = (ms: number) => this.#stamp(() => this.transport.set(keys.lock, token, options, ms));
+    return send(command).then(({ reply, sentAt: { mono, wall } }) => {
       if (reply === null) return undefined;
       if (reply !== "OK") throw malformed(reply);
       return { outcome: "granted", left: settings.ttl, fence: undefined, mono, wall };

@@ -1,5 +1,6 @@
 import type { Clock } from "../api/clock.ts";
 import type { Instant } from "../backend/reply.ts";
+import type { Settings } from "./settings.ts";
 
 /**
  * Returns the milliseconds since an instant on whichever clock has advanced further. Negative if neither has reached
@@ -25,6 +26,14 @@ export function signalLead(ttl: number): number {
 /** Whether a grant that arrives now gives its caller any time before the signal would abort. */
 export function hasUsefulTimeLeft(clock: Clock, grant: Instant & { left: number }, ttl: number): boolean {
   return minusDrift(grant.left) - since(clock, grant) > signalLead(ttl);
+}
+
+/**
+ * How long a request for a lock is worth waiting for, in milliseconds. A lease counts from when its request was sent,
+ * and one that is not renewed cannot make up for that.
+ */
+export function oldestUsefulGrant({ ttl, renew, commandTimeout }: Settings): number {
+  return Math.max(commandTimeout, renew ? ttl : ttl / 3);
 }
 
 /** When a lease expires, on both the monotonic and the wall clock. The lease ends as soon as either is reached. */

@@ -1,6 +1,7 @@
 import type { Clock, Timer } from "../api/clock.ts";
 import type { LockBackendError, LostReason } from "../api/errors.ts";
 import type { LockEvent, LockEventBase } from "../api/events.ts";
+import type { ExtendReply, OnLate } from "../backend/store.ts";
 import { signalLead } from "./deadline.ts";
 import type { Settings } from "./settings.ts";
 
@@ -15,7 +16,8 @@ interface Renewable {
   readonly ttl: number;
   readonly hasEnded: boolean;
   left(): number;
-  renew(): Promise<boolean>;
+  renew(onLate: OnLate<ExtendReply>): Promise<boolean>;
+  onExtendReply(reply: ExtendReply): void;
   lose(reason: LostReason): void;
   emit(event: LeaseEvent): void;
 }
@@ -83,7 +85,7 @@ export class Renewal {
 
   /**
    * Renews every third of the TTL, and twice as often while renewals fail. A failed request does not end the lease;
-   * only the deadline does.
+   * only the deadline does. `Pace` does not slow renewals down, because each one moves the deadline further than the last.
    */
   async #renew(now: number): Promise<void> {
     this.#renewAt = Infinity;
@@ -96,10 +98,8 @@ export class Renewal {
 
     const attempts = ++this.#attempts;
     try {
-      const renewed = await lease.renew();
-      this.reason = "expired";
-      this.failure = undefined;
-      if (renewed) lease.emit({ type: "renewed", attempts });
+      await lease.renew((reply) => this.#onLateReply(reply, attempts));
+      this.#onResponse(attempts);
       this.#renewAt = this.#clock.monotonic() + lease.ttl / 3;
     } catch (error) {
       this.reason = "unreachable";
@@ -108,5 +108,19 @@ export class Renewal {
       this.#renewAt = now + lease.ttl / 6;
     }
     this.#watch();
+  }
+
+  #onResponse(attempts: number): void {
+    this.reason = "expired";
+    this.failure = undefined;
+    if (this.#lease.left() > 0) this.#lease.emit({ type: "renewed", attempts });
+  }
+
+  /** A late response counts like any other. The timer finds the new deadline when it fires. */
+  #onLateReply(reply: ExtendReply, attempts: number): void {
+    if (this.#lease.left() === 0) return;
+
+    this.#lease.onExtendReply(reply);
+    this.#onResponse(attempts);
   }
 }

@@ -3,6 +3,7 @@ import type { Failure } from "../backend/failures.ts";
 import type { Attempt, Claim, LockTarget, Wait } from "../backend/store.ts";
 import { cleanUp } from "./clean-up.ts";
 import type { Context } from "./context.ts";
+import type { Pace } from "./pace.ts";
 
 /** How a wait ended without the lock. */
 export interface WaitEnd {
@@ -44,16 +45,19 @@ export class TokenState {
   mayBeGranted = false;
   readonly #context: Context;
   readonly #target: LockTarget;
+  readonly #pace: Pace;
   /** A quorum releases partial grants itself, and may only find out later whether there were any. */
   #isSpentOnQuorum: (() => boolean) | undefined;
   #requestsInAttempt = 0;
-  /** The response to the last request, even if it arrives after the timeout. */
-  #lastResponse: Promise<unknown> | undefined;
-  #lastCleanup: Claim | undefined;
+  /** Whether a request with this token got no response in time. */
+  #hasUnanswered = false;
+  /** Shared with the token's requests, whose responses may arrive after the token was replaced. */
+  #afterward: { cleanup?: TokenCleanup } = {};
 
-  constructor(context: Context, target: LockTarget) {
+  constructor(context: Context, target: LockTarget, pace: Pace) {
     this.#context = context;
     this.#target = target;
+    this.#pace = pace;
   }
 
   get isSpentOnQuorum(): boolean {
@@ -77,9 +81,21 @@ export class TokenState {
 
   send<T>(command: (timeout: number) => Promise<T>, timeout: number): Promise<T> {
     this.#requestsInAttempt++;
+    const sentAt = this.#context.clock.monotonic();
+    const afterward = this.#afterward;
+
     const response = command(timeout);
-    this.#lastResponse = response;
+    response.then(
+      () => afterward.cleanup?.onLateResponse(sentAt),
+      () => {},
+    );
     return response;
+  }
+
+  /** A request is overdue. Whichever copy of it gets a response, another may still be granted. */
+  onUnanswered(): void {
+    this.#hasUnanswered = true;
+    this.mayBeGranted = true;
   }
 
   onNotGranted({ outcome, isSpent }: Attempt): void {
@@ -89,16 +105,16 @@ export class TokenState {
 
   /** The signal or `close()` ended an attempt. */
   onInterrupted(): void {
-    this.#watchForLateResponse();
     if (this.#requestsInAttempt > 0) this.mayBeGranted = true;
   }
 
-  onFailure({ refused, isReleasing }: Failure): void {
-    this.#watchForLateResponse();
+  onFailure({ refused, isReleasing, isUnanswered }: Failure): void {
     if (isReleasing) {
       this.#isSpentOnQuorum = () => true;
       return;
     }
+
+    if (isUnanswered) this.onUnanswered();
 
     // A refusal only covers the last request. A plain SET before it may have returned null because it was executed
     // twice, and its first execution acquired the lock.
@@ -109,39 +125,57 @@ export class TokenState {
   /** Releases the token in the background, along with its queue entry at `address`. */
   cleanUp(address: string | undefined): void {
     const { keys, settings } = this.#target;
-    this.#lastCleanup = { keys, settings, token: this.token, address };
-    if (this.token) void cleanUp(this.#context, this.#lastCleanup);
+    if (this.token) {
+      const claim = { keys, settings, token: this.token, address, isInDoubt: this.#hasUnanswered };
+      this.#afterward.cleanup = new TokenCleanup(this.#context, claim, this.#pace);
+      void this.#afterward.cleanup.send();
+    }
     this.#discard();
   }
 
   #discard(): void {
     this.token = "";
     this.mayBeGranted = false;
+    this.#hasUnanswered = false;
+    this.#afterward = {};
     this.#isSpentOnQuorum = undefined;
   }
+}
 
-  #watchForLateResponse(): void {
-    if (this.#requestsInAttempt === 0) return;
+/** The cleanup of one token, which a late response can make necessary again. */
+class TokenCleanup {
+  readonly #context: Context;
+  readonly #claim: Claim;
+  readonly #pace: Pace;
+  #isConfirmed = false;
 
-    const { token } = this;
-    this.#lastResponse?.then(
-      () => this.#onLateResponse(token),
-      () => {},
-    );
+  constructor(context: Context, claim: Claim, pace: Pace) {
+    this.#context = context;
+    this.#claim = claim;
+    this.#pace = pace;
+  }
+
+  async send(): Promise<void> {
+    this.#isConfirmed = false;
+    this.#pace.startCleanup();
+    // Each server of a quorum has its own pace.
+    const pace = this.#context.store.servers ? undefined : this.#pace;
+    this.#isConfirmed = await cleanUp(this.#context, { ...this.#claim, pace });
   }
 
   /**
    * Repeats the cleanup, because the backend may have executed the request after it, for example if the client had to
    * resend the script's source. The fencing record only remembers eight spent tokens, so that request may have left a
-   * queue entry or a lock behind.
+   * queue entry or a lock behind. `sentAt` is on the monotonic clock.
    */
-  #onLateResponse(token: string): void {
-    const { closing, store } = this.#context;
-    if (this.#lastCleanup?.token !== token) return;
+  onLateResponse(sentAt: number): void {
+    const { clock, closing, store } = this.#context;
     if (closing) return;
     // A quorum releases the token on each server when that server responds.
     if (store.servers) return;
 
-    void cleanUp(this.#context, this.#lastCleanup);
+    // On a slow backend, a cleanup that has no response yet is queued behind the request.
+    const isSlow = this.#claim.isInDoubt || clock.monotonic() - sentAt > this.#claim.settings.commandTimeout;
+    if (this.#isConfirmed || !isSlow) void this.send();
   }
 }

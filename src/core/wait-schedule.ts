@@ -1,4 +1,5 @@
 // When a waiting caller makes its next attempt. Times are on the monotonic clock, and durations are in milliseconds.
+import type { Failure } from "../backend/failures.ts";
 import type { Caller } from "../backend/store.ts";
 import { atLeastShortestDelay } from "./backoff.ts";
 import type { Settings } from "./settings.ts";
@@ -19,18 +20,19 @@ export interface WaitTimes {
   holderExpiresAt: number | undefined;
 }
 
-/** `retryAfter` is the minimum delay that an overloaded backend needs. */
-export function hasTimeToRetry(times: WaitTimes, retryAfter: number | undefined): boolean {
+export function hasTimeToRetry(times: WaitTimes, failure: Failure | undefined): boolean {
   const { now, attemptBeganAt, lastAttemptAt, waitEndsAt } = times;
   if (now >= waitEndsAt - LAST_ATTEMPT_MARGIN) return false;
   if (attemptBeganAt >= lastAttemptAt) return false;
-  if (retryAfter) return now + retryAfter <= lastAttemptAt;
+
+  // An overloaded backend needs its whole delay, but a rate limit may have ended sooner than we assume.
+  if (failure?.retryAfter && !failure.isRateLimited) return now + failure.retryAfter <= lastAttemptAt;
   return true;
 }
 
 /** Returns one to two times `retryAfter`, so that callers do not return together. `random` is between 0 and 1. */
 export function delayAfterOverload({ now, lastAttemptAt }: WaitTimes, retryAfter: number, random: number): number {
-  return Math.min(retryAfter * (1 + random), lastAttemptAt - now);
+  return Math.min(retryAfter * (1 + random), Math.max(0, lastAttemptAt - now));
 }
 
 /**

@@ -181,16 +181,17 @@ export class Waiter implements Wait {
     const isShared = settings.limit > 1;
     const script = isShared ? SHARED_ACQUIRE : QUEUE_ACQUIRE;
     const scriptKeys = isShared ? sharedKeysOf(keys) : queueKeysOf(keys);
-    const args = listArguments("line-acquire", {
-      token: entry.token,
-      ttl: `${settings.ttl}`,
-      recordTtl: `${settings.recordTtl}`,
-      address: this.#addressOf(entry),
-      entryTtl,
-      // Lets the script restore a lost entry to its position.
-      waited: this.#hasQueued ? `${Math.round(runner.clock.monotonic() - began)}` : "",
-      fair: settings.fair ? "1" : "",
-    });
+    const args = () =>
+      listArguments("line-acquire", {
+        token: entry.token,
+        ttl: `${settings.ttl}`,
+        recordTtl: `${settings.recordTtl}`,
+        address: this.#addressOf(entry),
+        entryTtl,
+        // Lets the script restore a lost entry to its position.
+        waited: this.#hasQueued ? `${Math.round(runner.clock.monotonic() - began)}` : "",
+        fair: settings.fair ? "1" : "",
+      });
 
     const reply = await runner.run(send, script, QUEUE_REPLIES, scriptKeys, args);
     if (reply.outcome === "granted") return this.#onGranted(entry, reply as Attempt);

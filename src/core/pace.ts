@@ -1,0 +1,146 @@
+// What a call does when a response is late. See "Slow responses" in docs/internals/protocol.md.
+//
+// An unanswered request is either lost or queued behind others. Repeating a queued request lengthens that queue, and a
+// backend cannot catch up if late calls cost more than timely ones. So a call repeats a request once, in case its
+// connection is dead, and then assumes that the backend is slow.
+import type { Clock } from "../api/clock.ts";
+import type { Backend } from "../backend/backend-error.ts";
+import { classify, FailureError, responseTimeout } from "../backend/failures.ts";
+import { type Cancellation, withTimeout } from "./cancellation.ts";
+
+/** How many command timeouts a call waits before its first repeat, its second, and so on. The last one recurs. */
+const INTERVALS = {
+  unknown: [1, 6, 12, 24],
+  // A repeat could only queue behind the original.
+  single: [6, 12, 24],
+  // Several connections may be dead, and the adapter bounds its own load.
+  pool: [1],
+} as const;
+
+type Command<T> = (timeout: number) => Promise<T>;
+
+/** How long to wait for the response to one command. Times are on the monotonic clock. */
+export interface ResponseLimits {
+  clock: Clock;
+  cancellation: Cancellation | undefined;
+  /** The response is overdue one command timeout after this. */
+  startedAt: number;
+  /** When to stop waiting. */
+  endsAt: number;
+  /** Until when the adapter should keep the request open, if a response is still useful after `endsAt`. */
+  usefulUntil?: number | undefined;
+  /** Whether to send a repeat alongside the original and use the first response. Otherwise, the caller repeats it. */
+  repeatsInPlace?: boolean;
+  /** Called after each command timeout without a response. Returns the clock to keep waiting on, if any. */
+  onOverdue(): Clock | undefined;
+}
+
+/** Paces the requests of one call, from its first attempt to its release or cleanup. */
+export class Pace {
+  readonly #commandTimeout: number;
+  readonly #connection: keyof typeof INTERVALS;
+  /** How many requests were repeated since the last timely response. */
+  #repeats = 0;
+  /** Whether the last request went unanswered, which makes the next one a repeat. */
+  #isUnanswered = false;
+
+  constructor({ transport, servers }: Backend, commandTimeout: number) {
+    this.#commandTimeout = commandTimeout;
+    // A quorum applies its own timeout to each server.
+    this.#connection = servers ? "pool" : (transport?.connection ?? "unknown");
+  }
+
+  /** A cleanup repeats nothing, so a call that made a single attempt still has its one early repeat. */
+  startCleanup(): void {
+    this.#isUnanswered = false;
+  }
+
+  /** Sends a command and resolves to its response. If none arrives in time, the outcome is unknown. */
+  send<T>(command: Command<T>, limits: ResponseLimits): Promise<T> {
+    const { clock, cancellation, startedAt, endsAt } = limits;
+    const now = clock.monotonic();
+    const timeout = Math.max(1, Math.min(this.#commandTimeout - (now - startedAt), endsAt - now));
+
+    let response: Promise<T>;
+    const sendFirst = () => {
+      response = this.#sendCopy(command, limits, timeout);
+      return response;
+    };
+    return withTimeout(clock, timeout, sendFirst, cancellation).catch((thrown) => {
+      this.#rethrowUnlessOverdue(thrown, cancellation);
+      return this.#keepWaiting(response, command, limits);
+    });
+  }
+
+  async #keepWaiting<T>(original: Promise<T>, command: Command<T>, limits: ResponseLimits): Promise<T> {
+    const { cancellation, startedAt, repeatsInPlace } = limits;
+    let response = original;
+    let repeatAt = startedAt + this.#interval;
+    const endsAt = repeatsInPlace ? limits.endsAt : Math.min(limits.endsAt, repeatAt);
+
+    let waitedUntil = Math.min(startedAt + this.#commandTimeout, endsAt);
+    while (waitedUntil < endsAt) {
+      const now = Math.max(waitedUntil, limits.clock.monotonic());
+      const clock = now < endsAt ? limits.onOverdue() : undefined;
+      if (!clock) break;
+
+      waitedUntil = Math.min(now + this.#commandTimeout, endsAt);
+      const repeatIfDue = (timeout: number) => {
+        if (now < repeatAt) return response;
+        this.#isUnanswered = true;
+        response = firstResponse(response, this.#sendCopy(command, limits, timeout));
+        repeatAt = now + this.#interval;
+        return response;
+      };
+      try {
+        return await withTimeout(clock, waitedUntil - now, repeatIfDue, cancellation);
+      } catch (thrown) {
+        this.#rethrowUnlessOverdue(thrown, cancellation);
+      }
+    }
+
+    this.#isUnanswered = true;
+    throw new FailureError(responseTimeout(Math.max(1, waitedUntil - startedAt)));
+  }
+
+  /** `timeout` is the time until the response is overdue. */
+  #sendCopy<T>(
+    command: Command<T>,
+    { clock, endsAt, usefulUntil = endsAt }: ResponseLimits,
+    timeout: number,
+  ): Promise<T> {
+    if (this.#isUnanswered) this.#repeats++;
+    this.#isUnanswered = false;
+    // The adapter aborts the first unanswered `fetch` on time, because only that replaces a dead connection.
+    if (this.#repeats === 0) return command(timeout);
+
+    // A repeat stays open for as long as we wait. Other clients only apply the timeout to a command that they cannot send.
+    const sentAt = clock.monotonic();
+    const keepOpenFor = this.#connection === "unknown" ? Math.min(this.#interval, usefulUntil - sentAt) : 0;
+    return command(Math.max(timeout, keepOpenFor)).then((response) => {
+      if (clock.monotonic() - sentAt < this.#commandTimeout) this.#repeats = 0;
+      return response;
+    });
+  }
+
+  /** Only after our own timeout can the response still arrive. */
+  #rethrowUnlessOverdue(thrown: unknown, cancellation: Cancellation | undefined): void {
+    cancellation?.throwIfCancelled();
+
+    const { kind, isUnanswered } = classify(thrown);
+    if (kind === "timeout") return;
+    if (isUnanswered) this.#isUnanswered = true;
+    throw thrown;
+  }
+
+  /** How long to wait before the next repeat, in milliseconds. */
+  get #interval(): number {
+    const intervals: readonly number[] = INTERVALS[this.#connection];
+    return this.#commandTimeout * (intervals[this.#repeats] ?? Math.max(...intervals));
+  }
+}
+
+/** Resolves to whichever response arrives first. If the earlier request fails, its repeat can still succeed. */
+function firstResponse<T>(earlier: Promise<T>, repeat: Promise<T>): Promise<T> {
+  return Promise.race([repeat, earlier.catch(() => repeat)]);
+}

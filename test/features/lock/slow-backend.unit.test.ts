@@ -1,0 +1,207 @@
+// What a call costs, and what it gets, when responses take longer than commandTimeout.
+import { describe, expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, type LocksOptions, type Transport } from "../../../src/index.ts";
+import { quorum } from "../../../src/quorum.ts";
+import { faulty, virtualClock } from "../../../src/testing.ts";
+import { failsWith, outcome } from "../../support/outcome.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
+import { BLACK_HOLE, LOST_REPLY, wire } from "../../support/wire.ts";
+
+function setUp(connection?: Transport["connection"], options?: LocksOptions) {
+  const all = virtualLocks(options);
+  all.network.connection = connection;
+  const began = all.clock.monotonic();
+  const elapsed = () => all.clock.monotonic() - began;
+  /** When each request of this kind was sent, in whole seconds. */
+  const secondsOf = (command: string) =>
+    all.network.calls.filter((call) => call.command === command).map(({ at }) => Math.floor((at - began) / 1000));
+  return { ...all, elapsed, secondsOf };
+}
+
+describe.each([
+  [undefined, 3],
+  ["single", 2],
+] as const)("with connection: %s", (connection, requests) => {
+  test.each([7000, 12_000, 25_000, 60_000])(`a call costs ${requests} requests if each takes %i ms`, async (ms) => {
+    const { clock, locks, network, store } = setUp(connection);
+    network.treat = () => ({ arrives: ms });
+    const call = outcome(locks.request("x", () => "ran"));
+    await clock.advance(ms + 10_001);
+    expect(lockKeys(store)).toEqual([]);
+
+    await clock.advance(200_000);
+    expect(network.calls).toHaveLength(requests);
+    expect(await call).toMatchObject(ms < 10_000 ? { value: "ran" } : { error: { code: "BACKEND" } });
+    expect(clock.pending.count).toBe(0);
+  });
+
+  test("a late grant counts from when it was requested", async () => {
+    const { clock, locks, network, elapsed } = setUp(connection);
+    network.treat = () => ({ answers: 7000 });
+    const lease = await clock.runUntilSettled(locks.acquire("x"));
+    expect([elapsed(), lease.remaining()]).toEqual([7000, 22_698]);
+  });
+
+  test("a lease that is not renewed gets most of its TTL after a long stall", async () => {
+    const { clock, locks, network, elapsed } = setUp(connection, { wait: "1m" });
+    network.treat = () => ({ arrives: 28_000 - elapsed() });
+    expect((await clock.runUntilSettled(locks.acquire("x"))).remaining()).toBeGreaterThan(19_000);
+  });
+
+  test("a stall is reported after one command timeout, and then every 30 seconds", async () => {
+    const { clock, locks, network, events } = setUp(connection, { wait: "70s", ttl: "1h" });
+    network.treat = () => BLACK_HOLE;
+    await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
+    expect(events.map(({ ms }) => ms)).toEqual([5000, 35_000, 65_000, 70_000]);
+  });
+
+  test.each([{ wait: 0 }, { maxAttempts: 1 }])("a single attempt (%o) takes one command timeout", async (options) => {
+    const { clock, locks, network, elapsed } = setUp(connection, options);
+    network.treat = () => BLACK_HOLE;
+    await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
+    expect(elapsed()).toBe(5000);
+  });
+
+  test("request waits one command timeout for its release, which then does not keep the process alive", async () => {
+    const { clock, locks, network, elapsed } = setUp(connection);
+    network.treat = ({ command }) => (command === "release" ? BLACK_HOLE : undefined);
+    await clock.runUntilSettled(locks.request("x", () => {}));
+    expect(elapsed()).toBe(5000);
+    await clock.advance(200);
+    expect(clock.pending.referenced).toBe(0);
+  });
+});
+
+describe("an unanswered request", () => {
+  test.each([
+    [undefined, [0, 5, 35]],
+    ["single", [0, 30]],
+    ["pool", [0, 5, 10, 15, 20, 25, 30, 35]],
+  ] as const)("with connection: %s is sent after %j seconds", async (connection, seconds) => {
+    const { clock, locks, network, secondsOf } = setUp(connection, { wait: "40s", ttl: "1h" });
+    network.treat = () => BLACK_HOLE;
+    await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
+    expect(secondsOf("acquire")).toEqual(seconds);
+  });
+
+  test("is still repeated through faulty(), which can lose one", () => {
+    expect(faulty({ ...memory(), connection: "single" }).connection).toBeUndefined();
+  });
+
+  test("that was lost costs the lease no time, and a lost release is then repeated too", async () => {
+    const { clock, locks, network, secondsOf } = setUp();
+    network.treat = ({ nth }) => (nth === 1 ? BLACK_HOLE : undefined);
+    const lease = await clock.runUntilSettled(locks.acquire("x"));
+    expect(lease.remaining()).toBe(29_698);
+    expect(await clock.runUntilSettled(lease.release())).toBe(true);
+    expect(secondsOf("release")).toEqual([5, 10]);
+  });
+
+  test("that fails later does not fail its repeat", async () => {
+    const { clock, locks, network } = setUp();
+    network.treat = ({ nth }) => (nth === 1 ? { arrives: 6000, refuses: new Error("ECONNRESET") } : { arrives: 2000 });
+    await clock.runUntilSettled(locks.acquire("x"));
+    expect(network.calls).toHaveLength(2);
+  });
+
+  test("is cleaned up if the original finds the lock held and the repeat is granted", async () => {
+    const { clock, locks, rival, network, store } = setUp(undefined, { fence: false, maxAttempts: 3 });
+    await rival.acquire("x", { ttl: "2s" });
+    const treatments = [{ answers: 6000 }, LOST_REPLY];
+    network.treat = ({ command, nth }) => (command === "acquire" ? treatments[nth - 1] : undefined);
+    await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire("x")));
+    await clock.advance(0);
+    expect(lockKeys(store)).toEqual([]);
+  });
+
+  test("is cleaned up again, once, if both copies arrive after the cleanup", async () => {
+    const { clock, locks, network, store, elapsed, secondsOf } = setUp(undefined, { fence: false });
+    network.treat = ({ command }) => ({ arrives: command === "release" ? 10 : 15_000 - elapsed() });
+    await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
+    await clock.advance(6000);
+    expect([secondsOf("release"), lockKeys(store)]).toEqual([[10, 15], []]);
+  });
+});
+
+describe("a late renewal", () => {
+  test.each([1, 2])("keeps a lock with a limit of %i, and the lease never outlasts its key", async (limit) => {
+    const { clock, locks, network, store, events } = setUp();
+    const lease = await locks.acquire("x", { renew: true, limit });
+    network.treat = () => ({ answers: 15_000 });
+    for (let second = 0; second < 120; second++) {
+      await clock.advance(1000);
+      expect(lease.held).toBe(true);
+      expect(lease.remaining()).toBeLessThan(store.entries().find(({ key }) => key === "lock:x")?.pttl ?? 0);
+    }
+    expect(events.find(({ type }) => type === "renewed")).toMatchObject({ ms: 25_000, attempts: 1 });
+  });
+
+  test("counts from when it was sent, and does not shorten the lease after a later one", async () => {
+    const { clock, locks, network } = setUp();
+    const lease = await locks.acquire("x", { renew: true });
+    network.treat = ({ nth }) => [{ answers: 12_000 }, { answers: 6000 }][nth - 1] ?? BLACK_HOLE;
+    await clock.advance(23_000);
+    expect(lease.remaining()).toBe(15_000 + 29_698 - 23_000);
+  });
+
+  test("does not revive a lease whose deadline passed while the process was stalled", async () => {
+    const { clock, locks, network, events } = setUp();
+    const lease = await locks.acquire("x", { renew: true });
+    network.treat = () => ({ answers: 7000 });
+    await clock.advance(16_000);
+    clock.block(14_000);
+    await clock.advance(0);
+    expect(lease.held).toBe(false);
+    expect(events.map(({ type }) => type)).toEqual(["acquired", "failed", "lost"]);
+  });
+
+  test("reports a loss", async () => {
+    const { clock, locks, rival, network } = setUp();
+    const lease = await locks.acquire("x", { renew: true });
+    await rival.forceRelease("x");
+    network.treat = () => ({ answers: 7000 });
+    await clock.advance(17_000);
+    expect(lease.signal.reason).toMatchObject({ reason: "taken" });
+  });
+
+  test("that arrives after the release is not a loss", async () => {
+    const { clock, locks, network, events } = setUp();
+    const lease = await locks.acquire("x", { renew: true, ttl: "1m" });
+    network.treat = ({ command }) => (command === "extend" ? { arrives: 9000 } : undefined);
+    await clock.advance(26_000);
+    expect(await lease.release()).toBe(true);
+    await clock.advance(60_000);
+    expect(events.map(({ type }) => type)).toEqual(["acquired", "failed", "released"]);
+  });
+});
+
+describe("a rate limit", () => {
+  test.each(["HTTP 429: slow down", "Server error (HTTP status 429)", "HTTP error! status: 429", "Too Many Requests"])(
+    "delays the next attempt by a second or more: %s",
+    async (message) => {
+      const { clock, locks, network, secondsOf } = setUp();
+      network.treat = ({ nth }) => (nth === 1 ? { refuses: new Error(message) } : undefined);
+      await clock.runUntilSettled(locks.acquire("x"));
+      expect(secondsOf("acquire")).toEqual([0, 1]);
+    },
+  );
+
+  test("leaves a short wait its last attempt, with time for the response", async () => {
+    const { clock, locks, network, elapsed } = setUp(undefined, { wait: 500 });
+    network.treat = ({ nth }) => ({ arrives: 40, refuses: nth === 1 ? new Error("HTTP 429") : undefined });
+    await clock.runUntilSettled(locks.acquire("x"));
+    expect(elapsed()).toBe(490);
+  });
+});
+
+test.each([2, 3])("with %i of three servers down, a waiter sends each about one release per attempt", async (down) => {
+  const clock = virtualClock();
+  const outage = { refuses: new Error("ECONNRESET") };
+  const servers = [0, 1, 2].map((index) => wire(memory({ clock }), clock, () => (index < down ? outage : undefined)));
+  let events = 0;
+  const locks = createLocks(quorum(servers), { clock, onEvent: () => events++ });
+  await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x", { wait: "3m" })));
+  for (const server of servers) expect(server.sent("quorum-release")).toBeLessThan(1.5 * server.sent("quorum-acquire"));
+  expect(events).toBeLessThan(30);
+});
