@@ -7,7 +7,8 @@ import type { Message, Order } from "./process-contender.ts";
 import { inRedis } from "./resource.ts";
 import type { Contender, Stage } from "./stage.ts";
 
-const PROGRAM = new URL("./process-contender.ts", import.meta.url);
+/** Built by build.mjs. */
+const PROGRAM = new URL("./process-contender.js", import.meta.url);
 
 /** Runs each contender in its own process, and kills or pauses it with signals. */
 export async function processes(source: Source, key: string, pace: Pace): Promise<Stage> {

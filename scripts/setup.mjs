@@ -1,7 +1,7 @@
 // Installs from package-lock.json if node_modules is missing or out of date, in the repository root and in the folders
 // given as arguments. It is plain JavaScript without dependencies, because it runs before `npm test` and `npm run demo`
 // on whichever Node.js is available. After that, the `node` dev dependency is first on PATH in every npm script, so
-// everything else runs on the same version.
+// everything else runs on the same version. With `--only`, it leaves out the root, which the demo does not need.
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -84,7 +84,7 @@ async function install(folder, reason) {
   const result = cached.ok ? cached : await ci();
   if (!result.ok) fail(`\`npm ci\` failed for ${what}, see above`, result.output);
   const found = installedNode();
-  if (found !== wantedNode) {
+  if (folder === root && found !== wantedNode) {
     fail(
       `node_modules/.bin/node is ${found || "missing"}, not ${wantedNode}. npm did not run the install script of the ` +
         "package `node`: see `allowScripts` in package.json and `npm config get ignore-scripts`.",
@@ -100,6 +100,9 @@ async function installIfNeeded(folder) {
   if (reason !== undefined) await install(folder, reason);
 }
 
-await installIfNeeded(root);
-await Promise.all(process.argv.slice(2).map((path) => installIfNeeded(join(root, path))));
-console.log(`setup: dependencies are up to date, Node ${wantedNode}`);
+const folders = process.argv.slice(2).filter((argument) => argument !== "--only");
+const includesRoot = !process.argv.includes("--only");
+
+if (includesRoot) await installIfNeeded(root);
+await Promise.all(folders.map((folder) => installIfNeeded(join(root, folder))));
+if (includesRoot) console.log(`setup: dependencies are up to date, Node ${wantedNode}`);

@@ -61,7 +61,7 @@ export const AREAS: Record<string, Area> = {
   docs: {
     files: ["docs/**/*"],
     programs: ["Redis", "PostgreSQL", "MariaDB", "MongoDB", "Chromium"],
-    packages: [EXTRAS, SQL, MONGODB, RUNTIMES, ...DOCS],
+    packages: [EXTRAS, SQL, MONGODB, RUNTIMES, ...DOCS, "demo"],
     shares: ["redis", "cluster"],
   },
   // Takes every other file, so that none is left out.

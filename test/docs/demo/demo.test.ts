@@ -1,18 +1,38 @@
-import { spawn } from "node:child_process";
+import { execSync, spawn } from "node:child_process";
 import { once } from "node:events";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, inject, onTestFinished, test } from "vitest";
+import { beforeAll, expect, inject, onTestFinished, test } from "vitest";
 import { judge } from "../../../demo/history.ts";
 import { startRedis } from "../../support/redis-server.ts";
 import { respClient, text } from "../../support/resp.ts";
 import { startRestServer } from "../../support/rest-server.ts";
 
-const MAIN = fileURLToPath(new URL("../../../demo/main.ts", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+const NODE_20 = join(ROOT, "test/package/runtimes/node_modules/node20/bin/node");
+const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+
+/** A copy of the repository without the root's packages. */
+let clone: string;
+beforeAll(() => {
+  clone = mkdtempSync(join(tmpdir(), "holdfast-demo-"));
+  for (const part of ["src", "adapters", "demo", "scripts", "package.json", "tsconfig.json"]) {
+    cpSync(join(ROOT, part), join(clone, part), {
+      recursive: true,
+      filter: (path) => path !== join(ROOT, "demo/dist"),
+    });
+  }
+  execSync(scripts.predemo, { cwd: clone, env: { ...process.env, PATH: `${dirname(NODE_20)}:${process.env.PATH}` } });
+  return () => rmSync(clone, { recursive: true });
+});
 
 /** Starts the demo as `npm run demo` does, without the environment variables that would change its behavior. */
 function start(args: string[], env: Record<string, string> = {}) {
   const clean = Object.entries(process.env).filter(([key]) => !/REDIS|NODE_OPTIONS|VITEST|COLOR/.test(key));
-  const child = spawn(process.execPath, [MAIN, ...args], { env: { ...Object.fromEntries(clean), ...env } });
+  const [, main] = scripts.demo.split(" ");
+  const child = spawn(NODE_20, [main, ...args], { cwd: clone, env: { ...Object.fromEntries(clean), ...env } });
   const ended = Promise.all([once(child, "close"), child.stdout.toArray(), child.stderr.toArray()]);
   const run = ended.then(([[code], out, err]) => ({ code, out: out.join(""), err: err.join("") }));
   return { child, run };
@@ -37,6 +57,10 @@ function expectTheStory({ code, out, err }: Awaited<ReturnType<typeof start>["ru
   expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
 }
+
+test("the demo does not install the root's dependencies", () => {
+  expect(existsSync(join(clone, "node_modules"))).toBe(false);
+});
 
 test.each(["memory", "TCP", "REST"])(
   "over %s, one worker crashes, one stalls, and no acquisitions overlap",
