@@ -1,0 +1,66 @@
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { Limiter, Priority } from "../../../adapters/engine/limiter.ts";
+import { outcome } from "../../support/outcome.ts";
+
+let limiter: Limiter;
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  limiter = new Limiter({ slots: 1, slotTtl: Infinity });
+});
+afterEach(() => void vi.useRealTimers());
+
+const start = (runTime: number, priority: Priority = Priority.request) =>
+  outcome(limiter.run({}, priority, () => new Promise((resolve) => setTimeout(resolve, runTime))));
+
+/** Starts tasks with these run times together, and waits for all of them. */
+async function finish(...runTimes: number[]): Promise<void> {
+  for (const runTime of runTimes) void start(runTime);
+  await vi.runAllTimersAsync();
+}
+
+/** Whether a task gets the slot after waiting for the last `wait` milliseconds of one that runs for `behind`. */
+async function isAdmitted(times: { wait: number; behind: number }, priority?: Priority): Promise<boolean> {
+  void start(times.behind);
+  await vi.advanceTimersByTimeAsync(times.behind - times.wait);
+
+  const task = start(0, priority);
+  await vi.runAllTimersAsync();
+  return !(await task).error;
+}
+
+test.each([
+  [999, true],
+  [1000, false],
+])("under overload, a request needs time left to run: after %i ms, admitted is %s", async (wait, expected) => {
+  await finish(3000, 3000);
+  expect(await isAdmitted({ wait, behind: 3000 })).toBe(expected);
+});
+
+test.each(["renewal", "release", "cleanup"] as const)("under overload, a %s still runs late", async (kind) => {
+  await finish(3000, 3000);
+  expect(await isAdmitted({ wait: 3000, behind: 3000 }, Priority[kind])).toBe(true);
+});
+
+test("a slow database is not overloaded while its tasks end in time", async () => {
+  await finish(2500, 2500);
+  expect(await isAdmitted({ wait: 2500, behind: 2500 })).toBe(true);
+});
+
+test("one task that hung does not get the requests behind it rejected", async () => {
+  await finish(10);
+  expect(await isAdmitted({ wait: 3000, behind: 10_000 })).toBe(true);
+});
+
+test("a request that has just arrived runs however slow the database is", async () => {
+  await finish(10_000);
+  expect(await isAdmitted({ wait: 99, behind: 10_000 })).toBe(true);
+});
+
+test.each([
+  [29_999, false],
+  [30_000, true],
+])("an overload ends 30 s after the last late task: after %i ms, admitted is %s", async (elapsed, expected) => {
+  await finish(3000, 3000);
+  await vi.advanceTimersByTimeAsync(elapsed - 3000);
+  expect(await isAdmitted({ wait: 3000, behind: 3000 })).toBe(expected);
+});
