@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { mongodb } from "../../../adapters/mongodb.ts";
 import { getWithConda } from "../../support/conda.ts";
 import { type MongoServer, startMongoFrom } from "../../support/mongodb.ts";
@@ -12,6 +12,7 @@ import type { Connection } from "../../support/stores/store.ts";
 import { until } from "../../support/until.ts";
 import { connect } from "../mongodb/client.ts";
 import { expectOwnWrites } from "../mongodb/own-writes.ts";
+import { countSlots } from "../mongodb/slots.ts";
 import { oldest } from "./packages.ts";
 import { PASSWORD, SERVERS, withLogin } from "./servers.ts";
 
@@ -53,6 +54,20 @@ describe.each(SERVERS.MongoDB)("MongoDB %s", (version) => {
     describe.each(Object.entries(CLIENTS))("with %s", (_, open) =>
       conforms(() => open(`${withLogin(server.url, "app")}?authSource=admin`), { only: SHORT_SUITE }),
     );
+
+    test("the slots follow the pool size of the oldest driver and Mongoose", async ({ onTestFinished }) => {
+      const url = `${withLogin(server.url, "app")}?authSource=admin&maxPoolSize=2`;
+      const client = await oldest("mongodb").MongoClient.connect(url);
+      onTestFinished(() => client.close());
+      const db = client.db();
+      expect(await countSlots(mongodb(db), db)).toBe(16);
+
+      const connection = oldest("mongoose").createConnection(url);
+      onTestFinished(() => connection.close());
+      const transport = mongodb(connection);
+      await connection.asPromise();
+      expect(await countSlots(transport, connection.db)).toBe(16);
+    });
 
     if (args.includes("--replSet"))
       test("the oldest driver reads its own writes", async () => {
