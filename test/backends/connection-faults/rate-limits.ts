@@ -1,0 +1,40 @@
+import { describe, test } from "vitest";
+import { createLocks, type Transport } from "../../../src/index.ts";
+import { serveHttp } from "../../support/http.ts";
+import { outcome } from "../../support/outcome.ts";
+
+/** The content type and body of each response. */
+const RESPONSES = {
+  JSON: ["application/json", '{"error":"Too Many Requests"}'],
+  HTML: ["text/html", "<h1>429 Too Many Requests</h1>"],
+  "other words": ["application/json", '{"error":"Slow down","message":"Slow down"}'],
+  "no body": ["text/plain", ""],
+} as const;
+type Body = keyof typeof RESPONSES;
+
+/** A second, less the inaccuracy of a timer. */
+const MIN_DELAY = 990;
+
+/** Defines the tests of one HTTP client against a gateway that responds to everything with status 429. */
+export function testRateLimit(
+  name: string,
+  connect: (url: string) => Transport | Promise<Transport>,
+  bodies: readonly Body[] = Object.keys(RESPONSES) as Body[],
+): void {
+  describe.concurrent(name, () => {
+    test.for(bodies)("backs off after HTTP 429 with %s", async (kind, { expect, onTestFinished }) => {
+      const [type, body] = RESPONSES[kind];
+      const arrivals: number[] = [];
+      const gateway = await serveHttp(async (_message, _body, response) => {
+        arrivals.push(performance.now());
+        response.writeHead(429, { "content-type": type }).end(body);
+      });
+      onTestFinished(gateway.close);
+
+      const locks = createLocks(await connect(gateway.url));
+      const { error } = await outcome(locks.acquire("job", { wait: "1m", maxAttempts: 2 }));
+      await locks.close({ grace: 0 });
+      expect(arrivals[1]! - arrivals[0]!, `${error}`).toBeGreaterThan(MIN_DELAY);
+    });
+  });
+}
