@@ -65,6 +65,10 @@ describe.each([
     expect(sent).toHaveLength(slots + 1);
   });
 
+  test("repeats its requests as often as a pool of dead connections needs", () => {
+    expect(stalled(kind).store.connection).toBe("pool");
+  });
+
   test("gets renewals first, then releases, then the rest of a burst", async () => {
     const { sent, send, burst, resume } = stalled(kind);
     const calls = [...burst(200), send("release", "released"), send("extend", "renewed")];

@@ -10,7 +10,7 @@ interface D1 {
 }
 
 export interface Order {
-  task: "suite" | "batches" | "largeResult" | "session" | "billed";
+  task: "suite" | "batches" | "largeResult" | "session" | "billed" | "connection";
   only?: string;
   fair?: boolean;
   name?: string;
@@ -47,6 +47,8 @@ const TASKS: Record<Order["task"], (db: D1, order: Order) => Promise<unknown>> =
     const refusal = await write(late, "late").catch(String);
     return { refusal, notes: (await db.prepare("SELECT * FROM notes").raw()).flat() };
   },
+
+  connection: async (db) => [db, db.withSession()].map((client) => database(client).connection ?? "unset"),
 
   async session(db) {
     const session = db.withSession();
