@@ -1,5 +1,6 @@
 import { databaseSuite } from "./database/suite.ts";
 import { failoverSuite } from "./failover/suite.ts";
+import { overloadSuite } from "./overload/suite.ts";
 import { quorumSuite } from "./quorum/suite.ts";
 import type { Suite } from "./support/suite.ts";
 import { billedSuite } from "./workloads/billed.ts";
@@ -12,7 +13,7 @@ import { eventsSuite, restSuite } from "./workloads/rest.ts";
 import { uncontendedSuite } from "./workloads/uncontended.ts";
 import { waitersSuite } from "./workloads/waiters.ts";
 
-/** The suites that use a single backend. */
+/** The suites that use a single healthy backend. */
 export const WORKLOADS: readonly Suite[] = [
   uncontendedSuite,
   namesSuite,
@@ -26,4 +27,4 @@ export const WORKLOADS: readonly Suite[] = [
   isolateSuite,
 ];
 
-export const SUITES: readonly Suite[] = [...WORKLOADS, quorumSuite, databaseSuite, failoverSuite];
+export const SUITES: readonly Suite[] = [...WORKLOADS, quorumSuite, databaseSuite, failoverSuite, overloadSuite];

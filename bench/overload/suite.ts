@@ -1,0 +1,188 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Redis } from "ioredis";
+import { startRedis } from "../../test/support/redis-server.ts";
+import { openIoredis } from "../contenders/clients.ts";
+import { peer } from "../contenders/contender.ts";
+import { built } from "../support/built.ts";
+import type { Section, Stage, Suite, Target } from "../support/suite.ts";
+import { number } from "../support/table.ts";
+import { startThrottle } from "./throttle.ts";
+
+/** Calls per second, at two commands each. */
+const CAPACITY = 50;
+const BASE_RATE = CAPACITY / 2;
+
+// In milliseconds.
+const HOLD = 50;
+/** A call is timely if it acquires its lock within this time. */
+const TIMELY = 3000;
+/** A library has recovered once all calls have been timely for this long. */
+const STABLE_FOR = 15_000;
+const GIVE_UP_AFTER = 120_000;
+
+/** Runs `work` under a lock. Both libraries wait for 10 seconds and have a TTL of 30. */
+type Request = (name: string, work: () => Promise<void>) => Promise<unknown>;
+
+const LIBRARIES = {
+  async holdfast(client: Redis): Promise<Request> {
+    const { createLocks } = await built<typeof import("../../src/index.ts")>("index");
+    const { ioredis } = await built<typeof import("../../adapters/ioredis.ts")>("ioredis");
+    const locks = createLocks(ioredis(client));
+    return (name, work) => locks.request(name, work);
+  },
+  async "redis-semaphore"(client: Redis): Promise<Request> {
+    const { Mutex } = await peer("redis-semaphore", () => import("redis-semaphore"));
+    return async (name, work) => {
+      const mutex = new Mutex(client, name, { lockTimeout: 30_000, acquireTimeout: 10_000 });
+      await mutex.acquire();
+      await work();
+      await mutex.release();
+    };
+  },
+};
+type Library = keyof typeof LIBRARIES;
+
+interface Result {
+  library: Library;
+  /** Seconds from the end of the event to the start of the last call that was not timely, or `Infinity`. */
+  recovery: number;
+  commandsPerCall: number;
+  failedCalls: number;
+  calls: number;
+}
+
+interface Scenario {
+  title: string;
+  /** How long the event lasts, in milliseconds. */
+  duration: number;
+  /** Calls per second during the event. */
+  rate: number;
+  isPaused: boolean;
+  target(holdfast: Result): Target;
+}
+
+const SCENARIOS: Scenario[] = [
+  {
+    title: "A pause of 12 seconds",
+    duration: 12_000,
+    rate: BASE_RATE,
+    isPaused: true,
+    target: ({ recovery }) => ({ what: "holdfast: seconds to recover", limit: 20, measured: recovery }),
+  },
+  {
+    title: "30 seconds at twice the capacity",
+    duration: 30_000,
+    rate: 2 * CAPACITY,
+    isPaused: false,
+    target: ({ commandsPerCall }) => ({ what: "holdfast: commands per call", limit: 3, measured: commandsPerCall }),
+  },
+];
+
+/** Starts calls on schedule, whether or not the earlier ones have ended. Times are milliseconds since its creation. */
+class Load {
+  readonly calls: { startedAt: number; acquiredAt?: number; hasFailed?: boolean }[] = [];
+  readonly #request: Request;
+  readonly #createdAt = performance.now();
+  #nextCallAt = 0;
+
+  constructor(request: Request) {
+    this.#request = request;
+  }
+
+  get now(): number {
+    return performance.now() - this.#createdAt;
+  }
+
+  /** When the last call that was not timely started. */
+  get lastLateAt(): number {
+    const { now } = this;
+    const lateCalls = this.calls.filter(({ startedAt, acquiredAt = now }) => acquiredAt - startedAt > TIMELY);
+    return lateCalls.at(-1)?.startedAt ?? 0;
+  }
+
+  async runUntil(isOver: () => boolean, callsPerSecond: number): Promise<void> {
+    while (!isOver()) {
+      for (; this.#nextCallAt <= this.now; this.#nextCallAt += 1000 / callsPerSecond) void this.#call();
+      await sleep(10);
+    }
+  }
+
+  async #call(): Promise<void> {
+    const call: Load["calls"][number] = { startedAt: this.now };
+    this.calls.push(call);
+
+    try {
+      await this.#request(crypto.randomUUID(), () => {
+        call.acquiredAt = this.now;
+        return sleep(HOLD);
+      });
+    } catch {
+      call.hasFailed = true;
+    }
+  }
+}
+
+async function measure(library: Library, scenario: Scenario, { quick }: Stage): Promise<Result> {
+  await using stack = new AsyncDisposableStack();
+  const server = await startRedis();
+  stack.defer(() => server.stop());
+  const throttle = await startThrottle(server.port, 2 * CAPACITY);
+  stack.defer(throttle.close);
+  const { client, close } = await openIoredis(throttle);
+  stack.defer(close);
+
+  const request = await LIBRARIES[library](client);
+  await request("warm-up", async () => {});
+  const warmUpCommands = throttle.commands;
+
+  const duration = quick ? 100 : scenario.duration;
+  const load = new Load(request);
+  if (scenario.isPaused) throttle.pause(duration);
+  await load.runUntil(() => load.now > duration, scenario.rate);
+
+  const recoveredAt = () => Math.max(duration, load.lastLateAt);
+  const hasRecovered = () => load.now - recoveredAt() > (quick ? 1000 : STABLE_FOR);
+  await load.runUntil(() => hasRecovered() || load.now > duration + GIVE_UP_AFTER, BASE_RATE);
+
+  return {
+    library,
+    recovery: hasRecovered() ? (recoveredAt() - duration) / 1000 : Infinity,
+    commandsPerCall: (throttle.commands - warmUpCommands) / load.calls.length,
+    failedCalls: load.calls.filter(({ hasFailed }) => hasFailed).length,
+    calls: load.calls.length,
+  };
+}
+
+async function compare(scenario: Scenario, stage: Stage): Promise<Section> {
+  stage.progress(scenario.title);
+  const libraries: Library[] = stage.peers ? ["holdfast", "redis-semaphore"] : ["holdfast"];
+  // They can run at the same time, because the proxies limit them and the CPU does not.
+  const results = await Promise.all(libraries.map((library) => measure(library, scenario, stage)));
+
+  return {
+    title: scenario.title,
+    notes: [
+      `A proxy limits Redis to ${CAPACITY} calls a second. The base load is ${BASE_RATE} a second, each for a different lock.`,
+      `Recovery is the time after the event until every new call acquires its lock within ${TIMELY / 1000} s.`,
+    ],
+    head: ["contender", "s to recover", "commands per call", "failed calls"],
+    rows: results.map(({ library, recovery, commandsPerCall, failedCalls, calls }) => [
+      library,
+      Number.isFinite(recovery) ? number(recovery) : "no recovery",
+      number(commandsPerCall),
+      `${failedCalls} of ${calls}`,
+    ]),
+    targets: results.filter(({ library }) => library === "holdfast").map(scenario.target),
+  };
+}
+
+export const overloadSuite: Suite = {
+  name: "overload",
+  summary: "how soon locks work again after a slow Redis has fallen behind",
+  packages: ["ioredis", "redis-semaphore"],
+  async *run(stage) {
+    for (const scenario of SCENARIOS) {
+      if (scenario.title.includes(stage.only)) yield await compare(scenario, stage);
+    }
+  },
+};
