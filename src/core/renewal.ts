@@ -111,7 +111,7 @@ export class Renewal {
   }
 
   #onResponse(attempts: number): void {
-    this.reason = "expired";
+    if (this.reason === "unreachable") this.reason = "expired";
     this.failure = undefined;
     if (this.#lease.left() > 0) this.#lease.emit({ type: "renewed", attempts });
   }

@@ -98,6 +98,14 @@ describe("an unanswered request", () => {
     expect(secondsOf("release")).toEqual([5, 10]);
   });
 
+  test("is not repeated beyond maxAttempts if it is a SET, which needs a second request", async () => {
+    const { clock, locks, rival, network } = setUp(undefined, { fence: false, maxAttempts: 2 });
+    await rival.acquire("x");
+    network.treat = ({ command, nth }) => (command === "set" && nth === 1 ? BLACK_HOLE : undefined);
+    await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire("x")));
+    expect(network.sent("set") + network.sent("acquire")).toBe(2);
+  });
+
   test("that fails later does not fail its repeat", async () => {
     const { clock, locks, network } = setUp();
     network.treat = ({ nth }) => (nth === 1 ? { arrives: 6000, refuses: new Error("ECONNRESET") } : { arrives: 2000 });
@@ -122,6 +130,18 @@ describe("an unanswered request", () => {
     await clock.advance(6000);
     expect([secondsOf("release"), lockKeys(store)]).toEqual([[10, 15], []]);
   });
+});
+
+test("a late release does not shorten the lease of the next waiter in its process", async () => {
+  const { clock, network, store } = setUp();
+  const locks = createLocks({ ...store, eval: network.eval, sharesProcess: true, connection: "single" }, { clock });
+  const first = await locks.acquire("x");
+  const second = locks.acquire("x", { wait: "1m" });
+  await clock.advance(100);
+
+  network.treat = ({ command }) => (command === "line-release" ? { arrives: 25_500 } : undefined);
+  const [lease] = await clock.runUntilSettled(Promise.all([second, first.release()]));
+  expect(lease.remaining()).toBe(29_698);
 });
 
 describe("a late renewal", () => {
@@ -156,6 +176,16 @@ describe("a late renewal", () => {
     expect(events.map(({ type }) => type)).toEqual(["acquired", "failed", "lost"]);
   });
 
+  test("does not hide that maxHold stopped the renewals", async () => {
+    const { clock, locks, network } = setUp();
+    const lease = await locks.acquire("x", { renew: true, maxHold: "39s" });
+    network.treat = ({ nth }) => (nth === 3 ? { answers: 20_000 } : undefined);
+    await clock.advance(36_000);
+    await clock.runUntilSettled(lease.extend("1m"));
+    await clock.advance(60_000);
+    expect(lease.signal.reason).toMatchObject({ reason: "max-hold" });
+  });
+
   test("reports a loss", async () => {
     const { clock, locks, rival, network } = setUp();
     const lease = await locks.acquire("x", { renew: true });
@@ -163,6 +193,14 @@ describe("a late renewal", () => {
     network.treat = () => ({ answers: 7000 });
     await clock.advance(17_000);
     expect(lease.signal.reason).toMatchObject({ reason: "taken" });
+  });
+
+  test("reports a deleted key", async () => {
+    const { clock, locks, network } = setUp();
+    const lease = await locks.acquire("x", { renew: true });
+    network.treat = () => ({ answers: 7000, says: ["gone", -1, "", "="] });
+    await clock.advance(17_000);
+    expect(lease.signal.reason).toMatchObject({ reason: "deleted" });
   });
 
   test("that arrives after the release is not a loss", async () => {
