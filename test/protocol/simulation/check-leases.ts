@@ -54,7 +54,8 @@ export function checkWholeTtl(witness: Witness, { token, client, ttl }: Holding)
  * depends on its clocks and timers.
  */
 export function hasNoCause(witness: Witness, holding: Holding, alone: boolean): boolean {
-  const { token, client, ttl, ended, began, renewsUntil, onTheWay, suspensions } = holding;
+  const { token, client, ttl, ended, began, renewsUntil, suspensions } = holding;
+  const onTheWay = holding.onTheWay + (alone ? holding.tripOfOriginal : 0);
   const { plan, timeline, longest } = witness.world;
   const { now } = timeline;
   if (ended || began === undefined || isTaken(witness, holding) || token.shared || plan.regime !== "kept") return false;

@@ -111,20 +111,21 @@ export class Client {
       eval: (script, keys, args) => send(["EVAL", script, String(keys.length), ...keys, ...args]),
     };
     const deleteIf = (key: string, value: string) => send(["DELEX", key, "IFEQ", value]);
-    const { wire, listens, shares } = this.plan;
+    const { wire, listens, shares, connection } = this.plan;
     const port = wire === "hashed" ? command(send) : wire === "deletes" ? { ...plain, deleteIf } : plain;
     const { channels } = this.#world;
     return {
       ...port,
+      connection,
       ...(shares && { sharesProcess: true }),
       ...(listens && { wakeups: { listen: (channel, received) => channels.listen(this, channel, received) } }),
       set: (key, value, options) => {
         witness.requests.asked(this, store, [value], key);
-        return port.set(key, value, options);
+        return witness.requests.watch(port.set(key, value, options), value);
       },
       eval: (script, keys, args) => {
         witness.requests.asked(this, store, args, keys[0] ?? "", script);
-        return port.eval(script, keys, args);
+        return witness.requests.watch(port.eval(script, keys, args), args[0] ?? "", script);
       },
     };
   }

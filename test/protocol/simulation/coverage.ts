@@ -5,6 +5,7 @@ import {
   MESSAGE_FAULTS,
   QUEUE_FAULTS,
   QUORUM_ALLOWED,
+  SLOW_FAULTS,
   WAITING_ALLOWED,
   WAKE_FAULTS,
 } from "./plan.ts";
@@ -83,7 +84,8 @@ const OF_ONE_SERVER = names(`
   release: freed | freed, and kept | freed, already kept | gone | gone, no record | gone, record full | forced | unrecorded
   delete-if: 1 | 0
   query: held | kept | free
-  call: a grant with no time left was released
+  call: a grant with no time left was released | a late grant was used
+  late renewal: extended a lease | arrived after the lease was lost
   lease: more than 64 of one client at once
 `);
 
@@ -159,6 +161,7 @@ const FAULTS = [
   ...MESSAGE_FAULTS,
   ...ALLOWED,
   ...BREAKING,
+  ...SLOW_FAULTS,
   "late timers",
   "clocks apart",
   "clock that does not advance",

@@ -101,6 +101,8 @@ export interface Holding {
   /** When the work started in simulation time (unset for a restored lease), and how long the grant was in transit. */
   began: number | undefined;
   onTheWay: number;
+  /** The round trip of the request that the lease counts from, if a repeat of it may have set the TTL. Otherwise 0. */
+  tripOfOriginal: number;
   /** Until when it is renewed. This is in the past if it is not renewed. */
   renewsUntil: number;
   /** Set when the application gave up the lease or was told that it was lost. */

@@ -103,6 +103,11 @@ function befall(world: World, { kind, whom, ms, by, store = 0 }: Mishap): boolea
       else server.movesUntil = world.timeline.now + ms;
       for (const each of world.clients) each.unsettle(world.timeline.now + ms);
       return true;
+    case "slow-requests":
+    case "slow-replies":
+      if (!server) return false;
+      world.network.slowDown({ kind, store: whom, until: world.timeline.now + ms, by });
+      return true;
     case "no-permission":
       if (client) client.lacksRights = true;
       return !!client;

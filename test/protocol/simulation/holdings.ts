@@ -33,12 +33,15 @@ export function hold(witness: Witness, client: Client, lease: Lease, terms: Term
     suspensions: client.suspensions,
     began: token.leased || election ? undefined : now,
     onTheWay: 0,
+    tripOfOriginal: witness.requests.pacings.get(token.label)?.tripOfOriginal ?? 0,
     renewsUntil: now + renewsFor * 0.99,
     ended: undefined,
     wasHeld: false,
     wasOver: false,
   };
   holdings.add(holding);
+  // If the original set the TTL itself, `onTheWay` includes its round trip.
+  if (now - (token.given?.askedAt ?? now) === holding.tripOfOriginal) holding.tripOfOriginal = 0;
   for (const each of [holding, ...holdOthers(witness, holding)]) {
     holding.onTheWay = Math.max(holding.onTheWay, spentOnTheWay(each.token, client, world));
     if (holding.began !== undefined) checkWholeTtl(witness, each);

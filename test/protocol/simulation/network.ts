@@ -3,7 +3,7 @@ import type { Client } from "./client.ts";
 import type { Meaning } from "./command.ts";
 import { labelOf, meaningOf } from "./command.ts";
 import { type Company, companyOf } from "./lock-state.ts";
-import type { MessageFault } from "./plan.ts";
+import type { MessageFault, SLOW_FAULTS } from "./plan.ts";
 import type { Random } from "./random.ts";
 import { randomOf } from "./random.ts";
 import { refusalOf } from "./refusals.ts";
@@ -39,6 +39,14 @@ export interface Execution {
   clock: number;
 }
 
+/** Delays the messages that are sent to a server before `until`, or their replies, by `by` milliseconds. */
+interface SlowPeriod {
+  kind: (typeof SLOW_FAULTS)[number];
+  store: number;
+  until: number;
+  by: number;
+}
+
 type Answer = { value: unknown } | { error: Error };
 
 /** Replies that no script returns. `"OK"`, `null` and 1 are left out because they are valid for other commands. */
@@ -63,6 +71,7 @@ const GARBAGE: readonly unknown[] = [
 export class Network {
   readonly #world: World;
   readonly #faults: ReadonlyMap<string, MessageFault>;
+  readonly #slowPeriods: SlowPeriod[] = [];
 
   constructor(world: World, faults: readonly MessageFault[]) {
     this.#world = world;
@@ -80,10 +89,9 @@ export class Network {
     const askedAt = witness.requests.askedAt(meaning.token) ?? sentAt;
     const message = { ...meaning, client, store, number, command, sentAt, askedAt, executions: 0, denied: false };
     witness.sent(message);
-    if (fault) {
-      witness.count(`fault: ${fault.kind}`);
-      client.unsettle(sentAt + fault.ms);
-    }
+    const delay = this.#delayOf(message, "slow-requests") + this.#delayOf(message, "slow-replies");
+    if (fault) witness.count(`fault: ${fault.kind}`);
+    if (fault || delay) client.unsettle(sentAt + delay + (fault?.ms ?? 0));
     history.add(() => `c${client.id} sends ${line} ${describe(message)}${fault ? `, ${fault.kind} ${fault.ms}` : ""}`);
     return new Promise((resolve, reject) => {
       this.#carry(message, fault, random, (answer) =>
@@ -101,11 +109,22 @@ export class Network {
     });
   }
 
+  slowDown(period: SlowPeriod): void {
+    this.#slowPeriods.push(period);
+  }
+
+  #delayOf({ store, sentAt }: Message, kind: SlowPeriod["kind"]): number {
+    const periods = this.#slowPeriods.filter(
+      (each) => each.kind === kind && each.store === store && sentAt < each.until,
+    );
+    return Math.max(0, ...periods.map(({ by }) => by));
+  }
+
   #carry(message: Message, fault: MessageFault | undefined, random: Random, tell: (answer: Answer) => void): void {
     const { timeline, plan } = this.#world;
     const { client } = message;
-    const there = random.between(0.05, plan.trip);
-    const back = random.between(0.05, plan.trip);
+    const there = random.between(0.05, plan.trip) + this.#delayOf(message, "slow-requests");
+    const back = random.between(0.05, plan.trip) + this.#delayOf(message, "slow-replies");
     const { kind, ms = 0, variant = 0 } = fault ?? {};
     const cutThen = client.cut(message.store);
 

@@ -55,6 +55,8 @@ export interface ClientPlan {
   id: number;
   /** A minimal adapter, one that sends scripts by hash, or one with a compare-and-delete command. */
   wire: "plain" | "hashed" | "deletes";
+  /** Its `Transport.connection`. The network loses and reorders its messages regardless. */
+  connection?: "single" | "pool" | undefined;
   clock: ClockPlan;
   commandTimeout: number;
   retry: { min: number; max: number };
@@ -196,12 +198,16 @@ export const QUEUE_FAULTS = [
 /** Tolerated faults of a quorum server. A restart without data is tolerated too, if the servers report their uptime. */
 export const QUORUM_ALLOWED = ["hang", "refuse", "cut-line"] as const;
 
+/** Tolerated faults that delay every request to a server, or every reply from it, by `by` milliseconds. */
+export const SLOW_FAULTS = ["slow-requests", "slow-replies"] as const;
+
 export interface Mishap {
   kind:
     | (typeof ALLOWED)[number]
     | Exclude<(typeof BREAKING)[number], "drift">
     | (typeof QUORUM_ALLOWED)[number]
     | (typeof WAITING_ALLOWED)[number]
+    | (typeof SLOW_FAULTS)[number]
     | (typeof QUEUE_FAULTS)[number];
   at: number;
   /** The affected client or server. */

@@ -7,6 +7,7 @@ import { planSeveral } from "./planner-multi-key.ts";
 import { planTroubled } from "./planner-queue-faults.ts";
 import { planQuorum } from "./planner-quorum.ts";
 import { planSharing } from "./planner-sharing.ts";
+import { planSlow } from "./planner-slow.ts";
 import type { Random } from "./random.ts";
 import { randomOf } from "./random.ts";
 
@@ -21,9 +22,14 @@ export interface Wanted {
 
 /** Builds the plan for a seed. By default, even seeds keep the assumptions and odd seeds violate them. */
 export function planOf(seed: number, wanted: Wanted = {}): Plan {
-  const regime = wanted.regime ?? (seed % 2 ? "broken" : "kept");
   const random = randomOf(seed, "world");
   const longest = random.pick([60, 200, 1000, 2000]);
+  const plan = planBase(seed, wanted, random, longest);
+  return randomOf(seed, "whether slow").chance(0.2) ? planSlow(plan, longest) : plan;
+}
+
+function planBase(seed: number, wanted: Wanted, random: Random, longest: number): Plan {
+  const regime = wanted.regime ?? (seed % 2 ? "broken" : "kept");
   const names = random.chance(0.75) ? ["a"] : ["a", "b"];
   const trip = random.pick([1, 5, 20]);
   const broken = regime === "broken" ? breaking(random) : [];

@@ -34,6 +34,7 @@ function* smaller(plan: Plan): Generator<Plan> {
         yield change({ clock: { ...client.clock, [trait]: value } });
     }
     if (client.wire !== "plain") yield change({ wire: "plain" });
+    if (client.connection) yield change({ connection: undefined });
   }
   yield* without(plan.messages, (messages) => ({ ...plan, messages }));
   yield* without(plan.mishaps, (mishaps) => ({ ...plan, mishaps }));

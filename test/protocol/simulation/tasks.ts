@@ -5,6 +5,7 @@ import { call, codeOf } from "./call.ts";
 import type { Client } from "./client.ts";
 import { hold, isTaken } from "./holdings.ts";
 import { operate } from "./operate.ts";
+import { Pacing } from "./pacing.ts";
 import type { Restore, Take, Task } from "./plan.ts";
 import { Session } from "./session.ts";
 import { useLease } from "./uses.ts";
@@ -49,7 +50,11 @@ async function take(world: World, client: Client, task: Take): Promise<void> {
   if (abort) void client.sleep(task.abortAfter ?? 0).then(() => abort.abort(reason));
   const options = optionsOf(task, label, abort?.signal);
   const limit = waitLimit(client, task);
-  witness.waits.begin(label, client, `lock:${task.name}`, { fair: !!task.fair, ttl: Math.max(task.ttl, task.minHold) });
+  const ttl = Math.max(task.ttl, task.minHold);
+  witness.waits.begin(label, client, `lock:${task.name}`, { fair: !!task.fair, ttl });
+  // A multi-key call renews its locks until it has all of them.
+  const renew = task.renew || !!task.and;
+  if (!witness.election) witness.requests.pacings.set(label, new Pacing(client, world.timeline, { ttl, renew }));
   if (!task.fence && !task.and) witness.unfenced.add(label);
   if (task.steal) witness.requests.thieves.add(label);
   const end = () => {

@@ -165,7 +165,7 @@ export class Waits {
     const { label, client, pause, lapses, lostAt, turnAt } = wait;
     const witness = this.#witness;
     const now = this.#now;
-    const settled = this.#settled(wait);
+    const settled = Math.max(this.#settled(wait), this.#resumesAt(wait));
     const exceeds = (from: number, to: number, ms: number) =>
       to - Math.max(from, settled) > ms / client.plan.clock.rate + this.#slack(client);
     if (exceeds(turnAt, now, pause))
@@ -174,6 +174,11 @@ export class Waits {
       witness.failIfKept(13, `the queue entry of ${label} expires although the waiter is alive`);
     if (exceeds(lostAt, now, RAREST))
       witness.fail(15, `${label} has had no queue entry for ${(now - lostAt).toFixed(0)} ms`);
+  }
+
+  /** When the waiter must be back on schedule after it last kept waiting for an overdue reply. */
+  #resumesAt({ label }: Wait): number {
+    return this.#witness.requests.pacings.get(label)?.lastOvertimeAt ?? -Infinity;
   }
 
   /** An allowance for network latency and late timers, including an extra round trip after NOSCRIPT. */
