@@ -50,8 +50,8 @@ export class Pace {
     this.#connection = servers ? "pool" : (transport?.connection ?? "unknown");
   }
 
-  /** A cleanup repeats nothing, so a call that made a single attempt still has its one early repeat. */
-  startCleanup(): void {
+  /** A release or cleanup is not a repeat, so after a single unanswered request it can still be repeated early. */
+  startRelease(): void {
     this.#isUnanswered = false;
   }
 

@@ -157,7 +157,7 @@ class TokenCleanup {
 
   async send(): Promise<void> {
     this.#isConfirmed = false;
-    this.#pace.startCleanup();
+    this.#pace.startRelease();
     // Each server of a quorum has its own pace.
     const pace = this.#context.store.servers ? undefined : this.#pace;
     this.#isConfirmed = await cleanUp(this.#context, { ...this.#claim, pace });

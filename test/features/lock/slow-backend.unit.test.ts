@@ -106,6 +106,15 @@ describe("an unanswered request", () => {
     expect(network.sent("set") + network.sent("acquire")).toBe(2);
   });
 
+  test("to renew leaves a lost release its early repeat", async () => {
+    const { clock, locks, network, secondsOf } = setUp();
+    const lease = await locks.acquire("x", { renew: true });
+    network.treat = ({ nth }) => (nth === 1 ? BLACK_HOLE : undefined);
+    await clock.advance(14_000);
+    expect(await clock.runUntilSettled(lease.release())).toBe(true);
+    expect(secondsOf("release")).toEqual([15, 19]);
+  });
+
   test("that fails later does not fail its repeat", async () => {
     const { clock, locks, network } = setUp();
     network.treat = ({ nth }) => (nth === 1 ? { arrives: 6000, refuses: new Error("ECONNRESET") } : { arrives: 2000 });
