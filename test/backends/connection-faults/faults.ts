@@ -115,6 +115,8 @@ async function outage(cell: Cell): Promise<void> {
   await proxy.refuse();
   const ended = await traffic("early", phases[0]);
   await traffic("late", phases[1]);
+  // Turso's drivers send one statement at a time, so on a busy machine the earlier ones may not have failed yet.
+  if (cell.server.isHttp) await failsWith("BACKEND", locks.tryAcquire("last", { ttl: "30s", commandTimeout: "30s" }));
 
   const recorded = fixture.record();
   await proxy.listen();
