@@ -5,8 +5,11 @@ import { command } from "holdfast/command";
 import { sendDigest } from "./digest.ts";
 
 const job = Bun.env.JOB ?? "digest";
+const redisUrl = Bun.env.REDIS_URL;
+if (!redisUrl) throw new Error("Set REDIS_URL.");
+
 // Fail fast if Redis is unreachable, because the next run starts in a minute.
-const redis = new RedisClient(Bun.env.REDIS_URL ?? "redis://127.0.0.1:6379", { maxRetries: 3 });
+const redis = new RedisClient(redisUrl, { maxRetries: 3 });
 const locks = createLocks(
   command(([name = "", ...args]) => redis.send(name, args)),
   { commandTimeout: "2s", owner: `${Bun.env.HOSTNAME ?? "host"}:${process.pid}` },

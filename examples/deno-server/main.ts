@@ -4,9 +4,10 @@ import { nodeRedis } from "holdfast/node-redis";
 import { createClient } from "redis";
 import { ship } from "./ship.ts";
 
-const redis = await createClient({ url: Deno.env.get("REDIS_URL") })
-  .on("error", console.error)
-  .connect();
+const redisUrl = Deno.env.get("REDIS_URL");
+if (!redisUrl) throw new Error("Set REDIS_URL.");
+
+const redis = await createClient({ url: redisUrl }).on("error", console.error).connect();
 const locks = createLocks(nodeRedis(redis), { ttl: "30s", wait: "8s", owner: Deno.hostname() });
 
 async function receive(request: Request): Promise<Response> {

@@ -27,6 +27,8 @@ export class StaleFenceError extends Error {
  * KEYS: the key
  * ARGV: the fencing token, the value
  * Returns: { '1' if written or '0' if rejected, the largest fencing token seen }
+ *
+ * Returned values start with '=', so that `@upstash/redis` does not parse them as JSON.
  */
 const WRITE = `
 local seen = redis.call('HGET', KEYS[1], 'fence') or '0'

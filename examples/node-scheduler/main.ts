@@ -5,7 +5,10 @@ import { Redis } from "ioredis";
 import { makeReport } from "./report.ts";
 
 const every = Number(process.env.EVERY_MS ?? 60_000);
-const redis = new Redis(process.env.REDIS_URL ?? "redis://127.0.0.1:6379").on("error", console.error);
+const redisUrl = process.env.REDIS_URL;
+if (!redisUrl) throw new Error("Set REDIS_URL.");
+
+const redis = new Redis(redisUrl).on("error", console.error);
 const locks = createLocks(ioredis(redis), { commandTimeout: "2s", owner: `${hostname()}:${process.pid}` });
 
 /** Call this from any scheduler: node-cron, croner, Bree, or the timer below. */

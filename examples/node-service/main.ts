@@ -5,7 +5,10 @@ import { ioredis } from "holdfast/ioredis";
 import { Redis } from "ioredis";
 import { exportCustomer } from "./export.ts";
 
-const redis = new Redis(process.env.REDIS_URL ?? "redis://127.0.0.1:6379").on("error", console.error);
+const redisUrl = process.env.REDIS_URL;
+if (!redisUrl) throw new Error("Set REDIS_URL.");
+
+const redis = new Redis(redisUrl).on("error", console.error);
 const locks = createLocks(ioredis(redis), { ttl: "30s", maxHold: "30m", owner: `${hostname()}:${process.pid}` });
 
 function reply(response: ServerResponse, status: number, text: string): void {
@@ -16,7 +19,8 @@ function reply(response: ServerResponse, status: number, text: string): void {
 
 /** POST /exports/7 exports customer 7, unless an instance is already doing so. */
 const server = createServer(async (request, response) => {
-  const [, customer] = /^\/exports\/([^/]+)$/.exec(request.url ?? "") ?? [];
+  // Accept only one spelling of an ID, because 7 and 07 would be two locks for one customer.
+  const [, customer] = /^\/exports\/([1-9]\d{0,14})$/.exec(request.url ?? "") ?? [];
   if (request.method !== "POST" || !customer) return reply(response, 404, "POST /exports/7\n");
   try {
     const rows = await locks.request(`export:${customer}`, { ifAvailable: true }, (lease) =>

@@ -3,13 +3,19 @@ import { createServer } from "node:http";
 import { Redis } from "ioredis";
 import { sharedAccessToken } from "./access-token.ts";
 
+const redisUrl = process.env.REDIS_URL;
+if (!redisUrl) throw new Error("Set REDIS_URL.");
+
 // The write of a new refresh token must survive an outage, but by default ioredis drops it after 20 retries.
-const redis = new Redis(process.env.REDIS_URL ?? "redis://127.0.0.1:6379", { maxRetriesPerRequest: null });
+const redis = new Redis(redisUrl, { maxRetriesPerRequest: null });
 redis.on("error", console.error);
 const accessToken = sharedAccessToken(redis, process.env.PROVIDER ?? "acme");
 
 function ask(token: string): Promise<Response> {
-  return fetch(process.env.API_URL ?? "http://127.0.0.1:9000/me", { headers: { authorization: `Bearer ${token}` } });
+  const url = process.env.API_URL;
+  if (!url) throw new Error("Set API_URL.");
+
+  return fetch(url, { headers: { authorization: `Bearer ${token}` } });
 }
 
 async function profile(): Promise<{ status: number; text: string }> {

@@ -9,7 +9,10 @@ export interface Token {
  * up the old refresh token, so aborting it would lose the new one.
  */
 export async function askProvider(refreshToken: string): Promise<Token & { refresh_token?: string }> {
-  const response = await fetch(process.env.TOKEN_URL ?? "http://127.0.0.1:9000/token", {
+  const url = process.env.TOKEN_URL;
+  if (!url) throw new Error("Set TOKEN_URL.");
+
+  const response = await fetch(url, {
     method: "POST",
     body: new URLSearchParams({
       grant_type: "refresh_token",

@@ -29,20 +29,20 @@ describe("cloudflare-worker", () => {
 
   test("concurrent requests charge an order once, and nothing is charged while Redis is unavailable", async () => {
     const { charge, provider } = await started();
-    const paid = { status: 200, receipt: "receipt of order-crowd" };
-    const answers = await Promise.all(Array.from({ length: 5 }, () => charge("crowd")));
+    const paid = { status: 200, receipt: "receipt of order-1" };
+    const answers = await Promise.all(Array.from({ length: 5 }, () => charge("1")));
     expect(answers).toContainEqual(paid);
     // A client that times out gets a 409 and can retry.
     for (const answer of answers) if (answer.status !== 409) expect(answer).toEqual(paid);
     expect(provider.calls).toHaveLength(1);
 
-    const first = await app.rest.countBilled(() => charge("counted"));
+    const first = await app.rest.countBilled(() => charge("2"));
     expect(first.billed).toBe(stated("cloudflare-worker", "First charge of an order"));
-    const again = await app.rest.countBilled(() => charge("counted"));
+    const again = await app.rest.countBilled(() => charge("2"));
     expect(again).toEqual({ result: first.result, billed: 0 });
 
     app.rest.faults.next("unauthorized");
-    expect((await charge("outage")).status).toBe(503);
+    expect((await charge("3")).status).toBe(503);
     expect(provider.calls).toHaveLength(2);
   });
 
@@ -50,32 +50,32 @@ describe("cloudflare-worker", () => {
     const { opened, open: letGo } = latch();
     const { charge, provider } = await started(() => opened);
     const leaving = new AbortController();
-    const gone = charge("left", leaving.signal).catch(({ name }: Error) => name);
-    const first = charge("lost");
+    const gone = charge("4", leaving.signal).catch(({ name }: Error) => name);
+    const first = charge("5");
     await provider.called(2);
     leaving.abort();
     expect(await gone).toBe("AbortError");
     // Simulate a failover that loses the key.
-    await app.redis.send("DEL", "lock:order:lost");
-    const second = charge("lost");
+    await app.redis.send("DEL", "lock:order:5");
+    const second = charge("5");
     await provider.called(3);
     letGo();
     expect((await first).status).toBeGreaterThanOrEqual(409);
-    expect(await second).toEqual({ status: 200, receipt: "receipt of order-lost" });
-    await vi.waitUntil(async () => (await app.redis.send("EXISTS", "lock:order:left")) === 0, { timeout: 30_000 });
-    expect(await charge("left")).toMatchObject({ status: 200 });
+    expect(await second).toEqual({ status: 200, receipt: "receipt of order-5" });
+    await vi.waitUntil(async () => (await app.redis.send("EXISTS", "lock:order:4")) === 0, { timeout: 30_000 });
+    expect(await charge("4")).toMatchObject({ status: 200 });
     expect(provider.calls).toHaveLength(3);
   });
 
   test("a wait that times out costs no more commands than the README says", async () => {
     const { charge } = await started();
-    await app.redis.send("SET", "lock:order:busy", "somebody else", "PX", "60000");
+    await app.redis.send("SET", "lock:order:6", "somebody else", "PX", "60000");
     const busy = await app.rest.countBilled(async () => {
-      const answer = await charge("busy");
+      const answer = await charge("6");
       // The wait's token is released in the background: by DELEX, and then by the script because DELEX found nothing.
       await vi.waitUntil(
         () => {
-          const sent = app.rest.requests.filter(({ command }) => command.includes("lock:order:busy"));
+          const sent = app.rest.requests.filter(({ command }) => command.includes("lock:order:6"));
           const from = sent.findIndex(({ command }) => command[0] === "DELEX");
           return from >= 0 && sent.slice(from).filter(({ executed }) => executed).length === 2;
         },
@@ -96,6 +96,7 @@ describe("cloudflare-worker", () => {
       fetch(new URL("/orders/7/charge", url), { method: "POST" }).then((response) => response.json());
     const answers = await Promise.all([charge(), charge(), charge()]);
     for (const answer of answers) expect(answer).toEqual({ receipt: "receipt of order-7" });
+    expect((await fetch(new URL("/orders/07/charge", url), { method: "POST" })).status).toBe(404);
     expect(provider.calls).toHaveLength(1);
   });
 });
@@ -124,7 +125,7 @@ console.log(JSON.stringify(await answer.json()));`,
     const env = { ...app.upstash, SUMMARIZER_URL: summarizer.url };
     const call = async (id: string) => JSON.parse((await start(app.folder, [NODE, "call.mjs", id], env).ended).printed);
 
-    const answers = await Promise.all([call("1"), call("1"), call("1")]);
+    const answers = await Promise.all([call("1"), call("1"), call("01")]);
     expect(answers.map(({ made }) => made).sort()).toEqual([false, false, true]);
     for (const { summary } of answers) expect(summary).toBe("summary of /1");
     expect(summarizer.calls).toHaveLength(1);

@@ -89,6 +89,7 @@ describe("node-service", () => {
     first.kill("SIGTERM");
     await first.prints(/draining/);
     expect(await post(second, "/exports/1")).toMatch(/^409 /);
+    expect(await post(second, "/exports/01")).toMatch(/^404 /);
     letGo();
     expect(await running).toBe("200 1000 rows");
     expect(await first.ended).toMatchObject({ code: 0, signal: null });

@@ -3,7 +3,11 @@ import { after } from "next/server";
 import { connect } from "../../../clients";
 
 export async function POST(request: Request, { params }: { params: Promise<{ id: string }> }): Promise<Response> {
-  const key = `chat:${(await params).id}`;
+  // Parse the ID, so that 42 and 042 use the same lock.
+  const id = Number((await params).id);
+  if (!Number.isSafeInteger(id)) return new Response("Not found", { status: 404 });
+
+  const key = `chat:${id}`;
   const message = await request.text();
   const { redis, locks } = connect();
 

@@ -4,7 +4,10 @@ import { connect } from "../../../../clients";
 import { summarize } from "./summarize";
 
 export async function POST(_request: Request, { params }: { params: Promise<{ id: string }> }): Promise<Response> {
-  const { id } = await params;
+  // Parse the ID, so that 42 and 042 use the same lock.
+  const id = Number((await params).id);
+  if (!Number.isSafeInteger(id)) return new Response("Not found", { status: 404 });
+
   const { redis, locks } = connect();
   const key = `summary:${id}`;
   const cached = await redis.get<string>(key);

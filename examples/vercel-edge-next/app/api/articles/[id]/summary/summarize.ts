@@ -1,6 +1,6 @@
 /** The expensive work: a model call that takes seconds and is billed each time. */
-export async function summarize(id: string, signal: AbortSignal): Promise<string> {
-  const response = await fetch(`${process.env.SUMMARIZER_URL}/${encodeURIComponent(id)}`, {
+export async function summarize(id: number, signal: AbortSignal): Promise<string> {
+  const response = await fetch(`${process.env.SUMMARIZER_URL}/${id}`, {
     method: "POST",
     cache: "no-store",
     signal,
