@@ -67,7 +67,8 @@ export interface LockedDecorator<Self, Args extends unknown[], Skipped = never> 
  * runs once for each, one at a time.
  *
  * Works as a standard decorator (TypeScript 5, esbuild, Babel) and with `experimentalDecorators`, which NestJS uses.
- * Metadata from decorators below it, such as `@Cron` or `@Get`, is preserved.
+ * Put it above other decorators: below `@Transactional()`, it would release the lock before the commit. Metadata from
+ * decorators below it, such as `@Cron` or `@Get`, is preserved.
  *
  * @param options The lock name, the `Locks` instance, and any options that `request` accepts.
  * @throws {LockOptionsError} when the class is defined, if the target is not a method or an option is invalid. If

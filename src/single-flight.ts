@@ -79,7 +79,7 @@ export async function singleFlight<Value, Result = Awaited<Value>>(
  * ```ts
  * import { deleteResult } from "holdfast/single-flight";
  *
- * await database.query("update rates set usd = $1", [1.08]);
+ * await db.query("update rates set usd = $1", [1.08]);
  * await deleteResult(locks, "rates:EUR");
  * ```
  */

@@ -47,7 +47,14 @@ declare global {
     subscribe(channel: string, onMessage: (message: string) => void): Promise<void>;
     unsubscribe(channel: string, onMessage: (message: string) => void): Promise<void>;
   };
-  const database: { query(sql: string, values: unknown[]): Promise<{ rowCount: number }> };
+  const replica: import("pg").Pool;
+  const params: { id: string };
+  function transaction(callback: (tx: object) => Promise<void>): Promise<void>;
+  function deposit(tx: object): Promise<void>;
+  function payInvoice(id: number): Promise<void>;
+  function payIfUnpaid(id: number | string): Promise<void>;
+  /** From docs/fencing.md. */
+  function chargeOnce(invoice: number, lease: holdfast.Lease): Promise<string>;
   const batches: string[][];
   const receipts: {
     get(invoice: number | string): Promise<string | undefined>;
@@ -70,8 +77,9 @@ declare global {
   function decrypt(text: string): Promise<string>;
   function exportOrders(account: string, work: Work): Promise<void>;
   const model: import("ai").LanguageModel;
+  function findChat(request: Request, id: string): Promise<{ id: string }>;
   function loadChat(id: string): Promise<import("ai").UIMessage[]>;
   function saveChat(id: string, messages: import("ai").UIMessage[]): Promise<void>;
-  function streamCsv(id: string, work: Work): ReadableStream<Uint8Array<ArrayBuffer>>;
+  function streamCsv(id: number, work: Work): ReadableStream<Uint8Array<ArrayBuffer>>;
   function syncShop(shop: number): Promise<void>;
 }

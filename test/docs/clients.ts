@@ -26,6 +26,9 @@ export function server(): Send {
   };
 }
 
+/** For examples that require this variable. Only the fakes in this file receive it. */
+export const REDIS_URL = "redis://redis.invalid";
+
 /** The servers that clients have connected to, by address. */
 export const servers: Map<string, Send> = new Map();
 

@@ -29,3 +29,13 @@ test("the long job stops at the next batch if its lease expired while no timer c
   });
   expect(importBatch).toHaveBeenCalledTimes(1);
 });
+
+test("the default prefix lists and force-releases the locks of a prefix that starts with it", async () => {
+  const store = memory();
+  await using locks = createLocks(store);
+  await using preview = createLocks(store, { prefix: "lock:preview:" });
+  const lease = await preview.acquire("job");
+
+  for await (const { name } of locks.list()) await locks.forceRelease(name);
+  expect(await lease.verify()).toBe(false);
+});

@@ -5,7 +5,7 @@ import { memory } from "../../adapters/memory.ts";
 import { createLocks, isLockError, type LocksOptions } from "../../src/index.ts";
 import { singleFlight } from "../../src/single-flight.ts";
 import { faulty, type VirtualClock, virtualClock } from "../../src/testing.ts";
-import { Redis } from "./clients.ts";
+import { REDIS_URL, Redis } from "./clients.ts";
 import { blocksOf, read } from "./markdown.ts";
 import { AsyncFunction } from "./programs.ts";
 
@@ -16,7 +16,7 @@ export function sampleOf(page: string, part: string): string {
   const inLines = [...text.matchAll(/`([^`\n]+)`/g)].map(([, call]) => `await ${call}`);
   const code = [...blocks, ...inLines].find((each) => each.includes(part));
   if (!code) throw new Error(`${page} has no sample with ${part}`);
-  return transformSync(code.replace(/^import .*\n|^export (?=const|async)/gm, ""), { loader: "ts" }).code;
+  return transformSync(code.replace(/^import [^;]*;\n|^export (?=const|async)/gm, ""), { loader: "ts" }).code;
 }
 
 export interface Instance {
@@ -51,7 +51,7 @@ export class Fleet {
   start(count: number, sample: string, own: (instance: Instance) => object): void {
     for (let started = 0; started < count; started++) {
       const network = faulty(this.#redis);
-      const process = Object.assign(new EventEmitter(), { env: {}, pid: this.instances.length });
+      const process = Object.assign(new EventEmitter(), { env: { REDIS_URL }, pid: this.instances.length });
       const instance: Instance = {
         state: "running",
         kill: () => network.next("hang", { times: Infinity }),

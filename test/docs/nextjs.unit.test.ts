@@ -1,8 +1,9 @@
-/** Checks how the examples in docs/nextjs.md respond to a lost lock, without building a Next.js project. */
+/** Checks the examples in docs/nextjs.md without building a Next.js project. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { createLocks, isLockError, type Locks } from "../../src/index.ts";
+import { singleFlight } from "../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../src/testing.ts";
 import { exported } from "./exported.ts";
 
@@ -14,10 +15,12 @@ function call(name: "POST" | "sync", syncShop: Work): Promise<unknown> {
   const network = faulty(memory({ clock }));
   network.next("fail", { on: "extend", times: Infinity });
   const locks: Locks = createLocks(network, { clock });
-  const app = { getLocks: () => locks, syncShop };
-  const modules = { holdfast: { isLockError }, "../../locks": app, "../../shop": app, "./locks": app, "./shop": app };
+  const globals = { console: { error() {} } };
+  const setup = exported<object>("docs/nextjs.md", "// app/locks.ts", { holdfast: { isLockError } }, globals);
+  const app = { ...setup, getLocks: () => locks, syncShop };
+  const modules = { "../../locks": app, "../../shop": app, "./locks": app, "./shop": app };
   type Exports = Record<typeof name, () => Promise<unknown>>;
-  const example = exported<Exports>("docs/nextjs.md", `function ${name}(`, modules, { console: { error() {} } });
+  const example = exported<Exports>("docs/nextjs.md", `function ${name}(`, modules);
   return clock.runUntilSettled(example[name]());
 }
 
@@ -35,4 +38,24 @@ test("the server action asks to try again if the lock is lost during the work", 
 test.each(["POST", "sync"] as const)("%s rethrows the work's own error", async (name) => {
   const bug = new TypeError("a bug");
   await expect(call(name, () => Promise.reject(bug))).rejects.toBe(bug);
+});
+
+test("production does not serve a result from a preview deployment", async () => {
+  const store = memory();
+  const modules = {
+    holdfast: { createLocks },
+    "holdfast/upstash": { upstash: { fromEnv: () => store } },
+    "next/server": { after() {} },
+  };
+
+  for (const VERCEL_ENV of ["preview", "production"]) {
+    const globals = { globalThis: {}, process: { env: { VERCEL_ENV } } };
+    await using locks = exported<{ getLocks(): Locks }>(
+      "docs/nextjs.md",
+      "// app/locks.ts",
+      modules,
+      globals,
+    ).getLocks();
+    expect(await singleFlight(locks, "report", { keep: "1m" }, () => VERCEL_ENV)).toBe(VERCEL_ENV);
+  }
 });

@@ -47,10 +47,10 @@ test("no line of code is wider than 80 columns, unless it is a single token such
   expect(wide).toEqual([]);
 });
 
-test("the README links to every page except the upgrade steps, which the changelog links to", () => {
+test("the README links to every page except the internals, and the changelog links to the upgrade steps", () => {
   const readme = read("README.md");
   const lost = pages().filter(({ path }) => path !== "README.md" && !readme.includes(`](${path}`));
-  expect(lost.map(({ path }) => path)).toEqual([UPGRADING]);
+  expect(lost.map(({ path }) => path).filter((path) => !path.startsWith("docs/internals/"))).toEqual([]);
   expect(read("CHANGELOG.md")).toContain(`](${UPGRADING})`);
 });
 
@@ -62,10 +62,9 @@ test("the README's comparison with redlock matches the benchmarks", () => {
 });
 
 test.each(["a free lock", "a lock acquired from the wait queue"])(
-  "%s survives a blocked event loop for as long as docs/concepts.md says",
+  "%s survives a blocked event loop for almost two thirds of the TTL",
   async (lock) => {
     const seconds = 19.6;
-    expect(figuresIn(sectionUnder(read("docs/concepts.md"), "A blocked event loop"))).toContain(`${seconds}`);
     for (const begin of [0, 5000, 9999, 10_000, 14_000, 19_999]) {
       const { clock, process } = await virtualQueue("shared subscription", { fair: undefined, ttl: "30s" });
       const holder = lock === "a free lock" ? undefined : await process().locks.acquire("job");

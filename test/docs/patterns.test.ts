@@ -125,3 +125,26 @@ test("force-releasing a prefix frees only the locks under it", async () => {
   for await (const { name } of locks.list()) left.push(name);
   expect(left).toEqual(["importer"]);
 });
+
+test("a nested read lock works until a writer queues, and then times out", async () => {
+  const clock = virtualClock();
+  const locks = createLocks(memory({ clock }), { clock });
+  const readAgain = () => clock.runUntilSettled(locks.request("cache", { mode: "shared" }, () => "read"));
+  const outer = await locks.acquire("cache", { mode: "shared" });
+  expect(await readAgain()).toBe("read");
+
+  const writer = locks.request("cache", { wait: "2m" }, () => {});
+  await clock.advance(2000);
+  await expect(readAgain()).rejects.toMatchObject({ code: "TIMEOUT" });
+  await outer.release();
+  await clock.runUntilSettled(writer);
+});
+
+test("the body of a wrapped generator runs without the lock", async () => {
+  await using locks = createLocks(memory());
+  async function* isHeld() {
+    yield (await locks.query("rows")).held;
+  }
+  const generator = await locks.wrap(isHeld, { name: "rows" })();
+  expect((await generator.next()).value).toBe(false);
+});

@@ -6,13 +6,15 @@ import { mock } from "node:test";
 import { parentPort, workerData } from "node:worker_threads";
 import { command } from "../../adapters/command.ts";
 import { createLocks } from "../../src/index.ts";
-import { objects, type Send, server, servers } from "./clients.ts";
+import { objects, REDIS_URL, type Send, server, servers } from "./clients.ts";
 import type { Ended, Program } from "./programs.ts";
 
 const { programs, callers } = workerData as { programs: Program[]; callers: number };
 const done = async () => {};
 const variables = { UPSTASH_REDIS_REST_URL: "https://example.upstash.io", UPSTASH_REDIS_REST_TOKEN: "token" };
-Object.assign(process.env, variables);
+// The examples that run here create database clients, but never connect them.
+const urls = { REDIS_URL, DATABASE_URL: "postgres://db.invalid/app", MONGODB_URL: "mongodb://db.invalid" };
+Object.assign(process.env, variables, urls);
 const env = { ...variables, LOCKS: objects() };
 // Node 20 has no `navigator`.
 Reflect.deleteProperty(globalThis, "navigator");
@@ -71,7 +73,7 @@ function surroundings(calls: Ended["calls"]): object {
     bunRedis: { send: (name: string, args: string[]) => send([name, ...args]) },
     glide: { customCommand: send },
     denoRedis: { sendCommand: (name: string, args: string[]) => send([name, ...args]) },
-    database: { query: async () => ({ rowCount: 1 }) },
+    db: { query: async () => ({ rowCount: 1 }) },
     batches: [["a"], ["b"]],
     encrypt: async (text: string) => text,
     decrypt: async (text: string) => text,

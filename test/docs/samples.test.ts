@@ -36,15 +36,17 @@ test("every example runs in memory, and none keeps the process alive", { timeout
   const notRun = samples.filter((sample) => !sample.runnable).map(({ page }) => page.replace("docs/", ""));
   expect(Object.fromEntries(notRun.map((page) => [page, notRun.filter((each) => each === page).length]))).toEqual({
     "cloudflare.md": 2,
+    "common-mistakes.md": 10,
     "cron-jobs.md": 1,
     "database.md": 3,
     "fencing.md": 2,
-    "frameworks.md": 7,
+    "frameworks.md": 4,
     "migrations.md": 3,
     "mongodb.md": 1,
     "mysql.md": 1,
     "patterns.md": 1,
     "redis.md": 1,
+    "streaming.md": 4,
     "testing.md": 1,
     "internals/runtimes.md": 1,
     "internals/writing-an-adapter.md": 1,

@@ -84,6 +84,10 @@ describe("the search index", () => {
     ["SIGTERM", "production.md"],
     ["thundering herd", "single-flight.md"],
     ["exactly once", "fencing.md"],
+    ["stop button", "streaming.md"],
+    ["latest wins", "patterns.md"],
+    ["lost update", "common-mistakes.md"],
+    ["staging", "concepts.md"],
     ["mock", "testing.md"],
     // The table has no entry for these, and its entries must not displace them.
     ["cron", "cron-jobs.md"],
@@ -98,7 +102,7 @@ describe("the search index", () => {
     ["fastify", "frameworks.md"],
     ["pm2", "production.md"],
     ["commonjs", "getting-started.md"],
-    ["bundle size", "getting-started.md"],
+    ["bundle size", "workers.md"],
     ["check whether a lock is held", "concepts.md"],
     ["idempotancy", "fencing.md"],
   ])('the first result for "%s" is in %s', (query, page) => {

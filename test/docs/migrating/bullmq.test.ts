@@ -35,7 +35,8 @@ test("the BullMQ worker in docs/patterns.md runs twenty jobs, one at a time for 
     .replace(/new Redis\(.*\)/, "connected")
     .replace("1000", "50");
   const program = `${transformSync(source, { loader: "ts" }).code}return worker;`;
-  const surroundings = { DelayedError, Worker, connected: connection, createLocks, ioredis, charge };
+  const process = { env: { REDIS_URL: server.url } };
+  const surroundings = { process, DelayedError, Worker, connected: connection, createLocks, ioredis, charge };
   const made = new AsyncFunction(...Object.keys(surroundings), program)(...Object.values(surroundings));
   const worker: Worker = await made;
   const failures: unknown[] = [];

@@ -1,4 +1,4 @@
-/** Serves the chat route from docs/frameworks.md in any runtime, with a mock model and a history in memory. */
+/** Serves the chat route from docs/streaming.md in any runtime, with a mock model and a history in memory. */
 import * as ai from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { memory } from "../../../adapters/memory.ts";
@@ -36,7 +36,7 @@ const sleep = (ms: number) => new Promise<void>((resolve) => void setTimeout(res
 const refuse = () => Promise.reject(Object.assign(new Error("NOPERM no permissions"), { definitive: true }));
 
 /** Replies "Hello world", with dots after the first word for as long as it is paused. */
-function mockModel(chat: Chat, isPaused: () => Promise<boolean>): ai.LanguageModel {
+export function mockModel(chat: Pick<Chat, "prompts">, isPaused: () => Promise<boolean>): ai.LanguageModel {
   const delta = (text: string) => ({ type: "text-delta", id: "1", delta: text });
   const usage = { inputTokens: { total: 1 }, outputTokens: { total: 1 } };
   return new MockLanguageModelV4({
@@ -93,6 +93,7 @@ export async function handle(load: Load, request: Request, waitUntil?: RespondOp
     locks: createLocks({ set, eval: run }, { waitUntil }),
     model: mockModel(chat, () => isPaused("reply")),
     console: { error() {} },
+    findChat: async () => ({ id }),
     async loadChat() {
       const { messages } = chat;
       while (await isPaused("load")) await sleep(10);

@@ -1,4 +1,4 @@
-/** Runs the chat route from docs/frameworks.md over HTTP, with the AI SDK and its mock model. */
+/** Runs the chat route from docs/streaming.md over HTTP, with the AI SDK and its mock model. */
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -10,13 +10,13 @@ import { until } from "../../support/until.ts";
 import { compiled, exported } from "../exported.ts";
 import { type Chat, handle, type Load, type Stage, type Turn } from "./chat-server.ts";
 
-const SAMPLE = ["docs/frameworks.md", "streamText("] as const;
+const SAMPLE = ["docs/streaming.md", "streamText("] as const;
 
 // A Worker cannot evaluate code, so the route is part of its bundle.
 const WORKER = `
 import { handle } from "./chat-server.ts";
 export default { fetch: (request, env, context) => handle(route, request, context) };
-function route(modules, { locks, model, console, loadChat, saveChat }) {
+function route(modules, { locks, model, console, findChat, loadChat, saveChat }) {
   const module = {};
   const require = (name) => modules[name];
   { ${compiled(...SAMPLE)} }

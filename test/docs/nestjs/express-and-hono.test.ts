@@ -1,4 +1,4 @@
-/** Runs the Express and Hono examples from docs/frameworks.md against the real packages. */
+/** Runs the Express and Hono examples from docs/frameworks.md and docs/streaming.md against the real packages. */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
@@ -11,8 +11,9 @@ import { createLocks, isLockError } from "../../../src/index.ts";
 import { respond } from "../../../src/respond.ts";
 import { faulty } from "../../../src/testing.ts";
 import { exported } from "../exported.ts";
+import { declared } from "../programs.ts";
 
-const PATH = "/invoices/42/pay";
+const pathOf = (id: string) => `/invoices/${id}/pay`;
 const until = (condition: () => unknown) => vi.waitUntil(condition, { timeout: 20_000, interval: 5 });
 
 /** Locks in memory, and a `charge` whose calls run until the test settles them. */
@@ -23,11 +24,11 @@ function setUp() {
   const calls: { resolve(receipt: string): void; reject(error: Error): void }[] = [];
   const charge = () => new Promise<string>((resolve, reject) => calls.push({ resolve, reject }));
   const bodies: ReadableStreamDefaultController<Uint8Array>[] = [];
-  const streamCsv = (id: string, { signal }: { signal: AbortSignal }) =>
+  const streamCsv = (id: number, { signal }: { signal: AbortSignal }) =>
     new ReadableStream<Uint8Array>({
       start(controller) {
         bodies.push(controller);
-        controller.enqueue(new TextEncoder().encode(id));
+        controller.enqueue(new TextEncoder().encode(`${id}`));
         signal.addEventListener("abort", () => controller.error(signal.reason));
       },
     });
@@ -39,14 +40,18 @@ function setUp() {
     "node:stream": { Readable },
     "node:stream/promises": { pipeline },
   };
-  const globals = { locks, charge, streamCsv, receipts: new Map(), console: { error() {} } };
+  const receipts = new Map();
+  type ChargeOnce = (...args: unknown[]) => Promise<string>;
+  const fromFencing = declared<ChargeOnce>("docs/fencing.md", "chargeOnce", { charge, receipts });
+  const chargeOnce: ChargeOnce = async (...args) => (await fromFencing)(...args);
+  const globals = { locks, charge, chargeOnce, streamCsv, receipts, console: { error() {} } };
   return {
     network,
     locks,
     calls,
     charge,
     bodies,
-    load: <T>(part: string) => exported<T>("docs/frameworks.md", part, modules, globals),
+    load: <T>(part: string, page = "docs/frameworks.md") => exported<T>(page, part, modules, globals),
     queued: (count: number) => until(async () => (await locks.query("invoice:42")).waiting === count),
   };
 }
@@ -63,7 +68,7 @@ async function serve(app: Express) {
   let disconnects = 0;
   server.on("request", (_, response) => response.on("close", () => response.writableEnded || disconnects++));
   return {
-    post: (signal: AbortSignal | null = null) => fetch(url + PATH, { method: "POST", signal }),
+    post: (signal: AbortSignal | null = null, id = "42") => fetch(url + pathOf(id), { method: "POST", signal }),
     get: (path: string) => fetch(url + path),
     disconnected: () => until(() => disconnects > 0),
   };
@@ -78,18 +83,26 @@ const FRAMEWORKLOADS: Record<string, (load: Load) => Promise<Client>> = {
     const { app } = load<{ app: Hono }>("new Hono");
     // A runtime reports a disconnect to Hono by aborting the request's signal.
     return {
-      post: async (signal = null) => app.request(PATH, { method: "POST", signal }),
+      post: async (signal = null, id = "42") => app.request(pathOf(id), { method: "POST", signal }),
       disconnected: async () => {},
     };
   },
 };
 
 describe.each(Object.entries(FRAMEWORKLOADS))("the %s example", (_, start) => {
-  test("charges once for six concurrent requests", async () => {
+  test("responds with 404 and does no work if the ID is not an integer", async () => {
+    const { load, calls } = setUp();
+    const { post } = await start(load);
+    for (const id of ["abc", "4.2", "9007199254740993"]) expect((await post(null, id)).status).toBe(404);
+    expect(calls).toEqual([]);
+  });
+
+  test("charges once for six concurrent requests, however they spell the ID", async () => {
     const { load, calls, queued } = setUp();
     const { post } = await start(load);
-    const responses = Promise.all(Array.from({ length: 6 }, () => post()));
+    const responses = Promise.all(["42", "42", "42", "042", "+42", "%2042"].map((id) => post(null, id)));
     await queued(5);
+    await until(() => calls.length > 0);
     calls[0]?.resolve("paid");
     for (const response of await responses) expect(await response.json()).toEqual({ receipt: "paid" });
     expect(calls).toHaveLength(1);
@@ -147,9 +160,12 @@ describe.each(Object.entries(FRAMEWORKLOADS))("the %s example", (_, start) => {
   });
 });
 
+const STREAMING = "docs/streaming.md";
+
+/** Each downloads export 42 by another spelling of its ID. */
 const DOWNLOADS: Record<string, (load: Load) => Promise<Response>> = {
-  Express: async (load) => (await serve(load<{ app: Express }>("pipeline(").app)).get("/exports/42"),
-  Hono: async (load) => load<{ app: Hono }>("c.body(").app.request("/exports/42"),
+  Express: async (load) => (await serve(load<{ app: Express }>("pipeline(", STREAMING).app)).get("/exports/042"),
+  Hono: async (load) => load<{ app: Hono }>("c.body(", STREAMING).app.request("/exports/042"),
 };
 
 describe.each(Object.entries(DOWNLOADS))("the streaming %s example", (_, download) => {

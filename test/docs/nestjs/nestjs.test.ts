@@ -36,3 +36,8 @@ test("the example in docs/frameworks.md runs under Nest, and closes the locks af
     rmSync(folder, { recursive: true });
   }
 });
+
+test("with @locked above @Cron, three instances schedule the job and one runs it", () => {
+  const program = join(import.meta.dirname, "scheduled-job.ts");
+  expect(execFileSync(process.execPath, [program], { encoding: "utf8" })).toBe("runs: 1\n");
+});

@@ -6,7 +6,7 @@ import { Test } from "@nestjs/testing";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 
-const { Invoices, LOCKS, LocksModule } = await import(process.argv[2] as string);
+const { Invoices, LOCKS, LocksModule, REDIS } = await import(process.argv[2] as string);
 let connected = true;
 class DatabaseModule {
   onApplicationShutdown(): void {
@@ -28,6 +28,8 @@ const imports = [WorkerModule, DatabaseModule, LocksModule];
 const module = await Test.createTestingModule({ imports, providers: [Invoices] })
   .overrideProvider(LOCKS)
   .useValue(createLocks(memory()))
+  .overrideProvider(REDIS)
+  .useValue({ quit() {} })
   .compile();
 const invoices = module.get(Invoices);
 const locks: Locks = module.get(LOCKS);

@@ -1,0 +1,94 @@
+/** Follows "Stop from another request" in docs/streaming.md, with clients that never disconnect. */
+import * as ai from "ai";
+import { expect, onTestFinished, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, isLockError } from "../../../src/index.ts";
+import { respond } from "../../../src/respond.ts";
+import { until } from "../../support/until.ts";
+import { sampleOf } from "../fleet.ts";
+import { read } from "../markdown.ts";
+import { AsyncFunction, declared } from "../programs.ts";
+import { mockModel } from "./chat-server.ts";
+
+const PAGE = "docs/streaming.md";
+const PARTIAL = expect.stringMatching(/^Hello\.*$/);
+
+type Route = (request: Request) => Promise<Response>;
+
+/** Both routes, with the page's diff applied. */
+function routesCode(): string {
+  let code = sampleOf(PAGE, "streamText(") + sampleOf(PAGE, "function DELETE(");
+  for (const [, removed = "", added = ""] of read(PAGE).matchAll(/^- +(.*)[,;]\n\+ +(.*)[,;]$/gm)) {
+    expect(code).toContain(removed);
+    code = code.replace(removed, added);
+  }
+  return code;
+}
+
+function setUp() {
+  const store = memory();
+  const chat = { messages: [] as ai.UIMessage[], prompts: [] as number[], isSaveBlocked: false };
+
+  /** Sends a request to a new instance and reads the response. The reply to "endless" only ends if it is stopped. */
+  async function send(method: "POST" | "DELETE", text = ""): Promise<number> {
+    const locks = createLocks(store);
+    const timers: NodeJS.Timeout[] = [];
+    onTestFinished(() => locks.close().then(() => timers.forEach(clearTimeout)));
+    const polling = { locks, setTimeout: (poll: () => void, ms: number) => timers.push(setTimeout(poll, ms)) };
+    const scope = {
+      ...ai,
+      isLockError,
+      respond,
+      locks,
+      interruptSignal: await declared("docs/patterns.md", "interruptSignal", polling),
+      model: mockModel(chat, async () => text === "endless"),
+      findChat: async () => ({ id: "42" }),
+      loadChat: async () => chat.messages,
+      async saveChat(_id: string, messages: ai.UIMessage[]) {
+        await until(async () => !chat.isSaveBlocked, "the save stays blocked");
+        chat.messages = messages;
+      },
+    };
+    const load = new AsyncFunction(...Object.keys(scope), `${routesCode()}return ${method};`);
+    const route: Route = await load(...Object.values(scope));
+
+    const body = JSON.stringify({ id: "042", message: { id: text, role: "user", parts: [{ type: "text", text }] } });
+    const response = await route(new Request("https://app.example/", { method, body }));
+    await response.text();
+    return response.status;
+  }
+
+  const observer = createLocks(store);
+  return {
+    chat,
+    send,
+    replying: () => until(async () => chat.prompts.length > 0, "the reply does not start"),
+    queued: (count: number) => until(async () => (await observer.query("chat:42")).waiting === count, "not queued"),
+    saved: () => chat.messages.map(({ parts }) => parts.map((part) => ("text" in part ? part.text : "")).join("")),
+  };
+}
+
+test("Stop responds once the partial reply is saved", async () => {
+  const { send, replying, saved } = setUp();
+  const reply = send("POST", "endless");
+  await replying();
+
+  expect(await send("DELETE")).toBe(204);
+  expect(saved()).toEqual(["endless", PARTIAL]);
+  expect(await reply).toBe(200);
+});
+
+test("new messages interrupt the reply, and all of them are saved", async () => {
+  const { chat, send, replying, queued, saved } = setUp();
+  chat.isSaveBlocked = true;
+  const first = send("POST", "endless");
+  await replying();
+  const second = send("POST", "second");
+  await queued(1);
+  const third = send("POST", "third");
+  await queued(2);
+  chat.isSaveBlocked = false;
+
+  expect(await Promise.all([first, second, third])).toEqual([200, 200, 200]);
+  expect(saved()).toEqual(["endless", PARTIAL, "second", expect.any(String), "third", "Hello world"]);
+});
