@@ -18,7 +18,7 @@ const examplesOf = (path: string) =>
   blocksOf({ path, text: read(path) })
     .filter(({ language }) => language === "ts")
     .map(({ code }) => code);
-const [SETUP = "", SQLITE = "", GUARDED = ""] = examplesOf("docs/database.md");
+const [SETUP = "", SQLITE = "", GUARDED = "", GUARDED_SQLITE = ""] = examplesOf("docs/database.md");
 const [WITH_PG = "", DRIZZLE = "", UNGUARDED = ""] = examplesOf("docs/migrations.md");
 const WITH_DRIZZLE = WITH_PG.replace(/^await locks.*/ms, DRIZZLE);
 const EXIT = "process.exit();";
@@ -31,7 +31,7 @@ function createProject(parts: string[]): string {
   symlinkSync(root, join(folder, "node_modules/holdfast"));
   symlinkSync(join(root, "node_modules/pg"), join(folder, "node_modules/pg"));
   symlinkSync(join(root, "test/backends/database/node_modules/drizzle-orm"), join(folder, "node_modules/drizzle-orm"));
-  writeFileSync(join(folder, "main.mjs"), parts.join("\n"));
+  writeFileSync(join(folder, "main.mjs"), parts.join("\n").replace("/var/lib/app", folder));
   return folder;
 }
 
@@ -76,6 +76,39 @@ test.skipIf(!isBuiltin("node:sqlite"))("three processes take turns in a new SQLi
   await run(folder, [process.execPath, "-e", enableWal], {});
   await Promise.all([1, 2, 3].map(() => run(folder, [process.execPath, "main.mjs"], {})));
   expect(readFileSync(join(folder, "turns"), "utf8")).toBe("()()()");
+});
+
+/** Runs the guarded SQLite example in several processes, and resolves to their output and the final balance. */
+async function deposit(example: string, workers: number): Promise<{ output: string; balance: unknown }> {
+  const { DatabaseSync } = await import("node:sqlite");
+  const folder = createProject([example]);
+  using db = new DatabaseSync(join(folder, "app.db"));
+  db.exec("PRAGMA journal_mode = WAL; CREATE TABLE accounts AS SELECT 42 AS id, 0 AS balance");
+
+  const runs = Array.from({ length: workers }, () => run(folder, [process.execPath, "main.mjs"], {}));
+  const output = (await Promise.all(runs)).join("");
+  return { output, balance: db.prepare("SELECT balance FROM accounts").get()?.balance };
+}
+
+const SLOW_WORK = /\/\/ Await any slow work.*/;
+const PAUSE = "const pause = () => new Promise((resolve) => setTimeout(resolve, 5));";
+
+test("four workers lose none of 40 guarded writes in SQLite", async () => {
+  const repeated = GUARDED_SQLITE.replace(/^await locks/m, "for (let i = 0; i < 10; i++) $&");
+  // Other locks keep the file busy, as they would in an application.
+  const otherLocks = "(async () => { for (;;) await locks.request(crypto.randomUUID(), pause); })();\n$&";
+  const example = repeated.replace(/^for /m, otherLocks).replace(SLOW_WORK, "await pause();");
+  expect(await deposit(PAUSE + example + EXIT, 4)).toMatchObject({ balance: 400 });
+});
+
+test("the SQLite example rolls back when its lock has been taken", async () => {
+  const steal = 'await createLocks(store).request("account:42", { steal: true }, () => {});';
+  const report = '.catch((error) => console.log(error.message, "open:", db.isTransaction));';
+  const example = GUARDED_SQLITE.replace(SLOW_WORK, steal).replace(/;\n$/, report);
+  expect(await deposit(example, 1)).toEqual({
+    output: expect.stringContaining("not the last one of its lock open: false"),
+    balance: 0,
+  });
 });
 
 test.each([

@@ -1,4 +1,4 @@
-/** Runs the procedures of the Redis page with a holder, and checks its table of choices against a rolling restart. */
+/** Runs the procedures of docs/redis-failovers.md with a holder, and checks its table against a rolling restart. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ noUnhandledRejections();
 
 type Replicas = number | "all";
 
-const page = read("docs/redis.md");
+const page = read("docs/redis-failovers.md");
 const PATIENT = { wait: "1m" };
 const DURABLE = ["--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", "0"];
 
@@ -115,25 +115,23 @@ describe.concurrent('with replicas: "all"', () => {
 });
 
 describe.concurrent("a rolling restart of three servers matches the table", () => {
-  const rows = tableUnder(page, "Replicas");
+  const rows = tableUnder(page, "Choose a setup");
 
   /** What the table promises for a choice. */
-  function promised(choice: string, countsEveryReplica = false) {
+  function promised(choice: string) {
     const [, ...cells] = rows.find(([name]) => name?.includes(choice)) ?? [];
-    const [hasTwoHolders, keepsWorking] = cells.map(
-      (cell) => cell.startsWith("Yes") && !(countsEveryReplica && cell.includes("unless it counts every replica")),
-    );
+    const [hasTwoHolders, keepsWorking] = cells.map((cell) => cell.startsWith("Yes"));
     return { hasTwoHolders, keepsWorking };
   }
 
   test.for([
     [0, "No option"],
-    [1, "A number"],
-    [2, "A number"],
+    [1, "replicas: 1"],
+    [2, "replicas: 2"],
     ["all", '"all"'],
   ] as const)("with replicas: %s", async ([replicas, choice], context) => {
     const { adapter, locksOn, durable, expectStillHeld } = toolsOf(context);
-    const { hasTwoHolders, keepsWorking } = promised(choice, replicas === 2);
+    const { hasTwoHolders, keepsWorking } = promised(choice);
     const primary = await durable();
     const [successor, other] = await Promise.all([durable(primary), durable(primary)]);
     await untilReplicating(primary, 2);
@@ -152,6 +150,8 @@ describe.concurrent("a rolling restart of three servers matches the table", () =
     // Sentinel promotes a replica before clients and the other replica learn of it.
     await askOnce(successor.url, "REPLICAOF", "NO", "ONE");
     await untilConnected(primary, 1);
+    await locksOn(adapter(successor)).acquire("only on the new primary", PATIENT);
+    context.expect(await locks.query("only on the new primary")).toMatchObject({ held: false });
     const first = await locks.acquire("contested", { wait: hasTwoHolders ? "1m" : "2s" }).catch(() => undefined);
     await askOnce(other.url, "REPLICAOF", successor.host, `${successor.port}`);
     await primary.stop();

@@ -6,7 +6,7 @@ import { startDeployment } from "../support/failover/deployment.ts";
 import { blocksOf, read } from "./markdown.ts";
 import { AsyncFunction } from "./programs.ts";
 
-const page = read("docs/redis.md");
+const page = read("docs/redis-failovers.md");
 
 /** Runs the example against the Sentinel on this port. */
 async function runExample(port: number): Promise<Locks> {

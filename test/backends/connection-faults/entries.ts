@@ -36,7 +36,7 @@ export interface Connection {
 
 export interface Client<ServerName extends string = string> {
   name: string;
-  /** Its row in docs/guarantees.md, which several entries can share. @default its name */
+  /** Its name in docs/guarantees.md, which several entries can share. @default its name */
   row?: string;
   server: ServerName;
   /** Sets the client up as the manual does. Imports its package only now, so that reading the entries needs none. */
@@ -45,7 +45,7 @@ export interface Client<ServerName extends string = string> {
   isLongOnly?: boolean;
   /** How long it waits for a silent connection, in milliseconds, if no option shortens that. */
   fixedTimeout?: number;
-  /** The options without which it does not survive a fault. */
+  /** The settings without which it does not survive a fault, as the manual writes them. */
   needs?: Partial<Record<FaultName, string[]>>;
   /** The faults that it does not survive, and the error with which their tests must fail. */
   limits?: Partial<Record<FaultName, RegExp>>;

@@ -3,34 +3,35 @@ import { read, sectionUnder, tableUnder } from "../../docs/markdown.ts";
 import { MONGODB_CLIENTS } from "./clients/mongodb.ts";
 import { REDIS_CLIENTS } from "./clients/redis.ts";
 import { SQL_CLIENTS } from "./clients/sql.ts";
-import type { Client, FaultName } from "./entries.ts";
 
-const COLUMNS: Record<FaultName, string> = {
-  reset: "Reset",
-  resetDefaultPool: "Reset",
-  silent: "Silent",
-  stall: "Stall",
-  outage: "Outage",
-  wrongPassword: "Refusal",
-  missingPrivilege: "Refusal",
-  closedClient: "Refusal",
+const page = read("docs/guarantees.md");
+const CLIENTS = [...REDIS_CLIENTS, ...SQL_CLIENTS, ...MONGODB_CLIENTS];
+
+const NEEDED_FOR: Record<string, string> = { silent: "Silent connections", reset: "Reset connections" };
+const GOES_WRONG: Record<string, string> = {
+  silent: "A silent connection loses the lock",
+  wrongPassword: "A wrong password is retried until `wait` ends",
 };
-const HEADINGS = [...new Set(Object.values(COLUMNS))];
 
-function cellOf({ limits, needs, exempt }: Client, heading: string): string {
-  const faults = (Object.keys(COLUMNS) as FaultName[]).filter((fault) => COLUMNS[fault] === heading);
-  if (faults.every((fault) => exempt?.[fault])) return "Untested";
-  if (faults.some((fault) => limits?.[fault])) return "No";
-  const options = faults.flatMap((fault) => needs?.[fault] ?? []);
-  return options.map((option) => `\`${option}\``).join(", ") || "Yes";
-}
+const settings = tableUnder(page, "Required client settings");
+const exceptions = tableUnder(page, "Clients with exceptions");
+const rowsOf = (table: string[][], client: string) => table.filter(([name]) => name === client);
 
-test("the table in docs/guarantees.md says what the entries do", () => {
-  const page = read("docs/guarantees.md");
-  const rows = [...REDIS_CLIENTS, ...SQL_CLIENTS, ...MONGODB_CLIENTS].map((client) =>
-    [client.row ?? client.name, ...HEADINGS.map((heading) => cellOf(client, heading))].join(" | "),
-  );
-  expect(sectionUnder(page, "Connection faults")).toContain(`| Client | ${HEADINGS.join(" | ")} |`);
-  // Entries that share a row must agree.
-  expect(tableUnder(page, "Connection faults").map((row) => row.join(" | "))).toEqual([...new Set(rows)]);
+test.each(CLIENTS)("docs/guarantees.md has the settings and exceptions of $name", (client) => {
+  const name = client.row ?? client.name;
+  const needs = Object.entries(client.needs ?? {}).map(([fault, options]) => [
+    name,
+    options.map((option) => `\`${option}\``).join(", "),
+    NEEDED_FOR[fault],
+  ]);
+  const limits = Object.keys(client.limits ?? {}).map((fault) => [name, GOES_WRONG[fault], expect.any(String)]);
+
+  expect(rowsOf(settings, name)).toEqual(needs);
+  expect(rowsOf(exceptions, name)).toEqual(limits);
+  if (needs.length + limits.length === 0) expect(sectionUnder(page, "Connection faults")).toContain(name);
+});
+
+test("docs/guarantees.md lists no client that is not tested", () => {
+  const tested = CLIENTS.map(({ row, name }) => row ?? name);
+  for (const [name] of [...settings, ...exceptions]) expect(tested).toContain(name);
 });

@@ -7,7 +7,7 @@ export const MONGODB_CLIENTS: Client<"mongodb">[] = [
   {
     name: "MongoDB",
     server: "mongodb",
-    needs: { silent: ["maxPoolSize", "socketTimeoutMS"] },
+    needs: { silent: ["maxPoolSize: 2", "socketTimeoutMS: 10000"] },
     async open({ url, poolSize, responseTimeout, connectTimeout, isScaled }) {
       const { MongoClient } = await import("../../mongodb/driver.ts");
       const mongo = new MongoClient(url, {

@@ -20,7 +20,7 @@ function overIoredis(name: string, from: string, variant: Variant & { options?: 
     row: "ioredis",
     server: "redis",
     isLongOnly,
-    needs: { silent: ["socketTimeout"] },
+    needs: { silent: ["socketTimeout: 10000"] },
     async open({ url, responseTimeout }) {
       const { Redis } = (await import(from)) as typeof import("ioredis");
       const redis = new Redis(url, {
@@ -103,7 +103,7 @@ export const REDIS_CLIENTS: Entry[] = [
   {
     name: "@upstash/redis",
     ...OVER_HTTP,
-    needs: { silent: ["signal"] },
+    needs: { silent: ["signal: () => AbortSignal.timeout(5000)"] },
     async open({ url, connectTimeout }) {
       const { Redis } = await import("@upstash/redis");
       // Stops the client's own retries when the test ends.

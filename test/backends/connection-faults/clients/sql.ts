@@ -23,7 +23,7 @@ export const SQL_CLIENTS: Entry[] = [
   {
     name: "pg",
     server: "postgres",
-    needs: { silent: ["max"] },
+    needs: { silent: ["max: 2"] },
     async open({ url, poolSize, responseTimeout, connectTimeout, isScaled }) {
       const { Pool } = await import("pg");
       const timeouts = { connectionTimeoutMillis: connectTimeout, idleTimeoutMillis: 0 };
@@ -34,24 +34,24 @@ export const SQL_CLIENTS: Entry[] = [
   {
     name: "postgres.js 4",
     server: "postgres",
-    needs: { silent: ["max", "query_timeout"] },
+    needs: { silent: ["max: 2", "query_timeout: 10"] },
     async open({ url, poolSize, responseTimeout, connectTimeout }) {
       const { default: postgres } = await import("postgres");
       const timeouts = { connect_timeout: connectTimeout / 1000, query_timeout: responseTimeout / 1000 };
-      return overPool(postgres(url, { ...(poolSize && { max: poolSize }), ...timeouts, onnotice: ignore }));
+      return overPool(postgres(url, { ...(poolSize && { max: poolSize }), ...timeouts, backoff: 1, onnotice: ignore }));
     },
   },
   {
     name: "postgres.js 3",
     server: "postgres",
     isLongOnly: true,
-    needs: { reset: ["max"] },
+    needs: { reset: ["max: 2"] },
     limits: { silent: LOSES_LOCK },
-    exempt: { resetDefaultPool: "Its random reconnect delay grows with each dead connection, so only some runs fail." },
+    exempt: { resetDefaultPool: "Each dead connection adds a reconnect delay, so the result depends on timing." },
     async open({ url, poolSize, connectTimeout }) {
       const { postgres3 } = await drivers();
       const options = { ...(poolSize && { max: poolSize }), connect_timeout: connectTimeout / 1000, onnotice: ignore };
-      const sql = postgres3(url, options);
+      const sql = postgres3(url, { ...options, backoff: () => 1 });
       // Without a timeout, `end` can wait forever for a connection that has dropped.
       return { transport: database(sql), close: () => sql.end({ timeout: 0 }) };
     },
@@ -66,7 +66,7 @@ export const SQL_CLIENTS: Entry[] = [
   {
     name: "@libsql/client",
     ...TURSO,
-    needs: { silent: ["fetch"] },
+    needs: { silent: ["fetch: (request: Request) => fetch(request, { signal: AbortSignal.timeout(5000) })"] },
     async open({ url, connectTimeout }) {
       const timed = (request: Request) => fetch(request, { signal: AbortSignal.timeout(connectTimeout) });
       return overTurso((await drivers()).createLibsqlClient({ ...tursoAt(url), fetch: timed }));
@@ -75,7 +75,7 @@ export const SQL_CLIENTS: Entry[] = [
   {
     name: "@tursodatabase/serverless",
     ...TURSO,
-    needs: { silent: ["defaultQueryTimeout"] },
+    needs: { silent: ["defaultQueryTimeout: 5000"] },
     open: async ({ url, connectTimeout }) =>
       overTurso((await drivers()).connectTurso({ ...tursoAt(url), defaultQueryTimeout: connectTimeout })),
   },

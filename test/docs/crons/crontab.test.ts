@@ -1,0 +1,27 @@
+/** Runs the daily script from docs/cli.md. */
+import { expect, onTestFinished, test } from "vitest";
+import { startRedis } from "../../support/redis-server.ts";
+import { start } from "../examples/support/run.ts";
+import { blocksOf, read, root } from "../markdown.ts";
+
+const blocks = blocksOf({ path: "", text: read("docs/cli.md") });
+const SCRIPT = blocks.find(({ code }) => code.includes("cron:daily"))?.code ?? "";
+
+async function runScript(script: string, job: string, url: string): Promise<{ code: unknown; output: string }> {
+  const local = script.replace("holdfast", `"${process.execPath}" dist/cli/main.js`).replace("node report.js", job);
+  const shell = start(root, ["/bin/sh", "-c", local], { REDIS_URL: url });
+  const { code } = await shell.ended;
+  return { code, output: shell.printed() };
+}
+
+test.each([
+  { outcome: "succeeds", job: "true", code: 0, script: SCRIPT },
+  { outcome: "fails", job: "false", code: 1, script: SCRIPT },
+  { outcome: "hangs", job: "sleep 600", code: 114, script: SCRIPT.replace("--max-hold 1h", "--max-hold 2s --ttl 2s") },
+])("a job that $outcome exits with $code, and a late machine skips it quietly", async ({ job, code, script }) => {
+  const server = await startRedis();
+  onTestFinished(() => server.stop());
+
+  expect(await runScript(script, job, server.url)).toMatchObject({ code });
+  expect(await runScript(SCRIPT, "echo repeated", server.url)).toEqual({ code: 0, output: "" });
+});
