@@ -78,7 +78,7 @@ describe("the search index", () => {
     ["tryLock", "concepts.md"],
     ["stuck lock", "runbook.md"],
     ["timeout", "errors.md"],
-    ["sentinel", "redis.md"],
+    ["sentinel", "redis-failovers.md"],
     ["next.js", "nextjs.md"],
     ["cloudflare workers", "workers.md"],
     ["SIGTERM", "production.md"],
