@@ -3,6 +3,7 @@ import type { Failure } from "../backend/failures.ts";
 import type { Attempt, Claim, LockTarget, Wait } from "../backend/store.ts";
 import { cleanUp } from "./clean-up.ts";
 import type { Context } from "./context.ts";
+import { minusDrift } from "./deadline.ts";
 import type { Pace } from "./pace.ts";
 
 /** How a wait ended without the lock. */
@@ -49,6 +50,8 @@ export class TokenState {
   /** A quorum releases partial grants itself, and may only find out later whether there were any. */
   #isSpentOnQuorum: (() => boolean) | undefined;
   #requestsInAttempt = 0;
+  /** On the monotonic clock. */
+  #lastSentAt = 0;
   /** Whether a request with this token got no response in time. */
   #hasUnanswered = false;
   /** Shared with the token's requests, whose responses may arrive after the token was replaced. */
@@ -82,6 +85,7 @@ export class TokenState {
   send<T>(command: (timeout: number) => Promise<T>, timeout: number): Promise<T> {
     this.#requestsInAttempt++;
     const sentAt = this.#context.clock.monotonic();
+    this.#lastSentAt = sentAt;
     const afterward = this.#afterward;
 
     const response = command(timeout);
@@ -114,7 +118,10 @@ export class TokenState {
       return;
     }
 
-    if (isUnanswered) this.onUnanswered();
+    // A request that the end of the wait cut short is not overdue. Timers can fire slightly early.
+    const waited = this.#context.clock.monotonic() - this.#lastSentAt;
+    const isOverdue = waited >= minusDrift(this.#target.settings.commandTimeout);
+    if (isUnanswered && isOverdue) this.onUnanswered();
 
     // A refusal only covers the last request. A plain SET before it may have returned null because it was executed
     // twice, and its first execution acquired the lock.

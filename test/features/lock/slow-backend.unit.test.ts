@@ -153,6 +153,14 @@ test("a late release does not shorten the lease of the next waiter in its proces
   expect(lease.remaining()).toBe(29_698);
 });
 
+test("a timely response that only missed a short wait repeats the cleanup that overtook its request", async () => {
+  const { clock, locks, network, store } = setUp(undefined, { fence: false, wait: 50 });
+  network.treat = ({ command }) => (command === "release" ? { answers: 100 } : { arrives: 100 });
+  await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
+  await clock.advance(1000);
+  expect(lockKeys(store)).toEqual([]);
+});
+
 describe("a late renewal", () => {
   test.each([1, 2])("keeps a lock with a limit of %i, and the lease never outlasts its key", async (limit) => {
     const { clock, locks, network, store, events } = setUp();
