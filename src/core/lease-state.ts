@@ -1,7 +1,29 @@
 // Separate from lease-handle.ts, so that a subpath module can read a lease without bundling the core.
 
-import type { Leased } from "./lease-handle.ts";
+import type { Hold } from "./hold.ts";
 import { REVISION } from "./revision.ts";
+
+/** What a lease needs from the underlying lock, which may be a multi-key lock. */
+export type Leased = Pick<
+  Hold,
+  | "keys"
+  | "settings"
+  | "token"
+  | "fence"
+  | "ttl"
+  | "left"
+  | "expiresAt"
+  | "refresh"
+  | "extend"
+  | "release"
+  | "releaseQuietly"
+  | "signal"
+  | "lossError"
+> & {
+  /** The names of a multi-key lock. */
+  readonly names?: readonly string[];
+  readonly isOfQuorum?: boolean;
+};
 
 export const LEASED: unique symbol = /* @__PURE__ */ Symbol.for(`holdfast.lease.${REVISION}`);
 
