@@ -29,3 +29,8 @@ test("minHold does not count the time between handOver and restore", async () =>
   await locks.restore(serialized).release();
   expect(await locks.query("x")).toMatchObject({ kept: true, remaining: 2 * HOUR });
 });
+
+test("a maxHold below the default TTL is rejected with the TTL as the reason", async () => {
+  const { message } = await failsWith("OPTIONS", virtualLocks().locks.acquire("x", { maxHold: "4s" }));
+  expect(message).toMatch(/"ttl".*at least 30s/);
+});
