@@ -54,7 +54,9 @@ function execute(dir: string, args: string[]): Promise<string> {
   });
 }
 
-const isInCli = ({ changed }: Mutant) => [...changed.keys()].some((file) => file.startsWith("cli/"));
+/** The CLI also bundles a few modules of the library. */
+const isInCli = ({ changed, killer }: Mutant) =>
+  killer.startsWith("cli/") || [...changed.keys()].some((file) => file.startsWith("cli/"));
 
 /** Builds `dist`, which most tests of the CLI run. A silent build only prints errors. */
 async function build(dir: string, config: string): Promise<void> {
