@@ -32,7 +32,7 @@ export const EXIT_DESCRIPTIONS: readonly (readonly [code: string, meaning: strin
   ["3", "server unreachable, request rejected or invalid response"],
   ["70", "internal error (a bug in holdfast)"],
   ["111, 112, 113", "run --distinct-codes: instead of 1, 2, 3"],
-  ["114", "run: the lock was lost or --max-hold ran out while COMMAND was running"],
+  ["114", "run: COMMAND lost the lock or reached --max-hold"],
   ["126", "run: COMMAND cannot be executed"],
   ["127", "run: COMMAND was not found"],
 ];
