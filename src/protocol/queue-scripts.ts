@@ -65,7 +65,7 @@ local function hand_over()
 
   dequeue(waiter.entry, waiter.id)
   local fence = record_grant(waiter.id, items, record_ttl, next_fence(last_fence, time))
-  call('SET', lock, '${RESERVED}' .. waiter.token, 'PX', waiter.left)
+  call('SET', lock, '${RESERVED}' .. waiter.token, 'PX', ms(waiter.left))
   wake(waiter, ' ' .. fence)
   return '${RESERVED}' .. waiter.token
 end
@@ -90,12 +90,12 @@ call('ZADD', queue, ('%.2f'):format(expires_at), address)
 local ahead = call('ZRANK', queue, entry)
 if not ahead then
   -- Remove expired addresses.
-  call('ZREMRANGEBYSCORE', queue, '${MAX_ENTRY_SCORE + 1}', ('%.0f'):format(now))
+  call('ZREMRANGEBYSCORE', queue, '${MAX_ENTRY_SCORE + 1}', ms(now))
 
   -- A new waiter goes to the back regardless of the clock. One whose entry was lost rejoins at the time its call began.
   local began_at = now - ${QUEUE_EPOCH} - (tonumber(waited) or 0)
   local back = waited == '' and call('ZREVRANGEBYSCORE', queue, '${MAX_ENTRY_SCORE}', '0', 'WITHSCORES', 'LIMIT', '0', '1')[2]
-  call('ZADD', queue, ('%.0f'):format(math.max((back or 0) + 1, began_at)), entry)
+  call('ZADD', queue, ms(math.max((back or 0) + 1, began_at)), entry)
 
   -- A queue that this script has created has no TTL yet.
   ahead = call('ZRANK', queue, entry)
