@@ -12,3 +12,9 @@ export function unusable(text: string, hint: string): Error {
 export function permanent(text: string, hint: string): Error {
   return new AdapterError(text, { hint, kind: "permanent" });
 }
+
+/** The error of Durable Objects and D1 once a Cloudflare account has reached its spending cap. */
+export const SPENDING_CAP: { pattern: RegExp; hint: string } = {
+  pattern: /spend(ing)? (cap|limit)/i,
+  hint: "Raise the spending cap of this account",
+};

@@ -1,3 +1,4 @@
+import { SPENDING_CAP } from "../../support/errors.ts";
 import { type Advice, type Errors, Hint, OVER_HTTP, textOf, unsupported, withAdvice } from "../errors.ts";
 
 /** node:sqlite has one code for all errors, and SQLite's own as a number. */
@@ -21,6 +22,7 @@ const ADVICE: readonly Advice[] = [
   [BUSY, "Another connection is writing to this file. Keep its transactions short", "transient"],
   [/D1 DB is overloaded/, "Send fewer queries to this database", "transient"],
   [/free tier daily/, "Wait until midnight UTC or upgrade to the paid plan", "permanent"],
+  [SPENDING_CAP.pattern, SPENDING_CAP.hint, "permanent"],
   [/maximum (DB size|account storage)|\bSQLITE_FULL/, "Delete some data or raise the storage limit", "permanent"],
   ...OVER_HTTP,
   // Turso also sends this while it moves a database.

@@ -1,13 +1,14 @@
 // Cloudflare platform errors that workerd cannot be made to throw. The messages come from Cloudflare's docs.
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { durableObject } from "../../../adapters/durable-object.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { rejection } from "../../support/outcome.ts";
+import { outcome, rejection } from "../../support/outcome.ts";
 import { lockKeys, virtualLocks } from "../../support/virtual-locks.ts";
 
 const API_LIMIT = new Error("Too many API requests by single worker invocation.");
 const DEPTH_LIMIT = new Error("Subrequest depth limit exceeded. This request recursed through Workers too many times.");
+const SPENDING_CAP = Object.assign(new Error("This account has exceeded its spending cap."), { retryable: true });
 const OVERLOADED = Object.assign(new Error("Durable Object is overloaded. Too many requests queued."), {
   overloaded: true,
   retryable: false,
@@ -26,6 +27,7 @@ function failing(error: Error, fails: (nth: number) => boolean) {
 test.each([
   [API_LIMIT, "Acquire fewer locks per invocation"],
   [DEPTH_LIMIT, "through fewer Workers"],
+  [SPENDING_CAP, "Raise the spending cap"],
 ])("an exhausted limit ends the wait immediately: %s", async (error, advice) => {
   const { locks, times } = failing(error, () => true);
   const refusal = {
@@ -55,4 +57,23 @@ test("the error's cause keeps the platform's flags, and the cleanup is retried",
   expect(error).toMatchObject({ code: "BACKEND", cause: { overloaded: true, retryable: false } });
   await clock.advance(30_000);
   expect(times).toHaveLength(4);
+});
+
+test.each([
+  ["Durable Object reset because its code was updated.", { retryable: true }, 2],
+  ["A restart in words that we have never seen.", { retryable: true }, 2],
+  ["Network connection lost.", {}, 2],
+  ["Network connection lost.", { retryable: false }, 1],
+  ["Network connection lost.", { retryable: true, overloaded: true }, 1],
+  ["Too many subrequests.", { retryable: true }, 1],
+  [SPENDING_CAP.message, { retryable: true }, 1],
+  ["The object threw.", {}, 1],
+])("after %j with %o, a command is sent %i times", async (message, properties, sends) => {
+  const fetch = vi.fn(async () => Response.json("OK"));
+  fetch.mockRejectedValueOnce(Object.assign(new Error(message), properties));
+  const transport = durableObject({ idFromName: () => ({}), get: () => ({ fetch }) });
+
+  const { value } = await outcome(transport.set("lock:x", "token", { nx: true, px: 1000 }));
+  expect(fetch).toHaveBeenCalledTimes(sends);
+  expect(value).toBe(sends === 2 ? "OK" : undefined);
 });
