@@ -150,6 +150,18 @@ test.each([
   for (const fence of [true, false]) await lifeOf(stock, fence);
 });
 
+test.each(["return 1", "not Lua", "# not Lua", "#!lua\nreturn 1"])(
+  "the script %j leaves the flag on",
+  async (script) => {
+    const transport = rest.transport();
+    const lock = rest.fresh();
+    await outcome(transport.eval(script, [lock.key], []));
+
+    await transport.eval("return 2", [lock.key], []);
+    expect(rest.server.requests.at(-1)?.command[1]).toBe(`${FLAG}return 2`);
+  },
+);
+
 test.each(["stall", "stallBody"] as const)("the adapter's timeout aborts the request: %s", async (kind) => {
   const lock = rest.fresh();
   const fault = rest.server.faults.next(kind, { when: lock.about });
