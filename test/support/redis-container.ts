@@ -56,7 +56,8 @@ export async function startClusterContainer(args: string[]): Promise<RedisServer
   const run = (script: string) => started.exec(["sh", "-c", script]);
   const nodes = [...ports].map((port) =>
     describe(started, port, {
-      pid: 0,
+      // It has none on this machine. `process.kill` rejects NaN, whereas 0 would signal our own process group.
+      pid: Number.NaN,
       async kill(signal) {
         const pid = (await run(`cat ${nodeDir(port)}/pid`)).output.trim();
         await run(`kill -${signal.slice(3)} ${pid}`);

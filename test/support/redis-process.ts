@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdtemp } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "./free-port.ts";
+import { pidOf } from "./pid.ts";
 import type { RedisOptions, RedisServer } from "./redis-server.ts";
 import { RespError, respClient, text } from "./resp.ts";
 import { until } from "./until.ts";
@@ -42,8 +42,8 @@ async function spawnOn(binary: string, port: number, options: RedisOptions): Pro
     log = (log + chunk).slice(-2000);
   });
   const exited = new Promise<void>((resolve) => child.once("exit", () => resolve()));
-  await once(child, "spawn");
-  const watchdog = spawn("/bin/sh", ["-c", WATCHDOG, "sh", String(child.pid), ownDir], {
+  const pid = await pidOf(child);
+  const watchdog = spawn("/bin/sh", ["-c", WATCHDOG, "sh", String(pid), ownDir], {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true, // Ctrl-C signals the whole process group, and the watchdog must survive it to clean up.
   });
@@ -57,7 +57,7 @@ async function spawnOn(binary: string, port: number, options: RedisOptions): Pro
     host: "127.0.0.1",
     port,
     url: `redis://127.0.0.1:${port}`,
-    pid: child.pid ?? 0,
+    pid,
     async kill(signal) {
       child.kill(signal);
       if (signal !== "SIGSTOP" && signal !== "SIGCONT") await exited;

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { pidOf } from "../../support/pid.ts";
 import { shareRedis } from "../../support/redis-server.ts";
 import { removeKeys } from "../../support/remove-keys.ts";
 import { type Station, startStation } from "../../support/rest-control.ts";
@@ -47,6 +48,8 @@ async function runProcess(runtime: Runtime, project: string, place: Place): Prom
     // Use a separate process group, so that its children can be killed with it.
     detached: true,
   });
+  const group = await pidOf(child);
+
   let [output, errors] = ["", ""];
   child.stdout.setEncoding("utf8").on("data", (chunk) => {
     output += chunk;
@@ -56,7 +59,7 @@ async function runProcess(runtime: Runtime, project: string, place: Place): Prom
   });
   const stop = () => {
     try {
-      process.kill(-(child.pid ?? 0), "SIGKILL");
+      process.kill(-group, "SIGKILL");
     } catch {}
   };
   process.once("exit", stop);
