@@ -3,6 +3,9 @@ import type { Client } from "./client.ts";
 /** The documented command timeouts between repeats. They are not imported, so that a change to the library fails. */
 const INTERVALS = { unknown: [1, 6, 12, 24], single: [6, 12, 24], pool: [1] };
 
+/** How early a simulated timer can fire because of floating-point error, in milliseconds. */
+const ROUNDING = 0.001;
+
 /** How long one call may keep waiting for an overdue reply, during which the progress checks expect no request. */
 export class Pacing {
   /** How long it may wait for its last acquire request beyond one command timeout, in milliseconds. */
@@ -52,6 +55,11 @@ export class Pacing {
       else if (isAcquire) this.#replyToOriginal = { sentAt, at: this.#timeline.now };
     };
     reply.then(onReply, onReply);
+  }
+
+  /** Whether the call may repeat an unanswered request that it first sent `age` ms ago, on its monotonic clock. */
+  mayRepeatAfter(age: number): boolean {
+    return age > this.#timeout - ROUNDING && age < this.#oldestUsefulGrant - ROUNDING;
   }
 
   /** If the reply that has just arrived belongs to a request that was since repeated, how long it took. Otherwise 0. */

@@ -14,6 +14,15 @@ const RAREST = 5000;
 /** How long a polling caller waits before it joins the queue, in ms, if the lock passes directly between holders. */
 const QUEUE_AFTER = 1000;
 
+/** A request that does not join the queue, and its repeats. */
+interface Poll {
+  /** When its first copy was sent, on its client's monotonic clock. */
+  sentAt: number;
+  lastCopy?: Promise<unknown>;
+  /** Whether any copy has had a reply, or the last one has failed. */
+  hasEnded: boolean;
+}
+
 /** A call that is waiting for a lock. Times are in simulation time, and `Infinity` means never. */
 interface Wait {
   label: string;
@@ -35,6 +44,8 @@ interface Wait {
   knownAt: number;
   /** Whether a reply has told this polling caller to join the queue. */
   mustQueue: boolean;
+  /** Its last request, if that was a poll. */
+  poll: Poll | undefined;
   /** When its queue entry expires. */
   lapses: number;
   /** When it lost its queue entry. */
@@ -77,6 +88,7 @@ export class Waits {
       queuedAt: Infinity,
       knownAt: Infinity,
       mustQueue: false,
+      poll: undefined,
       lapses: Infinity,
       lostAt: Infinity,
       turnAt: Infinity,
@@ -98,19 +110,50 @@ export class Waits {
     const { label, client } = wait;
     // A multi-key call waits for one lock after another.
     if (wait.lock !== lock) wait = this.begin(label, client, lock, wait);
-    if (wait.token !== token) wait.queuedAt = wait.knownAt = Infinity;
+    if (wait.token !== token) {
+      wait.queuedAt = wait.knownAt = Infinity;
+      wait.poll = undefined;
+    }
     wait.token = token;
     if (!placeTtl) {
-      if ((wait.mustQueue || wait.knows) && client.clock.face.monotonic() > client.pollsUntil)
-        this.#witness.fail(15, `${label} polls instead of joining the queue`);
+      this.#checkPoll(wait);
       return;
     }
+    wait.poll = undefined;
     // A polling caller's entry lasts longer, by the amount that its next delay may exceed the heartbeat interval.
     const longer = address === idOf(token) ? Number(placeTtl) - PLACE_TTL : 0;
     wait.pause = Math.min(HEARTBEAT + longer, RAREST);
     const truly = client.clock.face.monotonic() - wait.began;
     if (waited ? !wait.hasQueued || Math.abs(Number(waited) - truly) > 1 : wait.knows)
       this.#witness.fail(12, `${label} reports a wait of "${waited}" ms, after ${truly.toFixed(0)} ms`);
+  }
+
+  /** A repeat is the same command as its original, so only the original has to be sent while polling is allowed. */
+  #checkPoll(wait: Wait): void {
+    const { label, client, poll } = wait;
+    const now = client.clock.face.monotonic();
+    const pacing = this.#witness.requests.pacings.get(label);
+    const isRepeat = poll && !poll.hasEnded && pacing?.mayRepeatAfter(now - poll.sentAt);
+    if (isRepeat) return;
+
+    wait.poll = { sentAt: now, hasEnded: false };
+    if ((wait.mustQueue || wait.knows) && now > client.pollsUntil)
+      this.#witness.fail(15, `${label} polls instead of joining the queue`);
+  }
+
+  /** Observes the reply to the request that was just passed to `asks`, after which the next poll is a new one. */
+  watch(token: string, reply: Promise<unknown>): void {
+    const poll = this.get(labelOf(token))?.poll;
+    if (!poll) return;
+
+    poll.lastCopy = reply;
+    const onReply = () => {
+      poll.hasEnded = true;
+    };
+    const onFailure = () => {
+      if (reply === poll.lastCopy) poll.hasEnded = true;
+    };
+    reply.then(onReply, onFailure);
   }
 
   replied({ token, lock, kind, askedAt, client }: Message, reply: unknown): void {
