@@ -159,7 +159,8 @@ export async function compare(runPorts: PortRunner, steps: Step[], client: RespC
 }
 
 async function compareOnce(runPorts: PortRunner, steps: Step[], client: RespClient): Promise<void> {
-  const prefix = `${inject("redisPrefix")}model:${runs++}:`;
+  // Several test files may compare at the same time, each in its own process.
+  const prefix = `${inject("redisPrefix")}model:${process.pid}:${runs++}:`;
   const keys = [`${prefix}{a}b`, `${prefix}c`];
   const fences = new Map(keys.map((key) => [key, new Fences()]));
   let passed = 0;
