@@ -27,7 +27,7 @@ export class Pacing {
     this.#client = client;
     this.#timeline = timeline;
     this.#timeout = Math.min(client.plan.commandTimeout, ttl);
-    this.#oldestUsefulGrant = renew ? ttl : ttl / 3;
+    this.#oldestUsefulGrant = renew ? (ttl * 2) / 3 : ttl / 3;
   }
 
   sent(reply: Promise<unknown>, { isAcquire }: { isAcquire: boolean }): void {
