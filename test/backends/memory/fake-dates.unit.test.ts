@@ -1,0 +1,37 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks } from "../../../src/index.ts";
+import { MAX_ENTRY_SCORE, QUEUE_EPOCH } from "../../../src/protocol/formats.ts";
+
+afterEach(() => void vi.useRealTimers());
+
+/** The callers queue while the clock crosses these times, so the first two cross the limits of the queue's scores. */
+const DATES = [
+  MAX_ENTRY_SCORE,
+  QUEUE_EPOCH + MAX_ENTRY_SCORE,
+  0,
+  100,
+  ...[1900, 2026, 2099, 9999].map((year) => Date.UTC(year, 0)),
+];
+
+test.each(DATES.map((time) => new Date(time)))("the wait queue works at %s", async (date) => {
+  const locks = createLocks(memory(), { fair: true });
+  // The store has already seen the real date.
+  if (date.getTime() === 100) await locks.request("job", () => {});
+  vi.useFakeTimers({ now: date.getTime() - 100 });
+
+  const holder = await locks.acquire("job");
+  const served: number[] = [];
+  const fences = [holder.fence];
+  for (const caller of [0, 1, 2, 3, 4]) {
+    void locks.request("job", ({ fence }) => [served.push(caller), fences.push(fence)]);
+    await vi.advanceTimersByTimeAsync(50);
+  }
+  expect((await locks.query("job")).waiting).toBe(5);
+
+  await holder.release();
+  await vi.advanceTimersByTimeAsync(10);
+  expect(served).toEqual([0, 1, 2, 3, 4]);
+  expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
+  await locks.close();
+});
