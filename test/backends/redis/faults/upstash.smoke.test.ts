@@ -63,6 +63,30 @@ test.each([
   expect(() => upstash.fromEnv(undefined as never)).toThrow(/pass a Worker's env/);
 });
 
+/** An environment that throws an error with this name for every variable that it does not have. */
+const strict = (variables: Record<string, string>, name: string) =>
+  new Proxy(variables, {
+    get(target, key) {
+      if (key in target) return Reflect.get(target, key);
+      throw Object.assign(new Error(`cannot read ${String(key)}`), { name });
+    },
+  });
+
+test("fromEnv accepts a validated environment that rejects unknown names", () => {
+  expect(upstash.fromEnv(strict({ KV_REST_API_URL: url, KV_REST_API_TOKEN: token }, "ReferenceError"))).toBeDefined();
+  expect(() => upstash.fromEnv(strict({}, "ReferenceError"))).toThrow(/neither UPSTASH_REDIS_REST_URL nor/);
+});
+
+test("fromEnv reports a missing permission in Deno, and a variable that fails its validation", () => {
+  const denied = strict({ KV_REST_API_URL: url, KV_REST_API_TOKEN: token }, "NotCapable");
+  const invalid = Object.defineProperty({}, "UPSTASH_REDIS_REST_URL", {
+    get: () => strict({}, "ZodError").UPSTASH_REDIS_REST_URL,
+  });
+  for (const env of [denied, { get: (name: string) => denied[name] }, invalid]) {
+    expect(() => upstash.fromEnv(env)).toThrow("cannot read UPSTASH_REDIS_REST_URL");
+  }
+});
+
 test("errors contain neither the REST token nor a lock token", async () => {
   const wrong = createLocks(upstash({ url: rest.server.url, token: "another-secret" }));
   const unauthorized = await failsWith("BACKEND", wrong.acquire("x"));
