@@ -68,7 +68,10 @@ export class LockLostError extends LockError {
    * - `closed`: `locks.close()` was called.
    */
   declare readonly reason: LostReason;
-  /** The return value of the `request` callback if it returned after the lock was lost, and otherwise `undefined`. */
+  /**
+   * The return value of the `request` callback if it returned after the lock was lost, and otherwise `undefined`. It is
+   * not enumerable, so that logging the error does not print it.
+   */
   declare readonly result: unknown;
 }
 

@@ -1,5 +1,7 @@
-import { inspect } from "node:util";
+import { format, inspect } from "node:util";
 import { describe, expect, test } from "vitest";
+import { instrument } from "../../../src/otel.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
 import { rejection } from "../../support/outcome.ts";
 import { type VirtualLocks, virtualLocks } from "../../support/virtual-locks.ts";
 import type { Call } from "../../support/wire.ts";
@@ -118,4 +120,23 @@ test("a logged lease shows its name, owner, mode and deadline, but never its tok
   for (const text of [...logged, JSON.stringify({ lease }), JSON.stringify({ ...lease })])
     expect(text).not.toContain(lease.token.slice(1, 23));
   expect(Object.keys(lease)).toEqual([]);
+});
+
+test("console.log shows what toJSON shows, also for a traced lease", async () => {
+  const { locks } = virtualLocks();
+  for (const [name, each] of Object.entries({ plain: locks, traced: instrument().traced(locks) })) {
+    await using lease = await each.acquire(name, { owner: "worker 7" });
+    expect(format(lease)).toBe(format(lease.toJSON()));
+  }
+});
+
+test("a logged LockLostError does not show the callback's result", async () => {
+  const { locks } = virtualLocks();
+  const work = () => locks.forceRelease("x").then(() => ({ accessToken: BEARER }));
+
+  for (const call of [() => locks.request("x", work), () => singleFlight(locks, "x", { keep: "1m" }, work)]) {
+    const error = await rejection(call());
+    expect(error).toMatchObject({ code: "LOST", result: { accessToken: BEARER } });
+    expect([format(error), JSON.stringify(error), format({ ...Object(error) })].join()).not.toContain(BEARER);
+  }
 });
