@@ -5,7 +5,7 @@
  */
 import { LockOptionsError } from "./api/errors.ts";
 import type { Locks } from "./api/locks.ts";
-import type { AcquireOptions } from "./api/options.ts";
+import type { AcquireOptions, SkipOption } from "./api/options.ts";
 
 /** The subset of {@link Locks} that {@link locked} needs. */
 export interface Requesting {
@@ -18,14 +18,13 @@ export interface Requesting {
 }
 
 /** Options for {@link locked}: the usual lock options, plus the lock name and the `Locks` instance. */
-export interface LockedOptions<Self, Args extends unknown[]> extends AcquireOptions {
+export interface LockedOptions<Self, Args extends unknown[]> extends AcquireOptions, SkipOption {
   /** The lock name, or a function that derives it from the method's arguments. Its `this` is the method's `this`. */
   name: string | ((this: Self, ...args: Args) => string);
   /** The `Locks` instance, or a function that gets it from the method's `this`. The function runs on every call. */
   locks: Requesting | ((self: Self) => Requesting);
   /**
-   * Makes a single attempt instead of waiting. If the lock is held, the call resolves to `undefined` without running
-   * the method.
+   * The same as `skipIfHeld`, because a method cannot receive `null` instead of a lease.
    * @default false
    */
   ifAvailable?: boolean | undefined;
@@ -98,10 +97,10 @@ export interface LockedDecorator<Self, Args extends unknown[], Skipped = never> 
  * ```
  */
 export function locked<Self, Args extends unknown[] = []>(
-  options: LockedOptions<Self, Args> & { ifAvailable?: false | undefined },
+  options: LockedOptions<Self, Args> & { skipIfHeld?: false | undefined; ifAvailable?: false | undefined },
 ): LockedDecorator<Self, Args>;
 /**
- * Decorates a method so that it only runs while holding a lock. With `ifAvailable: true`, each call makes a single
+ * Decorates a method so that it only runs while holding a lock. With `skipIfHeld: true`, each call makes a single
  * attempt instead of waiting, and resolves to `undefined` without running the method if someone else holds the lock.
  */
 export function locked<Self, Args extends unknown[] = []>(

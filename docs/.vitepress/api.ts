@@ -26,6 +26,7 @@ const NOTICE = "<!-- Generated from the docstrings by `npm run docs:generate`. D
 const OPTIONS = new Map([
   ["AcquireOptions", "Options for every call"],
   ["RequestOptions", "Options for request"],
+  ["SkipOption", "Skipping a call"],
   ["LocksOptions", "Options for createLocks"],
   ["RetryOptions", "Retry options"],
 ]);

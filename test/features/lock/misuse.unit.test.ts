@@ -1,11 +1,15 @@
 import { expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
 import type { Locks } from "../../../src/index.ts";
+import { respond } from "../../../src/respond.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
 import { rejection } from "../../support/outcome.ts";
 import { virtualLocks } from "../../support/virtual-locks.ts";
 
 /** The API without types, as it can be called from JavaScript or through a cast. */
 type Anything = Record<keyof Locks, (...args: unknown[]) => Promise<unknown>>;
 
+const flight = singleFlight as (...args: unknown[]) => Promise<unknown>;
 const { signal } = new AbortController();
 const ran = () => expect.unreachable("it was called without a lock");
 
@@ -50,6 +54,15 @@ test.each<[string, (locks: Anything) => unknown, RegExp]>([
     (locks) => locks.acquire("x", { signal: new EventTarget() }),
     /be an AbortSignal.*EventTarget/,
   ],
+  ["ifAvailable for acquire", (locks) => locks.acquire("x", { ifAvailable: true }), /Use tryAcquire\(\)/],
+  [
+    "an adapter for singleFlight",
+    () => flight(memory(), "x", { keep: "1m" }, ran),
+    /result of createLocks\(adapter\)\.$/,
+  ],
+  ["an adapter for respond", () => respond(memory() as never, "x", ran), /result of createLocks\(adapter\)\.$/],
+  ["singleFlight without options", (locks) => flight(locks, "x", ran), /singleFlight\(locks, name, \{ keep/],
+  ["singleFlight with options last", (locks) => flight(locks, "x", ran, { keep: "1m" }), /go before the callback/],
   ["nothing to wrap", (locks) => locks.wrap({ name: "x" }, ran), /wrap\(\) must be a function, but got an object/],
   ["wrap without a name", (locks) => locks.wrap(ran), /^The lock name .* got undefined/],
 ])("%s is rejected with advice, and nothing is sent", async (_, call, message) => {

@@ -17,6 +17,11 @@ const PINNED: Record<string, Partial<Cell>> = {
     entry: "acquire",
     isTraced: true,
   },
+  "skipIfHeld skips like ifAvailable": {
+    situation: "busy forever",
+    options: "ifAvailable",
+    entry: "request with skipIfHeld",
+  },
   "restore accepts a long default TTL": { options: "ttl 1h", entry: "restore from a token", source: "instance" },
   "a multi-key timeout reports the whole wait": {
     situation: "busy, and another name for most of the wait",

@@ -68,6 +68,16 @@ export const SOURCES: Record<string, Source> = {
 
 export const ENTRY_POINTS: Record<string, EntryPoint> = {
   request: { call: ({ locks, name, options, work }) => locks.request(name, options, work) },
+  "request with skipIfHeld": {
+    supports: (_, { ifAvailable }) => !!ifAvailable,
+    async call({ locks, name, options: { ifAvailable, ...options }, work }) {
+      const result = await locks.request(name, { ...options, skipIfHeld: ifAvailable }, (lease) => {
+        if (!lease) throw new Error("The callback ran without the lock");
+        return work(lease);
+      });
+      return result ?? work(null);
+    },
+  },
   wrap: { call: ({ locks, name, options, work }) => locks.wrap(work, { name, ...options })({}) },
   locked: {
     call({ locks, name, options, work }) {

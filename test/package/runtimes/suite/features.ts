@@ -50,6 +50,12 @@ export function features(add: Add, place: Place, using: () => Promise<Using>): v
     equal(await locks.request("a", async (lease) => lease.verify()), true, "verify()");
   });
 
+  test("skipIfHeld does not run the callback while the lock is held", async (locks) => {
+    const skipping = () => locks.request("a", { skipIfHeld: true }, () => "ran");
+    equal(await locks.request("a", skipping), undefined, "the result while it is held");
+    equal(await skipping(), "ran", "the result once it is free");
+  });
+
   test("the Web Locks API throws the platform's own exceptions", async (locks) => {
     const manager = lockManager(locks);
     equal(await manager.request("a", (lock) => lock?.name), "a", "the name of the lock");
