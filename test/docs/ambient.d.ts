@@ -65,7 +65,7 @@ declare global {
   function importBatch(batch: string[], work: Work): Promise<void>;
   function sendMail(order: string): Promise<void>;
   function sendReport(work?: object): Promise<void>;
-  function rebuildCache(): Promise<void>;
+  function rebuildCache(work?: object): Promise<void>;
   function syncInventory(work: Work): Promise<void>;
   function encodeVideo(work: Work): Promise<void>;
   /** Takes no signal, because discarding the provider's response would lose the token. */

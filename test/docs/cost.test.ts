@@ -104,13 +104,13 @@ const SILENT = { listen: async () => () => {} };
 const WAYS: Record<string, Way> = {
   "`request`, or `acquire` and `release`": counted((locks, name) => locks.request(name, done)),
   "`request` with `fence: false`": counted((locks, name) => locks.request(name, done), { fence: false }),
-  "`request` with `ifAvailable` and `minHold`": counted(
-    (locks, name) => locks.request(name, { ifAvailable: true }, done),
+  "`request` with `skipIfHeld` and `minHold`": counted(
+    (locks, name) => locks.request(name, { skipIfHeld: true }, done),
     {
       minHold: "1m",
     },
   ),
-  "`tryAcquire` or `ifAvailable` on a held lock": counted((locks, name) => locks.tryAcquire(name), {}, held),
+  "`tryAcquire` or `skipIfHeld` on a held lock": counted((locks, name) => locks.tryAcquire(name), {}, held),
   "`tryAcquire` on a held lock, with `fence: false`": counted(
     (locks, name) => locks.tryAcquire(name),
     { fence: false },
@@ -196,7 +196,7 @@ test("each method costs what docs/internals/costs.md says", { timeout: 120_000 }
     [
       "A cron job every minute on 10 instances",
       minutes *
-        (each("`request` with `ifAvailable` and `minHold`") + 9 * each("`tryAcquire` or `ifAvailable` on a held lock")),
+        (each("`request` with `skipIfHeld` and `minHold`") + 9 * each("`tryAcquire` or `skipIfHeld` on a held lock")),
     ],
     ["One lock held continuously, with the default TTL", renewals * each("Renewal or `extend`")],
     [

@@ -10,9 +10,9 @@ export async function GET(request: Request): Promise<Response> {
   if (!CRON_SECRET || request.headers.get("authorization") !== `Bearer ${CRON_SECRET}`)
     return new Response("Unauthorized\n", { status: 401 });
   // minHold is longer than the gap between duplicate deliveries, and shorter than the interval between runs.
-  return locks.request("cron:digest", { ifAvailable: true, minHold: "12h" }, async (lease) => {
-    if (lease === null) return new Response("This tick has been run\n");
+  const outcome = await locks.request("cron:digest", { skipIfHeld: true, minHold: "12h" }, async (lease) => {
     await sendDigest(lease.signal);
-    return new Response("Sent\n");
+    return "Sent\n";
   });
+  return new Response(outcome ?? "This tick has been run\n");
 }

@@ -8,7 +8,7 @@ import { blocksOf, read } from "../markdown.ts";
 
 type Recipe = (locks: Locks, sendReport: () => Promise<void>, date: object) => Promise<void>;
 const blocks = blocksOf({ path: "", text: read("docs/cron-jobs.md") }).map(({ code }) => code);
-const [first = "", second = ""] = blocks.filter((code) => code.includes("ifAvailable"));
+const [first = "", second = ""] = blocks.filter((code) => code.includes("skipIfHeld"));
 const AsyncFunction = (async () => {}).constructor as new (...parts: string[]) => Recipe;
 const recipe = (sample: string) => new AsyncFunction("locks", "sendReport", "Date", sample);
 const [ONE_NAME, A_NAME_EACH] = [recipe(first), recipe(second)];
