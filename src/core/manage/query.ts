@@ -1,25 +1,14 @@
-import type { LockHolder, LockSnapshot } from "../api/locks.ts";
-import type { Send } from "../backend/store.ts";
-import type { Keys } from "../protocol/keys.ts";
-import { keysOf } from "../protocol/keys.ts";
-import { ownerOf } from "../protocol/token.ts";
-import type { Context } from "./context.ts";
-import { withRetries } from "./retry.ts";
-import type { Settings } from "./settings.ts";
+import type { LockHolder, LockSnapshot } from "../../api/locks.ts";
+import type { Send } from "../../backend/store.ts";
+import type { Keys } from "../../protocol/keys.ts";
+import { keysOf } from "../../protocol/keys.ts";
+import { ownerOf } from "../../protocol/token.ts";
+import type { Context } from "../context.ts";
+import { retryBriefly } from "../send/retry.ts";
+import type { Settings } from "../settings.ts";
 
 /** How many locks `list` queries at a time. */
 const LIST_BATCH = 16;
-
-/** Retries for up to one command timeout. */
-export function retryBriefly<T>(
-  { store, clock }: Context,
-  { commandTimeout }: Pick<Settings, "commandTimeout">,
-  name: string,
-  verb: string,
-  request: (send: Send) => Promise<T>,
-): Promise<T> {
-  return withRetries({ store, clock, name, commandTimeout }, verb, request);
-}
 
 export async function query(context: Context, settings: Settings, keys: Keys): Promise<LockSnapshot> {
   const { name } = keys;
