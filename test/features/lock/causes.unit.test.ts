@@ -51,3 +51,12 @@ test.each([false, true])("a timeout has the last failure as its cause, unless it
   expect(error).toMatchObject({ code: "TIMEOUT" });
   expect((error as Error).cause).toEqual(recovers ? undefined : expect.objectContaining(cause("LOADING")));
 });
+
+test("a timeout has a refusal as its cause, even if it arrives in the last millisecond of the wait", async () => {
+  const { clock, locks, network, rival } = virtualLocks({ wait: 1000 });
+  await rival.acquire("x");
+  const refusedAt = clock.monotonic() + 999.5;
+  network.treat = ({ nth, at }) => (nth === 2 ? { ...LOADING, arrives: refusedAt - at } : undefined);
+  const error = await clock.runUntilSettled(rejection(locks.acquire("x")));
+  expect(error).toMatchObject({ code: "TIMEOUT", cause: cause("LOADING") });
+});

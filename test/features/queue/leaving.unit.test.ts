@@ -1,9 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { type AcquireOptions, createLocks, type Lease } from "../../../src/index.ts";
-import { rejection } from "../../support/outcome.ts";
+import { failsWith, rejection } from "../../support/outcome.ts";
 import { virtualLocks } from "../../support/virtual-locks.ts";
 import { inOrder, MODES, type Process, type VirtualQueue, virtualQueue } from "../../support/virtual-queue.ts";
-import { wire } from "../../support/wire.ts";
+import { LOST_REPLY, wire } from "../../support/wire.ts";
 
 const ENOUGH = new Error("not wanted any more");
 
@@ -78,6 +79,44 @@ describe.each(MODES)("%s: a waiter leaves the queue", (way) => {
     expect(third.held).toBe(true);
     await third.release();
     await all.expectNoKeys();
+  });
+});
+
+// These waiters use pub/sub, because a polling waiter's entry is removed even by a cleanup that has no queue address.
+describe("after an overloaded backend has refused a request, a waiter leaves the queue", () => {
+  const OVERLOADED = { refuses: new AdapterError("overloaded", { definitive: true, retryAfter: 100 }) };
+
+  test("if an earlier request had queued it", async () => {
+    const all = await virtualQueue("listening");
+    await all.process().locks.acquire("x");
+    const { locks, network } = all.process();
+    network.treat = ({ command, nth }) => (command === "line-acquire" && nth > 1 ? OVERLOADED : undefined);
+    const waiting = failsWith("TIMEOUT", locks.acquire("x", { wait: "1s" }));
+    await all.clock.advance(100);
+    expect(all.queued()).toHaveLength(1);
+
+    expect((await all.clock.runUntilSettled(waiting)).cause).toMatchObject({ code: "BACKEND" });
+    await all.clock.advance(0);
+    expect(all.queued()).toEqual([]);
+  });
+
+  test("if it is aborted while its retry is in flight", async () => {
+    const all = await virtualQueue("listening");
+    await all.process().locks.acquire("x");
+    const { locks, network } = all.process();
+    network.treat = ({ command, nth }) => {
+      if (command !== "line-acquire") return undefined;
+      return nth === 1 ? OVERLOADED : LOST_REPLY;
+    };
+    const controller = new AbortController();
+    const waiting = rejection(locks.acquire("x", { signal: controller.signal }));
+    await all.clock.advance(500);
+    expect(all.queued()).toHaveLength(1);
+
+    controller.abort(ENOUGH);
+    expect(await waiting).toBe(ENOUGH);
+    await all.clock.advance(0);
+    expect(all.queued()).toEqual([]);
   });
 });
 

@@ -30,6 +30,14 @@ test("query reports an outage, never a free lock, if the unavailable servers cou
   expect(error).toMatchObject({ code: "BACKEND", errors: [{ position: 1 }] });
 });
 
+test("query rethrows a framework's control flow error without a retry, even if the other failure is temporary", async () => {
+  const all = virtualQuorum();
+  const controlFlow = Object.assign(new Error("Dynamic server usage"), { digest: "DYNAMIC_SERVER_USAGE" });
+  treat(all, { refuses: controlFlow }, DOWN);
+  expect(await all.clock.runUntilSettled(rejection(all.locks.query("x")))).toBe(controlFlow);
+  expect(all.wires.map(({ calls }) => calls.length)).toEqual([1, 1, 1]);
+});
+
 test("list returns the locks that a majority holds, even if the first server has none of them", async () => {
   const all = virtualQuorum();
   treat(all, DOWN);
