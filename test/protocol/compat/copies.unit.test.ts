@@ -7,14 +7,13 @@ import { LockTimeoutError } from "../../../src/index.ts";
 import { SingleFlightError } from "../../../src/single-flight.ts";
 import { rejection } from "../../support/outcome.ts";
 import { virtualLocks } from "../../support/virtual-locks.ts";
-import * as fourth from "./released/8a1e511.js";
 import { RELEASED, today, type Version } from "./versions.ts";
 
 const require = createRequire(import.meta.url);
 const commonJs: Version = { ...require("holdfast"), ...require("holdfast/quorum") };
 const three = () => [memory(), memory(), memory()];
 
-test.each(Object.entries({ ...RELEASED, "8a1e511": fourth as Version }))(
+test.each(Object.entries(RELEASED))(
   "mixing quorum() and createLocks() with those of %s fails with the reason",
   (_, released) => {
     expect(() => today.createLocks(released.quorum(three()))).toThrow(/incompatible versions of holdfast/);
@@ -37,7 +36,7 @@ test.each([
 });
 
 test("singleFlight and guard reject the objects of another version, and say so", async () => {
-  const old = (fourth as Version).createLocks(memory());
+  const old = (RELEASED["8a1e511"] as Version).createLocks(memory());
   const refusal = { code: "OPTIONS", message: expect.stringContaining("npm ls holdfast") };
   expect(await rejection(today.singleFlight(old, "x", { keep: 0 }, () => 1))).toMatchObject(refusal);
   using db = new DatabaseSync(":memory:");

@@ -4,6 +4,7 @@ import { type AcquireOptions, createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import * as first from "./released/1e1ffc4.js";
+import * as fourth from "./released/8a1e511.js";
 import * as second from "./released/ab04b0e.js";
 import * as third from "./released/d8d891c.js";
 
@@ -23,6 +24,7 @@ export const RELEASED: Record<string, Version> = {
   "1e1ffc4": first as Version,
   ab04b0e: second as Version,
   d8d891c: third as Version,
+  "8a1e511": fourth as Version,
 };
 export const VERSIONS: Record<string, Version> = { ...RELEASED, today };
 
