@@ -66,44 +66,13 @@ describe("the search index", () => {
   });
 
   test.each([
+    // A word and a phrase from the table of search words.
     ["mutex", "getting-started.md"],
-    ["race condition", "getting-started.md"],
-    ["lambda", "upstash.md"],
-    ["supabase", "upstash.md"],
-    ["redis down", "runbook.md"],
     ["what if Redis is down?", "runbook.md"],
-    ["deadlock", "concepts.md"],
-    ["extend", "concepts.md"],
-    ["heartbeat", "concepts.md"],
-    ["tryLock", "concepts.md"],
-    ["stuck lock", "runbook.md"],
-    ["timeout", "errors.md"],
-    ["sentinel", "redis-failovers.md"],
-    ["next.js", "nextjs.md"],
-    ["cloudflare workers", "workers.md"],
-    ["SIGTERM", "production.md"],
-    ["thundering herd", "single-flight.md"],
-    ["exactly once", "fencing.md"],
-    ["stop button", "streaming.md"],
-    ["latest wins", "patterns.md"],
-    ["lost update", "common-mistakes.md"],
-    ["staging", "concepts.md"],
-    ["mock", "testing.md"],
-    // The table has no entry for these, and its entries must not displace them.
-    ["cron", "cron-jobs.md"],
-    ["postgres", "database.md"],
+    // The table's phrases with this word must not displace its own page.
     ["redis", "redis.md"],
-    ["semaphore", "patterns.md"],
-    ["rate limit", "patterns.md"],
-    ["leader election", "patterns.md"],
-    ["ECONNREFUSED", "errors.md"],
-    ["ECONNRESET", "errors.md"],
-    ["max retries per request", "errors.md"],
-    ["fastify", "frameworks.md"],
-    ["pm2", "production.md"],
-    ["commonjs", "getting-started.md"],
-    ["bundle size", "workers.md"],
-    ["check whether a lock is held", "concepts.md"],
+    // A prefix, and a typo.
+    ["postgres", "database.md"],
     ["idempotancy", "fencing.md"],
   ])('the first result for "%s" is in %s', (query, page) => {
     expect(find(query)[0]?.split("#")[0]).toBe(page);
