@@ -1,2 +1,2 @@
 // Lets code outside this folder use the driver that is installed here.
-export { type Db, MongoClient, type MongoClientOptions } from "mongodb";
+export { MongoClient } from "mongodb";
