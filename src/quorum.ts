@@ -8,7 +8,7 @@ import type { Duration } from "./api/options.ts";
 import type { Transport } from "./api/transport.ts";
 import { assertTransport } from "./backend/transport-check.ts";
 import type { Context } from "./core/context.ts";
-import { assertSameRevision, REVISION } from "./core/revision.ts";
+import { assertSameRevision, REVISION } from "./core/internals-revision.ts";
 import { readDuration, readObject, rejectOption, rejectValue } from "./core/settings.ts";
 import { OpenQuorum } from "./quorum/open-quorum.ts";
 import { createQuorumStore } from "./quorum/quorum-store.ts";

@@ -2,7 +2,7 @@ import type { Clock } from "../../api/clock.ts";
 import { withTimeout } from "../send/cancellation.ts";
 
 /** Sends the requests of one lease sequentially. */
-export class RequestQueue {
+export class RequestOrder {
   readonly #commandTimeout: number;
   /** The most recent request, while any is in flight. */
   #previous: Promise<unknown> | undefined;

@@ -3,8 +3,8 @@ import type { Failure } from "../../backend/failures.ts";
 import type { Attempt, Claim, LockTarget, Wait } from "../../backend/store.ts";
 import type { Context } from "../context.ts";
 import { minusDrift } from "../deadline.ts";
-import { cleanUp } from "../send/clean-up.ts";
-import type { Pace } from "../send/pace.ts";
+import { cleanUp } from "../send/background-release.ts";
+import type { Pace } from "../send/late-responses.ts";
 
 /** How a wait ended without the lock. */
 export interface WaitEnd {
