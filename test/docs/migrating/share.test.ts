@@ -1,18 +1,34 @@
+import { defaultTimeoutOptions } from "redis-semaphore";
 import { expect, test } from "vitest";
-import { createLocks } from "../../../src/index.ts";
+import { createLocks, type RetryOptions } from "../../../src/index.ts";
 import { virtualLocks } from "../../support/virtual-locks.ts";
 import { read, tableUnder } from "../markdown.ts";
 
 /** Each library's default delay between attempts, given a random number. */
 const PAUSES = { redlock: (random: number) => 100 + 200 * random, "redis-semaphore": () => 10 };
 
+function retryFor(library: string): RetryOptions {
+  const rows = tableUnder(read("docs/migrating.md"), "While both libraries are running");
+  const [, option = ""] = rows.find(([first]) => first === library) ?? [];
+  return new Function(`return { ${option.replaceAll("`", "")} }`)().retry;
+}
+
+// On a real event loop, waiters with a fixed delay poll in step, so waiters with jitter would get most of the turns.
+test("with the documented `retry`, every delay is exactly that of redis-semaphore", async () => {
+  const { clock, network, rival } = virtualLocks();
+  const locks = createLocks({ set: network.set, eval: network.eval }, { clock, retry: retryFor("redis-semaphore") });
+  await rival.acquire("x");
+  await expect(clock.runUntilSettled(locks.acquire("x", { maxAttempts: 20 }))).rejects.toThrow("20 attempts");
+
+  const times = network.calls.slice(0, 20).map(({ at }) => at);
+  const delays = times.slice(1).map((at, index) => at - (times[index] as number));
+  expect(new Set(delays)).toEqual(new Set([defaultTimeoutOptions.retryInterval]));
+});
+
 test.each(Object.entries(PAUSES))(
   "with the documented `retry`, callers get a fair share alongside %s",
   async (library, pauseOf) => {
-    const rows = tableUnder(read("docs/migrating.md"), "While both libraries are running");
-    const [, option = ""] = rows.find(([first]) => first === library) ?? [];
-    const [, min, max] = /retry: { min: (\d+), max: (\d+) }/.exec(option) ?? [];
-    const retry = { min: Number(min), max: Number(max) };
+    const retry = retryFor(library);
     const { clock, store, network } = virtualLocks();
     network.treat = () => ({ arrives: 0.2 + clock.random(), answers: 0.2 + clock.random() });
     const polling = { set: network.set, eval: network.eval };
