@@ -1,27 +1,37 @@
-export interface Token {
-  access_token: string;
-  /** In seconds. Not every provider sends it. */
-  expires_in?: number;
+import type { Services, TokenResponse } from "./tokens.ts";
+
+export interface ProviderSettings {
+  TOKEN_URL: string;
+  CLIENT_ID?: string | undefined;
+  CLIENT_SECRET?: string | undefined;
 }
 
-/**
- * Refreshes the token as in RFC 6749, section 6. It deliberately ignores the lease's signal: sending the request uses
- * up the old refresh token, so aborting it would lose the new one.
- */
-export async function askProvider(refreshToken: string): Promise<Token & { refresh_token?: string }> {
-  const url = process.env.TOKEN_URL;
-  if (!url) throw new Error("Set TOKEN_URL.");
-
-  const response = await fetch(url, {
-    method: "POST",
-    body: new URLSearchParams({
+/** Refreshes a token as in RFC 6749, section 6. A failure becomes an `error`, so that every waiter learns its cause. */
+export function providerAt({
+  TOKEN_URL,
+  CLIENT_ID = "",
+  CLIENT_SECRET = "",
+}: ProviderSettings): Services["askProvider"] {
+  return async (token, signal) => {
+    const body = new URLSearchParams({
       grant_type: "refresh_token",
-      refresh_token: refreshToken,
-      client_id: process.env.CLIENT_ID ?? "",
-      client_secret: process.env.CLIENT_SECRET ?? "",
-    }),
-    signal: AbortSignal.timeout(20_000),
-  });
-  if (!response.ok) throw new Error(`The provider answered ${response.status}: ${await response.text()}`);
-  return (await response.json()) as Token;
+      refresh_token: token,
+      client_id: CLIENT_ID,
+      client_secret: CLIENT_SECRET,
+    });
+
+    try {
+      const response = await fetch(TOKEN_URL, {
+        method: "POST",
+        headers: { accept: "application/json" },
+        body,
+        signal,
+      });
+      const parsed: TokenResponse = Object(await response.json().catch(() => null));
+      return { error: `http_${response.status}`, ...parsed };
+    } catch (error) {
+      console.error(error);
+      return { error: signal.aborted ? "provider_timeout" : "provider_unreachable" };
+    }
+  };
 }

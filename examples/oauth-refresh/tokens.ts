@@ -1,21 +1,86 @@
-import type { Redis } from "ioredis";
+import type { Lease, Locks } from "holdfast";
+import { deleteResult, singleFlight } from "holdfast/single-flight";
 
-/** Compares and writes atomically, so that a holder that stalled past its TTL cannot overwrite a newer token. */
-const WRITE = `
-if tonumber(redis.call('HGET', KEYS[1], 'fence') or '0') > tonumber(ARGV[1]) then return 0 end
-redis.call('HSET', KEYS[1], 'fence', ARGV[1], 'refresh', ARGV[2])
-return 1`;
-
-const keyOf = (provider: string) => `tokens:${provider}`;
-
-/** Does not record the fencing token, because a stale holder may have the only refresh token that still works. */
-export async function readRefreshToken(redis: Redis, provider: string): Promise<string> {
-  const token = await redis.hget(keyOf(provider), "refresh");
-  if (!token) throw new Error(`There is no refresh token at ${keyOf(provider)}: log in once and store it there.`);
-  return token;
+export interface TokenResponse {
+  access_token?: string;
+  refresh_token?: string;
+  expires_in?: number;
+  error?: string;
 }
 
-/** Writes nothing if a later holder of the lock has already written. */
-export async function writeRefreshToken(redis: Redis, provider: string, token: string, fence: number): Promise<void> {
-  await redis.eval(WRITE, 1, keyOf(provider), fence, token);
+export interface Services {
+  locks: Locks;
+  /** Where each account's refresh token is stored. */
+  grants: {
+    read(account: string): Promise<string | null>;
+    /** Writes atomically, unless the token is neither `old` nor `next`. */
+    replace(account: string, old: string, next: string): Promise<boolean>;
+  };
+  askProvider(token: string, signal: AbortSignal): Promise<TokenResponse>;
+  encrypt(text: string): Promise<string>;
+  decrypt(text: string): Promise<string>;
+}
+
+/** An access token and its lifetime, or the reason why there is none. */
+export type Access =
+  | { token: string; seconds: number; error?: undefined }
+  | { token?: undefined; error: string };
+
+/** If the API rejects a token, pass it as `rejected` to get another. */
+export async function getAccess(
+  services: Services,
+  account: string,
+  rejected?: string,
+): Promise<Access> {
+  const { locks, encrypt, decrypt } = services;
+  const access = await singleFlight<Promise<Access>, Access | null>(
+    locks,
+    `oauth:${account}`,
+    {
+      ttl: "30s", // Outlasts the request to the provider, even in an outage.
+      maxHold: "2m",
+      onFailure: "fail", // Otherwise, each waiter would resend the token.
+      keep: cacheTime,
+      encode: (value) => encrypt(JSON.stringify(value)),
+      // A result with another key or format causes one refresh.
+      decode: (text) =>
+        decrypt(text)
+          .then(JSON.parse)
+          .catch(() => null),
+      accept: (kept) => (kept?.token ? kept.token !== rejected : !!kept?.error),
+    },
+    (lease) => refresh(services, account, lease),
+  );
+  return access ?? { error: "cannot_decrypt" };
+}
+
+/** Call this after you have stored or deleted an account's grant. */
+export function forgetAccess({ locks }: Services, account: string) {
+  return deleteResult(locks, `oauth:${account}`);
+}
+
+async function refresh(
+  { grants, askProvider }: Services,
+  account: string,
+  lease: Lease,
+): Promise<Access> {
+  const old = await grants.read(account);
+  if (!old) return { error: "not_connected" };
+
+  // Starts with a whole TTL, or throws if the lock was lost during the read.
+  await lease.extend();
+  // Not lease.signal, because aborting the request would lose the new token.
+  const response = await askProvider(old, AbortSignal.timeout(15_000));
+  const { access_token, refresh_token, expires_in, error } = response;
+  if (!access_token) return { error: error || "no_access_token" };
+
+  const isSaved = await grants.replace(account, old, refresh_token ?? old);
+  if (!isSaved) return { error: "grant_changed" };
+  return { token: access_token, seconds: expires_in ?? 300 };
+}
+
+/** Keeps a token until a minute before it expires, and an error briefly. */
+function cacheTime(access: Access): number {
+  if (access.error !== undefined) return 10_000;
+  return Math.min(Math.max(access.seconds - 60, 2), 86_400) * 1000;
 }

@@ -1,14 +1,7 @@
 // Runs the examples from the docs in workerd, in real time and with their own `ttl` and `wait`.
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import {
-  blockWith,
-  type Sample,
-  startD1Sample,
-  startSample,
-  startTokenSample,
-  walkthroughWorker,
-} from "./support/samples.ts";
+import { blockWith, type Sample, startD1Sample, startSample, walkthroughWorker } from "./support/samples.ts";
 
 const LONG = { timeout: 120_000 };
 
@@ -30,12 +23,6 @@ describe.each<Program>([
     runs: 2,
   },
   { name: "the D1 example", start: startD1Sample, call: ({ visit }) => visit("/"), answer: "200 Updated", runs: 2 },
-  {
-    name: "the token example",
-    start: startTokenSample,
-    call: ({ visit }) => visit("/products"),
-    answer: "200 access-1",
-  },
   {
     name: "the nightly job example",
     start: (work) => startSample(blockWith("cron-jobs.md", "durableObject("), work),
@@ -67,17 +54,3 @@ describe.each<Program>([
     expect(work).toHaveBeenCalledTimes(2);
   });
 });
-
-test(
-  "a provider that fails is called only once for all waiting requests, and the next request succeeds",
-  LONG,
-  async () => {
-    const refresh = vi
-      .fn()
-      .mockImplementationOnce(() => sleep(5000, new Error("down")).then((error) => Promise.reject(error)));
-    const { visit } = await startTokenSample(refresh);
-    for (const answer of await Promise.all([1, 2, 3].map(() => visit("/products")))) expect(answer).toMatch(/^500 /);
-    expect(refresh).toHaveBeenCalledTimes(1);
-    expect(await visit("/products")).toBe("200 access-1");
-  },
-);

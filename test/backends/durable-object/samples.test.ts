@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { inlineCode, read } from "../../docs/markdown.ts";
-import { blockWith, startSample, startTokenSample, walkthroughWorker } from "./support/samples.ts";
+import { blockWith, startSample, walkthroughWorker } from "./support/samples.ts";
 
 test("the walkthrough's Worker responds with 503 if the wait times out", async () => {
   let finish = () => {};
@@ -45,17 +45,6 @@ test("the nightly job is retried until it succeeds, and runs again the next nigh
   expect(report).toHaveBeenCalledTimes(2);
   await tick("2026-12-02T03:00Z");
   expect(report).toHaveBeenCalledTimes(3);
-});
-
-test("ten requests rotate the token once, and once more after the provider revoked it", async () => {
-  const refresh = vi.fn(() => sleep(50));
-  const { visit, revoke } = await startTokenSample(refresh);
-  for (const round of [1, 2]) {
-    const answers = await Promise.all(Array.from({ length: 10 }, () => visit("/products")));
-    expect(answers).toEqual(Array(10).fill(`200 access-${round}`));
-    expect(refresh).toHaveBeenCalledTimes(round);
-    revoke();
-  }
 });
 
 test("consumers handle one message per customer at a time, and retry only the one that failed", async () => {

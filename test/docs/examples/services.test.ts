@@ -1,10 +1,8 @@
 // Services with several instances: the work under the lock is done once, and SIGTERM does not interrupt it.
-import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { latch } from "../../support/fault-plan.ts";
-import { text } from "../../support/resp.ts";
 import { countCommands } from "../../support/rest-server.ts";
 import { deployed } from "./support/deployed.ts";
 import { outside } from "./support/mock-service.ts";
@@ -114,91 +112,5 @@ describe("node-service", () => {
     expect(await running).toBe("503 not exported");
     expect(await service.ended).toMatchObject({ code: 0, printed: expect.stringMatching(/^LOST: /m) });
     expect(await app.redis.send("EXISTS", "lock:export:2")).toBe(0);
-  });
-});
-
-describe("oauth-refresh", () => {
-  const app = deployed("oauth-refresh");
-
-  /** An authorization server that rejects a reused refresh token, and the API that it protects. */
-  async function startProvider(name: string, held?: Promise<void>, expiry: object = { expires_in: 3600 }) {
-    let [refresh, access, refreshes] = [randomUUID(), "", 0];
-    const { url, called } = await outside(async ({ path, body, headers }) => {
-      if (path === "/me")
-        return headers.authorization === `Bearer ${access}` ? { body: "hello" } : { status: 401, body };
-      // When the provider delays its first response, it also accepts an old token.
-      if (!held && new URLSearchParams(body).get("refresh_token") !== refresh)
-        return { status: 400, body: "invalid_grant" };
-      const issued = { access_token: randomUUID(), refresh_token: randomUUID(), ...expiry };
-      [refresh, access] = [issued.refresh_token, issued.access_token];
-      if (++refreshes === 1) await held;
-      return { body: JSON.stringify(issued) };
-    });
-    await app.redis.send("HSET", `tokens:${name}`, "refresh", refresh);
-    const env = { REDIS_URL: app.redisUrl, PROVIDER: name, TOKEN_URL: `${url}/token`, API_URL: `${url}/me` };
-    return {
-      called,
-      refreshes: () => refreshes,
-      expire: () => app.redis.send("DEL", `result.qdb:lock:oauth:${name}`),
-      revoke: () => {
-        access = "";
-      },
-      instance: () => serve(app.folder, [NODE, "main.ts"], { ...env, LOCK_TTL: held ? "1s" : "30s" }),
-    };
-  }
-
-  test("eight concurrent requests to two instances refresh once each time the token expires", async () => {
-    const provider = await startProvider("acme");
-    const services = await Promise.all([provider.instance(), provider.instance()]);
-    for (const expiry of [1, 2]) {
-      const answers = await Promise.all([1, 2, 3, 4].flatMap(() => services.map((service) => post(service, "/"))));
-      expect(answers).toEqual(Array(8).fill("200 hello"));
-      expect(provider.refreshes()).toBe(expiry);
-      await provider.expire();
-    }
-    const refreshed = await countCommands(app.redis, () => post(services[0], "/"));
-    expect(refreshed).toEqual({
-      result: "200 hello",
-      commands: stated("oauth-refresh", "Request that refreshes the token"),
-    });
-    const other = await countCommands(app.redis, () => post(services[0], "/"));
-    expect(other).toEqual({ result: "200 hello", commands: stated("oauth-refresh", "Request with a valid token") });
-    await stop(services);
-  });
-
-  test("a token without expires_in is shared like any other", async () => {
-    const provider = await startProvider("silent", undefined, {});
-    const service = await provider.instance();
-    expect(await Promise.all([1, 2, 3].map(() => post(service, "/")))).toEqual(Array(3).fill("200 hello"));
-    expect(provider.refreshes()).toBe(1);
-    await stop([service]);
-  });
-
-  test("a token that the provider revoked early is refreshed once, and every request succeeds", async () => {
-    const provider = await startProvider("revoking");
-    const services = await Promise.all([provider.instance(), provider.instance()]);
-    const visit = () => Promise.all([1, 2, 3, 4].flatMap(() => services.map((service) => post(service, "/"))));
-    for (const refreshes of [1, 2]) {
-      expect(await visit()).toEqual(Array(8).fill("200 hello"));
-      expect(provider.refreshes()).toBe(refreshes);
-      provider.revoke();
-    }
-    await stop(services);
-  });
-
-  test("an instance that was paused past its TTL uses the newer token instead of overwriting it", async () => {
-    const { opened: held, open: letGo } = latch();
-    const provider = await startProvider("paused", held);
-    const [slow, fast] = (await Promise.all([provider.instance(), provider.instance()])) as [Service, Service];
-    const late = post(slow, "/");
-    await provider.called(1);
-    slow.kill("SIGSTOP");
-    letGo();
-    expect(await post(fast, "/")).toBe("200 hello");
-    const newer = text(await app.redis.send("HGET", "tokens:paused", "refresh"));
-    slow.kill("SIGCONT");
-    expect(await late).toBe("200 hello");
-    expect(text(await app.redis.send("HGET", "tokens:paused", "refresh"))).toBe(newer);
-    await stop([slow, fast]);
   });
 });

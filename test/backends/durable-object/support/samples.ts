@@ -2,7 +2,7 @@ import type { Readable } from "node:stream";
 import { build } from "esbuild";
 import { Miniflare, type Request, Response } from "miniflare";
 import { onTestFinished } from "vitest";
-import { blocksOf, inlineCode, read, root, sectionUnder } from "../../../docs/markdown.ts";
+import { blocksOf, read, root } from "../../../docs/markdown.ts";
 import { storageFolder } from "./site.ts";
 
 /** Implements the functions that the examples call as requests to the test. */
@@ -105,70 +105,9 @@ export async function startSample(
   };
 }
 
-/** The OAuth example inside a Worker, with the storage and the options that the page recommends for Workers. */
-function tokenWorker(): string {
-  const section = sectionUnder(read("docs/single-flight.md"), "Refresh an OAuth token");
-  const [ttl, wait] = [inlineCode(section, "ttl: "), inlineCode(section, "wait: ")];
-  const example = blockWith("single-flight.md", "askProvider(")
-    .replace(/^import .*\n/gm, "")
-    .replace(/wait: "\w+"/, wait);
-  const update = blockWith("single-flight.md", "UPDATE tokens");
-  return `
-import { createLocks } from "holdfast";
-import { durableObject } from "holdfast/durable-object";
-import { singleFlight } from "holdfast/single-flight";
-export { LocksObject } from "holdfast/durable-object";
-
-const [encrypt, decrypt] = [(text) => btoa(text), (text) => atob(text)];
-
-async function askProvider(refresh_token) {
-  const body = new URLSearchParams({ refresh_token });
-  const response = await fetch("https://provider.example/token", { method: "POST", body });
-  if (!response.ok) throw new Error("The provider responded with " + response.status);
-  return response.json();
-}
-
-const products = (token) => fetch("https://provider.example/products", { headers: { authorization: "Bearer " + token } });
-
-export default {
-  async fetch(request, env, ctx) {
-    const locks = createLocks(durableObject(env.LOCKS), { ${ttl}, waitUntil: ctx });
-    const refreshTokens = {
-      read: () => env.DB.prepare("SELECT refresh FROM tokens").first("refresh"),
-      write: (token, fence) => env.DB.prepare(${JSON.stringify(update)}).bind(token, fence, "shop-7").run(),
-    };
-    ${example}
-    const response = await products(accessToken);
-    return response.status === 401 ? products(await getAccessToken(accessToken)) : response;
-  },
-};`;
-}
-
 /** Runs the D1 example on a database that has its table. */
 export async function startD1Sample(work: World, edit = (code: string): string => code): Promise<Sample> {
   const sample = await startSample(edit(blockWith("cloudflare.md", "database(env.DB)")), work);
   await sample.sql("CREATE TABLE rates AS SELECT 'null' AS json");
   return sample;
-}
-
-/** Runs the token example against a provider that accepts each refresh token once. Calls `before` on each refresh. */
-export async function startTokenSample(before: () => unknown): Promise<Sample & { revoke(): void }> {
-  let [issued, access, refresh] = [0, "", "the first refresh token"];
-  const sample = await startSample(tokenWorker(), async (request) => {
-    if (request.url.endsWith("/products"))
-      return new Response(access, { status: request.headers.get("authorization") === `Bearer ${access}` ? 200 : 401 });
-    const given = new URLSearchParams(await request.text()).get("refresh_token");
-    await before();
-    if (given !== refresh) return new Response("invalid_grant", { status: 400 });
-    [access, refresh] = [`access-${++issued}`, `refresh-${issued}`];
-    return { access_token: access, refresh_token: refresh, expires_in: 3600 };
-  });
-  await sample.sql(`CREATE TABLE tokens (account TEXT PRIMARY KEY, refresh TEXT NOT NULL, fence INTEGER NOT NULL);
-INSERT INTO tokens VALUES ('shop-7', '${refresh}', 0);`);
-  return {
-    ...sample,
-    revoke() {
-      access = "revoked";
-    },
-  };
 }

@@ -1,0 +1,118 @@
+// The three forms of examples/oauth-refresh, against real servers. test/docs/oauth.unit.test.ts has the faults.
+import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { latch } from "../../support/fault-plan.ts";
+import { text } from "../../support/resp.ts";
+import { countCommands } from "../../support/rest-server.ts";
+import { deployed } from "./support/deployed.ts";
+import { outside } from "./support/mock-service.ts";
+import { stated } from "./support/readme-costs.ts";
+import { NODE, run, type Service, serve } from "./support/run.ts";
+import { startWorker } from "./support/worker.ts";
+
+const app = deployed("oauth-refresh");
+const CACHE_KEY = randomBytes(32).toString("base64");
+
+const settingsFor = (provider: string) => ({ TOKEN_URL: `${provider}/token`, API_URL: `${provider}/me`, CACHE_KEY });
+const hello = (refreshes: number) => `200 Hello. Refreshes so far: ${refreshes}`;
+
+async function visit({ url }: { url: string | URL }): Promise<string> {
+  const response = await fetch(url);
+  return `${response.status} ${(await response.text()).trim()}`;
+}
+
+/** Resolves to the distinct responses to five concurrent requests to each instance. */
+async function crowd(instances: { url: string | URL }[]): Promise<string[]> {
+  return [...new Set(await Promise.all([1, 2, 3, 4, 5].flatMap(() => instances.map(visit))))];
+}
+
+async function resetRedis(): Promise<void> {
+  await app.redis.send("FLUSHALL");
+  await app.redis.send("SET", "grant:demo", "refresh-0");
+}
+
+const startServer = (provider: string, more = {}) =>
+  serve(app.folder, [NODE, "server.ts"], { REDIS_URL: app.redisUrl, ...settingsFor(provider), ...more });
+
+async function stop(...services: Service[]): Promise<void> {
+  for (const service of services) service.kill("SIGTERM");
+  await Promise.all(services.map(({ ended }) => ended));
+}
+
+test("its unit test passes", async () => {
+  expect(await run(app.folder, [NODE, "--test", "--test-reporter=tap", "tokens.test.ts"])).toContain("# pass 2");
+});
+
+test("two Node.js instances refresh once, at the README's cost, and once more with a new key", async () => {
+  await resetRedis();
+  const provider = await serve(app.folder, [NODE, "fake-provider.ts"], {});
+  const newKey = { CACHE_KEY: randomBytes(32).toString("base64") };
+  const [first, second, rotated] = await Promise.all([
+    startServer(provider.url),
+    startServer(provider.url),
+    startServer(provider.url, newKey),
+  ]);
+  expect(await crowd([first, second])).toEqual([hello(1)]);
+
+  await app.redis.send("DEL", "result.qdb:lock:oauth:demo");
+  for (const row of ["Request that refreshes the token", "Request with a valid token"]) {
+    const counted = await countCommands(app.redis, () => visit(first));
+    expect(counted).toEqual({ result: hello(2), commands: stated("oauth-refresh", row) });
+  }
+
+  expect(await crowd([rotated])).toEqual([hello(3)]);
+  await stop(provider, first, second, rotated);
+});
+
+test("on SIGTERM, a refresh in progress is saved before the lock is released", async () => {
+  await resetRedis();
+  const { opened, open } = latch();
+  const body = JSON.stringify({ access_token: "access", refresh_token: "refresh-1" });
+  const provider = await outside(() => opened.then(() => ({ body })));
+  const server = await startServer(provider.url);
+  const request = visit(server);
+  await provider.called(1);
+
+  server.kill("SIGTERM");
+  await expect.poll(() => visit(server).catch(() => "closed")).toBe("closed");
+  expect(await app.redis.send("EXISTS", "lock:oauth:demo")).toBe(1);
+  open();
+
+  expect(await request).toMatch(/^200 /);
+  expect(await server.ended).toMatchObject({ code: 0, signal: null });
+  expect(text(await app.redis.send("GET", "grant:demo"))).toBe("refresh-1");
+});
+
+test.each([
+  [400, '{"error":"invalid_grant"}', "403 invalid_grant"],
+  [502, "<h1>Bad Gateway</h1>", "503 http_502"],
+])("after HTTP %i, every request gets the cause from one refresh", async (status, body, response) => {
+  await resetRedis();
+  const provider = await outside(() => ({ status, body }));
+  const servers = await Promise.all([startServer(provider.url), startServer(provider.url)]);
+
+  expect(await crowd(servers)).toEqual([response]);
+  expect(provider.calls).toHaveLength(1);
+  await stop(...servers);
+});
+
+test("the Worker refreshes once over Upstash, and once more after the API rejects the access token", async () => {
+  await resetRedis();
+  const provider = await serve(app.folder, [NODE, "fake-provider.ts"], {});
+  const bindings = { ...app.upstash, ...settingsFor(provider.url) };
+  const worker = await startWorker(join(app.folder, "worker.ts"), bindings, { d1Databases: ["DB"] });
+  const db = await worker.miniflare.getD1Database("DB");
+  await db.exec(
+    `${readFileSync(join(app.folder, "schema.sql"), "utf8")}INSERT INTO grants VALUES ('demo', 'refresh-0')`,
+  );
+  expect(await crowd([worker])).toEqual([hello(1)]);
+
+  // The user signs in again, which ends the earlier access token.
+  await fetch(bindings.TOKEN_URL, { method: "POST", body: "refresh_token=refresh-1" });
+  await db.exec("UPDATE grants SET refresh_token = 'refresh-2'");
+  expect(await crowd([worker])).toEqual([hello(3)]);
+  expect(await db.prepare("SELECT refresh_token FROM grants").first("refresh_token")).toBe("refresh-3");
+  await stop(provider);
+});
