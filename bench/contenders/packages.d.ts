@@ -7,6 +7,7 @@ declare module "redlock" {
       settings?: { retryCount?: number; retryDelay?: number; retryJitter?: number },
     );
     acquire(resources: string[], duration: number): Promise<{ release(): Promise<unknown> }>;
+    quit(): Promise<void>;
   }
 }
 
