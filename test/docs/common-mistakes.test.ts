@@ -1,13 +1,14 @@
-/** Runs both versions of each example in docs/common-mistakes.md under contention, on PostgreSQL and Redis. */
+/** Runs both versions of each example in docs/common-mistakes.md under contention, on real servers or in virtual time. */
 import { Redis } from "ioredis";
 import { Pool, type PoolClient } from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../adapters/database.ts";
 import { ioredis } from "../../adapters/ioredis.ts";
-import { createLocks, type Locks } from "../../src/index.ts";
+import { createLocks, type Locks, type Transport } from "../../src/index.ts";
 import { startPostgres } from "../support/postgres.ts";
 import { type RedisServer, startRedis } from "../support/redis-server.ts";
 import { until } from "../support/until.ts";
+import { virtualLocks } from "../support/virtual-locks.ts";
 import { exported } from "./exported.ts";
 import { Fleet, sampleOf } from "./fleet.ts";
 import { AsyncFunction } from "./programs.ts";
@@ -56,6 +57,19 @@ const allHaveArrived = (name: string, reads: () => number) =>
 const firstRow = async (table: string) => (await db.query(`SELECT * FROM ${table}`)).rows[0];
 const payInvoice = (id: unknown) =>
   db.query("UPDATE invoices SET paid = true, charges = charges + 1 WHERE id = $1", [id]);
+
+test.each([
+  { option: "ifAvailable", comment: "Wrong: every caller", rebuilds: CALLERS },
+  { option: "skipIfHeld", comment: "Right: only the holder", rebuilds: 1 },
+])("with $option, a callback that ignores its lease runs $rebuilds time(s)", async ({ comment, rebuilds }) => {
+  const fleet = new Fleet();
+  const rebuildCache = vi.fn(() => fleet.sleep(1000));
+
+  fleet.start(CALLERS, sampleOf(PAGE, comment), () => ({ rebuildCache }));
+  await fleet.clock.advance(2000);
+  expect(rebuildCache).toHaveBeenCalledTimes(rebuilds);
+  expect(fleet.states).toEqual(Array(CALLERS).fill("ended"));
+});
 
 describe("releasing before the commit", () => {
   async function balanceAfter(comment: string): Promise<number> {
@@ -173,5 +187,100 @@ describe("what identifies a lock", () => {
       return createLocks(database(pool));
     });
     expect(await holdersAmong(processes)).toBe(1);
+  });
+});
+
+describe("slow requests in a Worker", () => {
+  const WRONG = "Wrong: six slow";
+
+  /** Imitates a deployed Worker, which queues a request while six others are waiting for their headers. */
+  function connectionLimit() {
+    let free = 6;
+    const queue: (() => void)[] = [];
+    return async <T>(send: () => Promise<T>): Promise<T> => {
+      if (free > 0) free--;
+      else await new Promise<void>((resolve) => queue.push(resolve));
+      try {
+        return await send();
+      } finally {
+        const next = queue.shift();
+        if (next) next();
+        else free++;
+      }
+    };
+  }
+
+  /** Imports batches that take a minute each, and lets another caller try the lock after the default TTL. */
+  async function importing(comment: string, count: number, ttl = 30_000) {
+    const { clock, store, rival } = virtualLocks();
+    const subrequest = connectionLimit();
+    const overFetch: Transport = {
+      set: (...args) => subrequest(() => store.set(...args)),
+      eval: (...args) => subrequest(() => store.eval(...args)),
+    };
+    const globals = {
+      locks: createLocks(overFetch, { clock, ttl }),
+      batches: Array(count).fill([]),
+      importBatch: () => subrequest(() => new Promise<void>((resolve) => void clock.timer(60_000, resolve))),
+    };
+    const call = new AsyncFunction(...Object.keys(globals), sampleOf(PAGE, comment))(...Object.values(globals));
+    const ended = call.then(
+      () => undefined,
+      (error: unknown) => error,
+    );
+
+    await clock.advance(45_000);
+    const hasSecondHolder = (await rival.tryAcquire("import")) !== null;
+    return { hasSecondHolder, error: await clock.runUntilSettled(ended) };
+  }
+
+  test("six at once let a second holder in", async () => {
+    expect(await importing(WRONG, 6)).toMatchObject({
+      hasSecondHolder: true,
+      error: { code: "LOST", reason: "unreachable" },
+    });
+  });
+
+  test.each([
+    { fix: "one at a time", comment: "Right: a connection", count: 6, ttl: 30_000 },
+    { fix: "five at once", comment: WRONG, count: 5, ttl: 30_000 },
+    { fix: "a TTL that covers the work", comment: WRONG, count: 6, ttl: 70_000 },
+  ])("with $fix, the lock stays held", async ({ comment, count, ttl }) => {
+    expect(await importing(comment, count, ttl)).toEqual({ hasSecondHolder: false, error: undefined });
+  });
+});
+
+describe("the steps of a workflow", () => {
+  /** Imitates Inngest, which never settles a sleep, and then runs the function again without its finished steps. */
+  async function runWorkflow(comment: string) {
+    const fleet = new Fleet();
+    const work: string[] = [];
+    const finished = new Set<string>();
+    const step = {
+      async run(id: string, callback: () => Promise<void>): Promise<void> {
+        if (!finished.has(id)) await callback();
+        finished.add(id);
+      },
+      async sleep(id: string): Promise<void> {
+        if (finished.has(id)) return;
+        finished.add(id);
+        fleet.clock.timer(5000, start);
+        await new Promise(() => {});
+      },
+    };
+    const globals = { step, syncShop: () => work.push("sync"), sendReport: () => work.push("report") };
+    const start = () => fleet.start(1, sampleOf(PAGE, comment), () => globals);
+
+    start();
+    await fleet.clock.advance(120_000);
+    return { work, resumed: fleet.states[1] };
+  }
+
+  test("a lock around them blocks the function when it resumes", async () => {
+    expect(await runWorkflow("Wrong: the function")).toMatchObject({ work: ["sync"], resumed: { code: "TIMEOUT" } });
+  });
+
+  test("a lock inside one lets it finish", async () => {
+    expect(await runWorkflow("Right: the lock is released")).toEqual({ work: ["sync", "report"], resumed: "ended" });
   });
 });
