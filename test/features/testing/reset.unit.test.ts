@@ -21,18 +21,21 @@ async function expectFree(locks: Locks): Promise<void> {
   for (const name of ["held", "semaphore", "kept"]) expect(await locks.tryAcquire(name), name).not.toBeNull();
 }
 
-test("resetLocks removes locks and results, and rejects waiters and users of the old instance", async () => {
+test("resetLocks removes locks and results, and rejects waiters and what was derived from the old instance", async () => {
   const modules = { holdfast: { createLocks }, "holdfast/memory": { memory } };
   const shared = exported<{ locks: Locks; resetLocks(): void }>("docs/testing.md", "resetLocks", modules);
-  const old = shared.locks;
-  await leaveState(old);
-  const waiter = old.acquire("held").catch((error: unknown) => error);
-  shared.resetLocks();
+  // node:test's `mock.module` also reads each export only once.
+  const { locks, resetLocks } = shared;
+  const [scoped, wrapped] = [locks.withOptions({}), locks.wrap(() => {}, { name: "other" })];
+  await leaveState(locks);
+  const waiter = locks.acquire("held").catch((error: unknown) => error);
+  resetLocks();
   expect(await waiter).toMatchObject({ code: "CLOSED" });
-  await expect(old.acquire("other")).rejects.toMatchObject({ code: "CLOSED" });
-  await expectFree(shared.locks);
-  expect(await cached(shared.locks, "new")).toBe("new");
-  await shared.locks.close();
+  await expect(scoped.acquire("other")).rejects.toMatchObject({ code: "CLOSED" });
+  await expect(wrapped()).rejects.toMatchObject({ code: "CLOSED" });
+  await expectFree(locks);
+  expect(await cached(locks, "new")).toBe("new");
+  await locks.close();
 });
 
 test("resetLocks does not wait for the test's clock after a simulated outage", async () => {
@@ -40,12 +43,11 @@ test("resetLocks does not wait for the test's clock after a simulated outage", a
   const network = faulty(memory({ clock }));
   const modules = { holdfast: { createLocks: () => createLocks(network, { clock }) }, "holdfast/memory": { memory } };
   const shared = exported<{ locks: Locks; resetLocks(): unknown }>("docs/testing.md", "resetLocks", modules);
-  const old = shared.locks;
   network.next("fail", { times: Infinity });
-  await expect(clock.runUntilSettled(old.tryAcquire("job"))).rejects.toMatchObject({ code: "BACKEND" });
+  await expect(clock.runUntilSettled(shared.locks.tryAcquire("job"))).rejects.toMatchObject({ code: "BACKEND" });
   network.clear();
   await shared.resetLocks();
-  expect(shared.locks).not.toBe(old);
+  expect(await shared.locks.tryAcquire("other")).not.toBeNull();
 });
 
 test("force-releasing every listed lock frees them all, but keeps single-flight results", async () => {
