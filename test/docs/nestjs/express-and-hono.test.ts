@@ -11,6 +11,7 @@ import { createLocks, isLockError } from "../../../src/index.ts";
 import { respond } from "../../../src/respond.ts";
 import { faulty } from "../../../src/testing.ts";
 import { exported } from "../exported.ts";
+import { inlineCode, read } from "../markdown.ts";
 import { declared } from "../programs.ts";
 
 const pathOf = (id: string) => `/invoices/${id}/pay`;
@@ -158,6 +159,18 @@ describe.each(Object.entries(FRAMEWORKLOADS))("the %s example", (_, start) => {
     expect((await (await start(load)).post()).status).toBe(503);
     expect(calls).toEqual([]);
   });
+});
+
+test("the `waitUntil` for Hono uses the execution context if there is one, and works without it", async () => {
+  const waitUntilOf = new Function("c", `return ${inlineCode(read("docs/frameworks.md"), ".waitUntil(")}`);
+  const app = new Hono().get("/", (c) =>
+    createLocks(memory(), { waitUntil: waitUntilOf(c) }).request("job", () => c.text("Done")),
+  );
+  expect((await app.request("/")).status).toBe(200);
+
+  const context = { waitUntil: vi.fn(), passThroughOnException() {}, props: {} };
+  expect((await app.request("/", {}, {}, context)).status).toBe(200);
+  expect(context.waitUntil).toHaveBeenCalled();
 });
 
 const STREAMING = "docs/streaming.md";
