@@ -63,7 +63,7 @@ declare global {
   function charge(invoice: Work & { invoice: number | string; idempotencyKey?: string }): Promise<string>;
   function transfer(accounts: Work & { from: number; to: number }): Promise<void>;
   function importBatch(batch: string[], work: Work): Promise<void>;
-  function sendMail(order: string): Promise<void>;
+  function sendMail(order: string, options: { idempotencyKey: string }): Promise<{ error: { message: string } | null }>;
   function sendReport(work?: object): Promise<void>;
   function rebuildCache(work?: object): Promise<void>;
   function syncInventory(work: Work): Promise<void>;
@@ -71,8 +71,8 @@ declare global {
   /** Takes no signal, because discarding the provider's response would lose the token. */
   function fetchNewToken(): Promise<string>;
   function fetchRates(currency: string, work: Work): Promise<Record<string, number>>;
-  const refreshTokens: { read(): Promise<string>; write(token: string, fence: number): Promise<void> };
-  function askProvider(token: string): Promise<{ access_token: string; refresh_token: string; expires_in: number }>;
+  const cookies: { refreshToken: string };
+  function askProvider(token: string, signal: AbortSignal): Promise<{ access_token?: string; refresh_token?: string }>;
   function encrypt(text: string): Promise<string>;
   function decrypt(text: string): Promise<string>;
   function exportOrders(account: string, work: Work): Promise<void>;
@@ -81,5 +81,5 @@ declare global {
   function loadChat(id: string): Promise<import("ai").UIMessage[]>;
   function saveChat(id: string, messages: import("ai").UIMessage[]): Promise<void>;
   function streamCsv(id: number, work: Work): ReadableStream<Uint8Array<ArrayBuffer>>;
-  function syncShop(shop: number): Promise<void>;
+  function syncShop(shop: number, work: Work): Promise<void>;
 }

@@ -13,10 +13,10 @@ test("the verify() example skips its step and rejects if the lock was force-rele
       await locks.forceRelease(name);
       return callback(lease);
     });
-  const sendMail = vi.fn();
-  const example = new AsyncFunction("locks", "sendMail", sampleOf("docs/concepts.md", "lease.verify()"));
-  await expect(example({ request }, sendMail)).rejects.toMatchObject({ code: "LOST" });
-  expect(sendMail).not.toHaveBeenCalled();
+  const charge = vi.fn();
+  const example = new AsyncFunction("locks", "charge", sampleOf("docs/concepts.md", "lease.verify()"));
+  await expect(example({ request }, charge)).rejects.toMatchObject({ code: "LOST" });
+  expect(charge).not.toHaveBeenCalled();
 });
 
 test("the long job stops at the next batch if its lease expired while no timer could run", async () => {

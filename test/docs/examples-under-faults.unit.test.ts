@@ -106,7 +106,7 @@ test.each([
       "transfer",
     ];
     const own = () => ({
-      ...Object.fromEntries(names.map((name) => [name, () => fleet.sleep(15_000)])),
+      ...Object.fromEntries(names.map((name) => [name, () => fleet.sleep(15_000).then(() => ({}))])),
       console: { log() {} },
     });
     fleet.start(callers, sampleOf(page, part), own);
@@ -217,56 +217,6 @@ test("the webhook responds with 503 within 5 s after a crash or in an outage, an
   await fleet.clock.advance(100_000);
   expect([await deliver(15_010), await deliver(10)]).toEqual([200, 200]);
   expect(charge.mock.calls).toMatchObject(Array(2).fill([{ idempotencyKey: "invoice:42" }]));
-});
-
-describe("the token rotation example, with three callers and a provider that takes 15 s", () => {
-  async function refresh(
-    afterRequest: (fleet: Fleet, instance: Instance) => void,
-    expiry: object = { expires_in: 3600 },
-  ) {
-    const fleet = new Fleet();
-    const stored = ["refresh 0"];
-    const sent: string[] = [];
-    const encrypt = vi.fn(String);
-    fleet.start(3, sampleOf("docs/single-flight.md", "askProvider("), (instance) => ({
-      encrypt,
-      decrypt: String,
-      refreshTokens: { read: () => stored.at(-1), write: (token: string) => stored.push(token) },
-      async askProvider(token: string) {
-        const count = sent.push(token);
-        await fleet.sleep(15_000);
-        if (count === 1) afterRequest(fleet, instance);
-        return { access_token: "access", refresh_token: `refresh ${count}`, ...expiry };
-      },
-    }));
-    await fleet.clock.advance(200_000);
-    expect(String(encrypt.mock.calls)).not.toContain("refresh");
-    return { sent, waiters: fleet.states.slice(1) };
-  }
-
-  test("refreshes the token once", async () => {
-    expect(await refresh(() => {})).toEqual({ sent: ["refresh 0"], waiters: ["ended", "ended"] });
-  });
-
-  test.each([{}, { expires_in: null }, { expires_in: "3600" }, { expires_in: 30 }, { expires_in: 5_184_000 }])(
-    "refreshes the token once if its expiry is %j",
-    async (expiry) => {
-      expect(await refresh(() => {}, expiry)).toEqual({ sent: ["refresh 0"], waiters: ["ended", "ended"] });
-    },
-  );
-
-  test("does not resend the token from the waiters if the provider fails", async () => {
-    const { sent } = await refresh(() => {
-      throw new Error("504");
-    });
-    expect(sent).toEqual(["refresh 0"]);
-  });
-
-  test("recovers if the result never reaches Redis", async () => {
-    const twice = { sent: ["refresh 0", "refresh 1"], waiters: ["ended", "ended"] };
-    expect(await refresh((_, instance) => instance.kill())).toEqual(twice);
-    expect(await refresh((fleet) => fleet.outage(60_000))).toEqual(twice);
-  });
 });
 
 test("the redis-py example keeps two jobs from overlapping when they outlast its timeout", async () => {

@@ -2,35 +2,47 @@
 import { EventEmitter } from "node:events";
 import { transformSync } from "esbuild";
 import { memory } from "../../adapters/memory.ts";
-import { createLocks, isLockError, type LocksOptions } from "../../src/index.ts";
-import { singleFlight } from "../../src/single-flight.ts";
+import { createLocks, isLockError, type Locks, type LocksOptions } from "../../src/index.ts";
+import { deleteResult, singleFlight } from "../../src/single-flight.ts";
 import { faulty, type VirtualClock, virtualClock } from "../../src/testing.ts";
 import { REDIS_URL, Redis } from "./clients.ts";
 import { blocksOf, read } from "./markdown.ts";
 import { AsyncFunction } from "./programs.ts";
 
-/** Returns the page's first code block, or else inline code, that contains `part`, as a function body. */
+/**
+ * Returns the page's first code block, or else inline code, that contains `part`, as a function body. A default export
+ * becomes `worker`.
+ */
 export function sampleOf(page: string, part: string): string {
   const text = read(page);
   const blocks = blocksOf({ path: page, text }).map(({ code }) => code);
   const inLines = [...text.matchAll(/`([^`\n]+)`/g)].map(([, call]) => `await ${call}`);
   const code = [...blocks, ...inLines].find((each) => each.includes(part));
   if (!code) throw new Error(`${page} has no sample with ${part}`);
-  return transformSync(code.replace(/^import [^;]*;\n|^export (?=const|async)/gm, ""), { loader: "ts" }).code;
+  const body = code
+    .replace(/^import [^;]*;\n|^export \{[^;]*;\n|^export (?=const|async)/gm, "")
+    .replace(/^export default/m, "const worker =");
+  return transformSync(body, { loader: "ts" }).code;
 }
 
 export interface Instance {
   /** "running", "ended", or the error that the example threw. */
   state: unknown;
+  /** What the example returned. */
+  value?: unknown;
   /** Simulates a crash: none of its later requests arrive. */
   kill(): void;
   /** Sends it SIGTERM. */
   terminate(): void;
+  /** Closes its locks without a grace period, like a deploy that the work has outlasted. */
+  close(): void;
 }
 
 export class Fleet {
   readonly clock: VirtualClock = virtualClock();
   readonly instances: Instance[] = [];
+  /** The type of each event that an instance has reported. */
+  readonly events: string[] = [];
   readonly #redis = faulty(memory({ clock: this.clock }));
 
   get states(): unknown[] {
@@ -52,20 +64,37 @@ export class Fleet {
     for (let started = 0; started < count; started++) {
       const network = faulty(this.#redis);
       const process = Object.assign(new EventEmitter(), { env: { REDIS_URL }, pid: this.instances.length });
+      const opened: Locks[] = [];
       const instance: Instance = {
         state: "running",
         kill: () => network.next("hang", { times: Infinity }),
         terminate: () => process.emit("SIGTERM"),
+        close: () => opened.forEach((locks) => void locks.close()),
       };
-      const connect = (_?: unknown, options?: LocksOptions) => createLocks(network, { ...options, clock: this.clock });
-      const imported = { Redis, ioredis() {}, hostname: () => "host", createLocks: connect, isLockError, singleFlight };
-      const all = { ...imported, locks: connect(), process, console: { error() {} }, ...own(instance) };
+      const connect = (_?: unknown, options?: LocksOptions) => {
+        const onEvent: LocksOptions["onEvent"] = ({ type }) => void this.events.push(type);
+        const locks = createLocks(network, { onEvent, ...options, clock: this.clock });
+        opened.push(locks);
+        return locks;
+      };
+      const library = { createLocks: connect, isLockError, singleFlight, deleteResult };
+      const setTimeout = (callback: () => void, ms: number) => this.clock.timer(ms, callback);
+      const platform = { Redis, ioredis() {}, hostname: () => "host", process, setTimeout, console: { error() {} } };
+      const all = { ...library, ...platform, locks: connect(), ...own(instance) };
       // The block lets the example declare its own `locks`.
       new AsyncFunction(...Object.keys(all), `{${sample}}`)(...Object.values(all)).then(
-        () => Object.assign(instance, { state: "ended" }),
+        (value) => Object.assign(instance, { state: "ended", value }),
         (state) => Object.assign(instance, { state }),
       );
       this.instances.push(instance);
     }
+  }
+
+  /** Starts one instance, and lets it run for `ms` milliseconds. */
+  async run(sample: string, own: object = {}, ms = 1000): Promise<Instance> {
+    this.start(1, sample, () => own);
+    const instance = this.instances.at(-1) as Instance;
+    await this.clock.advance(ms);
+    return instance;
   }
 }

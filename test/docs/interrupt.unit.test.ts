@@ -1,16 +1,11 @@
-/** Checks the promises of "Ask the holder to stop" in docs/patterns.md. */
+/** Checks `interruptSignal` from docs/patterns.md. recipes/stop.unit.test.ts runs the handlers that use it. */
 import { describe, expect, test } from "vitest";
 import type { Lease } from "../../src/index.ts";
 import { MODES, virtualQueue } from "../support/virtual-queue.ts";
 import { BLACK_HOLE } from "../support/wire.ts";
-import { blocksOf, read } from "./markdown.ts";
-import { AsyncFunction, declared } from "./programs.ts";
+import { declared } from "./programs.ts";
 
 type InterruptSignal = (lease: Lease) => Promise<AbortSignal>;
-
-const blocks = blocksOf({ path: "", text: read("docs/patterns.md") });
-const EXAMPLE = blocks.find(({ code }) => code.includes("interruptSignal"))?.code ?? "";
-const HOLDER = EXAMPLE.slice(EXAMPLE.indexOf("const options"), EXAMPLE.indexOf("// A Stop button"));
 
 describe.each(MODES)("with waiters that are %s", (mode) => {
   async function setUp() {
@@ -76,30 +71,6 @@ describe.each(MODES)("with waiters that are %s", (mode) => {
     await clock.advance(60_000);
     expect(log.filter((entry) => entry.endsWith("started"))).toEqual(["a started", "c started", "b started"]);
     expect(log.at(-1)).toBe("b saved all");
-  });
-
-  test.each([
-    { cause: "a Stop button", rival: { fair: true }, outcome: "resolved" },
-    { cause: "a lost lock", rival: { steal: true }, outcome: "LockLostError" },
-  ])("when $cause aborts the work, the example's outcome is $outcome", async ({ rival, outcome }) => {
-    const queue = await virtualQueue(mode);
-    const { clock } = queue;
-    const { locks } = queue.process({});
-    const setTimeout = (callback: () => void, ms: number) => clock.timer(ms, callback);
-    const signalOf = await declared("docs/patterns.md", "interruptSignal", { locks, setTimeout });
-    const work = ({ signal }: Lease) =>
-      new Promise((_, reject) => signal.addEventListener("abort", () => reject(new Error("Aborted"))));
-
-    const ended = new AsyncFunction("locks", "interruptSignal", "syncInventory", HOLDER)(locks, signalOf, work).then(
-      () => "resolved",
-      (error: Error) => error.name,
-    );
-    await clock.advance(100);
-    const stopped = queue.process({}).locks.request("inventory", rival, () => {});
-    await clock.advance(60_000);
-
-    await stopped;
-    expect(await ended).toBe(outcome);
   });
 
   test("an outage does not interrupt the holder", async () => {

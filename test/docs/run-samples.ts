@@ -32,7 +32,7 @@ const work = {
   charge: async () => "receipt",
   transfer: done,
   importBatch: done,
-  sendMail: done,
+  sendMail: async () => ({ error: null }),
   sendReport: done,
   rebuildCache: done,
   syncInventory: done,
@@ -77,7 +77,7 @@ function surroundings(calls: Ended["calls"]): object {
     batches: [["a"], ["b"]],
     encrypt: async (text: string) => text,
     decrypt: async (text: string) => text,
-    refreshTokens: { read: async () => "first", write: done },
+    cookies: { refreshToken: "first" },
     receipts: new Map(),
     ...counted(calls),
 

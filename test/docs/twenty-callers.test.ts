@@ -12,8 +12,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** For each page, the work that its examples do under a lock. */
 const ONCE: Record<string, RegExp> = {
   "docs/fencing.md": /\breceipts\.get\(/,
-  "docs/single-flight.md": /\b(?:fetchRates|askProvider|sendMail)\(/,
-  "docs/cron-jobs.md": /\bsendReport\(\);/,
+  "docs/single-flight.md": /\b(?:fetchRates|sendMail)\(/,
+  "docs/cron-jobs.md": /\bcontroller\.scheduledTime\b/,
   "docs/upstash.md": /\bfetchRates\(/,
 };
 

@@ -10,16 +10,22 @@ const INSTALLED = { holdfast: ".", pg: "node_modules/pg", "node-cron": "test/doc
 
 /** The first example, changed as "With only PostgreSQL" describes, and scheduled every second. */
 function program(): string {
-  const [redis = "", postgres = ""] = blocksOf({ path: "", text: read("docs/cron-jobs.md") }).map(({ code }) => code);
+  const blocks = (page: string) => blocksOf({ path: page, text: read(page) }).map(({ code }) => code);
+  const [redis = ""] = blocks("docs/cron-jobs.md");
+  const pool = blocks("docs/production.md").find((code) => code.includes("new Pool("));
   const schedule = redis
     .slice(redis.indexOf("async function report"))
     .replace('"0 * * * *"', '"* * * * * *"')
     .replace("sendReport({ signal })", "sendReport(name)")
     .replace("redis.disconnect()", "await pool.end()");
   return `import cron from "node-cron";
+import { createLocks } from "holdfast";
+import { database } from "holdfast/database";
 import { singleFlight } from "holdfast/single-flight";
 const sendReport = async (name) => console.log("ran", name);
-${postgres}${schedule}
+${pool}
+const locks = createLocks(database(pool));
+${schedule}
 task.on("execution:finished", () => console.log("finished"));`;
 }
 

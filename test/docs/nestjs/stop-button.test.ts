@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, isLockError } from "../../../src/index.ts";
 import { respond } from "../../../src/respond.ts";
+import { rejection } from "../../support/outcome.ts";
 import { until } from "../../support/until.ts";
 import { sampleOf } from "../fleet.ts";
 import { read } from "../markdown.ts";
@@ -27,10 +28,10 @@ function routesCode(): string {
 
 function setUp() {
   const store = memory();
-  const chat = { messages: [] as ai.UIMessage[], prompts: [] as number[], isSaveBlocked: false };
+  const chat = { messages: [] as ai.UIMessage[], prompts: [] as number[], isSaveBlocked: false, isSaveBroken: false };
 
-  /** Sends a request to a new instance and reads the response. The reply to "endless" only ends if it is stopped. */
-  async function send(method: "POST" | "DELETE", text = ""): Promise<number> {
+  /** Sends a request to a new instance and reads the body. The reply to "endless" only ends if it is stopped. */
+  async function send(method: "POST" | "DELETE", text = ""): Promise<string> {
     const locks = createLocks(store);
     const timers: NodeJS.Timeout[] = [];
     onTestFinished(() => locks.close().then(() => timers.forEach(clearTimeout)));
@@ -46,6 +47,7 @@ function setUp() {
       loadChat: async () => chat.messages,
       async saveChat(_id: string, messages: ai.UIMessage[]) {
         await until(async () => !chat.isSaveBlocked, "the save stays blocked");
+        if (chat.isSaveBroken) throw new Error("The database is down");
         chat.messages = messages;
       },
     };
@@ -54,8 +56,8 @@ function setUp() {
 
     const body = JSON.stringify({ id: "042", message: { id: text, role: "user", parts: [{ type: "text", text }] } });
     const response = await route(new Request("https://app.example/", { method, body }));
-    await response.text();
-    return response.status;
+    expect(response.ok).toBe(true);
+    return response.text();
   }
 
   const observer = createLocks(store);
@@ -68,14 +70,25 @@ function setUp() {
   };
 }
 
-test("Stop responds once the partial reply is saved", async () => {
-  const { send, replying, saved } = setUp();
+test("Stop responds with the saved partial reply, whose stream reports the abort", async () => {
+  const { chat, send, replying, saved } = setUp();
   const reply = send("POST", "endless");
   await replying();
 
-  expect(await send("DELETE")).toBe(204);
+  expect(JSON.parse(await send("DELETE"))).toEqual(chat.messages);
   expect(saved()).toEqual(["endless", PARTIAL]);
-  expect(await reply).toBe(200);
+  expect(await reply).toContain('"type":"abort"');
+  expect(await reply).not.toContain('"type":"finish"');
+});
+
+test("if the save fails, the reply's stream fails, and Stop responds without the reply", async () => {
+  const { chat, send, replying } = setUp();
+  chat.isSaveBroken = true;
+  const failure = rejection(send("POST", "endless"));
+  await replying();
+
+  expect(await send("DELETE")).toBe("[]");
+  expect(await failure).toMatchObject({ message: "The database is down" });
 });
 
 test("new messages interrupt the reply, and all of them are saved", async () => {
@@ -89,6 +102,7 @@ test("new messages interrupt the reply, and all of them are saved", async () => 
   await queued(2);
   chat.isSaveBlocked = false;
 
-  expect(await Promise.all([first, second, third])).toEqual([200, 200, 200]);
+  await Promise.all([first, second]);
+  expect(await third).toContain('"type":"finish"');
   expect(saved()).toEqual(["endless", PARTIAL, "second", expect.any(String), "third", "Hello world"]);
 });

@@ -1,0 +1,127 @@
+/** Runs the recipes of docs/patterns.md in which one process acquires a lock and another releases it. */
+import { describe, expect, test } from "vitest";
+import { Fleet, sampleOf } from "../fleet.ts";
+import { HANGS, MINUTE, REJECTED, type Reply, service } from "./service.ts";
+
+const PAGE = "docs/patterns.md";
+
+const isHeld = async (fleet: Fleet, name: string) =>
+  (await fleet.run(`return (await locks.query("${name}")).held;`)).value;
+
+/** Splits an example before the line that contains `part`. */
+function halvesOf(sample: string, part: string): [string, string] {
+  const at = sample.lastIndexOf("\n", sample.indexOf(part));
+  return [sample.slice(0, at), sample.slice(at)];
+}
+
+describe("handing over a lease", () => {
+  const [handler, worker] = halvesOf(sampleOf(PAGE, "encodeVideo("), "locks.restore(");
+
+  async function setUp(...replies: Reply[]) {
+    const fleet = new Fleet();
+    const encoder = service(fleet, ...replies);
+    const sender = await fleet.run(`${handler}return message;`);
+    const deliver = (ms?: number) => fleet.run(worker, { message: sender.value, encodeVideo: encoder.call }, ms);
+    return { fleet, encoder, sender, deliver };
+  }
+
+  test("an encoder that hangs keeps the lock until maxHold", async () => {
+    const { fleet, deliver } = await setUp(HANGS);
+    const job = await deliver(119 * MINUTE);
+    expect(await isHeld(fleet, "video:9")).toBe(true);
+    await fleet.clock.advance(MINUTE);
+    expect([job.state, await isHeld(fleet, "video:9")]).toMatchObject([{ code: "LOST" }, false]);
+  });
+
+  test("a failure that is not thrown releases the lock like a success", async () => {
+    const { fleet, deliver } = await setUp(REJECTED);
+    expect([(await deliver()).state, await isHeld(fleet, "video:9")]).toEqual(["ended", false]);
+  });
+
+  test("the lock survives a deploy of the sender", async () => {
+    const { fleet, sender, deliver } = await setUp();
+    sender.close();
+    await fleet.clock.advance(MINUTE);
+    expect((await deliver()).state).toBe("ended");
+  });
+
+  test("after a deploy of the worker, a retry finds the lock released", async () => {
+    const { fleet, encoder, deliver } = await setUp({ ms: 10 * MINUTE });
+    (await deliver()).close();
+    await fleet.clock.advance(1000);
+    expect((await deliver()).state).toEqual(new Error("The lock was lost"));
+    expect(encoder.calls).toHaveLength(1);
+  });
+
+  test("a message that is delivered twice gives two workers the same lease", async () => {
+    const { encoder, deliver } = await setUp({ ms: 10 * MINUTE });
+    await deliver();
+    await deliver();
+    expect(encoder.mostAtOnce).toBe(2);
+  });
+});
+
+describe("releasing by ID", () => {
+  const [placeOrder, cancel] = halvesOf(sampleOf(PAGE, "seat:14C"), "locks.forceRelease(");
+
+  test("the reservation survives a deploy, and another process can cancel it", async () => {
+    const fleet = new Fleet();
+    (await fleet.run(placeOrder)).close();
+    await fleet.clock.advance(14 * MINUTE);
+    expect(await isHeld(fleet, "seat:14C")).toBe(true);
+    await fleet.run(cancel);
+    expect(await isHeld(fleet, "seat:14C")).toBe(false);
+  });
+
+  test("a cancellation by another process is not reported as a lost lock", async () => {
+    const fleet = new Fleet();
+    await fleet.run(placeOrder);
+    await fleet.run(cancel, {}, 20 * MINUTE);
+    expect(fleet.events).toEqual(["acquired"]);
+  });
+
+  test("a late cancellation leaves another order's reservation alone", async () => {
+    const fleet = new Fleet();
+    await fleet.run(placeOrder, {}, 16 * MINUTE);
+    await fleet.run(placeOrder.replace("order-81", "order-82"));
+    await fleet.run(cancel);
+    expect(await isHeld(fleet, "seat:14C")).toBe(true);
+  });
+});
+
+describe("the store for a framework's lock interface", () => {
+  /** Makes the call in a new process, which is then deployed. Resolves to its result or its error. */
+  async function call(fleet: Fleet, method: string, ...args: unknown[]): Promise<unknown> {
+    const instance = await fleet.run(`${sampleOf(PAGE, "lockStore")}return lockStore.${method}(...args);`, { args });
+    instance.close();
+    await fleet.clock.advance(30_000);
+    return instance.state === "ended" ? instance.value : instance.state;
+  }
+
+  test("any process can extend and release, and a deploy releases nothing", async () => {
+    const fleet = new Fleet();
+    const token = await call(fleet, "acquire", "job", MINUTE);
+    expect(await call(fleet, "extend", "job", token, 5 * MINUTE)).toBe(true);
+    expect(await call(fleet, "acquire", "job", MINUTE)).toBeNull();
+    expect(await call(fleet, "release", "job", token)).toBe(true);
+    expect(await isHeld(fleet, "job")).toBe(false);
+    expect(fleet.events).not.toContain("lost");
+  });
+
+  test("nothing renews the lock, and its old token cannot touch the next holder's", async () => {
+    const fleet = new Fleet();
+    const stale = await call(fleet, "acquire", "job", 500);
+    expect(await call(fleet, "acquire", "job", 24 * 60 * MINUTE)).toEqual(expect.any(String));
+    expect(await call(fleet, "extend", "job", stale, MINUTE)).toBe(false);
+    expect(await call(fleet, "release", "job", stale)).toBe(false);
+    expect(await isHeld(fleet, "job")).toBe(true);
+  });
+
+  test("an outage is not mistaken for a lost lock", async () => {
+    const fleet = new Fleet();
+    const token = await call(fleet, "acquire", "job", 5 * MINUTE);
+    fleet.outage(MINUTE);
+    const code = `${sampleOf(PAGE, "lockStore")}return lockStore.extend("job", token, 1000);`;
+    expect((await fleet.run(code, { token }, 30_000)).state).toMatchObject({ code: "BACKEND" });
+  });
+});

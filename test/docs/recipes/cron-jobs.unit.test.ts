@@ -1,0 +1,110 @@
+/** Runs the recipes of docs/cron-jobs.md while the job's service fails or its instance is deployed. */
+import { describe, expect, test } from "vitest";
+import { Fleet, sampleOf } from "../fleet.ts";
+import { read, sectionUnder } from "../markdown.ts";
+import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
+
+const PAGE = "docs/cron-jobs.md";
+
+function setUp(sample: string, ...replies: Reply[]) {
+  const fleet = new Fleet();
+  const report = service(fleet, ...replies);
+  // Every instance starts at the time of the same scheduled run.
+  const Frozen = Object.assign(class extends Date {}, { now: () => 0 });
+  const own = { sendReport: report.call, Date: Frozen, cron: { schedule: () => ({ stop() {} }) }, durableObject() {} };
+  return { fleet, report, start: (ms?: number, code = sample) => fleet.run(code, own, ms) };
+}
+
+describe("at least once", () => {
+  const sample = sampleOf(PAGE, "cron.schedule(");
+
+  test("another instance repeats a job that hangs until maxHold", async () => {
+    const { fleet, report, start } = setUp(sample, HANGS, {});
+    await start();
+    await start(14 * MINUTE);
+    expect(report.calls).toHaveLength(1);
+    await fleet.clock.advance(2 * MINUTE);
+    expect([report.calls.length, report.mostAtOnce]).toEqual([2, 1]);
+  });
+
+  test("a failure that is not thrown is not retried, even without the catch", async () => {
+    const { report, start } = setUp(sample.replace(".catch(console.error)", ""), REJECTED);
+    await start();
+    await start();
+    expect(report.calls).toHaveLength(1);
+  });
+
+  test("another instance repeats a job that a deploy stops", async () => {
+    const { report, start } = setUp(sample, { ms: 5 * MINUTE });
+    (await start()).terminate();
+    await start(MINUTE);
+    expect([report.calls.length, report.mostAtOnce]).toEqual([2, 1]);
+  });
+});
+
+describe("at most once", () => {
+  const sample = sampleOf(PAGE, 'minHold: "50s"');
+
+  test("a job that hangs causes runs to be skipped until maxHold", async () => {
+    const { report, start } = setUp(sample, HANGS, {});
+    for (let minute = 0; minute < 15; minute++) await start(MINUTE);
+    expect(report.calls).toHaveLength(1);
+    await start(MINUTE);
+    await start();
+    expect([report.calls.length > 1, report.mostAtOnce]).toEqual([true, 1]);
+  });
+
+  test("a run that fails without throwing is lost", async () => {
+    const { report, start } = setUp(sample, REJECTED);
+    await start();
+    await start();
+    expect(report.calls).toHaveLength(1);
+  });
+
+  test("a run that a deploy stops is lost, and the next one starts", async () => {
+    const { report, start } = setUp(sample, { ms: 30_000 });
+    (await start()).close();
+    await start(59_000);
+    expect(report.calls).toHaveLength(1);
+    await start();
+    expect(report.calls).toHaveLength(2);
+  });
+
+  test("a weekly job runs once with the longest minHold that the page allows", async () => {
+    const [, longest = "84h"] = /`"(\d+h)"`/.exec(sectionUnder(read(PAGE), "Choosing `minHold`")) ?? [];
+    const { fleet, report, start } = setUp(sample.replace("50s", longest));
+    await start(60 * MINUTE);
+    await start();
+    expect(fleet.states).toEqual(["ended", "ended"]);
+    expect(report.calls).toHaveLength(1);
+  });
+});
+
+test.each([
+  ["at least once", "cron.schedule("],
+  ["at most once", 'minHold: "50s"'],
+])("%s: a run that is started without the lock overlaps", async (_, part) => {
+  const { report, start } = setUp(sampleOf(PAGE, part), { ms: 30_000 });
+  await start();
+  await start(1000, withoutLock("sendReport"));
+  expect(report.mostAtOnce).toBe(2);
+});
+
+describe("the nightly job in a Worker", () => {
+  const attempt = "await worker.scheduled({ scheduledTime: 0 }, {}, { waitUntil() {} });";
+  const sample = sampleOf(PAGE, "durableObject(") + attempt;
+
+  test("an attempt that hangs is aborted before the next one", async () => {
+    const { report, start } = setUp(sample, HANGS, {});
+    await start(20 * MINUTE);
+    expect((await start()).state).toBe("ended");
+    expect([report.calls.length, report.mostAtOnce]).toEqual([2, 1]);
+  });
+
+  test("a failure that is not thrown ends the night's attempts", async () => {
+    const { report, start } = setUp(sample, REJECTED);
+    await start(20 * MINUTE);
+    await start();
+    expect(report.calls).toHaveLength(1);
+  });
+});

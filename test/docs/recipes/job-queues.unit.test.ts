@@ -1,0 +1,64 @@
+/** Runs the consumers of "Job queues" in docs/patterns.md, with stand-ins for the queues, while their work fails. */
+import { describe, expect, test } from "vitest";
+import { Fleet, sampleOf } from "../fleet.ts";
+import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
+
+/** Each `deliver` hands the consumer one job of the same customer, and returns "done" or "retry". */
+const CONSUMERS = [
+  {
+    queue: "BullMQ",
+    work: "charge",
+    deliver: `const job = { id: "1", data: { customer: 7 }, moveToDelayed() {} };
+      return processJob(job).then(() => "done", () => "retry");`,
+    part: "new Worker(",
+  },
+  {
+    queue: "Cloudflare Queues",
+    work: "handleMessage",
+    deliver: `return new Promise((resolve) => {
+        const message = { body: { customer: 7 }, ack: () => resolve("done"), retry: () => resolve("retry") };
+        worker.queue({ messages: [message] }, {}, { waitUntil() {} });
+      });`,
+    part: "async queue(",
+  },
+];
+
+class Worker {
+  on(): void {}
+}
+
+describe.each(CONSUMERS)("$queue", ({ work, deliver, part }) => {
+  function setUp(...replies: Reply[]) {
+    const fleet = new Fleet();
+    const other = service(fleet, ...replies);
+    const own = { [work]: other.call, Worker, DelayedError: Error, durableObject() {} };
+    const sample = sampleOf("docs/patterns.md", part) + deliver;
+    return { fleet, other, run: (ms?: number, code = sample) => fleet.run(code, own, ms) };
+  }
+
+  test("a job that hangs is retried after a minute, and the customer's next job runs", async () => {
+    const { other, run } = setUp(HANGS, {});
+    const first = await run(MINUTE + 1000);
+    expect([first.value, (await run()).value, other.mostAtOnce]).toEqual(["retry", "done", 1]);
+  });
+
+  test("a failure that is not thrown counts as done", async () => {
+    expect((await setUp(REJECTED).run()).value).toBe("done");
+  });
+
+  test("a job that a deploy stops is retried", async () => {
+    const { fleet, other, run } = setUp({ ms: 30_000 }, {});
+    const first = await run();
+    first.close();
+    await fleet.clock.advance(1000);
+    const second = await run();
+    expect([first.value, second.value, other.mostAtOnce]).toEqual(["retry", "done", 1]);
+  });
+
+  test("work that is started without the lock overlaps a job", async () => {
+    const { other, run } = setUp({ ms: 30_000 });
+    await run();
+    await run(1000, withoutLock(work));
+    expect(other.mostAtOnce).toBe(2);
+  });
+});
