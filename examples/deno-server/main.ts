@@ -8,14 +8,15 @@ const redisUrl = Deno.env.get("REDIS_URL");
 if (!redisUrl) throw new Error("Set REDIS_URL.");
 
 const redis = await createClient({ url: redisUrl }).on("error", console.error).connect();
-const locks = createLocks(nodeRedis(redis), { ttl: "30s", wait: "8s", owner: Deno.hostname() });
+// maxHold aborts a request to the warehouse that hangs.
+const locks = createLocks(nodeRedis(redis), { ttl: "30s", maxHold: "1m", wait: "8s", owner: Deno.hostname() });
 
 async function receive(request: Request): Promise<Response> {
   if (request.method !== "POST") return new Response("POST an event\n", { status: 405 });
   const { id, order } = await request.json();
   return await locks.request(`webhook:${id}`, async (lease) => {
     if ((await redis.exists(`shipped:${id}`)) === 1) return new Response("already shipped\n");
-    await ship(order, { fence: lease.fence, signal: lease.signal });
+    await ship(order, lease);
     await redis.set(`shipped:${id}`, String(lease.fence), { expiration: { type: "EX", value: 7 * 24 * 3600 } });
     return new Response("shipped\n");
   });

@@ -2,6 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Lease } from "holdfast";
 
 const BATCHES = 10;
+/** In milliseconds. Without it, a request that hangs would keep the lock until maxHold. */
+const BATCH_TIMEOUT = 30_000;
 
 /** A long job in small batches, so that it can stop between them if the lock is lost. */
 export async function exportCustomer(customer: string, lease: Lease): Promise<number> {
@@ -21,7 +23,7 @@ async function sendBatch(path: string, { fence, signal }: Lease): Promise<number
   const response = await fetch(`${warehouse}/${path}`, {
     method: "PUT",
     headers: { "x-fence": String(fence) },
-    signal,
+    signal: AbortSignal.any([signal, AbortSignal.timeout(BATCH_TIMEOUT)]),
   });
   if (!response.ok) throw new Error(`The warehouse responded with ${response.status}.`);
   return Number(await response.text());

@@ -11,6 +11,7 @@ export async function charge(order: string, env: Env, ctx: ExecutionContext): Pr
   const locks = createLocks(transportFor(env), {
     owner: "charge-worker",
     ttl: "15s",
+    maxHold: "30s", // aborts a charge that hangs
     wait: "5s", // deliberately short: if the holder is slow or dead, the client gets a 409 and retries
     maxAttempts: 10, // the free plan allows 50 subrequests, including those for the charge
     waitUntil: ctx, // finish the charge even if the client disconnects

@@ -10,7 +10,8 @@ export async function GET(request: Request): Promise<Response> {
   if (!CRON_SECRET || request.headers.get("authorization") !== `Bearer ${CRON_SECRET}`)
     return new Response("Unauthorized\n", { status: 401 });
   // minHold is longer than the gap between duplicate deliveries, and shorter than the interval between runs.
-  const outcome = await locks.request("cron:digest", { skipIfHeld: true, minHold: "12h" }, async (lease) => {
+  const options = { skipIfHeld: true, minHold: "12h", maxHold: "1m" };
+  const outcome = await locks.request("cron:digest", options, async (lease) => {
     await sendDigest(lease.signal);
     return "Sent\n";
   });

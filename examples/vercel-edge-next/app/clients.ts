@@ -11,6 +11,7 @@ export function connect() {
     locks: createLocks(upstash.fromEnv(process.env), {
       owner: `${hostname()}:${process.pid}`,
       ttl: "20s",
+      maxHold: "2m", // Aborts a model call that hangs.
       wait: "1m",
       onEvent: ({ error }) => error && console.error(error.message),
       fence: false,

@@ -1,0 +1,60 @@
+// The example projects at their limits: a service that never responds, and a schedule that is longer than a day.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { type Deployed, deployed } from "./support/deployed.ts";
+import { outside } from "./support/mock-service.ts";
+import { DENO, NODE, type Service, serve, start } from "./support/run.ts";
+
+/** Edits the installed copy, so that a test does not have to wait for the real duration. */
+function shorten({ folder }: Deployed, file: string, from: string, to: string): void {
+  const source = readFileSync(join(folder, file), "utf8");
+  expect(source).toContain(from);
+  writeFileSync(join(folder, file), source.replace(from, to));
+}
+
+/** A service that never responds to its first request. */
+async function hangsOnce() {
+  const service = await outside(() => (service.calls.length === 1 ? new Promise(() => {}) : { body: "100" }));
+  return service;
+}
+
+const post = async ({ url }: Service, path: string, body = "") =>
+  (await fetch(url + path, { method: "POST", body })).status;
+
+describe("deno-server", () => {
+  const app = deployed("deno-server");
+
+  test("gives up on a warehouse that hangs, and the next delivery has the same idempotency key", async () => {
+    shorten(app, "main.ts", 'ttl: "30s", maxHold: "1m"', 'ttl: "3s", maxHold: "3s"');
+    const warehouse = await hangsOnce();
+    const command = [DENO, "run", "--cached-only", "--allow-net", "--allow-env", "--allow-sys=hostname", "main.ts"];
+    const service = await serve(app.folder, command, { REDIS_URL: app.redisUrl, WAREHOUSE_URL: warehouse.url });
+    const deliver = () => post(service, "/", JSON.stringify({ id: "e1", order: "3 books" }));
+    expect([await deliver(), await deliver()]).toEqual([503, 200]);
+    expect(warehouse.calls.map(({ headers }) => headers["idempotency-key"])).toEqual(["webhook:e1", "webhook:e1"]);
+  });
+});
+
+describe("node-service", () => {
+  const app = deployed("node-service");
+
+  test("gives up on a warehouse that hangs, so that the next export can run", async () => {
+    shorten(app, "export.ts", "BATCH_TIMEOUT = 30_000", "BATCH_TIMEOUT = 3000");
+    const warehouse = await hangsOnce();
+    const env = { REDIS_URL: app.redisUrl, WAREHOUSE_URL: warehouse.url };
+    const service = await serve(app.folder, [NODE, "main.ts"], env);
+    expect([await post(service, "/exports/1"), await post(service, "/exports/1")]).toEqual([500, 200]);
+  });
+});
+
+describe("node-scheduler", () => {
+  const app = deployed("node-scheduler");
+
+  test("runs a weekly job", async () => {
+    shorten(app, "main.ts", 'console.log("scheduled");', 'await tick();\nconsole.log("scheduled");');
+    const scheduler = start(app.folder, [NODE, "main.ts"], { REDIS_URL: app.redisUrl, EVERY_MS: `${7 * 86_400_000}` });
+    await scheduler.prints(/^scheduled/m);
+    expect(scheduler.printed()).toContain("made the report");
+  });
+});
