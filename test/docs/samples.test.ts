@@ -37,7 +37,6 @@ test("every example runs in memory, and none keeps the process alive", { timeout
   expect(Object.fromEntries(notRun.map((page) => [page, notRun.filter((each) => each === page).length]))).toEqual({
     "cloudflare.md": 2,
     "common-mistakes.md": 10,
-    "cron-jobs.md": 1,
     "database.md": 4,
     "fencing.md": 2,
     "frameworks.md": 4,

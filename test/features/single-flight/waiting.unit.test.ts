@@ -97,9 +97,16 @@ test("an invalid name, computation or locks argument is rejected", async () => {
   const code = "OPTIONS";
   expect(await rejection(singleFlight(locks, "", KEEP, () => 1))).toMatchObject({ code });
   expect(await rejection(singleFlight(locks, "x", KEEP, 1 as never))).toMatchObject({ code });
-  const message = expect.stringContaining("the same version of holdfast");
-  for (const other of [undefined, {}, { request() {} }])
-    expect(await rejection(singleFlight(other as never, "x", KEEP, () => 1))).toMatchObject({ code, message });
+
+  const others = [
+    [undefined, "must be the result of createLocks"],
+    [{}, "must be the result of createLocks"],
+    [{ request() {} }, "the same version of holdfast"],
+  ] as const;
+  for (const [other, text] of others) {
+    const error = await rejection(singleFlight(other as never, "x", KEEP, () => 1));
+    expect(error).toMatchObject({ code, message: expect.stringContaining(text) });
+  }
 });
 
 /** Starts another caller's computation, which takes `ms` milliseconds. */
