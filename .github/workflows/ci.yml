@@ -35,7 +35,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       # The tests get MongoDB from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -15,7 +15,7 @@ jobs:
       # Some tests run git, and the checkout belongs to the runner's user rather than the container's.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # The tests get MongoDB, MySQL, Valkey and other Redis versions from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba

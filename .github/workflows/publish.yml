@@ -14,7 +14,7 @@ jobs:
       - uses: actions/checkout@v6
       - run: node scripts/release-check.mjs "$GITHUB_REF_NAME"
       # The tests get MongoDB from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
