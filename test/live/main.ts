@@ -1,0 +1,103 @@
+// `npm run test:live` runs the conformance suite against the Upstash database in the environment variables.
+// `npm run test:live -- TEXT` only runs the tests whose names contain that text.
+import { setTimeout as sleep } from "node:timers/promises";
+import { Redis } from "@upstash/redis";
+import { rest } from "../../adapters/upstash/rest.ts";
+import { upstash } from "../../adapters/upstash.ts";
+import { subscribe } from "../../adapters/upstash-subscribe.ts";
+import { describe } from "../../src/backend/redact.ts";
+import { conformance } from "../../src/conformance/index.ts";
+import { runPrefix } from "../support/remove-keys.ts";
+import { assumptions, type Check } from "./assumptions.ts";
+
+/** The average number of commands that Upstash bills for one test. live.long.test.ts measures it. */
+const COMMANDS_PER_TEST = 50;
+/** How many tests run at a time. */
+const CONCURRENCY = 10;
+/** In milliseconds. A test can run three times, with longer durations, on a slow connection. */
+const TEST_TIMEOUT = 180_000;
+
+const url = `${process.env.UPSTASH_REDIS_REST_URL}`.trim();
+const token = `${process.env.UPSTASH_REDIS_REST_TOKEN}`.trim();
+const database = { url, token, timeout: 20_000 };
+const send = rest(database);
+const prefix = runPrefix();
+
+const CLIENTS = {
+  fetch: () => upstash(database),
+  subscribe: () => upstash({ ...database, subscribe }),
+  "@upstash/redis": () => upstash(new Redis({ url, token })),
+};
+
+function suite(filter: string): Check[] {
+  const checks: Check[] = [];
+  for (const [client, transport] of Object.entries(CLIENTS)) {
+    const test = (name: string, run: Check["run"]) => checks.push({ name: `${client}, ${name}`, run });
+    conformance({ test, transport, prefix, commands: send });
+  }
+
+  // SCRIPT FLUSH would affect the database's other clients, and these adapters never cache a script.
+  return checks.filter(({ name }) => name.includes(filter) && !name.includes("SCRIPT FLUSH"));
+}
+
+const total = { passed: 0, failed: 0 };
+let isInterrupted = false;
+
+async function report({ name, run }: Check): Promise<void> {
+  const timeout = sleep(TEST_TIMEOUT, undefined, { ref: false }).then(() => {
+    throw new Error(`it did not finish within ${TEST_TIMEOUT / 1000} s`);
+  });
+
+  try {
+    await Promise.race([run(), timeout]);
+    total.passed++;
+    console.log(`ok   ${name}`);
+  } catch (error) {
+    total.failed++;
+    console.log(`FAIL ${name}\n     ${describe(error)}`);
+  }
+}
+
+async function runAll(checks: Check[], concurrency: number): Promise<void> {
+  const remaining = checks.values();
+  async function work(): Promise<void> {
+    for (const check of remaining) {
+      if (isInterrupted) return;
+      await report(check);
+    }
+  }
+  await Promise.all(Array.from({ length: concurrency }, work));
+}
+
+/** A lock's other keys have their own prefix in front of ours. */
+async function removeKeys(): Promise<void> {
+  let cursor = "0";
+  do {
+    const page = (await send(["SCAN", cursor, "MATCH", `*${prefix}*`, "COUNT", "1000"])) as [string, string[]];
+    if (page[1].length > 0) await send(["DEL", ...page[1]]);
+    cursor = `${page[0]}`;
+  } while (cursor !== "0");
+}
+
+const tests = suite(process.argv[2] ?? "");
+console.log(`${tests.length} tests will bill roughly ${tests.length * COMMANDS_PER_TEST} commands.`);
+console.log(`Their keys contain ${prefix}, and are removed at the end. A database with many keys costs more to scan.`);
+
+await send(["EXISTS", prefix]).catch((error) => {
+  console.error(`Could not use the database: ${describe(error)}. Check its URL and token.`);
+  process.exit(1);
+});
+
+process.once("SIGINT", () => {
+  isInterrupted = true;
+  console.log("Finishing the running tests, and then removing the keys.");
+});
+
+await runAll(tests, CONCURRENCY);
+console.log("Assumptions that a fallback would hide:");
+await runAll(assumptions(database, prefix), 1);
+await removeKeys();
+
+console.log(`${total.passed} passed, ${total.failed} failed`);
+// A test that has timed out would keep the process alive, and could write more keys.
+process.exit(total.failed > 0 || isInterrupted ? 1 : 0);
