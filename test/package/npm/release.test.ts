@@ -1,6 +1,7 @@
-import { readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { expect, test } from "vitest";
+import { createHash } from "node:crypto";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { delimiter, dirname, join } from "node:path";
+import { describe, expect, test } from "vitest";
 import configs from "../../../tsup.config.ts";
 import { node } from "./support/nodes.ts";
 import { type Manifest, root } from "./support/project.ts";
@@ -18,29 +19,127 @@ test("jsr.json matches package.json and exports the sources of the npm build", a
   expect(jsr.exports).toEqual(Object.fromEntries(sources));
 });
 
-test("the release check accepts a tag that matches every version, and explains each mismatch", async () => {
-  const folder = await emptyFolder();
-  const check = (tag: string) => run(root, node("20"), ["scripts/release-check.mjs", tag, folder]);
-  /** Copies the repository's manifests and changelog into the folder, with changes. */
-  async function prepare(npm: object, jsr: object, section: string): Promise<void> {
-    const edit = async (file: string, change: (text: string) => string) =>
-      writeFile(join(folder, file), change(await readFile(join(root, file), "utf8")));
-    const set = (more: object) => (text: string) => JSON.stringify({ ...JSON.parse(text), ...more });
-    await edit("package.json", set(npm));
-    await edit("jsr.json", set(jsr));
-    await edit("CHANGELOG.md", (text) => `${text}\n## [${section}]\n`);
-  }
-  const version = "9.8.7";
-  await prepare({ version, repository: { url: "git+https://example.com" } }, { version }, version);
-  expect(await check("v9.8.7")).toBe("");
-  await expect(check("v9.8.8")).rejects.toThrow("the tag is v9.8.8, and package.json says 9.8.7");
-  await expect(check("9.8.7")).rejects.toThrow("the tag is 9.8.7");
-  await expect(check("")).rejects.toThrow("the tag is missing");
+describe("the release check", () => {
+  /** Writes a release that has no problems, apart from those in `changes`, and returns a function that checks it. */
+  async function prepare(changes: { version?: string; npm?: object; files?: Record<string, string> } = {}) {
+    const { version = "9.8.7" } = changes;
+    const manifest = JSON.parse(await readFile(join(root, "package.json"), "utf8"));
+    const repository = { url: "git+https://example.com" };
+    const files = {
+      "package.json": JSON.stringify({ ...manifest, version, repository, ...changes.npm }),
+      "jsr.json": JSON.stringify({ version }),
+      "CHANGELOG.md": `# Changelog\n\n## [${version}]\n`,
+      ...changes.files,
+    };
 
-  await prepare({ version, repository: undefined }, {}, "Unreleased");
-  const refusal = await check("v9.8.7").catch((error: Error) => error.message);
-  expect(refusal).toContain("jsr.json does not say 9.8.7");
-  expect(refusal).toContain("CHANGELOG.md has no section [9.8.7]");
-  expect(refusal).toContain("CHANGELOG.md still has a section [Unreleased]");
-  expect(refusal).toContain('package.json has no "repository"');
+    const folder = await emptyFolder();
+    for (const [file, text] of Object.entries(files)) {
+      await mkdir(dirname(join(folder, file)), { recursive: true });
+      await writeFile(join(folder, file), text);
+    }
+    return (tag = `v${version}`) => run(root, node("20"), ["scripts/release-check.mjs", tag, folder]);
+  }
+
+  test("accepts only the tag that matches the version", async () => {
+    const check = await prepare();
+    expect(await check("v9.8.7")).toBe("");
+    await expect(check("v9.8.8")).rejects.toThrow("the tag is v9.8.8, and package.json says 9.8.7");
+    await expect(check("9.8.7")).rejects.toThrow("the tag is 9.8.7");
+    await expect(check("")).rejects.toThrow("the tag is missing");
+  });
+
+  test("explains every mismatch in one run", async () => {
+    const files = { "jsr.json": '{ "version": "9.8.6" }', "CHANGELOG.md": "# Changelog\n\n## [Unreleased]\n" };
+    const check = await prepare({ npm: { repository: undefined }, files });
+    const refusal = await check().catch((error: Error) => error.message);
+    expect(refusal).toContain("jsr.json does not say 9.8.7");
+    expect(refusal).toContain("CHANGELOG.md has no section [9.8.7]");
+    expect(refusal).toContain("CHANGELOG.md still has a section [Unreleased]");
+    expect(refusal).toContain('package.json has no "repository"');
+  });
+
+  test.each(["9.8.7-rc.1", "9.8.7+build"])("rejects the version %s", async (version) => {
+    const check = await prepare({ version });
+    await expect(check()).rejects.toThrow(`${version} is not a stable version`);
+  });
+
+  test.each([
+    ["README.md", "holdfast is not on npm yet."],
+    ["docs/internals/page.md", "The first release, which is not published yet."],
+    ["examples/README.md", "Not yet on npm."],
+    ["llms.txt", "holdfast has not been\npublished to npm yet."],
+  ])("names the line of %s that says %j", async (file, sentence) => {
+    const check = await prepare({ files: { [file]: `# Title\n\n${sentence}\n` } });
+    await expect(check()).rejects.toThrow(`${file}:3 still says that holdfast is unpublished`);
+  });
+
+  test("names every line with the placeholder URL", async () => {
+    const url = "git+https://github.com/OWNER/holdfast.git";
+    const check = await prepare({ npm: { repository: { url } }, files: { "README.md": `${url}\n\n${url}\n` } });
+    const refusal = await check().catch((error: Error) => error.message);
+    for (const place of ["README.md:1", "README.md:3", "package.json:1"]) {
+      expect(refusal).toContain(`${place} still has a placeholder`);
+    }
+  });
+
+  test("ignores pages that are not shipped", async () => {
+    const stale = "not on npm yet: github.com/OWNER/holdfast";
+    const check = await prepare({ files: { "docs/.vitepress/page.md": stale, "bench/README.md": stale } });
+    expect(await check()).toBe("");
+  });
+
+  test("accepts the release steps, which are shipped too", async () => {
+    const files = { "CONTRIBUTING.md": await readFile(join(root, "CONTRIBUTING.md"), "utf8") };
+    const check = await prepare({ files });
+    expect(await check()).toBe("");
+  });
+});
+
+describe("the workflow's npm step", () => {
+  const TARBALL = "the tested tarball";
+  const integrityOf = (content: string) => `sha512-${createHash("sha512").update(content).digest("base64")}`;
+  /** Replaces npm, so that the test cannot reach a registry. Like npm, it fails to view a version that is missing. */
+  const NPM = `#!/bin/sh
+case "$1 $2" in
+  "view holdfast@9.8.7") [ -n "$PUBLISHED" ] && echo "$PUBLISHED" ;;
+  "publish ./holdfast-9.8.7.tgz") echo "publishing"; exit "$PUBLISH_STATUS" ;;
+  *) exit 2 ;;
+esac
+`;
+
+  /** Runs the step's script the way that GitHub does. `published` is the integrity that the registry has. */
+  async function runStep({ published = "", publishStatus = 0 }): Promise<string> {
+    const workflow = await readFile(join(root, ".github/workflows/publish.yml"), "utf8");
+    const [, script] = /name: Publish the tested tarball.*\n +run: \|\n((?: {10}.*\n|\n)+)/.exec(workflow) ?? [];
+    if (!script) throw new Error("publish.yml has no step that publishes the tested tarball");
+
+    const folder = await emptyFolder();
+    await writeFile(join(folder, "step.sh"), script);
+    await writeFile(join(folder, "holdfast-9.8.7.tgz"), TARBALL);
+    await writeFile(join(folder, "npm"), NPM, { mode: 0o755 });
+    return run(folder, "/bin/bash", ["-e", "step.sh"], {
+      PATH: [folder, dirname(node("24"))].join(delimiter),
+      GITHUB_REF_NAME: "v9.8.7",
+      PUBLISHED: published,
+      PUBLISH_STATUS: String(publishStatus),
+    });
+  }
+
+  test("publishes a new version", async () => {
+    expect(await runStep({})).toBe("publishing\n");
+  });
+
+  test("fails if npm refuses to publish", async () => {
+    await expect(runStep({ publishStatus: 1 })).rejects.toThrow("publishing");
+  });
+
+  test("passes without publishing if npm has the same tarball", async () => {
+    expect(await runStep({ published: integrityOf(TARBALL) })).toBe(
+      "npm already has this tarball as holdfast@9.8.7.\n",
+    );
+  });
+
+  test("fails if npm has a different tarball under the version", async () => {
+    await expect(runStep({ published: integrityOf("another") })).rejects.toThrow("npm has a different tarball");
+  });
 });
