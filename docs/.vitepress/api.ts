@@ -144,7 +144,7 @@ function prose(parts: readonly CommentDisplayPart[] = []): string {
   return text
     .join("")
     .split(/(^```[\s\S]*?^```$)/m)
-    .map((piece, index) => (index % 2 ? piece : piece.replace(/(?<=\S)\n(?!\n|- |$) */g, " ")))
+    .map((piece, index) => (index % 2 ? piece : piece.replace(/(?<=\S)\n(?!\n|- |\||$) */g, " ")))
     .join("")
     .trim();
 }

@@ -2,6 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { type DefaultTheme, defineConfig, type MarkdownRenderer, type Plugin, type UserConfig } from "vitepress";
 import { anchorOf, type Entry, entryPoints, llmsTxt, parts, root, summary } from "./contents.ts";
+import { examplePages, onSite } from "./examples.ts";
 import { search } from "./search.ts";
 import { stackWideTables } from "./tables.ts";
 import { tabs } from "./tabs.ts";
@@ -19,8 +20,8 @@ function repositoryUrl(): string | undefined {
 }
 
 /**
- * Points links that leave docs at the repository, because their targets are not part of the site. If the repository is
- * unknown, such a link becomes text with the path as its tooltip.
+ * Points links that leave docs at the page of an example, or else at the repository. If the repository is unknown, such
+ * a link becomes text with the path as its tooltip.
  */
 function linkToRepository(markdown: MarkdownRenderer): void {
   markdown.core.ruler.push("repository-links", ({ tokens, env }) => {
@@ -30,6 +31,11 @@ function linkToRepository(markdown: MarkdownRenderer): void {
       if (!href?.startsWith("../")) continue;
       const target = posix.join("docs", posix.dirname(env.relativePath ?? ""), href);
       if (target.startsWith("docs/")) continue;
+      const page = onSite(target);
+      if (page) {
+        token.attrSet("href", `/${page}`);
+        continue;
+      }
       if (repository) {
         // GitHub redirects from blob to tree if the target is a folder.
         token.attrSet("href", `${repository}/blob/HEAD/${target}`);
@@ -60,7 +66,7 @@ const skipPrebundling: Plugin = {
 };
 
 function sidebarItem({ title, path }: Entry): DefaultTheme.SidebarItem {
-  const item = { text: title, link: `/${path.replace(/(index)?\.md$/, "")}` };
+  const item = { text: title, link: `/${onSite(posix.join("docs", path))?.replace(/(index)?\.md$/, "")}` };
   return path === "api/index.md" ? { ...item, collapsed: true, items: entryPoints().map(sidebarItem) } : item;
 }
 
@@ -93,6 +99,7 @@ const config: UserConfig<DefaultTheme.Config> = defineConfig({
       { text: "Getting started", link: "/getting-started" },
       { text: "Options", link: "/api/options" },
       { text: "API", link: "/api/" },
+      { text: "Examples", link: "/examples/" },
       ...(repository ? [{ text: "GitHub", link: repository }] : []),
     ],
     sidebar: parts().map(({ title, pages }) => ({
@@ -105,8 +112,10 @@ const config: UserConfig<DefaultTheme.Config> = defineConfig({
   },
   // llms.txt links to the Markdown of each page, so that is published alongside the HTML.
   buildEnd({ srcDir, outDir, pages }) {
-    for (const page of pages) cpSync(join(srcDir, page), join(outDir, page));
-    writeFileSync(join(outDir, "llms.txt"), llmsTxt(base));
+    for (const page of pages) if (!page.startsWith("examples/")) cpSync(join(srcDir, page), join(outDir, page));
+    for (const [page, text] of examplePages()) writeFileSync(join(outDir, `examples/${page}.md`), text);
+    const addressOf = (path: string) => base + onSite(path);
+    writeFileSync(join(outDir, "llms.txt"), llmsTxt(addressOf));
   },
 });
 

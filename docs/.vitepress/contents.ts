@@ -1,6 +1,6 @@
 /** The table of contents. docs/index.md is the only list of pages, and the sidebar and llms.txt are derived from it. */
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root: string = fileURLToPath(new URL("../..", import.meta.url));
@@ -51,10 +51,10 @@ export function entryPoints(): EntryPoint[] {
   }));
 }
 
-/** The index for language models (https://llmstxt.org). `base` is prepended to the path of every page. */
-export function llmsTxt(base: string): string {
+/** The index for language models (https://llmstxt.org). `addressOf` maps a path in the repository to a link. */
+export function llmsTxt(addressOf: (path: string) => string = (path) => path): string {
   const item = ({ title, path, description }: Entry) =>
-    `- [${title}](${base}${path})${description ? `: ${description}` : ""}`;
+    `- [${title}](${addressOf(posix.join("docs", path))})${description ? `: ${description}` : ""}`;
   const sections = [...parts(), { title: "API by entry point", pages: entryPoints() }].map(
     ({ title, pages }) => `## ${title}\n\n${pages.map(item).join("\n")}`,
   );

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { apiPages } from "./api.ts";
 import { llmsTxt, root } from "./contents.ts";
 
-const wanted = new Map([["llms.txt", llmsTxt("docs/")]]);
+const wanted = new Map([["llms.txt", llmsTxt()]]);
 for (const [file, text] of apiPages()) wanted.set(`docs/api/${file}`, text);
 
 mkdirSync(join(root, "docs/api"), { recursive: true });

@@ -23,6 +23,7 @@ declare global {
   interface MessageBatch<Body> {
     readonly messages: readonly { body: Body; ack(): void; retry(options?: { delaySeconds: number }): void }[];
   }
+  const Deno: { env: { get(name: string): string | undefined } };
   /** From `locks.ts` in docs/production.md. */
   function closeLocks(): Promise<void>;
   function handleMessage(body: object, work: Work): Promise<void>;

@@ -19,7 +19,7 @@ const examplesOf = (path: string) =>
     .filter(({ language }) => language === "ts")
     .map(({ code }) => code);
 const [SETUP = "", SQLITE = "", GUARDED = "", GUARDED_SQLITE = ""] = examplesOf("docs/database.md");
-const [WITH_PG = "", DRIZZLE = "", UNGUARDED = ""] = examplesOf("docs/migrations.md");
+const [WITH_PG = "", DRIZZLE = "", UNGUARDED = ""] = examplesOf("docs/database-migrations.md");
 const WITH_DRIZZLE = WITH_PG.replace(/^await locks.*/ms, DRIZZLE);
 const EXIT = "process.exit();";
 

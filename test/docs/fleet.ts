@@ -25,6 +25,9 @@ export function sampleOf(page: string, part: string): string {
   return transformSync(body, { loader: "ts" }).code;
 }
 
+/** The grace period of `closeLocks`, which the guides import from `locks.ts`. */
+const GRACE = /grace: "(\w+)"/.exec(sampleOf("docs/production.md", "function closeLocks("))?.[1];
+
 export interface Instance {
   /** "running", "ended", or the error that the example threw. */
   state: unknown;
@@ -80,7 +83,9 @@ export class Fleet {
       const library = { createLocks: connect, isLockError, singleFlight, deleteResult };
       const setTimeout = (callback: () => void, ms: number) => this.clock.timer(ms, callback);
       const platform = { Redis, ioredis() {}, hostname: () => "host", process, setTimeout, console: { error() {} } };
-      const all = { ...library, ...platform, locks: connect(), ...own(instance) };
+      const locks = connect();
+      const closeLocks = () => locks.close({ grace: GRACE });
+      const all = { ...library, ...platform, locks, closeLocks, ...own(instance) };
       // The block lets the example declare its own `locks`.
       new AsyncFunction(...Object.keys(all), `{${sample}}`)(...Object.values(all)).then(
         (value) => Object.assign(instance, { state: "ended", value }),

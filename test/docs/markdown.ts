@@ -4,7 +4,7 @@ import { anchorOf } from "../../docs/.vitepress/contents.ts";
 
 export const root: string = join(import.meta.dirname, "../..");
 
-/** Only the changelog links to this page, because it does not concern new users. */
+/** Only the internals link to this page, because it does not concern new users. */
 export const UPGRADING = "docs/internals/upgrading.md";
 
 /** A documentation page. */

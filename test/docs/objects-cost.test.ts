@@ -91,7 +91,6 @@ test("a month costs what docs/internals/costs.md says", () => {
   };
   const minutes = 30 * 24 * 60;
   const figures = figuresIn(sectionUnder(page, "Requests and rows"));
-  expect(figures).toContain(month("Acquire and release", minutes));
   expect(figuresIn(sectionUnder(read("docs/cloudflare.md"), "Cost"))).toContain(month("Acquire and release", minutes));
   expect(figures).toContain(month("Acquire and release", 60 * minutes));
   expect(figures).toContain(month("Renewal or `extend`", 6 * minutes));

@@ -31,6 +31,8 @@ async function runnable(code: string): Promise<string> {
       .replace(/from "(?:ioredis|redis|@vercel\/functions)"/g, from(join(root, "test/docs/clients.ts")))
       .replace(/from "(holdfast[/\w-]*)"/g, (_, name) => from(SOURCES[name] ?? "nowhere"))
       .replace(/from "mongodb"/g, from(join(root, "test/backends/mongodb/driver.ts")))
+      // A global `Deno` would make other packages mistake the runtime.
+      .replace("Deno.env", "{ get: (name: string) => process.env[name] }")
       // Shut node-cron down, because its timers keep the process alive by design.
       .replace(/from "node-cron";([\s\S]*)/, `${from(NODE_CRON)};$1await cron.shutdown();`)
       // Await the example's test, so that the next example starts after it.

@@ -7,9 +7,10 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { exampleFiles } from "../../docs/.vitepress/examples.ts";
 import { keyOf, SEARCH_WORDS, search } from "../../docs/.vitepress/search.ts";
 import { chromiumArguments, findChromium } from "../support/chromium.ts";
-import { blocksOf, generatedPages, headingsOf, pages, root } from "./markdown.ts";
+import { blocksOf, generatedPages, headingsOf, pages, read, root } from "./markdown.ts";
 
 const BASE = "/holdfast/";
 const site = mkdtempSync(join(tmpdir(), "holdfast-site-"));
@@ -42,6 +43,20 @@ test("links that leave the manual lead to files in the repository", () => {
   expect(links.map(([, file = ""]) => file).filter((file) => !existsSync(join(root, file)))).toEqual([]);
 });
 
+test("links to the examples and their files stay on the site", () => {
+  const examples = ["index", ...exampleFiles().keys()].map((name) => `docs/examples/${name}.md`);
+  for (const path of [...examples, ...manual.map(({ path }) => path)]) {
+    expect(built(path), path).not.toContain("/blob/HEAD/examples");
+  }
+  for (const path of examples) {
+    const [main = ""] = /<main.*<\/main>/s.exec(built(path)) ?? [];
+    for (const [, href = ""] of main.matchAll(/ href="(?!https:)([^"]*)"/g)) {
+      const { pathname, hash } = new URL(href, `http://site/${path.replace(/\.md$/, ".html")}`);
+      if (hash) expect(built(pathname.slice(1).replace(/\.html$/, ".md")), path).toContain(` id="${hash.slice(1)}"`);
+    }
+  }
+});
+
 test("the site serves llms.txt and the Markdown that it links to", () => {
   const links = [...built("llms.txt").matchAll(/\]\((.+?)\)/g)].map(([, link = ""]) => link);
   expect(links).toContain(`${BASE}api/options.md`);
@@ -69,6 +84,8 @@ describe("the search index", () => {
     // A word and a phrase from the table of search words.
     ["mutex", "getting-started.md"],
     ["what if Redis is down?", "runbook.md"],
+    ["tested", "guarantees.md"],
+    ["bundle size", "benchmarks.md"],
     // The table's phrases with this word must not displace its own page.
     ["redis", "redis.md"],
     // A prefix, and a typo.
@@ -126,6 +143,19 @@ describe("in a browser", { timeout: 600_000 }, () => {
     await page.locator('.VPLocalSearchBox a[href$="api/options.html#maxhold"]').click();
     await page.locator("main h3#maxhold").waitFor();
     expect(page.url()).toBe(`${home}api/options.html#maxhold`);
+  });
+
+  test("the home page leads to every example, with the text of each of its files", async () => {
+    expect(exampleFiles().size).toBeGreaterThan(0);
+    await open("");
+    await page.locator("main").getByRole("link", { name: "Example projects" }).click();
+    for (const [name, files] of exampleFiles()) {
+      await page.locator("main").getByRole("link", { name, exact: true }).click();
+      await page.locator("main h2#files").waitFor();
+      const shown = await page.locator("main h2#files ~ div pre").allTextContents();
+      expect(shown).toEqual(files.map((file) => read(`examples/${name}/${file}`).trimEnd()));
+      await page.goBack();
+    }
   });
 
   test("tabs show one code block at a time", async () => {

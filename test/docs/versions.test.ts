@@ -1,10 +1,10 @@
-/** Compares the versions in docs/guarantees.md and docs/internals/runtimes.md with those that the tests install. */
+/** Compares the versions in docs/versions.md and docs/internals/runtimes.md with those that the tests install. */
 import { expect, test } from "vitest";
 import { SERVERS } from "../backends/oldest/servers.ts";
 import { read, sectionUnder, tableUnder } from "./markdown.ts";
 
-const PAGE = read("docs/guarantees.md");
-const HEADING = "Tested versions";
+const PAGE = read("docs/versions.md");
+const HEADING = "Supported versions";
 const table = new Map(tableUnder(PAGE, HEADING).map(([name = "", ...versions]) => [name, versions]));
 
 /** The major and minor version of a package, from the lock file of a folder, which need not be installed. */

@@ -31,7 +31,7 @@ describe.each<Program>([
   },
   {
     name: "the queue example",
-    start: (work) => startSample(blockWith("patterns.md", "handleMessage"), work),
+    start: (work) => startSample(blockWith("job-queues.md", "handleMessage"), work),
     call: ({ deliver }) => deliver("a1"),
     answer: { acked: ["a1"], retried: [] },
     runs: 2,

@@ -50,7 +50,7 @@ test("the nightly job is retried until it succeeds, and runs again the next nigh
 test("consumers handle one message per customer at a time, and retry only the one that failed", async () => {
   const busy: string[] = [];
   const seen = new Set<string>();
-  const { deliver } = await startSample(blockWith("patterns.md", "handleMessage"), async (request) => {
+  const { deliver } = await startSample(blockWith("job-queues.md", "handleMessage"), async (request) => {
     const { id, customer } = (await request.json()) as { id: string; customer: string };
     busy.push(customer);
     seen.add(busy.sort().join(""));

@@ -8,24 +8,19 @@ import { blocksOf, read, root } from "../markdown.ts";
 
 const INSTALLED = { holdfast: ".", pg: "node_modules/pg", "node-cron": "test/docs/examples/node_modules/node-cron" };
 
-/** The first example, changed as "With only PostgreSQL" describes, and scheduled every second. */
+/** The first example, with `locks.ts` changed for a database as described, and scheduled every second. */
 function program(): string {
   const blocks = (page: string) => blocksOf({ path: page, text: read(page) }).map(({ code }) => code);
-  const [redis = ""] = blocks("docs/cron-jobs.md");
-  const pool = blocks("docs/production.md").find((code) => code.includes("new Pool("));
-  const schedule = redis
-    .slice(redis.indexOf("async function report"))
-    .replace('"0 * * * *"', '"* * * * * *"')
-    .replace("sendReport({ signal })", "sendReport(name)")
-    .replace("redis.disconnect()", "await pool.end()");
-  return `import cron from "node-cron";
-import { createLocks } from "holdfast";
-import { database } from "holdfast/database";
-import { singleFlight } from "holdfast/single-flight";
+  const [[job = ""], [setup = ""], [locksFile = ""]] = [
+    blocks("docs/cron-jobs.md"),
+    blocks("docs/database.md"),
+    blocks("docs/production.md"),
+  ];
+  const closeLocks = locksFile.slice(locksFile.indexOf("async function closeLocks"));
+  return `${setup.slice(0, setup.indexOf("await locks.request"))}
+${closeLocks.replace("redis.disconnect()", "await pool.end()")}
 const sendReport = async (name) => console.log("ran", name);
-${pool}
-const locks = createLocks(database(pool));
-${schedule}
+${job.replace('"0 * * * *"', '"* * * * * *"').replace("sendReport({ signal })", "sendReport(name)")}
 task.on("execution:finished", () => console.log("finished"));`;
 }
 

@@ -15,6 +15,7 @@ test("the comparison with @upstash/lock has the commands that each library bills
   const lock = newLock();
   const cycle = await billed(() => lock.acquire().then(() => lock.release()));
   await lock.acquire();
+  const renewal = await billed(() => lock.extend(1000));
   const poll = await billed(() => newLock().acquire());
 
   // cost.test.ts counts holdfast's own table.
@@ -25,4 +26,5 @@ test("the comparison with @upstash/lock has the commands that each library bills
     [ours("`request`, or `acquire` and `release`"), ours("Each later poll")],
     [cycle, poll],
   ]);
+  expect(read("docs/upstash.md")).toContain(`${ours("Renewal or `extend`")} against ${renewal}`);
 });

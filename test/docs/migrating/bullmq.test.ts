@@ -9,7 +9,7 @@ import { startRedis } from "../../support/redis-server.ts";
 import { blocksOf, read } from "../markdown.ts";
 import { AsyncFunction } from "../programs.ts";
 
-test("the BullMQ worker in docs/patterns.md runs twenty jobs, one at a time for each of two customers", async () => {
+test("the BullMQ worker in docs/job-queues.md runs twenty jobs, one at a time for each of two customers", async () => {
   const server = await startRedis();
   onTestFinished(() => server.stop());
   const connection = new Redis(server.url, { maxRetriesPerRequest: null });
@@ -29,7 +29,7 @@ test("the BullMQ worker in docs/patterns.md runs twenty jobs, one at a time for 
     running[customer] = 0;
     charged.push(invoice);
   }
-  const sample = blocksOf({ path: "", text: read("docs/patterns.md") }).find(({ code }) => code.includes('"bullmq"'));
+  const sample = blocksOf({ path: "", text: read("docs/job-queues.md") }).find(({ code }) => code.includes('"bullmq"'));
   const source = (sample?.code ?? "")
     .replace(/^import .*\n/gm, "")
     .replace(/new Redis\(.*\)/, "connected")

@@ -1,4 +1,4 @@
-/** Runs the consumers of "Job queues" in docs/patterns.md, with stand-ins for the queues, while their work fails. */
+/** Runs the consumers of docs/job-queues.md, with stand-ins for the queues, while their work fails. */
 import { describe, expect, test } from "vitest";
 import { Fleet, sampleOf } from "../fleet.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
@@ -32,7 +32,7 @@ describe.each(CONSUMERS)("$queue", ({ work, deliver, part }) => {
     const fleet = new Fleet();
     const other = service(fleet, ...replies);
     const own = { [work]: other.call, Worker, DelayedError: Error, durableObject() {} };
-    const sample = sampleOf("docs/patterns.md", part) + deliver;
+    const sample = sampleOf("docs/job-queues.md", part) + deliver;
     return { fleet, other, run: (ms?: number, code = sample) => fleet.run(code, own, ms) };
   }
 

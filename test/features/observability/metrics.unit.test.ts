@@ -168,7 +168,7 @@ test("the documented span attributes and outcomes match the recorded ones", asyn
     attribute,
     !waits.has(attribute) ? "hold" : holds.has(attribute) ? "both" : "wait",
   ]);
-  const [, attributeTable = ""] = read("docs/observability.md").split("| Attribute | Span | Value |");
+  const [, attributeTable = ""] = read("docs/api/otel.md").split("| Attribute | Span | Value |");
   const rows = [...attributeTable.split("\n\n")[0]!.matchAll(/^\| `([\w.]+)` \| (\w+) \|/gm)];
   expect(rows.map(([, attribute, where]) => [attribute, where]).sort()).toEqual(made.sort());
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
-import { dateClock } from "../../../src/testing.ts";
+import { dateClock, faulty } from "../../../src/testing.ts";
 import { sampleOf } from "../../docs/fleet.ts";
 import { AsyncFunction } from "../../docs/programs.ts";
 
@@ -62,7 +62,7 @@ test("a wait needs dateClock if performance is not faked", async () => {
 test("the vitest example in the docs passes", async () => {
   vi.useRealTimers();
   const register = vi.fn();
-  const scope = { createLocks, memory, expect, vi, afterEach() {}, test: register };
+  const scope = { createLocks, faulty, memory, expect, vi, afterEach() {}, test: register };
   await new AsyncFunction(...Object.keys(scope), sampleOf("docs/testing.md", 'from "vitest"'))(...Object.values(scope));
   await register.mock.lastCall?.[1]();
   expect.assertions(2);

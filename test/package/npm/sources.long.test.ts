@@ -50,7 +50,9 @@ test("the README's demo and the getting-started guide work in a fresh clone", { 
   const [demo = "", all] = see?.split("\n") ?? [];
   // Do not run the second command, because it would run the test suite again.
   expect(all).toMatch(/^npm test /);
-  await run(clone, "/bin/sh", ["-ec", `${demo}\n${install}`], env, 50 * MINUTES);
+  await run(clone, "/bin/sh", ["-ec", demo], env, 25 * MINUTES);
+  const fromClone = install?.replace(/git\+https:\S+/, `git+file://${clone}`) ?? "";
+  await run(folder, "/bin/sh", ["-ec", fromClone], env, 25 * MINUTES);
   await writeFile(join(folder, "shop/charge.mjs"), bug.replace(/(.*\n){2}$/, fix ?? ""));
   const redis = await startRedis();
   const printed = await run(join(folder, "shop"), "/bin/sh", ["-ec", twice ?? ""], { ...env, REDIS_URL: redis.url });

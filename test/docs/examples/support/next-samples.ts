@@ -28,11 +28,12 @@ export function addFiles(folder: string, files: string[]): void {
   }
 }
 
-const SAMPLES = blocksOf({ path: "", text: read("docs/nextjs.md") })
+const SAMPLES = ["docs/nextjs.md", "docs/internals/runtimes.md"]
+  .flatMap((path) => blocksOf({ path, text: read(path) }))
   .filter(({ language }) => language === "tsx")
   .map(({ code }) => code);
 
-/** Writes the Next.js examples from docs/nextjs.md into a project unchanged. `cacheComponents` rejects one of them. */
+/** Writes the Next.js examples from the manual into a project unchanged. `cacheComponents` rejects one of them. */
 export function addSamples(folder: string, { cacheComponents = true }: { cacheComponents?: boolean } = {}): void {
   const samples = SAMPLES.filter((code) => !cacheComponents || !code.includes("export const revalidate"));
   addFiles(folder, [...samples, SHOP, FORM]);
