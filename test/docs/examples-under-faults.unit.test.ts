@@ -80,7 +80,6 @@ test("the production setup logs an outage while the call is still waiting", asyn
 });
 
 test.each([
-  ["README.md", "rebuildCache()", 3],
   ["docs/concepts.md", "await using", 3],
   ["docs/production.md", "rebuildCache()", 5],
   ["docs/patterns.md", "limit: 5", 20],

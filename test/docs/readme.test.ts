@@ -1,10 +1,18 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { Redis } from "ioredis";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { ioredis } from "../../adapters/ioredis.ts";
+import { memory } from "../../adapters/memory.ts";
+import { upstash } from "../../adapters/upstash.ts";
+import { createLocks } from "../../src/index.ts";
 import { startRedis } from "../support/redis-server.ts";
+import { startRestServer } from "../support/rest-server.ts";
 import { run } from "./examples/support/run.ts";
+import { sampleOf } from "./fleet.ts";
 import { blocksOf, read, root } from "./markdown.ts";
+import { AsyncFunction } from "./programs.ts";
 
 const PAGE = "docs/getting-started.md";
 const folder = mkdtempSync(join(tmpdir(), "holdfast-getting-started-"));
@@ -40,4 +48,43 @@ test("the invoice example charges twice without a lock", { timeout: 60_000 }, as
 test("the invoice example charges once when its last two lines are replaced", { timeout: 60_000 }, async () => {
   const fixed = bug.replace(/(.*\n){2}$/, fix);
   expect(await outputOf(fixed, runFix, "(await locks.query(invoice)).waiting")).toEqual(linesOf(chargedOnce));
+});
+
+describe("the README", () => {
+  const blocks = blocksOf({ path: "README.md", text: read("README.md") });
+
+  test("has a first example that runs as pasted in two processes, one at a time, and exits", async () => {
+    const example = blocks.find(({ language }) => language !== "sh")?.code ?? "";
+    expect(example).toContain("signal: lease.signal");
+    // The work is shortened to keep the test fast.
+    writeFileSync(join(folder, "example.mjs"), example.replace("sleep(3000", "sleep(500"));
+    const redis = await startRedis();
+    onTestFinished(() => redis.stop());
+
+    const twice = "node example.mjs & node example.mjs; wait $!";
+    const output = await run(folder, ["/bin/sh", "-ec", twice], { REDIS_URL: redis.url });
+    expect(output).toBe("Working\nDone\n".repeat(2));
+  });
+
+  test("runs the same job over each adapter, and skips it while it is running elsewhere", async () => {
+    const server = await startRedis();
+    const rest = await startRestServer({ redisUrl: server.url });
+    const redis = new Redis(server.url);
+    onTestFinished(async () => {
+      redis.disconnect();
+      await rest.close();
+      await server.stop();
+    });
+
+    const env = { UPSTASH_REDIS_REST_URL: rest.url, UPSTASH_REDIS_REST_TOKEN: rest.token };
+    const syncInventory = vi.fn();
+    const scope = { createLocks, ioredis, memory, upstash, env, ctx: { waitUntil() {} }, redis, syncInventory };
+    const sample = new AsyncFunction(...Object.keys(scope), sampleOf("README.md", "function sync("));
+    await sample(...Object.values(scope));
+    expect(syncInventory.mock.calls).toEqual(Array(3).fill([{ signal: expect.any(AbortSignal) }]));
+
+    // Only the test's own store is free.
+    await createLocks(ioredis(redis)).request("inventory", () => sample(...Object.values(scope)));
+    expect(syncInventory).toHaveBeenCalledTimes(4);
+  });
 });
