@@ -106,7 +106,8 @@ test("no file contains a path from the build machine or refers to a missing file
   const places = [root, root.replace(/\/$/, ""), homedir(), tmpdir()].filter((place) => place.length > 1);
   for (const [file, text] of files) {
     for (const place of places) expect(text.includes(`${place}/`), `${file} contains ${place}`).toBe(false);
-    expect(text, file).not.toMatch(/sourceMappingURL|sourcesContent|file:\/\/\/|_authToken/);
+    // The install instructions have a placeholder for a local clone.
+    expect(text, file).not.toMatch(/sourceMappingURL|sourcesContent|file:\/\/\/(?!path\/to\/clone`)|_authToken/);
     // The examples on a page may import one another.
     if (!file.endsWith(".md")) expect(text, file).not.toMatch(/from ['"]\.\.\//);
   }
