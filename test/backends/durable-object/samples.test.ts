@@ -15,6 +15,19 @@ test("the walkthrough's Worker responds with 503 if the wait times out", async (
   expect(await first).toMatch(/^200 /);
 });
 
+test("the walkthrough's Worker with skipIfHeld responds with 409 while the job is running", async () => {
+  let finish = () => {};
+  const work = vi.fn(() => new Promise<void>((resolve) => (finish = resolve)));
+  const body = blockWith("workers.md", "skipIfHeld");
+  const { visit } = await startSample(walkthroughWorker().replace(/(?<=try \{)[\s\S]*(?=\} catch)/, body), work);
+  const first = visit("/");
+  await vi.waitUntil(() => work.mock.calls.length, { timeout: 30_000 });
+  expect(await visit("/")).toMatch(/^409 /);
+  finish();
+  expect(await first).toMatch(/^200 /);
+  expect(work).toHaveBeenCalledOnce();
+});
+
 test("the protected route responds with 400 to an invalid name, and with 401 to a missing token", async () => {
   const { visit } = await startSample(blockWith("cloudflare.md", "ADMIN_TOKEN"), undefined, { ADMIN_TOKEN: "secret" });
   const headers = { authorization: "Bearer secret" };
