@@ -68,7 +68,9 @@ describe.each(Object.entries(LISTENERS))("%s", (_, connect) => {
   describe("with replicas: 1", () => conforms((url) => connect(url, 1), runs, url));
 });
 
-describe("the oldest node-redis", () => conforms(oldestNodeRedis, runs, url));
+// Its waiters fall back to polling, so it runs every test but the one that requires a notification.
+const WITHOUT_NOTIFICATIONS = new RegExp(`^(?!.*listen, if implemented)${SHORT_SUITE.source}`);
+describe("the oldest node-redis", () => conforms(oldestNodeRedis, { only: WITHOUT_NOTIFICATIONS }, url));
 
 test("a cluster from the oldest node-redis is rejected with the version that it needs", () => {
   expect(() => nodeRedis(oldest("redis").createCluster({ rootNodes: [{ url }] }))).toThrow(/needs redis 4\.6/);
