@@ -3,7 +3,7 @@
 // plain JavaScript without dependencies, because it runs on whichever Node.js runs npm.
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = realpathSync(join(dirname(fileURLToPath(import.meta.url)), ".."));
@@ -48,9 +48,6 @@ if (!isOwnInstallation() && !isBuilt()) {
   // The outer npm command's options apply to its own project, not to this one.
   for (const name of ["global", "location", "dry_run", "package_lock_only", "omit", "workspace", "workspaces"])
     delete process.env[`npm_config_${name}`];
-  // Installing from a folder only creates a link, so the dependencies may be missing.
-  if (!existsSync(join(root, "node_modules/tsup"))) run("scripts/setup.mjs");
-  // Prefer the `node` dev dependency, because tsup may need a newer Node.js than the one that runs npm.
-  process.env.PATH = join(root, "node_modules/.bin") + delimiter + process.env.PATH;
+  if (!existsSync(join(root, "node_modules/tsup"))) run("scripts/setup.mjs", "--build");
   run("node_modules/tsup/dist/cli-default.js", "--silent");
 }

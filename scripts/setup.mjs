@@ -1,16 +1,18 @@
 // Installs from package-lock.json if node_modules is missing or out of date, in the repository root and in the folders
 // given as arguments. It is plain JavaScript without dependencies, because it runs before `npm test` and `npm run demo`
 // on whichever Node.js is available. After that, the `node` dev dependency is first on PATH in every npm script, so
-// everything else runs on the same version. With `--only`, it leaves out the root, which the demo does not need.
+// everything else runs on the same version. With `--only`, it leaves out the root, which the demo does not need. With
+// `--build`, it installs only those of the root's packages that the build needs.
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const windows = process.platform === "win32";
 const wantedNode = `v${read(root, "package.json").devDependencies.node}`;
+const BUILD_PACKAGES = ["@opentelemetry/api", "@types/node", "commander", "esbuild", "ioredis", "tsup", "typescript"];
 
 function read(folder, file) {
   return JSON.parse(readFileSync(join(folder, file), "utf8"));
@@ -73,15 +75,19 @@ function fail(message, output = "") {
   process.exit(1);
 }
 
-async function install(folder, reason) {
-  const started = Date.now();
-  const what = relative(root, folder).replaceAll("\\", "/") || "dependencies";
-  console.log(`setup: installing ${what} (${reason})`);
+async function cleanInstall(folder) {
   // npm omits dev dependencies when NODE_ENV is production, unless they are requested.
   const ci = (...flags) => npm(folder, "ci", "--include=dev", ...flags);
   // The lock files have no URLs, so npm reads each package's metadata. A cached copy is faster, but may lack a version.
   const cached = await ci("--prefer-offline");
-  const result = cached.ok ? cached : await ci();
+  return cached.ok ? cached : await ci();
+}
+
+async function install(folder, reason) {
+  const started = Date.now();
+  const what = relative(root, folder).replaceAll("\\", "/") || "dependencies";
+  console.log(`setup: installing ${what} (${reason})`);
+  const result = await cleanInstall(folder);
   if (!result.ok) fail(`\`npm ci\` failed for ${what}, see above`, result.output);
   const found = installedNode();
   if (folder === root && found !== wantedNode) {
@@ -100,9 +106,33 @@ async function installIfNeeded(folder) {
   if (reason !== undefined) await install(folder, reason);
 }
 
-const folders = process.argv.slice(2).filter((argument) => argument !== "--only");
-const includesRoot = !process.argv.includes("--only");
+/**
+ * npm cannot install part of a project, so this gives it a shorter package.json with the same lock file, and moves the
+ * result. It writes no stamp, so `npm test` still installs the rest.
+ */
+async function installBuildPackages() {
+  console.log("setup: installing the packages that the build needs");
+  const { devDependencies: versions, allowScripts } = read(root, "package.json");
+  const devDependencies = Object.fromEntries(BUILD_PACKAGES.map((name) => [name, versions[name]]));
+  const staging = mkdtempSync(join(root, ".run-"));
+  writeFileSync(join(staging, "package.json"), JSON.stringify({ devDependencies, allowScripts }));
+  cpSync(join(root, "package-lock.json"), join(staging, "package-lock.json"));
 
+  const result = await cleanInstall(staging);
+  if (result.ok) {
+    rmSync(join(root, "node_modules"), { recursive: true, force: true });
+    renameSync(join(staging, "node_modules"), join(root, "node_modules"));
+  }
+
+  rmSync(staging, { recursive: true });
+  if (!result.ok) fail("`npm ci` failed for the build's packages, see above", result.output);
+}
+
+const folders = process.argv.slice(2).filter((argument) => !argument.startsWith("--"));
+const isForBuild = process.argv.includes("--build");
+const includesRoot = !isForBuild && !process.argv.includes("--only");
+
+if (isForBuild) await installBuildPackages();
 if (includesRoot) await installIfNeeded(root);
 await Promise.all(folders.map((folder) => installIfNeeded(join(root, folder))));
 if (includesRoot) console.log(`setup: dependencies are up to date, Node ${wantedNode}`);
