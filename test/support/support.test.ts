@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { Redis as Upstash } from "@upstash/redis";
@@ -80,6 +80,21 @@ test("the proxy holds back requests or replies until it is healed, and loses the
   proxy.blackhole(false);
   expect(await value()).toBe("3");
   client.close();
+  await proxy.close();
+});
+
+test("neither the system nor another process takes the port of a proxy that is down", async () => {
+  const proxy = await startTcpProxy(own.port, own.host);
+  await proxy.refuse();
+
+  const module = JSON.stringify(new URL("./free-port.ts", import.meta.url).href);
+  const code = `const { freePort } = await import(${module}); for (let n = 0; n < 400; n++) console.log(await freePort());`;
+  const taken = execFileSync(process.execPath, ["--input-type=module", "-e", code], { encoding: "utf8" });
+  expect(taken.split("\n")).not.toContain(`${proxy.port}`);
+  // Linux assigns ports from 32768, and macOS from 49152.
+  expect(proxy.port).toBeLessThan(32_768);
+
+  await proxy.listen();
   await proxy.close();
 });
 

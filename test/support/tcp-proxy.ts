@@ -1,5 +1,6 @@
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
+import { freePort } from "./free-port.ts";
 
 export type Direction = "both" | "requests" | "replies";
 
@@ -105,9 +106,9 @@ export async function startTcpProxy(
     forward(client, upstream, "requests");
     forward(upstream, client, "replies");
   });
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
+  const port = await freePort();
+  const listen = async () => void (await once(server.listen(port, "127.0.0.1"), "listening"));
+  await listen();
 
   const cut = () => {
     for (const socket of sockets) socket.destroy();
@@ -152,11 +153,8 @@ export async function startTcpProxy(
     resetOnUse() {
       doomed = accepted;
     },
-    // The dropped connections stay in TIME_WAIT, so the system does not assign the port to anyone else meanwhile.
     refuse: close,
-    async listen() {
-      await once(server.listen(port, "127.0.0.1"), "listening");
-    },
+    listen,
     close,
   };
 }
