@@ -1,17 +1,28 @@
 /** Turns each example project into a page with its README and its files, so that the site needs no repository. */
-import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { anchorOf, root } from "./contents.ts";
 
 const read = (path: string) => readFileSync(join(root, path), "utf8");
 
-/** The files of each example, apart from its README. Only tracked files count, so that no local secret is published. */
-export function exampleFiles(): Map<string, string[]> {
+/** Only source code and these configuration files are published, so that a local secret such as `.env` never is. */
+const PUBLISHED = /\.(tsx?|m?js|html|css|sql)$|^(package|tsconfig|deno|vercel|wrangler)\.jsonc?$/;
+const HIDDEN_OR_GENERATED = /^(\..*|node_modules|dist|next-env\.d\.ts)$/;
+
+function publishedFilesIn(folder: string): string[] {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    if (HIDDEN_OR_GENERATED.test(entry.name)) return [];
+    if (entry.isDirectory()) return publishedFilesIn(join(folder, entry.name)).map((file) => `${entry.name}/${file}`);
+    return PUBLISHED.test(entry.name) ? [entry.name] : [];
+  });
+}
+
+/** The files of each example in `folder`, apart from its README. */
+export function exampleFiles(folder: string = join(root, "examples")): Map<string, string[]> {
   const examples = new Map<string, string[]>();
-  const tracked = execFileSync("git", ["ls-files", "-z", "examples"], { cwd: root, encoding: "utf8" });
-  for (const [, name = "", file = ""] of tracked.matchAll(/examples\/([^/\0]+)\/([^\0]+)\0/g)) {
-    if (file !== "README.md" && file !== "package-lock.json") examples.set(name, [...(examples.get(name) ?? []), file]);
+  for (const path of publishedFilesIn(folder).sort()) {
+    const [name = "", ...file] = path.split("/");
+    examples.set(name, [...(examples.get(name) ?? []), file.join("/")]);
   }
   return examples;
 }

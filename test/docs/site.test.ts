@@ -1,9 +1,9 @@
 /** Builds the site as the Pages workflow does, and uses it in a browser. */
 import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
@@ -23,7 +23,8 @@ beforeAll(async () => {
   const repository = { GITHUB_SERVER_URL: "https://github.com", GITHUB_REPOSITORY: "example/holdfast" };
   await promisify(execFile)(process.execPath, [vitepress, "build", "docs", "--outDir", site], {
     cwd: root,
-    env: { ...process.env, ...repository, NODE_ENV: "production", SITE_BASE: BASE },
+    // Without PATH, because a source archive has no git, and git refuses the checkout of a container job.
+    env: { ...process.env, ...repository, PATH: "", NODE_ENV: "production", SITE_BASE: BASE },
   });
 }, 600_000);
 afterAll(() => rmSync(site, { recursive: true }));
@@ -41,6 +42,17 @@ test("links that leave the manual lead to files in the repository", () => {
   ]);
   expect(links).not.toEqual([]);
   expect(links.map(([, file = ""]) => file).filter((file) => !existsSync(join(root, file)))).toEqual([]);
+});
+
+test("an example's local secrets and generated files are not published", () => {
+  const folder = mkdtempSync(join(site, "examples-"));
+  const local = [".env", ".dev.vars", "service-account.json", "key.pem", ".next/server.js", "node_modules/a/index.js"];
+  for (const file of ["src/main.ts", "package.json", ...local]) {
+    mkdirSync(dirname(join(folder, "shop", file)), { recursive: true });
+    writeFileSync(join(folder, "shop", file), "");
+  }
+
+  expect(exampleFiles(folder)).toEqual(new Map([["shop", ["package.json", "src/main.ts"]]]));
 });
 
 test("links to the examples and their files stay on the site", () => {
