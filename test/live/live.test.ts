@@ -1,7 +1,8 @@
 // Runs a few tests of `npm run test:live` against the emulator. live.long.test.ts runs all of them.
+import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { startTcpProxy } from "../support/tcp-proxy.ts";
-import { runLive, startEmulator } from "./run.ts";
+import { runLive, startEmulator, startLive } from "./run.ts";
 
 const FEW = "release: a released lock is free";
 
@@ -41,6 +42,39 @@ test("it reports a key-locked script that cannot PUBLISH, and a rejected SCAN sc
     "a key-locked script can PUBLISH",
     "the SCAN script runs without keys",
   ]);
+});
+
+test("it removes its keys after Ctrl-C, which arrives twice where sh is bash", async () => {
+  const { redis, variables } = await startEmulator();
+  const live = startLive({ ...variables, npm_config_script_shell: "bash" }, "renewal:");
+  await expect.poll(() => redis.send("DBSIZE")).toBeGreaterThan(0);
+
+  live.interrupt();
+  await expect.poll(live.output).toContain("Finishing");
+  // The system merges two signals that arrive together, so send one that it cannot merge.
+  live.interrupt();
+
+  expect((await live.ended).output).toMatch(/\d+ passed, 0 failed\n$/);
+  expect(await redis.send("DBSIZE")).toBe(0);
+});
+
+test("if it cannot remove its keys, it names them and still prints its totals", async () => {
+  const { rest, variables } = await startEmulator();
+  rest.faults.next("quota", { when: ([name]) => name === "SCAN" });
+  const { code, output } = await runLive(variables, "no such test");
+
+  expect(output).toMatch(/max requests limit exceeded.*\*holdfast-test-\w+:\*.*\n4 passed, 1 failed\n$/);
+  expect(code).toBe(1);
+});
+
+test("a month of scheduled runs fits into Upstash's free plan", async () => {
+  const { variables } = await startEmulator();
+  const { output } = await runLive({ ...variables, UPSTASH_REDIS_REST_TOKEN: "wrong" });
+  const commandsPerRun = Number(/roughly (\d+) commands/.exec(output)?.[1]);
+
+  const workflow = readFileSync(new URL("../../.github/workflows/live.yml", import.meta.url), "utf8");
+  const isWeekly = /cron: "\d+ \d+ \* \* \d"/.test(workflow);
+  expect(commandsPerRun * (isWeekly ? 5 : 31)).toBeLessThan(500_000);
 });
 
 test("with a wrong token, it stops without showing it", async () => {

@@ -81,22 +81,31 @@ async function removeKeys(): Promise<void> {
 
 const tests = suite(process.argv[2] ?? "");
 console.log(`${tests.length} tests will bill roughly ${tests.length * COMMANDS_PER_TEST} commands.`);
-console.log(`Their keys contain ${prefix}, and are removed at the end. A database with many keys costs more to scan.`);
+console.log(`Their keys contain ${prefix}, and are removed at the end.`);
+console.log(
+  "Use a database without other keys or read regions: both add to the bill, and stale reads can fail a test.",
+);
 
 await send(["EXISTS", prefix]).catch((error) => {
   console.error(`Could not use the database: ${describe(error)}. Check its URL and token.`);
   process.exit(1);
 });
 
-process.once("SIGINT", () => {
-  isInterrupted = true;
-  console.log("Finishing the running tests, and then removing the keys.");
-});
+// Not `once`: where sh is bash, Ctrl-C arrives twice, from the terminal and from npm.
+for (const signal of ["SIGINT", "SIGTERM"]) {
+  process.on(signal, () => {
+    if (!isInterrupted) console.log("Finishing the running tests, and then removing the keys.");
+    isInterrupted = true;
+  });
+}
 
 await runAll(tests, CONCURRENCY);
 console.log("Assumptions that a fallback would hide:");
 await runAll(assumptions(database, prefix), 1);
-await removeKeys();
+await removeKeys().catch((error) => {
+  total.failed++;
+  console.log(`FAIL removing the keys\n     ${describe(error)}. Delete those that match *${prefix}* yourself.`);
+});
 
 console.log(`${total.passed} passed, ${total.failed} failed`);
 // A test that has timed out would keep the process alive, and could write more keys.

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { onTestFinished } from "vitest";
+import { pidOf } from "../support/pid.ts";
 import { startRedis } from "../support/redis-server.ts";
 import { type RespClient, respClient } from "../support/resp.ts";
 import { type RestServer, type RestServerOptions, startRestServer } from "../support/rest-server.ts";
@@ -25,16 +26,29 @@ export async function startEmulator(options: Partial<RestServerOptions> = {}): P
   return { rest, redis, variables: { UPSTASH_REDIS_REST_URL: rest.url, UPSTASH_REDIS_REST_TOKEN: rest.token } };
 }
 
-/** Runs `npm run test:live` with only these variables, so that it can never reach a real database. */
-export async function runLive(variables: object, ...args: string[]): Promise<{ code: number; output: string }> {
+export interface LiveRun {
+  output(): string;
+  /** Sends a signal to the whole process group, as a terminal does. */
+  interrupt(): void;
+  ended: Promise<{ code: number; output: string }>;
+}
+
+/** Starts `npm run test:live` with only these variables, so that it can never reach a real database. */
+export function startLive(variables: object, ...args: string[]): LiveRun {
   const { PATH, HOME } = process.env;
   const child = spawn("npm", ["run", "--silent", "--no-update-notifier", "test:live", "--", ...args], {
     cwd: fileURLToPath(new URL("../..", import.meta.url)),
     env: { PATH, HOME, ...variables },
+    detached: true,
   });
 
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (text) => (output += text));
-  const [code] = await once(child, "close");
-  return { code, output };
+  return {
+    output: () => output,
+    interrupt: () => void pidOf(child).then((pid) => process.kill(-pid, "SIGINT")),
+    ended: once(child, "close").then(([code]) => ({ code, output })),
+  };
 }
+
+export const runLive = (variables: object, ...args: string[]): LiveRun["ended"] => startLive(variables, ...args).ended;
