@@ -15,11 +15,13 @@ const STALE_TEXT = [
       /not\s+(on\s+npm|(been\s+)?published(\s+(on|to)\s+npm)?)\s+yet|not\s+yet\s+(on\s+npm|(been\s+)?published)/gi,
     problem: "still says that holdfast is unpublished",
   },
+  { pattern: /npm pack\b|\S*\.tgz|allow-git|--install-links/g, problem: "still installs holdfast from its sources" },
   { pattern: /github\.com\/OWNER\//g, problem: "still has a placeholder for the repository's URL" },
 ];
 
-/** Lists the shipped pages at or under a path. The entries of `files` in package.json are paths, not globs. */
+/** Lists the published pages at or under a path. The entries of `files` in package.json are paths, not globs. */
 function pagesAt(path) {
+  if (path.endsWith("/node_modules")) return [];
   if (files.includes(`!${path}`) || !existsSync(join(folder, path))) return [];
   if (!statSync(join(folder, path)).isDirectory()) return /\.(md|txt)$/.test(path) ? [path] : [];
   return readdirSync(join(folder, path)).flatMap((name) => pagesAt(`${path}/${name}`));
@@ -47,9 +49,11 @@ if (!changes.includes(`\n## [${version}]`)) problems.push(`CHANGELOG.md has no s
 if (changes.includes("\n## [Unreleased]")) problems.push("CHANGELOG.md still has a section [Unreleased]");
 if (!repository)
   problems.push(
-    'package.json has no "repository": provenance needs the address of the public one, see CONTRIBUTING.md',
+    'package.json has no "repository": provenance needs the address of the public one, see .github/RELEASING.md',
   );
-problems.push(...["package.json", ...files.flatMap(pagesAt)].flatMap(staleTextIn));
+// The site also publishes each example's README.
+const pages = new Set([...files, "examples"].flatMap(pagesAt));
+problems.push(...["package.json", ...pages].flatMap(staleTextIn));
 
 for (const problem of problems) console.error(`error: ${problem}`);
 process.exitCode = problems.length > 0 ? 1 : 0;

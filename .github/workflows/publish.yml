@@ -1,4 +1,4 @@
-# Tests a tag such as `v1.2.3`, and then publishes it to npm and JSR. CONTRIBUTING.md describes the setup.
+# Tests a tag such as `v1.2.3`, and then publishes it to npm and JSR. ../RELEASING.md describes the setup.
 name: publish
 on:
   push:

@@ -24,7 +24,7 @@ beforeAll(() => {
   symlinkSync(join(root, "node_modules/ioredis"), join(folder, "node_modules/ioredis"));
 });
 
-const [, bug = "", runBug = "", chargedTwice, fix = "", runFix = "", chargedOnce] = blocksOf({
+const [, , bug = "", runBug = "", chargedTwice, fix = "", runFix = "", chargedOnce] = blocksOf({
   path: PAGE,
   text: read(PAGE),
 }).map(({ code }) => code);
@@ -51,21 +51,6 @@ test("the invoice example charges once when its last two lines are replaced", { 
 });
 
 describe("the README", () => {
-  const blocks = blocksOf({ path: "README.md", text: read("README.md") });
-
-  test("has a first example that runs as pasted in two processes, one at a time, and exits", async () => {
-    const example = blocks.find(({ language }) => language !== "sh")?.code ?? "";
-    expect(example).toContain("signal: lease.signal");
-    // The work is shortened to keep the test fast.
-    writeFileSync(join(folder, "example.mjs"), example.replace("sleep(3000", "sleep(500"));
-    const redis = await startRedis();
-    onTestFinished(() => redis.stop());
-
-    const twice = "node example.mjs & node example.mjs; wait $!";
-    const output = await run(folder, ["/bin/sh", "-ec", twice], { REDIS_URL: redis.url });
-    expect(output).toBe("Working\nDone\n".repeat(2));
-  });
-
   test("runs the same job over each adapter, and skips it while it is running elsewhere", async () => {
     const server = await startRedis();
     const rest = await startRestServer({ redisUrl: server.url });

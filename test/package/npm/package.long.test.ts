@@ -1,4 +1,3 @@
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
 import { bundledBy } from "./bundles.ts";
@@ -6,8 +5,7 @@ import { inNode } from "./javascript.ts";
 import { compilers } from "./support/compilers.ts";
 import { project } from "./support/installed.ts";
 import { node, nodes } from "./support/nodes.ts";
-import { root } from "./support/project.ts";
-import { emptyFolder, run } from "./support/run.ts";
+import { run } from "./support/run.ts";
 import { byOlderResolution, byTypeScript } from "./typescript.ts";
 
 inNode(nodes);
@@ -18,18 +16,6 @@ bundledBy(["esbuild", "rollup", "webpack"]);
 test.for(["24", "26"])("the TypeScript consumer runs with type stripping in Node %s", async (major) => {
   const code = `import(${JSON.stringify(join(project.folder, "program.mts"))}).then(({ main }) => main()).then(console.log)`;
   expect(await run(project.folder, node(major), ["-e", code])).toBe("done\n");
-});
-
-test.each([
-  ["pnpm", ["npx", "--yes", "pnpm@10"]],
-  ["yarn", ["npx", "--yes", "yarn@1"]],
-  ["bun", [join(root, "test/node_modules/.bin/bun")]],
-])("%s can install the tarball from npm pack", async (_, [file = "", ...words]) => {
-  const folder = await emptyFolder();
-  await writeFile(join(folder, "package.json"), '{ "private": true }');
-  await run(folder, file, [...words, "add", project.tarball]);
-  const code = 'import("holdfast/memory").then(({ memory }) => console.log(typeof memory))';
-  expect(await run(folder, node("24"), ["-e", code])).toBe("function\n");
 });
 
 test("npx runs the CLI offline", async () => {

@@ -106,8 +106,7 @@ test("no file contains a path from the build machine or refers to a missing file
   const places = [root, root.replace(/\/$/, ""), homedir(), tmpdir()].filter((place) => place.length > 1);
   for (const [file, text] of files) {
     for (const place of places) expect(text.includes(`${place}/`), `${file} contains ${place}`).toBe(false);
-    // The install instructions have a placeholder for a local clone.
-    expect(text, file).not.toMatch(/sourceMappingURL|sourcesContent|file:\/\/\/(?!path\/to\/clone`)|_authToken/);
+    expect(text, file).not.toMatch(/sourceMappingURL|sourcesContent|file:\/\/\/|_authToken/);
     // The examples on a page may import one another.
     if (!file.endsWith(".md")) expect(text, file).not.toMatch(/from ['"]\.\.\//);
   }

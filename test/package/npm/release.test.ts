@@ -1,15 +1,17 @@
 import { createHash } from "node:crypto";
+import { globSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import configs from "../../../tsup.config.ts";
+import { pages, read } from "../../docs/markdown.ts";
 import { node } from "./support/nodes.ts";
 import { type Manifest, root } from "./support/project.ts";
 import { emptyFolder, run } from "./support/run.ts";
 
 test("jsr.json matches package.json and exports the sources of the npm build", async () => {
-  const read = async (file: string) => JSON.parse(await readFile(join(root, file), "utf8"));
-  const [jsr, npm]: [Manifest & { imports: object }, Manifest] = [await read("jsr.json"), await read("package.json")];
+  const json = async (file: string) => JSON.parse(await readFile(join(root, file), "utf8"));
+  const [jsr, npm]: [Manifest & { imports: object }, Manifest] = [await json("jsr.json"), await json("package.json")];
   expect(jsr).toMatchObject({ version: npm.version, license: npm.license, name: `@holdfast/${npm.name}` });
   const peers = Object.entries(npm.peerDependencies ?? {}).map(([name, range]) => [name, `npm:${name}@${range}`]);
   expect(jsr.imports).toEqual(Object.fromEntries(peers));
@@ -82,13 +84,25 @@ describe("the release check", () => {
     }
   });
 
+  test("names every line of the manual and the examples that installs holdfast from its sources", async () => {
+    const refusal = await run(root, node("20"), ["scripts/release-check.mjs"]).catch((error: Error) => error.message);
+    const readmes = globSync("examples/*/README.md", { cwd: root }).map((path) => ({ path, text: read(path) }));
+    const unnamed = [...pages(), ...readmes].flatMap(({ path, text }) =>
+      text.split("\n").flatMap((line, index) => {
+        const isInstall = /git clone|npm pack\b|(npm install|pnpm add) [^`]*(\.\/|git\+)/.test(line);
+        return isInstall && !refusal.includes(`${path}:${index + 1} `) ? [`${path}: ${line}`] : [];
+      }),
+    );
+    expect(unnamed).toEqual([]);
+  });
+
   test("ignores pages that are not shipped", async () => {
     const stale = "not on npm yet: github.com/OWNER/holdfast";
     const check = await prepare({ files: { "docs/.vitepress/page.md": stale, "bench/README.md": stale } });
     expect(await check()).toBe("");
   });
 
-  test("accepts the release steps, which are shipped too", async () => {
+  test("accepts the contributor guide, which is shipped too", async () => {
     const files = { "CONTRIBUTING.md": await readFile(join(root, "CONTRIBUTING.md"), "utf8") };
     const check = await prepare({ files });
     expect(await check()).toBe("");

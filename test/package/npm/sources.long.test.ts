@@ -1,68 +1,80 @@
 import { existsSync } from "node:fs";
-import { cp, mkdir, symlink, writeFile } from "node:fs/promises";
-import { basename, delimiter, dirname, join } from "node:path";
-import { expect, test } from "vitest";
-import { blocksOf, read } from "../../docs/markdown.ts";
+import { readdir, readFile, symlink, writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { onPath } from "../../support/apt.ts";
 import { dockerAnswers } from "../../support/redis-container.ts";
 import { startRedis } from "../../support/redis-server.ts";
+import { startRestServer } from "../../support/rest-server.ts";
+import { codeOf, followReadme, type Manager, NPM_12, shellWith } from "./install.ts";
 import { node } from "./support/nodes.ts";
 import { root } from "./support/project.ts";
 import { emptyFolder, run } from "./support/run.ts";
+import { repository } from "./support/sources.ts";
 
 const MINUTES = 60_000;
+const NPM_11 = "npm@11";
+vi.setConfig({ testTimeout: 30 * MINUTES });
 
-/** Copies the working tree into a new git repository, without dependencies or build output. */
-async function repository(folder: string): Promise<string> {
-  const listed = await run(root, "git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"]);
-  for (const file of listed.split("\0").filter(Boolean)) {
-    await mkdir(dirname(join(folder, file)), { recursive: true });
-    await cp(join(root, file), join(folder, file)).catch(() => {}); // The file may be deleted but not yet committed.
-  }
-  const git = (...words: string[]) =>
-    run(folder, "git", ["-c", "user.name=test", "-c", "user.email=test@test", ...words]);
-  await git("init", "--quiet");
-  await git("add", "--all");
-  await git("commit", "--quiet", "--message", "sources");
-  return folder;
-}
+const [install = "", installFromGit = "", bug = "", , , fix = "", twice = ""] = codeOf("docs/getting-started.md");
 
-/** Puts the oldest supported Node.js first on PATH. */
-const env = { PATH: dirname(node("20")) + delimiter + process.env.PATH };
+test.for<Manager>([
+  { manager: NPM_11, major: "20" },
+  { manager: "pnpm@10", major: "20", add: "pnpm add" },
+  { manager: "pnpm@12", major: "24", add: "pnpm add" },
+  { manager: "yarn@1", major: "20", add: "yarn add" },
+  { manager: "@yarnpkg/cli-dist@4", major: "24", add: "yarn add", start: "yarn node" },
+  { manager: "bun@1.5", major: "20", add: "bun add", start: "bun" },
+])("the README's commands work with $manager", followReadme);
 
-test("an install from a git URL provides the library and the CLI", {
-  timeout: 30 * MINUTES,
-}, async () => {
-  const [sources, folder] = await Promise.all([repository(await emptyFolder()), emptyFolder()]);
-  await writeFile(join(folder, "package.json"), '{ "private": true }');
-  await run(folder, "npm", ["install", "--no-audit", "--no-fund", `git+file://${sources}`], env, 25 * MINUTES);
+test("npm 12 installs from a git URL with the manual's setting, and so does the next npm ci", async () => {
+  const [shell, folder] = await Promise.all([shellWith(NPM_12, "24"), emptyFolder()]);
+  const [setting = ""] = /allow-git=\w+/.exec(await readFile(join(root, "docs/getting-started.md"), "utf8")) ?? [];
+  await writeFile(join(folder, ".npmrc"), setting);
+  await shell(folder, `npm init -y\n${installFromGit}\nnpm ci`);
+
   const code = 'import("holdfast/memory").then(({ memory }) => console.log(typeof memory))';
   expect(await run(folder, node("20"), ["-e", code])).toBe("function\n");
-  expect(await run(folder, "node_modules/.bin/holdfast", ["--version"], env)).toMatch(/^\d+\.\d+\.\d+\n$/);
+  expect(await shell(folder, "node_modules/.bin/holdfast --version")).toMatch(/^\d+\.\d+\.\d+\n$/);
 });
 
-test("the README's demo and the getting-started guide work in a fresh clone", { timeout: 60 * MINUTES }, async () => {
-  const folder = await emptyFolder();
-  const clone = await repository(join(folder, "holdfast"));
-  const codeOf = (path: string) => blocksOf({ path, text: read(path) }).map(({ code }) => code);
-  const see = codeOf("README.md").find((code) => code.startsWith("npm run demo"));
-  const [install, bug = "", , , fix, twice] = codeOf("docs/getting-started.md");
-  const [demo = "", all] = see?.split("\n") ?? [];
-  // Do not run the second command, because it would run the test suite again.
-  expect(all).toMatch(/^npm test /);
-  await run(clone, "/bin/sh", ["-ec", demo], env, 25 * MINUTES);
-  const fromClone = install?.replace(/git\+https:\S+/, `git+file://${clone}`) ?? "";
-  await run(folder, "/bin/sh", ["-ec", fromClone], env, 25 * MINUTES);
-  await writeFile(join(folder, "shop/charge.mjs"), bug.replace(/(.*\n){2}$/, fix ?? ""));
-  const redis = await startRedis();
-  const printed = await run(join(folder, "shop"), "/bin/sh", ["-ec", twice ?? ""], { ...env, REDIS_URL: redis.url });
-  await redis.stop();
+test("a checkout under node_modules builds the same declarations", async () => {
+  const clone = await repository(join(await emptyFolder(), "node_modules/holdfast"));
+  await run(clone, "npm", ["pack"]);
+
+  const declarations = (await readdir(join(root, "dist"))).filter((file) => /\.d\.c?ts$/.test(file));
+  expect(declarations).toContain("index.d.ts");
+  for (const file of declarations) {
+    const [built, expected] = await Promise.all([clone, root].map((at) => readFile(join(at, "dist", file), "utf8")));
+    expect(built, file).toBe(expected);
+  }
+});
+
+test("the demo, the getting-started guide and the steps for Deno work from a fresh clone", async () => {
+  const [shell, folder, redis] = await Promise.all([shellWith(NPM_11, "20"), emptyFolder(), startRedis()]);
+  const rest = await startRestServer({ redisUrl: redis.url });
+  onTestFinished(() => rest.close().then(redis.stop));
+  const project = join(folder, "shop");
+  await shell(folder, install);
+  await shell(join(folder, "holdfast"), "npm run demo");
+
+  await writeFile(join(project, "charge.mjs"), bug.replace(/(.*\n){2}$/, fix));
+  const printed = await shell(project, twice, { REDIS_URL: redis.url });
   expect(printed.match(/charged/g)).toHaveLength(1);
+
+  const job = "async function syncInventory(_: object) {}";
+  const request = 'import server from "./main.ts"; console.log(await (await server.fetch()).text());';
+  const server = codeOf("docs/upstash.md").find((code) => code.includes("Deno.env"));
+  await writeFile(join(project, "main.ts"), `${server}\n${job}`);
+  await writeFile(join(project, "request.ts"), request);
+  const deno = join(root, "test/package/runtimes/node_modules/.bin/deno");
+  const env = { UPSTASH_REDIS_REST_URL: rest.url, UPSTASH_REDIS_REST_TOKEN: rest.token, DENO_NO_UPDATE_CHECK: "1" };
+  expect(await run(project, deno, ["run", "--check", "--allow-net", "--allow-env", "request.ts"], env)).toBe(
+    "Synced\n",
+  );
 });
 
-test("npm test passes in a fresh clone with only Node.js and npm, and says what it left out", {
-  timeout: 30 * MINUTES,
-}, async () => {
+test("npm test passes in a fresh clone with only Node.js and npm, and says what it left out", async () => {
   const [clone, bin] = await Promise.all([repository(await emptyFolder()), emptyFolder()]);
   for (const program of [node("20"), onPath("npm")!, "/bin/sh"]) await symlink(program, join(bin, basename(program)));
   const printed = await run(clone, "npm", ["test"], { PATH: bin, REDIS_URL: "" }, 25 * MINUTES);

@@ -1,9 +1,14 @@
 import { cp, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { followReadme, INSTALL_TIMEOUT, NPM_12 } from "./install.ts";
 import { node } from "./support/nodes.ts";
 import { root } from "./support/project.ts";
 import { emptyFolder, run } from "./support/run.ts";
+
+test("the README's commands work with npm 12", { timeout: INSTALL_TIMEOUT }, async () => {
+  await followReadme({ manager: NPM_12, major: "24" });
+});
 
 test("an install from source fails with instructions if the build fails", async () => {
   const folder = await emptyFolder();
