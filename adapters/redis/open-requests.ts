@@ -14,8 +14,8 @@ export interface TokenRequests {
 
 /**
  * The unsettled requests of one transport, apart from releases. A request may send its command long after it began: when
- * the client has connected, when its script has been hashed, or again after NOSCRIPT or a dropped connection. Its
- * token's release can overtake it in the meantime.
+ * the client has connected, or again after NOSCRIPT or a dropped connection. Its token's release can overtake it in the
+ * meantime.
  */
 export class OpenRequests {
   /** One token is kept outside the map, which would reallocate its table if it were filled and emptied for every lock. */

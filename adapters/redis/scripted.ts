@@ -14,26 +14,28 @@ export type SendCommand = (
   requests?: TokenRequests,
 ) => Promise<unknown>;
 
-/** Caches the hash of each script. It holds strings because awaiting a promise would delay every command. */
+/** The SHA-1 of each script. It is empty while it is being computed, or if WebCrypto is unavailable. */
 const digests = new Map<string, string>();
 
-/** The SHA-1 of a script, for EVALSHA. Empty if WebCrypto is unavailable, as it is on an insecure page. */
-async function digest(script: string): Promise<string> {
-  const hash = await globalThis.crypto?.subtle?.digest("SHA-1", new TextEncoder().encode(script));
-  const sha = hash ? Array.from(new Uint8Array(hash), (byte) => byte.toString(16).padStart(2, "0")).join("") : "";
-  digests.set(script, sha);
-  return sha;
+/** WebCrypto is asynchronous, and no request waits for it, because its release could overtake it in the meantime. */
+async function hashInBackground(script: string): Promise<void> {
+  digests.set(script, "");
+  try {
+    const hash = await crypto.subtle.digest("SHA-1", new TextEncoder().encode(script));
+    digests.set(script, Array.from(new Uint8Array(hash), (byte) => byte.toString(16).padStart(2, "0")).join(""));
+  } catch {
+    // An insecure page has no WebCrypto, so it always sends the source.
+  }
 }
 
 /**
- * Builds a transport from a function that sends commands. Uses EVALSHA, and falls back to EVAL if the script is not
- * cached. Pass `openRequests` if a token's release can take another path than its other requests.
+ * Builds a transport from a function that sends commands. It sends a script's source with EVAL once, and then uses
+ * EVALSHA for as long as the server has it. Pass `openRequests` if a token's release can take another path than its other requests.
  */
 export function scripted(send: SendCommand, openRequests: OpenRequests = new OpenRequests()): Transport {
-  const sendUnlessOvertaken: SendCommand = (args, key, timeout, requests) => {
-    if (requests?.isOvertaken) throw overtaken();
-    return send(args, key, timeout, requests);
-  };
+  // Starting with EVALSHA would never load a script on a distant server of a quorum, whose NOSCRIPT arrives after the
+  // lock has been released, too late to send the source.
+  const sentScripts = new Set<string>();
 
   return {
     async set(key, token, { px }, timeout) {
@@ -55,15 +57,20 @@ export function scripted(send: SendCommand, openRequests: OpenRequests = new Ope
 
       const rest = [String(keys.length), ...keys, ...args];
       try {
-        const sha = digests.get(script) ?? (await digest(script));
+        const sha = sentScripts.has(script) && digests.get(script);
         try {
-          if (sha) return await sendUnlessOvertaken(["EVALSHA", sha, ...rest], keys[0], timeout, requests);
+          if (sha) return await send(["EVALSHA", sha, ...rest], keys[0], timeout, requests);
         } catch (error) {
-          if (!/^NOSCRIPT/.test((error as Error | undefined)?.message ?? "")) throw readRefusal(error);
+          if (!/^NOSCRIPT/.test((error as Error | undefined)?.message ?? "")) throw error;
+          sentScripts.delete(script);
         }
-        return await sendUnlessOvertaken(["EVAL", script, ...rest], keys[0], timeout, requests);
+
+        if (requests?.isOvertaken) throw overtaken();
+        sentScripts.add(script);
+        if (!digests.has(script)) void hashInBackground(script);
+        return await send(["EVAL", script, ...rest], keys[0], timeout, requests);
       } catch (error) {
-        throw withoutResend(error, requests);
+        throw withoutResend(readRefusal(error), requests);
       } finally {
         if (requests) openRequests.end(requests);
       }

@@ -103,7 +103,7 @@ test.concurrent("lock warns and exits with 3 if it can neither print the token n
 
 test.concurrent("an acquisition that gets no response fails after --wait and warns that the lock may be held", async () => {
   const way = await wayTo(undefined, (bytes, direction) => {
-    if (direction === "requests" && bytes.includes("evalsha")) way.blackhole(true);
+    if (direction === "requests" && bytes.includes("eval")) way.blackhole(true);
   });
   const { code, stderr } = await ask(["lock", "it", TTL, "--redis", way.url, ...TIMEOUT, "--wait", "3s"]);
   expect(code).toBe(3);
@@ -120,7 +120,7 @@ async function interrupted(command: string, ...options: string[]) {
   await client.send("SET", "lock:it", "somebody else's", "PX", "60000");
   const run = command === "run" ? ["--", "sleep", "60"] : [];
   const running = start([command, "it", ...options, "--redis", url, "--wait", "forever", ...run]);
-  const asked = async () => /cmdstat_evalsha?:calls=/.test(String(await client.send("INFO", "commandstats")));
+  const asked = async () => /cmdstat_eval(sha)?:calls=/.test(String(await client.send("INFO", "commandstats")));
   await until(asked, "the CLI did not request the lock");
   // One transaction, so that the CLI cannot acquire the free lock before the pause.
   await client.send("MULTI");

@@ -4,6 +4,7 @@ import { Redis } from "ioredis";
 import { createClientPool } from "redis";
 import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../../adapters/ioredis.ts";
+import { memory } from "../../../../adapters/memory.ts";
 import { nodeRedis } from "../../../../adapters/node-redis.ts";
 import { createLocks, type LockEvent, type Transport } from "../../../../src/index.ts";
 import { quorum } from "../../../../src/quorum.ts";
@@ -115,28 +116,43 @@ test.each([true, false])("a dropped request is not resent after its cleanup, wit
   expect(traffic.join("")).not.toContain("lock:job");
 });
 
-test("a quorum does not report a distant server as failed because the release overtook its vote", async () => {
-  const proxy = await startTcpProxy((await ownRedis()).port);
-  onTestFinished(proxy.close);
-  async function connect(url: string): Promise<Transport> {
-    const client = new Redis(url);
-    onTestFinished(() => client.disconnect());
-    await client.ping();
-    return ioredis(client);
-  }
+test.each(IN_PROCESS)(
+  "%s: a distant server of a quorum takes part in locks shorter than its round trip",
+  async (_, connect) => {
+    async function transportTo(url: string): Promise<Transport> {
+      const client = await connect(url);
+      onTestFinished(async () => void (await client.close()));
+      await client.transport.eval("return 1", [], []);
+      return client.transport;
+    }
 
-  const distant = watched(await connect(proxy.url));
-  const nearby = [await connect((await ownRedis()).url), await connect((await ownRedis()).url)];
-  const events: LockEvent["type"][] = [];
-  const locks = createLocks(quorum([...nearby, distant.transport], { maxTtl: 0 }), {
-    onEvent: ({ type }) => events.push(type),
-  });
+    const server = await ownRedis();
+    const admin = respClient(server.url);
+    onTestFinished(() => admin.close());
+    const proxy = await startTcpProxy(server.port);
+    onTestFinished(proxy.close);
+    const distant = watched(await transportTo(proxy.url));
+    const events: LockEvent["type"][] = [];
+    const locks = createLocks(quorum([memory(), memory(), distant.transport], { maxTtl: 0 }), {
+      minHold: "50s",
+      onEvent: ({ type }) => events.push(type),
+    });
 
-  proxy.blackhole(true);
-  await locks.request("job", () => {});
-  proxy.blackhole(false);
-  await distant.settled();
-  await locks.close();
+    /** The distant server responds only after the release. Resolves to whether it then keeps the lock. */
+    async function takesPartIn(name: string): Promise<boolean> {
+      proxy.blackhole(true, "replies");
+      await locks.request(name, () => {});
+      proxy.blackhole(false);
+      await distant.settled();
+      return (await admin.send("EXISTS", `lock:${name}`)) === 1;
+    }
 
-  expect(events).toEqual(["acquired", "released"]);
-});
+    expect(await takesPartIn("first")).toBe(true);
+    await admin.send("SCRIPT", "FLUSH");
+    await takesPartIn("finds the script missing");
+    expect(await takesPartIn("next")).toBe(true);
+
+    await locks.close();
+    expect(events).not.toContain("failed");
+  },
+);
