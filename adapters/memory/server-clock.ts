@@ -2,6 +2,8 @@ import { MAX_ENTRY_SCORE, QUEUE_EPOCH } from "../../src/protocol/formats.ts";
 
 const DAY = 86_400_000;
 const YEAR = 365 * DAY;
+/** Dates within one such period get the same shift, so that a later `memory()` starts with a larger fencing token. */
+const PERIOD = 20 * YEAR;
 
 /** Whether the wait queue's scores work at this time and for `margin` milliseconds around it: from 2001 to 2055. */
 function suitsQueue(time: number, margin = 0): boolean {
@@ -15,7 +17,7 @@ export class ServerClock {
   #lastTime = 0;
 
   timeAt(now: number): number {
-    this.#shift ??= suitsQueue(now, YEAR) ? 0 : QUEUE_EPOCH - Math.floor(now);
+    this.#shift ??= suitsQueue(now, YEAR) ? 0 : QUEUE_EPOCH - Math.floor(now / PERIOD) * PERIOD;
 
     if (!suitsQueue(now + this.#shift)) {
       // Fencing tokens come from this time, so it only goes back once it has reached the end of the range.

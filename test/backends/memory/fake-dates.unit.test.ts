@@ -52,3 +52,15 @@ test.each([
     lastFence = fence;
   }
 });
+
+test.each([1900, 1970, 2000, 2026, 2099])(
+  "in %i, a later memory() starts with a larger fencing token",
+  async (year) => {
+    vi.useFakeTimers({ now: Date.UTC(year, 0) });
+    const firstFence = () => createLocks(memory()).request("job", (lease) => lease.fence);
+
+    const before = await firstFence();
+    vi.advanceTimersByTime(1);
+    expect(await firstFence()).toBeGreaterThan(before);
+  },
+);
