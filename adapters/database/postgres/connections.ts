@@ -20,6 +20,10 @@ export interface Loan<Connection> {
 const ENDED =
   "This transaction has ended. Await every statement inside the callback and remove any COMMIT or ROLLBACK, or run the statements under the lock without transaction().";
 
+/** A tracer may add comments around the statement. */
+const COMMENTS = String.raw`(?:\s|/\*(?:(?!\*/)[^])*\*/|--.*(?:\n|$))*`;
+const END = /* @__PURE__ */ new RegExp(`^${COMMENTS}(?:commit|rollback)${COMMENTS}$`, "i");
+
 const ignore = () => {};
 
 /** pg emits an error when a connection drops, which crashes the process unless someone listens. The next statement reports it. */
@@ -38,7 +42,7 @@ export function lend<Connection extends object>(connection: Connection, method: 
   let state: "open" | "ending" | "ended" = "open";
   const send: Send = (statement, ...more) => {
     const { text, sql } = Object(statement);
-    const isEnd = /^(commit|rollback)$/i.test(text ?? sql ?? statement);
+    const isEnd = END.test(text ?? sql ?? statement);
     if (!isEnd && state !== "open") return Promise.reject(ended());
 
     const reply = (connection[method] as Send)(statement, ...more);

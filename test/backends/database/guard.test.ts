@@ -177,6 +177,9 @@ test("the guard fails if its comment was removed, and several guards in one scri
   expect(await run(store.guard(current).replace(/; \/\*.*$/, ""))).toBe("HF004");
   expect(await run(`${store.guard(current)}; ${store.guard(current)}`)).toBe("passed");
   expect(await run(`${store.guard(current)}; ${store.guard(stale)}`)).toBe("HF001");
+  // A tracer's comments change nothing.
+  expect(await run(`/*a='b'*/ ${store.guard(current)} /*c='d'*/`)).toBe("passed");
+  expect(await run(`/*a='b'*/ ${store.guard(stale)} /*c='d'*/`)).toBe("HF001");
 });
 
 test("after a migration tool has dropped the table, the errors say so", async () => {

@@ -1,5 +1,5 @@
 // A pg pool whose statements hang, on the server or on the network.
-import { Pool, type PoolConfig } from "pg";
+import { Client, Pool, type PoolConfig } from "pg";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
@@ -51,8 +51,27 @@ test("while commits hang, the sessions stay near the pool's size, and locks work
   await works(locks);
 });
 
-test("a row that somebody has locked stops only its own lock", async () => {
-  const locks = locksWith({ application_name: "one row" });
+/** As long as dd-trace's, which is longer than the part of a statement that identifies it. */
+const COMMENT = `/*dddbs='shop',traceparent='${"0".repeat(200)}'*/`;
+
+/** A connection whose statements a tracer changes. */
+function tracedClient(trace: (text: string) => string): PoolConfig["Client"] {
+  return class extends Client {
+    override query(...[statement, ...rest]: never[]): never {
+      return Reflect.apply(super.query, this, [
+        { ...Object(statement), text: trace(Object(statement).text) },
+        ...rest,
+      ]) as never;
+    }
+  };
+}
+
+test.each<[string, (text: string) => string]>([
+  ["no comment", (text) => text],
+  ["a comment before each statement", (text) => `${COMMENT} ${text}`],
+  ["a comment after each statement", (text) => `${text} ${COMMENT}`],
+])("a row that somebody has locked stops only its own lock, with %s", async (_, trace) => {
+  const locks = locksWith({ application_name: "one row", Client: tracedClient(trace) });
   await works(locks, "edited");
   const editor = await admin.connect();
   onTestFinished(() => editor.release(true));
