@@ -108,7 +108,7 @@ const LONG = [
   { name: "types, TypeScript 6", area: "lint", run: ["typescript/bin/tsc", "--noEmit"] },
   vitest,
   simulation("one Redis", "--seeds", "1500"),
-  simulation("mostly 3 servers", "--stores", "3,3,3,5", "--from", "40000", "--seeds", "800"),
+  simulation("mostly 3 servers", "--stores", "3,3,3,5", "--from", "40000", "--seeds", "2400"),
   simulation("assumptions kept", "--seeds", "100000", "--regime", "kept"),
   simulation("assumptions broken", "--seeds", "100000", "--regime", "broken"),
   simulation("contended", "--seeds", "100000", "--contended"),

@@ -3,7 +3,7 @@ import type { ScriptName } from "../../src/protocol/signatures.ts";
 import { flightAcquire, flightQuery, flightStore } from "./flight-scripts.ts";
 import { acquire, extend, force, join, query, release, type ScriptPort, scan, storingResult } from "./lock-scripts.ts";
 import { queueAcquire, queueRelease } from "./queue-scripts.ts";
-import { quorumExtend, quorumQuery, quorumRelease, quorumRepair } from "./quorum-scripts.ts";
+import { quorumAcquire, quorumExtend, quorumQuery, quorumRelease, quorumRepair } from "./quorum-scripts.ts";
 import { sharedAcquire, sharedExtend, sharedQuery, sharedRelease } from "./shared-scripts.ts";
 
 /** The JavaScript port of each script. The type makes a missing port a compile error. */
@@ -22,7 +22,7 @@ export const PORTS: Readonly<Record<ScriptName, ScriptPort>> = {
   "shared-release": sharedRelease,
   "shared-query": sharedQuery,
   // These stores never lose their locks in a restart, so the reply omits the run ID and the uptime.
-  "quorum-acquire": acquire,
+  "quorum-acquire": quorumAcquire,
   "quorum-extend": quorumExtend,
   "quorum-repair": quorumRepair,
   "quorum-release": quorumRelease,

@@ -1,7 +1,14 @@
 import { FORCED_OUT, LAST_GRANT, RELEASED, SPENT } from "../../src/protocol/formats.ts";
 import { readArguments } from "../../src/protocol/signatures.ts";
-import { extend, release, reply, type ScriptPort } from "./lock-scripts.ts";
+import { acquire, extend, release, reply, type ScriptPort } from "./lock-scripts.ts";
 import { readRecord } from "./record.ts";
+
+export const quorumAcquire: ScriptPort = (data, keys, args) => {
+  const response = acquire(data, keys, args) as unknown[];
+  const [outcome, left] = response;
+  if (outcome === "granted" || outcome === "spent") return response;
+  return ["busy", left, "", `=${data.get(keys[0])}`];
+};
 
 export const quorumExtend: ScriptPort = (data, keys, args) => {
   const response = extend(data, keys, args) as unknown[];

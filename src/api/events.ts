@@ -84,7 +84,8 @@ export interface LockFailureEvent extends LockEventBase {
  *   follow, because the lock still has to be released after `max-hold` and `closed`.
  * - `failed`: a request to the backend failed. `during` names the operation, and `error` says why. A call that keeps
  *   waiting emits it with `retrying` at its first failure and then at most every 30 seconds. It emits one more, without
- *   `retrying`, if it rejects with a `LockBackendError`.
+ *   `retrying`, if it rejects with a `LockBackendError`. On a quorum, a call that does not wait also emits it if it
+ *   gives up without having seen a holder.
  *
  * No event is emitted when a wait times out, is aborted or is ended by `close()`, because the caller receives the
  * error. A multi-key lock emits events for each of its names.

@@ -89,7 +89,7 @@ describe("an attempt fails as soon as a majority is impossible", () => {
     const all = virtualQuorum();
     await taken(all, 0);
     treat(all, undefined, undefined, only("quorum-raise", DOWN));
-    expect(await all.locks.tryAcquire("x")).toBe(null);
+    expect(await all.locks.tryAcquire("x", { maxAttempts: 1 })).toBe(null);
     await all.clock.advance(0);
     expect(holdersOf(all)).toEqual([isTaken, "", ""]);
   });

@@ -9,7 +9,7 @@ import { simulate } from "./run.ts";
 const WORLDS_PER_ITEM = 8;
 const CANDIDATES = [
   { from: 1, seeds: 1500, stores: [1] },
-  { from: 40_000, seeds: 800, stores: [3, 3, 3, 5] },
+  { from: 40_000, seeds: 2400, stores: [3, 3, 3, 5] },
 ];
 
 Error.stackTraceLimit = 0;

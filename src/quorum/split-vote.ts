@@ -1,0 +1,70 @@
+// Callers that start together can each get the votes of some servers, so that none has a majority. A caller that does
+// not wait must not take that for a held lock, or nobody would get it.
+import type { Clock, Timer } from "../api/clock.ts";
+import { responseTimeout } from "../backend/failures.ts";
+import { responseTimer } from "../core/send/cancellation.ts";
+import { withoutMarker } from "../protocol/token.ts";
+import type { Vote } from "./votes.ts";
+import { most, repliesWith } from "./votes.ts";
+
+/** In milliseconds. A caller that is close to its servers must still wait for the releases of distant ones. */
+const SHORTEST_DELAY = 100;
+
+/** How many times longer the other callers pause than the first. It allows for their different latencies. */
+const HEAD_START = 4;
+
+/** The share of its time for which an attempt waits for a minority of the servers. The rest is for further attempts. */
+const SHARE_FOR_STRAGGLERS = 1 / 4;
+
+/** The first round of a call that does not wait. A server that is down must not use up all of that call's time. */
+export class TimedVotes {
+  /** Once a majority has responded, the others time out early. */
+  readonly votes: readonly Promise<Vote>[];
+  /** How long the slowest response so far took, in milliseconds. */
+  roundTrip = 0;
+  #responses = 0;
+  #timer: Pick<Timer, "cancel"> | undefined;
+
+  /** `timeLeft` is in milliseconds. */
+  constructor(votes: readonly Promise<Vote>[], majority: number, clock: Clock, timeLeft: number) {
+    const sentAt = clock.monotonic();
+    const patience = timeLeft * SHARE_FOR_STRAGGLERS;
+    const timedOut = new Promise<Vote>((resolve) => {
+      this.#timer = responseTimer(clock, patience, () => {
+        if (this.#responses >= majority) resolve({ failure: responseTimeout(patience) });
+      });
+    });
+
+    const record = (vote: Vote): Vote => {
+      if (!vote.answer) return vote;
+      this.#responses++;
+      this.roundTrip = clock.monotonic() - sentAt;
+      return vote;
+    };
+    this.votes = votes.map((pending) => Promise.race([pending.then(record), timedOut]));
+  }
+
+  end(): void {
+    this.#timer?.cancel();
+  }
+}
+
+/** The token that each busy server has. */
+export function rivalsIn(votes: readonly Vote[]): string[] {
+  return repliesWith(votes, "busy").map(({ value = "" }) => withoutMarker(value));
+}
+
+/** Whether one token has the lock on more than half of the servers. */
+export function showsHolder(votes: readonly Vote[]): boolean {
+  return most(rivalsIn(votes)).count > votes.length / 2;
+}
+
+/**
+ * The caller whose random token sorts first tries again as soon as the others have released their votes. They give it a
+ * head start, so that they do not split the votes again. Durations are in milliseconds.
+ */
+export function delayAfterSplitVote(votes: readonly Vote[], token: string, roundTrip: number): number {
+  const delay = Math.max(SHORTEST_DELAY, 2 * roundTrip);
+  const isFirst = rivalsIn(votes).every((rival) => token < rival);
+  return isFirst ? delay : HEAD_START * delay;
+}

@@ -1,0 +1,128 @@
+import { describe, expect, test } from "vitest";
+import type { LockEvent, Locks } from "../../../src/index.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import { outcome, rejection } from "../../support/outcome.ts";
+import { DOWN } from "../../support/unit.ts";
+import { holdersOf, treat, type VirtualQuorum, virtualQuorum } from "../../support/virtual-quorum.ts";
+import { BLACK_HOLE, type Treatment } from "../../support/wire.ts";
+
+const tokenOf = (letter: string) => `t${letter.repeat(22)}`;
+const [A, B, C] = ["a", "b", "c"].map(tokenOf) as [string, string, string];
+
+/** A quorum whose servers have these values for the lock. */
+async function withValues(...values: string[]): Promise<VirtualQuorum> {
+  const world = virtualQuorum({ stores: values.length });
+  for (const [index, value] of values.entries()) {
+    if (value) await world.members[index]?.set("lock:x", value, { nx: true, px: 600_000 });
+  }
+  return world;
+}
+
+const attemptsOf = ({ wires }: VirtualQuorum) => wires[0]?.sent("quorum-acquire");
+const failuresOf = ({ events }: VirtualQuorum): LockEvent[] => events.filter(({ type }) => type === "failed");
+
+type Start = (locks: Locks, job: () => number) => Promise<unknown>;
+
+describe.each<[string, Start]>([
+  ["skipIfHeld", (locks, job) => locks.request("x", { skipIfHeld: true, minHold: "50s" }, job)],
+  ["ifAvailable", (locks, job) => locks.request("x", { ifAvailable: true, minHold: "50s" }, (lease) => lease && job())],
+  ["tryAcquire", (locks, job) => locks.tryAcquire("x").then((lease) => lease && job())],
+  ["wait: 0", (locks, job) => locks.acquire("x", { wait: 0 }).then(job)],
+  ["singleFlight", (locks, job) => singleFlight(locks, "x", { keep: "1m", wait: 0 }, job)],
+])("with %s, one of three instances runs the job", (_, start) => {
+  test.each<[string, Treatment, Treatment]>([
+    ["each gets the vote of its own zone", {}, { arrives: 2 }],
+    ["each learns of its own vote last", { answers: 9 }, { arrives: 2 }],
+  ])("if %s", async (_, near, far) => {
+    const world = virtualQuorum();
+    let runs = 0;
+    const calls = [0, 1, 2].map((zone) => {
+      const instance = world.client();
+      const only =
+        (index: number) =>
+        ({ command }: { command: string }) =>
+          command === "quorum-acquire" ? (index === zone ? near : far) : undefined;
+      treat(instance, only(0), only(1), only(2));
+      return outcome(start(instance.locks, () => ++runs));
+    });
+    await world.clock.runUntilSettled(Promise.all(calls));
+
+    expect(runs).toBe(1);
+    expect(failuresOf(world)).toEqual([]);
+  });
+});
+
+test.each([
+  ["has every server", [A, A, A], 3],
+  ["has a bare majority", ["", A, A], 4],
+  ["is being released with minHold", ["", A, `.${A}`], 4],
+  ["shares the servers with a contender", [B, A, A], 3],
+  ["is another library", ["", "redlock", "redlock"], 4],
+])("a single attempt neither sleeps nor repeats if the holder %s", async (_, values, requests) => {
+  const world = await withValues(...values);
+
+  // Nothing advances the clock.
+  expect(await world.locks.tryAcquire("x")).toBe(null);
+  expect(world.wires.flatMap(({ calls }) => calls)).toHaveLength(requests);
+  expect(world.events.map(({ type }) => type)).toEqual(["waiting"]);
+});
+
+test("a caller that got no vote leaves the lock to those that did", async () => {
+  const world = await withValues(A, B, C);
+
+  expect(await world.locks.tryAcquire("x")).toBe(null);
+  expect(world.wires.flatMap(({ calls }) => calls)).toHaveLength(3);
+});
+
+describe("while the votes stay split, a single attempt", () => {
+  test("gives up after four attempts, reports it, and leaves no vote behind", async () => {
+    const world = await withValues("", A, B);
+
+    expect(await world.clock.runUntilSettled(world.locks.tryAcquire("x"))).toBe(null);
+    expect(attemptsOf(world)).toBe(4);
+    expect(failuresOf(world)).toMatchObject([
+      { during: "acquire", attempts: 4, error: { message: expect.stringContaining("votes were split") } },
+    ]);
+    expect(holdersOf(world)).toEqual(["", A, B]);
+  });
+
+  test("stops at maxAttempts, and reports it", async () => {
+    const world = await withValues("", A, B);
+
+    expect(await world.locks.tryAcquire("x", { maxAttempts: 1 })).toBe(null);
+    expect(failuresOf(world)).toHaveLength(1);
+  });
+
+  test("ends within the command timeout, even if a server hangs", async () => {
+    const world = await withValues("", A, "");
+    treat(world, undefined, undefined, BLACK_HOLE);
+    const startedAt = world.clock.monotonic();
+
+    expect(await world.clock.runUntilSettled(world.locks.tryAcquire("x"))).toBe(null);
+    expect(world.clock.monotonic() - startedAt).toBeLessThanOrEqual(5000);
+    expect(failuresOf(world).at(-1)?.error?.message).toContain("votes were split");
+  });
+
+  test.each(["signal", "close()"])("is ended by %s", async (how) => {
+    const world = await withValues("", A, B);
+    const controller = new AbortController();
+    const call = rejection(world.locks.tryAcquire("x", { signal: controller.signal }));
+    await world.clock.advance(1);
+
+    if (how === "signal") controller.abort();
+    else await world.locks.close();
+
+    expect(await call).toMatchObject({ name: how === "signal" ? "AbortError" : "LockClosedError" });
+    await world.clock.advance("10s");
+    expect(attemptsOf(world)).toBe(1);
+  });
+
+  test("reports an outage, and not a held lock, if the majority then fails", async () => {
+    const world = await withValues("", A, B);
+    const call = rejection(world.locks.tryAcquire("x"));
+    await world.clock.advance(1);
+    treat(world, DOWN, DOWN);
+
+    expect(await world.clock.runUntilSettled(call)).toMatchObject({ code: "BACKEND" });
+  });
+});

@@ -1,0 +1,3 @@
+import { testSplitVotes } from "./split-votes.ts";
+
+testSplitVotes(60);
