@@ -46,7 +46,7 @@ test("it reports a key-locked script that cannot PUBLISH, and a rejected SCAN sc
 
 test("it removes its keys after Ctrl-C, which arrives twice where sh is bash", async () => {
   const { redis, variables } = await startEmulator();
-  const live = startLive({ ...variables, npm_config_script_shell: "bash" }, "renewal:");
+  const live = startLive({ ...variables, npm_config_script_shell: "bash" });
   await expect.poll(() => redis.send("DBSIZE")).toBeGreaterThan(0);
 
   live.interrupt();
