@@ -7,6 +7,7 @@
 import type { Transport, Wakeups } from "../src/api/transport.ts";
 import { AdapterError } from "../src/backend/adapter-error.ts";
 import { scripted } from "./redis/scripted.ts";
+import { rejectMisplacedOptions } from "./support/options.ts";
 import { resending } from "./support/resend.ts";
 
 /** Sends a command and resolves to the response from Redis. `args` is the command name followed by its arguments. */
@@ -63,6 +64,7 @@ export function command(send: Send, options: CommandOptions = {}): Transport {
       'command(): "replicas" is not supported. Use ioredis() or nodeRedis(), which can send WAIT safely.',
     );
   }
+  rejectMisplacedOptions("command", options, ["nodes", "listen"]);
 
   const transport = resending(
     scripted(async (args) => {

@@ -3,9 +3,11 @@
  *
  * @module holdfast/memory
  */
+
 import type { Transport } from "../src/api/transport.ts";
 import { MemoryData } from "./memory/data.ts";
 import { portOf } from "./ports/all.ts";
+import { rejectMisplacedOptions } from "./support/options.ts";
 
 /** Options for {@link memory}. */
 export interface MemoryOptions {
@@ -54,7 +56,10 @@ export interface MemoryTransport extends Transport {
  * const locks = createLocks(memory());
  * ```
  */
-export function memory({ clock }: MemoryOptions = {}): MemoryTransport {
+export function memory(options: MemoryOptions = {}): MemoryTransport {
+  rejectMisplacedOptions("memory", options, ["clock"]);
+
+  const { clock } = options;
   const data = new MemoryData(() => (clock ?? Date).now());
   return {
     advice:

@@ -20,7 +20,7 @@ export function ttlOf(text: string): string {
 }
 
 export async function lock(common: GlobalOptions, name: string, ms: string, options: LockOptions): Promise<Exit> {
-  return inSession(common, async (session) => {
+  return inSession({ ...common, argumentNames: { ttl: "MS" } }, async (session) => {
     const { output, open } = session;
     const { owner, fence } = options;
     const waiting = { ttl: ttlOf(ms), wait: durationOption(options.wait), ...sharing(options) };

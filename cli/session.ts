@@ -13,6 +13,7 @@ import { type ServerFlags, unexpandedHint } from "./connect/sources.ts";
 import { parseMilliseconds } from "./durations.ts";
 import { loadEnvFiles } from "./env-file.ts";
 import { CliError, EXIT, type Exit, usage } from "./exits.ts";
+import { withFlagNames } from "./flag-names.ts";
 import type { Output } from "./output.ts";
 import { createOutput, escapeControls, redactUrls } from "./output.ts";
 
@@ -25,6 +26,8 @@ export interface GlobalOptions extends ServerFlags {
   timeout: string;
   json?: boolean;
   quiet?: boolean;
+  /** What messages call the library options that this subcommand takes as arguments, and not as flags. */
+  argumentNames?: Record<string, string>;
 }
 
 /** The unparsed options for semaphores and shared locks. */
@@ -155,7 +158,7 @@ export function openSession(common: GlobalOptions, env: NodeJS.ProcessEnv = proc
   const notReleased = `could not be released: ${backend} did not respond or returned an error. It will expire after its TTL.`;
   function note({ type, during, name, retrying, error }: LockEvent): void {
     if (retrying) {
-      const message = redactUrls(escapeControls(clean(error.message)));
+      const message = redactUrls(escapeControls(clean(withFlagNames(error.message))));
       warn(output, `${message} Retrying until --wait ends.`, { event: "retrying", name });
     }
 
@@ -236,7 +239,7 @@ async function runSubcommand(common: GlobalOptions, use: (session: Session) => P
     session = openSession(common);
     return await use(session);
   } catch (error) {
-    const { code, message } = describeError(error);
+    const { code, message } = describeError(error, common);
     const output = createOutput(common);
     // `--quiet` suppresses "not acquired" and "not held", because the exit code already reports them.
     if (code !== EXIT.refused || !output.quiet) {
@@ -248,10 +251,11 @@ async function runSubcommand(common: GlobalOptions, use: (session: Session) => P
   }
 }
 
-function describeError(error: unknown): { code: number; message: string } {
+function describeError(error: unknown, common: GlobalOptions): { code: number; message: string } {
   if (error instanceof CliError) return error;
   if (isLockError(error)) {
-    const { code, message } = error;
+    const { code } = error;
+    const message = withFlagNames(error.message, common.argumentNames);
     if (code === "TIMEOUT" || code === "LOST") return { code: EXIT.refused, message };
     if (code === "OPTIONS") return { code: EXIT.usage, message };
     return { code: EXIT.unreachable, message };

@@ -24,7 +24,9 @@ export function assertTransport(candidate: unknown): Transport {
   }
 
   if (!has("set") || !has("eval")) {
-    throw new LockOptionsError("Expected an adapter, such as one from holdfast/upstash or holdfast/database.");
+    throw new LockOptionsError(
+      "Expected an adapter. Call the one for your backend and pass its result, such as ioredis(client), durableObject(env.LOCKS), upstash.fromEnv(env), database(pool) or memory().",
+    );
   }
   return candidate as Transport;
 }

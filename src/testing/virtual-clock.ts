@@ -1,27 +1,31 @@
 import type { Clock, Timer } from "../api/clock.ts";
+import type { Duration } from "../api/options.ts";
+import { parseDuration } from "../core/duration.ts";
+import { rejectValue } from "../core/settings.ts";
 
 /** A clock that only advances when the test tells it to. Create one with {@link virtualClock}. */
 export interface VirtualClock extends Clock {
   /**
-   * Advances the clock by `ms` milliseconds (0 or more). Timers that become due fire in order, each at its scheduled
-   * time, and pending promises settle in between. Rejects after 200,000 timers, to catch infinite loops.
+   * Advances the clock by a duration: 0 or more milliseconds, or a string such as `"31s"`. Timers that become due fire
+   * in order, each at its scheduled time, and pending promises settle in between. Rejects after 200,000 timers, to catch
+   * infinite loops.
    */
-  advance(ms: number): Promise<void>;
+  advance(duration: Duration): Promise<void>;
   /**
    * Advances the clock from timer to timer until the promise settles, and then resolves or rejects with its outcome.
    * Also rejects if no timers are left, or after 200,000 timers.
    */
   runUntilSettled<T>(promise: Promise<T>): Promise<T>;
   /**
-   * Moves the wall clock forward by `ms` milliseconds, or backward if negative. The monotonic clock and timers are not
-   * affected.
+   * Moves the wall clock forward by a duration, or backward by a negative number of milliseconds. The monotonic clock
+   * and timers are not affected.
    */
-  jumpWall(ms: number): void;
+  jumpWall(duration: Duration): void;
   /**
-   * Simulates a blocked event loop by advancing the clock `ms` milliseconds without firing timers. Overdue timers fire
+   * Simulates a blocked event loop by advancing the clock by a duration without firing timers. Overdue timers fire
    * on the next `advance` or `runUntilSettled`.
    */
-  block(ms: number): void;
+  block(duration: Duration): void;
   /** The number of timers that have not fired yet. */
   readonly pending: {
     /** All pending timers. */
@@ -62,7 +66,7 @@ interface PendingTimer {
  * const clock = virtualClock();
  * const locks = createLocks(memory({ clock }), { clock });
  * const lease = await locks.acquire("invoice:42", { ttl: "30s" });
- * await clock.advance(30_000);
+ * await clock.advance("30s");
  * assert.equal(lease.held, false);
  * ```
  */
@@ -108,8 +112,8 @@ export function virtualClock(seed = 1): VirtualClock {
   return {
     now: () => wall,
     monotonic: () => mono,
-    timer(ms, callback): Timer {
-      if (Number.isNaN(ms)) throw new Error("cannot set a timer for NaN milliseconds");
+    timer(duration, callback): Timer {
+      const ms = millisecondsOf("timer", duration);
       const timer = { due: mono + Math.max(0, ms), referenced: true, callback };
       timers.add(timer);
       return {
@@ -122,7 +126,8 @@ export function virtualClock(seed = 1): VirtualClock {
     random,
     randomBytes: (length) => Uint8Array.from({ length }, () => Math.floor(random() * 256)),
 
-    async advance(ms) {
+    async advance(duration) {
+      const ms = millisecondsOf("advance", duration);
       const until = mono + ms;
       await settled();
 
@@ -160,15 +165,22 @@ export function virtualClock(seed = 1): VirtualClock {
       return promise;
     },
 
-    jumpWall(ms) {
-      wall += ms;
+    jumpWall(duration) {
+      wall += millisecondsOf("jumpWall", duration);
     },
-    block: pass,
+    block: (duration) => pass(millisecondsOf("block", duration)),
     get pending() {
       const referenced = [...timers].filter((timer) => timer.referenced).length;
       return { count: timers.size, referenced, unreferenced: timers.size - referenced };
     },
   };
+}
+
+/** Unlike an option, a number may be fractional or negative here. */
+function millisecondsOf(method: string, duration: unknown): number {
+  const ms = typeof duration === "string" ? parseDuration(duration) : duration;
+  if (typeof ms === "number" && !Number.isNaN(ms)) return ms;
+  rejectValue(`The duration for clock.${method}()`, duration, 'milliseconds, or a string such as "30s"');
 }
 
 /**

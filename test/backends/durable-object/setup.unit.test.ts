@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { SETUP } from "../../../adapters/durable-object/advice.ts";
 import { durableObject, type LocksNamespace } from "../../../adapters/durable-object.ts";
 import { createLocks } from "../../../src/index.ts";
@@ -40,6 +40,15 @@ test("the error contains the documented configuration in both formats", () => {
   const compact = (text: string) => text.replace(/\s+/g, " ").trim();
   for (const { code } of blocks) expect(compact(SETUP)).toContain(compact(code));
   expect(() => durableObject(undefined as never)).toThrow(SETUP);
+});
+
+test("a stub in place of the binding fails the wait immediately, and the error names the binding", async () => {
+  const storage = storageFolder();
+  const miniflare = await startWorker("stub", { storage: storage.path });
+  onTestFinished(() => miniflare.dispose().then(storage.remove));
+
+  const response = await miniflare.dispatchFetch("http://worker/");
+  expect(await response.text()).toMatch(/Pass the binding.*env\.LOCKS/);
 });
 
 test("if the script_name Worker is not running, the wait fails immediately and the error names that Worker", async () => {

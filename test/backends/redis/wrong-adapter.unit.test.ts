@@ -8,6 +8,13 @@ import { nodeRedis } from "../../../adapters/node-redis.ts";
 // None of these clients connects.
 const overRest = () => new UpstashRedis({ url: "https://x.invalid", token: "token" });
 
+test.each<(client: never) => unknown>([ioredis, nodeRedis])(
+  "a URL in place of a client is named as the mistake, and not shown",
+  (adapter) => {
+    expect(() => adapter("redis://:secret@host" as never)).toThrow(/^(?!.*secret).*instead of its URL/);
+  },
+);
+
 test.each<[string, (client: never) => unknown, () => unknown]>([
   ["ioredis()", nodeRedis, () => new Redis({ lazyConnect: true })],
   ["nodeRedis()", ioredis, createClient],

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import type { Locks } from "../../../src/index.ts";
+import { createLocks, type Locks } from "../../../src/index.ts";
+import { instrument } from "../../../src/otel.ts";
 import { respond } from "../../../src/respond.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { rejection } from "../../support/outcome.ts";
@@ -10,6 +11,7 @@ import { virtualLocks } from "../../support/virtual-locks.ts";
 type Anything = Record<keyof Locks, (...args: unknown[]) => Promise<unknown>>;
 
 const flight = singleFlight as (...args: unknown[]) => Promise<unknown>;
+const traced = (locks: Anything) => instrument().traced(locks as never) as unknown as Anything;
 const { signal } = new AbortController();
 const ran = () => expect.unreachable("it was called without a lock");
 
@@ -21,8 +23,15 @@ test.each<[string, (locks: Anything) => unknown, RegExp]>([
   ],
   ["no callback", (locks) => locks.request("x"), /"callback" must be a function, but got undefined/],
   ["options without a callback", (locks) => locks.request("x", { ttl: "1m" }), /"callback" must be a function/],
-  ["a callback for acquire", (locks) => locks.acquire("x", ran), /last argument of request.*type Function/],
-  ["a callback for tryAcquire", (locks) => locks.tryAcquire("x", ran), /last argument of request.*type Function/],
+  ["a callback for acquire", (locks) => locks.acquire("x", ran), /Use request\(/],
+  ["a callback for tryAcquire", (locks) => locks.tryAcquire("x", ran), /Use request\(/],
+  ["options and a callback for acquire", (locks) => locks.acquire("x", {}, ran), /Use request\(/],
+  ["options and a callback for tryAcquire", (locks) => locks.tryAcquire("x", {}, ran), /Use request\(/],
+  ["a callback for a traced acquire", (locks) => traced(locks).acquire("x", {}, ran), /Use request\(/],
+  ["a callback for a traced tryAcquire", (locks) => traced(locks).tryAcquire("x", {}, ran), /Use request\(/],
+  ["skipIfHeld for tryAcquire", (locks) => locks.tryAcquire("x", { skipIfHeld: true }), /"skipIfHeld". Remove it/],
+  ['wait: "forever"', (locks) => locks.acquire("x", { wait: "forever" }), /or Infinity, but got "forever"/],
+  ["an adapter that was not called", () => createLocks(memory as never), /pass its result.*durableObject.*memory\(\)/],
   ["a signal as the options", (locks) => locks.acquire("x", signal), /"options" must be an object.* type AbortSignal/],
   [
     "a Map as the options",

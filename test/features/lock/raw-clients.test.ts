@@ -38,7 +38,7 @@ test.each<[string, string, () => object]>([
 test("a value that is not a Transport is rejected, and the message says what to use", () => {
   for (const candidate of [undefined, null, {}, "redis://localhost", { set: method }, { eval: method }, () => {}]) {
     expect(() => createLocks(candidate as never)).toThrow(LockOptionsError);
-    expect(() => createLocks(candidate as never)).toThrow(/adapter.* holdfast\/upstash/);
+    expect(() => createLocks(candidate as never)).toThrow(/adapter.* ioredis\(client\).* upstash\.fromEnv/);
   }
 });
 

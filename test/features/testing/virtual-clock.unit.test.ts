@@ -172,3 +172,30 @@ test("advance does not undo a block that outlasts it", async () => {
   await clock.advance(1000);
   expect([clock.monotonic() - monotonic, clock.now() - wall]).toEqual([60_100, 60_100]);
 });
+
+test("every method that takes a time accepts a duration string", async () => {
+  const clock = virtualClock();
+  const start = clock.now();
+  const firedAfter: number[] = [];
+  clock.timer("2s" as never, () => firedAfter.push(clock.now() - start));
+
+  await clock.advance("31s");
+  clock.block("1m");
+  clock.jumpWall("1h");
+
+  expect(firedAfter).toEqual([2000]);
+  expect(clock.now() - start).toBe(3_691_000);
+});
+
+test.each(["soon", Number.NaN, undefined])(
+  "the duration %s is rejected, and the time stays the same",
+  async (value) => {
+    const clock = virtualClock();
+    const start = clock.now();
+
+    await expect(clock.advance(value as never)).rejects.toThrow("clock.advance()");
+    expect(() => clock.block(value as never)).toThrow("clock.block()");
+    expect(() => clock.jumpWall(value as never)).toThrow("clock.jumpWall()");
+    expect(clock.now()).toBe(start);
+  },
+);

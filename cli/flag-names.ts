@@ -1,0 +1,25 @@
+// The library's messages name its options, which the user of the CLI knows as flags.
+
+const FLAGS: Readonly<Record<string, string>> = {
+  commandTimeout: "--timeout",
+  limit: "--limit",
+  maxHold: "--max-hold",
+  maxTtl: "--max-ttl",
+  minHold: "--min-hold",
+  owner: "--owner",
+  prefix: "--prefix",
+  replicas: "--replicas",
+  shared: "--shared",
+  table: "--table",
+  ttl: "--ttl",
+  wait: "--wait",
+};
+
+/** A quoted word, unless it is the user's own lock name, owner or value. */
+const OPTION = /(?<!\b(?:lock|name|by|got|prefix) )(?:mode: )?"(\w+)"/g;
+
+/** `overrides` has the options that a subcommand takes as arguments. */
+export function withFlagNames(message: string, overrides: Record<string, string> = {}): string {
+  const names = new Map(Object.entries({ ...FLAGS, ...overrides }));
+  return message.replace(OPTION, (quoted, option) => names.get(option) ?? quoted);
+}

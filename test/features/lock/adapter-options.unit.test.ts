@@ -1,0 +1,45 @@
+import { DatabaseSync } from "node:sqlite";
+import { Redis as UpstashRedis } from "@upstash/redis";
+import { Redis } from "ioredis";
+import { createClient } from "redis";
+import { describe, expect, test } from "vitest";
+import { command } from "../../../adapters/command.ts";
+import { database } from "../../../adapters/database.ts";
+import { durableObject } from "../../../adapters/durable-object.ts";
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { memory } from "../../../adapters/memory.ts";
+import { nodeRedis } from "../../../adapters/node-redis.ts";
+import { upstash } from "../../../adapters/upstash.ts";
+
+// None of these clients connects.
+const REST = { url: "https://x.invalid", token: "token" };
+const ENV = { UPSTASH_REDIS_REST_URL: REST.url, UPSTASH_REDIS_REST_TOKEN: REST.token };
+const untypedUpstash = upstash as (...args: unknown[]) => unknown;
+
+describe.each<[string, (options: never) => unknown, string[]]>([
+  ["ioredis", (options) => ioredis(new Redis({ lazyConnect: true }), options), ["wakeups", "replicas"]],
+  ["nodeRedis", (options) => nodeRedis(createClient(), options), ["wakeups", "replicas"]],
+  ["command", (options) => command(async () => null, options), ["nodes", "listen"]],
+  ["memory", (options) => memory(options), ["clock"]],
+  ["database", (options) => database(new DatabaseSync(":memory:"), options), ["table", "wakeups"]],
+  ["durableObject", (options) => durableObject({ idFromName: Object, get: Object }, options), ["locationHint"]],
+  ["upstash.fromEnv", (options) => upstash.fromEnv(ENV, options), ["fetch", "timeout", "subscribe"]],
+  ["upstash", (options) => untypedUpstash(REST, options), []],
+  ["upstash", (options) => untypedUpstash(new UpstashRedis(REST), options), []],
+])("%s()", (name, adapter, ownOptions) => {
+  const withOptions = (options: unknown) => () => adapter(options as never);
+
+  test.each(["prefix", "replica"])("rejects %s, which it would ignore", (option) => {
+    expect(withOptions({ [option]: "all" })).toThrow(`${name}() does not accept the option "${option}"`);
+  });
+
+  test("rejects a string without showing it", () => {
+    expect(withOptions("redis://:secret@host")).toThrow(/^(?!.*secret).*a string/);
+  });
+
+  test("accepts no options, the index from map, and a wider configuration with one of its own options", () => {
+    const wider = ownOptions.map((option) => ({ prefix: "staging:", [option]: undefined }));
+    for (const options of [undefined, {}, { prefix: undefined }, 1, ...wider])
+      expect(withOptions(options)).not.toThrow();
+  });
+});
