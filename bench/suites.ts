@@ -4,8 +4,10 @@ import { overloadSuite } from "./overload/suite.ts";
 import { quorumSuite } from "./quorum/suite.ts";
 import type { Suite } from "./support/suite.ts";
 import { billedSuite } from "./workloads/billed.ts";
+import { coldSuite } from "./workloads/cold.ts";
 import { flightSuite } from "./workloads/flight.ts";
 import { isolateSuite } from "./workloads/isolate.ts";
+import { manyRestSuite } from "./workloads/many-rest.ts";
 import { namesSuite } from "./workloads/names.ts";
 import { processesSuite } from "./workloads/processes.ts";
 import { randomSuite } from "./workloads/random.ts";
@@ -21,6 +23,8 @@ export const WORKLOADS: readonly Suite[] = [
   processesSuite,
   waitersSuite,
   flightSuite,
+  coldSuite,
+  manyRestSuite,
   restSuite,
   eventsSuite,
   billedSuite,

@@ -11,6 +11,8 @@ interface Way {
   options?: holdfast.LocksOptions;
   /** Whether waiters over REST are notified by server-sent events. */
   events?: boolean;
+  /** Whether requests over REST go through an `@upstash/redis` client. */
+  hasClient?: boolean;
   /** Whether a cycle uses `request`. */
   requests?: boolean;
   /** How many replicas must confirm an acquisition. */
@@ -54,7 +56,8 @@ function overRest(way: Way): Contender {
       const { upstash } = await built<typeof upstashAdapter>("upstash");
       const { subscribe } = await built<typeof upstashSubscribe>("upstash-subscribe");
       const options = { url: url as string, token: token as string, ...(way.events && { subscribe }) };
-      return open(upstash(options), way, () => {});
+      const { Redis } = await import("@upstash/redis");
+      return open(upstash(way.hasClient ? new Redis(options) : options), way, () => {});
     },
   };
 }
@@ -65,6 +68,7 @@ export const REQUEST = "holdfast, request";
 export const UNFENCED_REQUEST = "holdfast, request, fence: false";
 export const REPLICATED = "holdfast, replicas: 1";
 export const ALL_REPLICAS = 'holdfast, replicas: "all"';
+export const THROUGH_CLIENT = "holdfast, request, upstash(client)";
 export const EVENTS = "holdfast, request, server-sent events";
 
 const plain: Way = { name: PLAIN };
@@ -73,9 +77,10 @@ const request: Way = { name: REQUEST, requests: true };
 const unfencedRequest: Way = { name: UNFENCED_REQUEST, options: { fence: false }, requests: true };
 const replicated: Way = { name: REPLICATED, replicas: 1 };
 const allReplicas: Way = { name: ALL_REPLICAS, replicas: "all" };
+const throughClient: Way = { name: THROUGH_CLIENT, requests: true, hasClient: true };
 const events: Way = { name: EVENTS, requests: true, events: true };
 
 export const OURS: readonly Contender[] = [
   ...[plain, unfenced, request, unfencedRequest, replicated, allReplicas].map(overTcp),
-  ...[request, events].map(overRest),
+  ...[request, throughClient, events].map(overRest),
 ];
