@@ -124,6 +124,30 @@ test("the library avoids dynamic import(), which Jest and other CommonJS sandbox
   expect(library.filter(([, text]) => /\bimport\s*\(/.test(text)).map(([file]) => file)).toEqual([]);
 });
 
+test.for(["js", "cjs"])("the core and a Redis or Upstash adapter load at most four .%s files", (extension) => {
+  function loadedBy(file: string): string[] {
+    const imports = [...(files.get(file) ?? "").matchAll(/(?:from |require\()'\.\/(.+?)'/g)];
+    return [file, ...imports.flatMap(([, name]) => loadedBy(`dist/${name}`))];
+  }
+
+  for (const adapter of ["ioredis", "node-redis", "upstash"]) {
+    const loaded = new Set(["index", adapter].flatMap((entry) => loadedBy(`dist/${entry}.${extension}`)));
+    expect(loaded.size, adapter).toBeGreaterThan(2);
+    expect(loaded.size, adapter).toBeLessThanOrEqual(4);
+  }
+});
+
+test("a bundler drops the rest of the core from an application that only checks errors", async () => {
+  const stdin = { contents: 'export { isLockError } from "holdfast";', resolveDir: project.folder };
+  const { outputFiles } = await build({ stdin, bundle: true, minify: true, write: false, format: "esm" });
+  expect(outputFiles[0]?.text.length).toBeLessThan(1000);
+});
+
+test("the classes keep their names, which stack traces and logs show", async () => {
+  const { LockError } = await import(join(project.installed, "dist/index.js"));
+  expect(LockError.name).toBe("LockError");
+});
+
 test("typesVersions lists every subpath, for compilers that ignore `exports`", () => {
   const subpaths = specifiers(project).flatMap((specifier) => specifier.split("/")[1] ?? []);
   const types = Object.fromEntries(subpaths.map((subpath) => [subpath, [`./dist/${subpath}.d.ts`]]));

@@ -1,0 +1,34 @@
+// Keeps the number of shared chunks small, because loading a file costs Node.js more than parsing a few unused functions.
+//
+// esbuild makes a chunk for each combination of entry points that reach a module. So this makes all the entry points of
+// a group reach all of its modules. The added imports bind nothing, and a bundler still drops what is unused.
+import { readdirSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { resolve } from "node:path";
+import type { Plugin } from "esbuild";
+
+const modulesIn = (folder: string) => readdirSync(folder).map((file) => `${folder}/${file}`);
+
+const REDIS_ADAPTERS = /[\\/](ioredis|node-redis|command)\.ts$/;
+
+/** The modules that an entry point loads together, whichever of them it uses. */
+function groupedWith(entry: string): string[] {
+  const core = ["src/index.ts", ...modulesIn("src/protocol"), ...modulesIn("adapters/support")];
+  return REDIS_ADAPTERS.test(entry) ? [...core, ...modulesIn("adapters/redis")] : core;
+}
+
+export const chunksPlugin: Plugin = {
+  name: "chunks",
+  setup(build) {
+    const { entryPoints, logOverride } = build.initialOptions;
+    const entries = Object.values(entryPoints as Record<string, string>).map((entry) => resolve(entry));
+    build.initialOptions.logOverride = { ...logOverride, "ignored-bare-import": "silent" };
+
+    build.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      if (!entries.includes(path)) return undefined;
+
+      const imports = groupedWith(path).map((module) => `import ${JSON.stringify(resolve(module))};`);
+      return { contents: `${await readFile(path, "utf8")}\n${imports.join("\n")}`, loader: "ts" };
+    });
+  },
+};
