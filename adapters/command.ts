@@ -64,7 +64,7 @@ export function command(send: Send, options: CommandOptions = {}): Transport {
       'command(): "replicas" is not supported. Use ioredis() or nodeRedis(), which can send WAIT safely.',
     );
   }
-  rejectMisplacedOptions("command", options, ["nodes", "listen"]);
+  rejectMisplacedOptions<CommandOptions>("command", options, { nodes: true, listen: true });
 
   const transport = resending(
     scripted(async (args) => {

@@ -57,7 +57,7 @@ export interface MemoryTransport extends Transport {
  * ```
  */
 export function memory(options: MemoryOptions = {}): MemoryTransport {
-  rejectMisplacedOptions("memory", options, ["clock"]);
+  rejectMisplacedOptions<MemoryOptions>("memory", options, { clock: true });
 
   const { clock } = options;
   const data = new MemoryData(() => (clock ?? Date).now());

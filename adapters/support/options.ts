@@ -1,9 +1,14 @@
 /**
- * Throws if `options` has keys and none of them is one of the adapter's `names`, because a lock option or a misspelled
+ * Throws if `options` has keys and none of them is one of the adapter's `own`, because a lock option or a misspelled
  * one would be ignored. Other keys are allowed alongside the adapter's own, because an application may pass a wider
- * configuration.
+ * configuration. The type of `own` makes sure that none of them is forgotten.
  */
-export function rejectMisplacedOptions(adapter: string, options: unknown, names: readonly string[]): void {
+export function rejectMisplacedOptions<Options>(
+  adapter: string,
+  options: unknown,
+  own: Record<keyof Options, true>,
+): void {
+  const names = Object.keys(own);
   const given = Object(options);
   if (names.some((name) => name in given)) return;
 
