@@ -14,6 +14,8 @@ const locks = createLocks(nodeRedis(redis), { ttl: "30s", maxHold: "1m", wait: "
 async function receive(request: Request): Promise<Response> {
   if (request.method !== "POST") return new Response("POST an event\n", { status: 405 });
   const { id, order } = await request.json();
+  if (!id) return new Response("the event needs an id\n", { status: 400 });
+
   return await locks.request(`webhook:${id}`, async (lease) => {
     if ((await redis.exists(`shipped:${id}`)) === 1) return new Response("already shipped\n");
     await ship(order, lease);

@@ -38,6 +38,14 @@ test("30 concurrent calls send the refresh token once", async () => {
   assert.equal(stored.get("alice"), "after first");
 });
 
+test("an empty refresh token in the response keeps the grant", async () => {
+  const { services, stored } = setUp();
+  services.askProvider = async () => ({ access_token: "access", refresh_token: "", expires_in: 3600 });
+
+  await getAccess(services, "alice");
+  assert.equal(stored.get("alice"), "first");
+});
+
 test("a disconnected account has no access", async () => {
   const { services, stored } = setUp();
   await getAccess(services, "alice");

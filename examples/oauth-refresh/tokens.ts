@@ -74,7 +74,7 @@ async function refresh(
   const { access_token, refresh_token, expires_in, error } = response;
   if (!access_token) return { error: error || "no_access_token" };
 
-  const isSaved = await grants.replace(account, old, refresh_token ?? old);
+  const isSaved = await grants.replace(account, old, refresh_token || old);
   if (!isSaved) return { error: "grant_changed" };
   return { token: access_token, seconds: expires_in ?? 300 };
 }

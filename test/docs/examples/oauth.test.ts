@@ -42,7 +42,7 @@ async function stop(...services: Service[]): Promise<void> {
 }
 
 test("its unit test passes", async () => {
-  expect(await run(app.folder, [NODE, "--test", "--test-reporter=tap", "tokens.test.ts"])).toContain("# pass 2");
+  expect(await run(app.folder, [NODE, "--test", "--test-reporter=tap", "tokens.test.ts"])).toContain("# pass 3");
 });
 
 test("two Node.js instances refresh once, at the README's cost, and once more with a new key", async () => {

@@ -41,6 +41,7 @@ describe("deno-server", () => {
   test("an event that is redelivered to two instances ships one parcel, even if the first attempt failed", async () => {
     const warehouse = await outside(() => ({ status: warehouse.calls.length === 1 ? 500 : 200, body: "" }));
     const services = await Promise.all([started(warehouse.url), started(warehouse.url)]);
+    expect(await post(services[0], "/", '{ "order": "3 books" }')).toMatch(/^400 /);
     expect(await deliver(services[0], "e1")).toBe("503 come again");
     const copies = await Promise.all([...services, ...services].map((service) => deliver(service, "e1")));
     expect(copies.sort()).toEqual([...Array(3).fill("200 already shipped"), "200 shipped"]);

@@ -22,7 +22,8 @@ test("the BullMQ worker in docs/job-queues.md runs twenty jobs, one at a time fo
 
   const charged: number[] = [];
   const running = [0, 0];
-  async function charge({ invoice }: { invoice: number }): Promise<void> {
+  async function charge({ invoice, idempotencyKey }: { invoice: number; idempotencyKey: string }): Promise<void> {
+    expect(idempotencyKey).toBe(`invoice:${invoice}`);
     const customer = invoice % 2;
     expect(++(running[customer] as number)).toBe(1);
     await new Promise((resolve) => setTimeout(resolve, 20));
