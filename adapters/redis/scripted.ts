@@ -37,12 +37,6 @@ export function scripted(send: SendCommand, openRequests: OpenRequests = new Ope
   // lock has been released, too late to send the source.
   const sentScripts = new Set<string>();
 
-  function onSourceSent(script: string): void {
-    // A process that only acquires one lock never needs the hash.
-    if (sentScripts.has(script) && !digests.has(script)) void hashInBackground(script);
-    sentScripts.add(script);
-  }
-
   return {
     async set(key, token, { px }, timeout) {
       const requests = openRequests.begin(token);
@@ -72,7 +66,8 @@ export function scripted(send: SendCommand, openRequests: OpenRequests = new Ope
         }
 
         if (requests?.isOvertaken) throw overtaken();
-        onSourceSent(script);
+        sentScripts.add(script);
+        if (!digests.has(script)) void hashInBackground(script);
         return await send(["EVAL", script, ...rest], keys[0], timeout, requests);
       } catch (error) {
         throw withoutResend(readRefusal(error), requests);
