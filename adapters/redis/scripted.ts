@@ -30,12 +30,19 @@ async function hashInBackground(script: string): Promise<void> {
 
 /**
  * Builds a transport from a function that sends commands. It sends a script's source with EVAL at first, and then uses
- * EVALSHA for as long as the server has it. Pass `openRequests` if a token's release can take another path than its other requests.
+ * EVALSHA for as long as the server has it. Pass `openRequests` if a token's release can take another path than its
+ * other requests.
  */
 export function scripted(send: SendCommand, openRequests: OpenRequests = new OpenRequests()): Transport {
   // Starting with EVALSHA would never load a script on a distant server of a quorum, whose NOSCRIPT arrives after the
   // lock has been released, too late to send the source.
   const sentScripts = new Set<string>();
+
+  function onSourceSent(script: string): void {
+    // A process that only acquires one lock never needs the hash.
+    if (sentScripts.has(script) && !digests.has(script)) void hashInBackground(script);
+    sentScripts.add(script);
+  }
 
   return {
     async set(key, token, { px }, timeout) {
@@ -66,8 +73,7 @@ export function scripted(send: SendCommand, openRequests: OpenRequests = new Ope
         }
 
         if (requests?.isOvertaken) throw overtaken();
-        sentScripts.add(script);
-        if (!digests.has(script)) void hashInBackground(script);
+        onSourceSent(script);
         return await send(["EVAL", script, ...rest], keys[0], timeout, requests);
       } catch (error) {
         throw withoutResend(readRefusal(error), requests);

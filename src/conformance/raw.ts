@@ -66,20 +66,25 @@ export function raw(scenario: Scenario, commands: Commands): void {
   });
 
   scenario("scripts are sent again after SCRIPT FLUSH", async ({ locks, isFree }) => {
-    const forget = () => commands(["SCRIPT", "FLUSH"]);
+    async function useEveryScript(beforeStep: () => unknown): Promise<void> {
+      await beforeStep();
+      const lease = await locks.acquire("a");
+      await beforeStep();
+      await lease.extend("40s");
+      await beforeStep();
+      equal(await lease.verify(), true, "verify()");
+      await beforeStep();
+      equal((await locks.query("a")).held, true, "held");
+      await beforeStep();
+      equal(await lease.release(), true, "release()");
+      await beforeStep();
+      equal(await locks.forceRelease("a"), false, "forceRelease()");
+    }
 
-    await forget();
-    const lease = await locks.acquire("a");
-    await forget();
-    await lease.extend("40s");
-    await forget();
-    equal(await lease.verify(), true, "verify()");
-    await forget();
-    equal((await locks.query("a")).held, true, "held");
-    await forget();
-    equal(await lease.release(), true, "release()");
-    await forget();
-    equal(await locks.forceRelease("a"), false, "forceRelease()");
+    // An adapter may only switch to EVALSHA for a script that it has sent more than once.
+    await useEveryScript(() => {});
+    await useEveryScript(() => {});
+    await useEveryScript(() => commands(["SCRIPT", "FLUSH"]));
     await isFree("a", "at the end");
   });
 
