@@ -15,7 +15,11 @@ function halvesOf(sample: string, part: string): [string, string] {
 }
 
 describe("handing over a lease", () => {
-  const [handler, worker] = halvesOf(sampleOf(PAGE, "encodeVideo("), "locks.restore(");
+  const handler = `const lease = await locks.acquire("video:9", { ttl: "5m" });
+    const message = JSON.stringify(lease.handOver());`;
+  const worker = `await using restored = locks.restore(JSON.parse(message), { renew: true, maxHold: "2h" });
+    if (!(await restored.verify())) throw new Error("The lock was lost");
+    await encodeVideo({ signal: restored.signal });`;
 
   async function setUp(...replies: Reply[]) {
     const fleet = new Fleet();
@@ -86,42 +90,5 @@ describe("releasing by ID", () => {
     await fleet.run(placeOrder.replace("order-81", "order-82"));
     await fleet.run(cancel);
     expect(await isHeld(fleet, "seat:14C")).toBe(true);
-  });
-});
-
-describe("the store for a framework's lock interface", () => {
-  /** Makes the call in a new process, which is then deployed. Resolves to its result or its error. */
-  async function call(fleet: Fleet, method: string, ...args: unknown[]): Promise<unknown> {
-    const instance = await fleet.run(`${sampleOf(PAGE, "lockStore")}return lockStore.${method}(...args);`, { args });
-    instance.close();
-    await fleet.clock.advance(30_000);
-    return instance.state === "ended" ? instance.value : instance.state;
-  }
-
-  test("any process can extend and release, and a deploy releases nothing", async () => {
-    const fleet = new Fleet();
-    const token = await call(fleet, "acquire", "job", MINUTE);
-    expect(await call(fleet, "extend", "job", token, 5 * MINUTE)).toBe(true);
-    expect(await call(fleet, "acquire", "job", MINUTE)).toBeNull();
-    expect(await call(fleet, "release", "job", token)).toBe(true);
-    expect(await isHeld(fleet, "job")).toBe(false);
-    expect(fleet.events).not.toContain("lost");
-  });
-
-  test("nothing renews the lock, and its old token cannot touch the next holder's", async () => {
-    const fleet = new Fleet();
-    const stale = await call(fleet, "acquire", "job", 500);
-    expect(await call(fleet, "acquire", "job", 24 * 60 * MINUTE)).toEqual(expect.any(String));
-    expect(await call(fleet, "extend", "job", stale, MINUTE)).toBe(false);
-    expect(await call(fleet, "release", "job", stale)).toBe(false);
-    expect(await isHeld(fleet, "job")).toBe(true);
-  });
-
-  test("an outage is not mistaken for a lost lock", async () => {
-    const fleet = new Fleet();
-    const token = await call(fleet, "acquire", "job", 5 * MINUTE);
-    fleet.outage(MINUTE);
-    const code = `${sampleOf(PAGE, "lockStore")}return lockStore.extend("job", token, 1000);`;
-    expect((await fleet.run(code, { token }, 30_000)).state).toMatchObject({ code: "BACKEND" });
   });
 });

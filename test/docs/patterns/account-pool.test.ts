@@ -1,9 +1,10 @@
-/** Tests the "one of N accounts" example in docs/patterns.md, in virtual time. */
-import { expect, test } from "vitest";
-import { isLockError } from "../../src/index.ts";
-import { Fleet, type Instance, sampleOf } from "./fleet.ts";
+/** Tests examples/patterns/account-pool.ts in virtual time. */
+import { expect, test, vi } from "vitest";
+import { isLockError } from "../../../src/index.ts";
+import { Fleet, type Instance, sourceOf } from "../fleet.ts";
 
-const sample = sampleOf("docs/patterns.md", "exportOrders(");
+const sample = `${sourceOf("patterns/account-pool.ts")}
+  return withAccount(locks, ["bot-1", "bot-2", "bot-3"], exportOrders);`;
 const ACCOUNTS = 3;
 
 /** Runs callers of the example, and records how they use the accounts. */
@@ -102,3 +103,12 @@ test("an error in the work frees both the account and the permit", async () => {
   await fleet.clock.advance(20_000);
   expect(fleet.states).toEqual(Array(10).fill(error));
 });
+
+test.each([undefined, null, "orders"])(
+  "work that returns %s runs once, and the caller gets that result",
+  async (result) => {
+    const exportOrders = vi.fn(async () => result);
+    expect(await new Fleet().run(sample, { exportOrders })).toMatchObject({ state: "ended", value: result });
+    expect(exportOrders).toHaveBeenCalledOnce();
+  },
+);

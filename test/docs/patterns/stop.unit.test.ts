@@ -1,22 +1,22 @@
-/** Runs the two handlers of "Ask the holder to stop" in docs/patterns.md. */
+/** Runs `runUntilInterrupted` and `stopHolder` from examples/patterns/interrupt.ts. */
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { Fleet, sampleOf } from "../fleet.ts";
-import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
+import { Fleet, sourceOf } from "../fleet.ts";
+import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "../recipes/service.ts";
 
 type Sync = (work: { signal: AbortSignal }) => Promise<unknown>;
 
 function setUp(...replies: Reply[]) {
   const fleet = new Fleet();
   const inventory = service(fleet, ...replies);
-  const handlers = sampleOf("docs/patterns.md", "function interruptSignal(");
+  const handlers = sourceOf("patterns/interrupt.ts");
   return {
     fleet,
     inventory,
     start: (syncInventory: Sync = inventory.call, ms = 1000) =>
-      fleet.run(`${handlers}return startSync();`, { syncInventory }, ms),
-    stop: (ms = 5000) => fleet.run(`${handlers}await stopSync();`, {}, ms),
+      fleet.run(`${handlers}return runUntilInterrupted(locks, "inventory", syncInventory);`, { syncInventory }, ms),
+    stop: (ms = 5000) => fleet.run(`${handlers}await stopHolder(locks, "inventory");`, {}, ms),
   };
 }
 

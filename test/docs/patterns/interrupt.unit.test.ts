@@ -1,11 +1,12 @@
-/** Checks `interruptSignal` from docs/patterns.md. recipes/stop.unit.test.ts runs the handlers that use it. */
+/** Checks `interruptSignal` from examples/patterns/interrupt.ts. stop.unit.test.ts runs the functions that use it. */
 import { describe, expect, test } from "vitest";
-import type { Lease } from "../../src/index.ts";
-import { MODES, virtualQueue } from "../support/virtual-queue.ts";
-import { BLACK_HOLE } from "../support/wire.ts";
-import { declared } from "./programs.ts";
+import type { interruptSignal } from "../../../examples/patterns/interrupt.ts";
+import type { Lease } from "../../../src/index.ts";
+import { MODES, virtualQueue } from "../../support/virtual-queue.ts";
+import { BLACK_HOLE } from "../../support/wire.ts";
+import { sourceOf } from "../fleet.ts";
 
-type InterruptSignal = (lease: Lease) => Promise<AbortSignal>;
+const load = new Function("setTimeout", `${sourceOf("patterns/interrupt.ts")}return interruptSignal;`);
 
 describe.each(MODES)("with waiters that are %s", (mode) => {
   async function setUp() {
@@ -19,9 +20,9 @@ describe.each(MODES)("with waiters that are %s", (mode) => {
     async function start(who: string) {
       const process = queue.process({ fair: true, wait: "1m" });
       const { locks } = process;
-      const signalOf = await declared<InterruptSignal>("docs/patterns.md", "interruptSignal", { locks, setTimeout });
+      const signalOf: typeof interruptSignal = load(setTimeout);
       async function work(lease: Lease) {
-        const signal = await signalOf(lease);
+        const signal = await signalOf(locks, lease);
         if (signal.aborted) return log.push(`${who} skipped`);
         log.push(`${who} started`);
         for (let step = 0; step < 200 && !signal.aborted; step++) await sleep(100);

@@ -1,0 +1,177 @@
+/** Runs examples/patterns/leader.ts while the backend or the leader's service fails, or its process is deployed. */
+import { once } from "node:events";
+import { expect, test, vi } from "vitest";
+import { Fleet, type Instance, sourceOf } from "../fleet.ts";
+import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "../recipes/service.ts";
+
+const RELAY = `${sourceOf("patterns/leader.ts")}await relayOutbox(locks, sendPending);`;
+
+type Send = (options: { signal: AbortSignal; fence: number }, instance: Instance) => unknown;
+
+/** Like `setTimeout` of node:timers/promises, in virtual time. */
+function sleepIn({ clock }: Fleet) {
+  return (ms: number, _: unknown, { signal }: { signal: AbortSignal }) =>
+    new Promise<void>((resolve, reject) => {
+      const abort = () => reject(Object.assign(new Error("aborted", { cause: signal.reason }), { name: "AbortError" }));
+      if (signal.aborted) return abort();
+
+      signal.addEventListener("abort", abort);
+      clock.timer(ms, () => {
+        signal.removeEventListener("abort", abort);
+        resolve();
+      });
+    });
+}
+
+function startRelays(fleet: Fleet, count: number, send: Send): void {
+  fleet.start(count, RELAY, (instance) => ({
+    sleep: sleepIn(fleet),
+    sendPending: (options: Parameters<Send>[0]) => send(options, instance),
+  }));
+}
+
+function setUp(...replies: Reply[]) {
+  const fleet = new Fleet();
+  const sender = service(fleet, ...replies);
+  const start = (ms?: number, code = RELAY) => fleet.run(code, { sleep: sleepIn(fleet), sendPending: sender.call }, ms);
+  return { fleet, sender, start };
+}
+
+/** Work that runs until its signal aborts, and then throws `error`, or else the signal's reason. */
+function leadersOf(fleet: Fleet, count: number, error?: Error): Set<Instance> {
+  const leaders = new Set<Instance>();
+  startRelays(fleet, count, async ({ signal }, instance) => {
+    leaders.add(instance);
+    await once(signal, "abort");
+    leaders.delete(instance);
+    throw error ?? signal.reason;
+  });
+  return leaders;
+}
+
+test("the first leader keeps working, and no other process repeats its work", async () => {
+  const fleet = new Fleet();
+  const senders: Instance[] = [];
+  startRelays(fleet, 3, (_, instance) => senders.push(instance));
+  await fleet.clock.advance(MINUTE);
+  expect(new Set(senders).size).toBe(1);
+  expect(senders.length).toBeGreaterThanOrEqual(60);
+
+  for (const instance of fleet.instances) instance.terminate();
+  await fleet.clock.advance(1000);
+  expect(fleet.states).toEqual(Array(3).fill("ended"));
+});
+
+test("there is one leader at a time, replaced within the TTL after a crash and promptly after a stop", async () => {
+  const fleet = new Fleet();
+  const leaders = leadersOf(fleet, 3);
+  await fleet.clock.advance(1000);
+  const [first] = leaders;
+  await fleet.clock.advance(60 * MINUTE);
+  expect([leaders.size, leaders.has(first!)]).toEqual([1, true]);
+
+  first?.kill();
+  await fleet.clock.advance(11_000);
+  const [second] = leaders;
+  expect([leaders.size, leaders.has(first!)]).toEqual([1, false]);
+
+  second?.terminate();
+  await fleet.clock.advance(1100);
+  expect([second?.state, leaders.size, leaders.has(second!)]).toEqual(["ended", 1, false]);
+});
+
+test("a save that fails on SIGTERM makes the leader reject, and another process takes over", async () => {
+  const fleet = new Fleet();
+  const failure = new Error("Could not save the progress");
+  const leaders = leadersOf(fleet, 2, failure);
+  await fleet.clock.advance(1000);
+  const [first] = leaders;
+
+  first?.terminate();
+  await fleet.clock.advance(1100);
+  expect(first?.state).toBe(failure);
+  expect([leaders.size, leaders.has(first!)]).toEqual([1, false]);
+});
+
+test("survives an outage in which its work throws its own error", async () => {
+  const fleet = new Fleet();
+  const leaders = leadersOf(fleet, 3, new Error("Reached the max retries per request limit"));
+  await fleet.clock.advance(1000);
+  fleet.outage(100_000);
+  await fleet.clock.advance(99_000);
+  expect(leaders.size).toBe(0);
+  await fleet.clock.advance(20_000);
+  expect(leaders.size).toBe(1);
+  expect(fleet.states).toEqual(Array(3).fill("running"));
+});
+
+test("after SIGTERM, the next leader starts only when the previous one has finished its batch", async () => {
+  const fleet = new Fleet();
+  const steps: string[] = [];
+  startRelays(fleet, 2, async (_, instance) => {
+    steps.push("start");
+    instance.terminate();
+    await fleet.sleep(MINUTE);
+    steps.push("end");
+  });
+  await fleet.clock.advance(130_000);
+  expect(steps).toEqual(["start", "end", "start", "end"]);
+  expect(fleet.states).toEqual(["ended", "ended"]);
+});
+
+test("does not continue with its old lease after a suspend that outlasted it", async () => {
+  const fleet = new Fleet();
+  const fences: number[] = [];
+  startRelays(fleet, 1, ({ fence }) => {
+    if (fences.push(fence) === 1) fleet.clock.jumpWall(MINUTE);
+  });
+  await fleet.clock.advance(15_000);
+  expect(fences[1]).toBeGreaterThan(fences[0]!);
+});
+
+test.each([new TypeError("a bug"), new DOMException("Aborted by the SDK", "AbortError")])(
+  "does not swallow the $name that the work throws while it is the leader",
+  async (error) => {
+    const fleet = new Fleet();
+    startRelays(fleet, 1, vi.fn().mockRejectedValueOnce(error));
+    await fleet.clock.advance(1000);
+    expect(fleet.states).toEqual([error]);
+  },
+);
+
+test("a leader that hangs is not replaced", async () => {
+  const { sender, start } = setUp(HANGS, {});
+  await start();
+  await start(30 * MINUTE);
+  expect(sender.calls).toHaveLength(1);
+});
+
+test("the leader carries on after a failure that is not thrown", async () => {
+  const { sender, start } = setUp(REJECTED, {});
+  expect((await start(1500)).state).toBe("running");
+  expect(sender.calls).toHaveLength(2);
+});
+
+test("SIGTERM replaces even a leader that hangs", async () => {
+  const { fleet, sender, start } = setUp(HANGS);
+  (await start()).terminate();
+  await start(5000);
+  expect(fleet.states).toEqual(["ended", "running"]);
+  expect([sender.calls.length, sender.mostAtOnce]).toEqual([2, 1]);
+});
+
+test("close() lets the next leader start while the previous one is still stopping", async () => {
+  const { sender, start } = setUp({ ms: MINUTE, ignoresSignal: true });
+  const first = await start();
+  first.terminate();
+  first.close();
+  await start(5000);
+  expect(sender.mostAtOnce).toBe(2);
+});
+
+test("the leader does not exclude work that is started without the lock", async () => {
+  const { sender, start } = setUp({ ms: MINUTE });
+  await start();
+  await start(1000, withoutLock("sendPending"));
+  expect(sender.mostAtOnce).toBe(2);
+});
