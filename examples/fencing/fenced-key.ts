@@ -1,4 +1,7 @@
 // Copy this file into your project. It protects one Redis key, which can be on a different server from the locks.
+//
+// Do not expire or delete the key while a stale holder might still write, because the fencing token would be lost with
+// it. If the key is on the same server as the lock, a failover can lose both.
 
 /**
  * Anything that can run a Redis script: a holdfast transport such as `ioredis(client)`, or an `@upstash/redis` client.

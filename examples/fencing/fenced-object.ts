@@ -1,5 +1,9 @@
 // Copy this file into your project. It protects one object in a store that has conditional writes. It works with R2 as
 // is. S3 and others offer the same through `If-Match` and `If-None-Match: *`.
+//
+// This protects only the write. For a read-modify-write, make the write conditional on the ETag of the version that you
+// read, although that cannot stop a stale write if the later holder wrote the same bytes. Deleting an object also
+// deletes its fencing token.
 
 /** The methods of an R2 bucket that this file uses. A Worker's binding has them. */
 export interface Bucket {

@@ -13,7 +13,12 @@ export interface Services {
   /** Where each account's refresh token is stored. */
   grants: {
     read(account: string): Promise<string | null>;
-    /** Writes atomically, unless the token is neither `old` nor `next`. */
+    /**
+     * Writes atomically, unless the token is neither `old` nor `next`. Like a
+     * fencing token, this stops a stale holder, and it also keeps a refresh in
+     * progress from overwriting a new grant. Retry a failed write, because
+     * `next` is the only copy of the new token.
+     */
     replace(account: string, old: string, next: string): Promise<boolean>;
   };
   askProvider(token: string, signal: AbortSignal): Promise<TokenResponse>;
@@ -37,7 +42,8 @@ export async function getAccess(
     locks,
     `oauth:${account}`,
     {
-      ttl: "30s", // Outlasts the request to the provider, even in an outage.
+      // Twice the provider's timeout, to outlast a request even in an outage.
+      ttl: "30s",
       maxHold: "2m",
       onFailure: "fail", // Otherwise, each waiter would resend the token.
       keep: cacheTime,
@@ -54,7 +60,10 @@ export async function getAccess(
   return access ?? { error: "cannot_decrypt" };
 }
 
-/** Call this after you have stored or deleted an account's grant. */
+/**
+ * Call this after you have stored or deleted an account's grant. If it rejects,
+ * call it again, or the old access token stays cached.
+ */
 export function forgetAccess({ locks }: Services, account: string) {
   return deleteResult(locks, `oauth:${account}`);
 }
