@@ -34,7 +34,6 @@ declare global {
 
   const locks: holdfast.Locks;
   const db: import("pg").Pool;
-  const appClient: import("../backends/mongodb/driver.ts").MongoClient;
   const store: import("../../adapters/database.ts").DatabaseTransport;
   function migrate(db: object): Promise<void>;
   const env: Env;
@@ -68,15 +67,9 @@ declare global {
   function sendReport(work?: object): Promise<void>;
   function rebuildCache(work?: object): Promise<void>;
   function syncInventory(work: Work): Promise<void>;
-  function encodeVideo(work: Work): Promise<void>;
   /** Takes no signal, because discarding the provider's response would lose the token. */
   function fetchNewToken(): Promise<string>;
   function fetchRates(currency: string, work: Work): Promise<Record<string, number>>;
-  const cookies: { refreshToken: string };
-  function askProvider(token: string, signal: AbortSignal): Promise<{ access_token?: string; refresh_token?: string }>;
-  function encrypt(text: string): Promise<string>;
-  function decrypt(text: string): Promise<string>;
-  function exportOrders(account: string, work: Work): Promise<void>;
   const model: import("ai").LanguageModel;
   function findChat(request: Request, id: string): Promise<{ id: string }>;
   function loadChat(id: string): Promise<import("ai").UIMessage[]>;

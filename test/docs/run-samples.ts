@@ -27,7 +27,6 @@ function inBase64(reply: unknown): unknown {
 /** The work that the examples do under their locks. */
 const work = {
   fetchRates: async () => ({ USD: 1.08 }),
-  askProvider: async () => ({ access_token: "access", refresh_token: "next", expires_in: 3600 }),
   fetchNewToken: async () => "token",
   charge: async () => "receipt",
   transfer: done,
@@ -36,8 +35,6 @@ const work = {
   sendReport: done,
   rebuildCache: done,
   syncInventory: done,
-  encodeVideo: done,
-  exportOrders: done,
   syncShop: done,
 };
 
@@ -75,9 +72,6 @@ function surroundings(calls: Ended["calls"]): object {
     denoRedis: { sendCommand: (name: string, args: string[]) => send([name, ...args]) },
     db: { query: async () => ({ rowCount: 1 }) },
     batches: [["a"], ["b"]],
-    encrypt: async (text: string) => text,
-    decrypt: async (text: string) => text,
-    cookies: { refreshToken: "first" },
     receipts: new Map(),
     ...counted(calls),
 
