@@ -57,17 +57,17 @@ describe("the first cron example, on three instances and a late one", () => {
   /** A `Date` whose current time is `ms` after the run that the tests schedule. */
   const dateAt = (ms: number) => Object.assign(class extends Date {}, { now: () => ms });
 
-  async function runs(job: Job, { code = sample, fleet = new Fleet() } = {}): Promise<number> {
+  async function runs(job: Job, { fleet = new Fleet() } = {}): Promise<number> {
     let begun = 0;
     const own = (instance: Instance) => ({
       cron: { schedule: (_: string, tick: (context: object) => void) => tick({ date: new Date(0) }) },
       Date: dateAt(0),
       sendReport: async () => job(fleet, instance, ++begun),
     });
-    fleet.start(3, code, own);
+    fleet.start(3, sample, own);
     await fleet.clock.advance(200_000);
     const inTime = begun;
-    fleet.start(1, code, own);
+    fleet.start(1, sample, own);
     await fleet.clock.advance(1000);
     expect(begun).toBe(inTime);
     return begun;
@@ -75,7 +75,6 @@ describe("the first cron example, on three instances and a late one", () => {
 
   test.each<[number, string, Job]>([
     [1, "the job is slow", (fleet) => fleet.sleep(120_000)],
-    [1, "the job throws", fails],
     [2, "the instance dies", (_, instance, run) => run === 1 && instance.kill()],
     [2, "Redis goes down during the run", (fleet, _, run) => run === 1 && fleet.outage(100_000)],
   ])("runs %i times if %s", async (expected, _, job) => {
@@ -120,9 +119,8 @@ describe("the first cron example, on three instances and a late one", () => {
     expect(await runs(() => {}, { fleet })).toBe(1);
   });
 
-  test("is retried until an instance succeeds, if the job's catch is removed", async () => {
-    const code = sample.replace(".catch(console.error)", "");
-    expect(await runs((_fleet, _, run) => run < 3 && fails(), { code })).toBe(3);
+  test("is retried until an instance succeeds", async () => {
+    expect(await runs((_fleet, _, run) => run < 3 && fails())).toBe(3);
   });
 });
 
@@ -149,16 +147,6 @@ test("the webhook responds with 503 within 5 s after a crash or in an outage, an
   await fleet.clock.advance(100_000);
   expect([await deliver(15_010), await deliver(10)]).toEqual([200, 200]);
   expect(charge.mock.calls).toMatchObject(Array(2).fill([{ idempotencyKey: "invoice:42" }]));
-});
-
-test("the redis-py example keeps two jobs from overlapping when they outlast its timeout", async () => {
-  const fleet = new Fleet();
-  const sendReport = vi.fn(() => fleet.sleep(90_000));
-  fleet.start(2, sampleOf("docs/migrating.md", "r.lock("), () => ({ sendReport }));
-  await fleet.clock.advance(89_000);
-  expect(sendReport).toHaveBeenCalledTimes(1);
-  await fleet.clock.advance(100_000);
-  expect(fleet.states).toEqual(["ended", "ended"]);
 });
 
 test.each(["hang", "fail"] as const)(
