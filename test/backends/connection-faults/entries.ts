@@ -36,7 +36,7 @@ export interface Connection {
 
 export interface Client<ServerName extends string = string> {
   name: string;
-  /** Its name in docs/production.md, which several entries can share. @default its name */
+  /** Its name in the manual, which several entries can share. @default its name */
   row?: string;
   server: ServerName;
   /** Sets the client up as the manual does. Imports its package only now, so that reading the entries needs none. */
