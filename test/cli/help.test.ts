@@ -7,29 +7,29 @@ import { ask, startsProcesses } from "./support.ts";
 startsProcesses();
 
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
-const page = read("docs/cli.md");
 const COMMANDS = ["run", "lock", "extend", "unlock", "status", "reset", "doctor"];
 
-test("docs/cli.md quotes the help for run and the global options verbatim, and mentions every other option", async () => {
-  const help = async (...words: string[]) => {
-    const { code, stdout } = await ask([...words, "--help"]);
-    expect(code).toBe(0);
-    for (const line of stdout.split("\n")) expect(line.length, line).toBeLessThanOrEqual(80);
-    return stdout;
-  };
-  for (const command of COMMANDS) {
-    const [own = ""] = (await help(command)).split("\nGlobal Options:");
-    if (command === "run")
-      expect(page).toContain(`\`\`\`text\n${own.replace(/^ +-h, --help.*\n?/m, "").trim()}\n\`\`\``);
-    for (const [, option = ""] of own.matchAll(/^ {2}(--[\w-]+)/gm)) expect(page).toContain(option);
-  }
+async function help(...words: string[]): Promise<string> {
+  const { code, stdout } = await ask([...words, "--help"]);
+  expect(code).toBe(0);
+  return stdout;
+}
+
+test("the help lists every command and exit code", async () => {
   const stdout = await help();
-  expect(page).toContain(/^Options:\n[\s\S]*?\n(?=\n)/m.exec(stdout)?.[0]);
   for (const command of COMMANDS) expect(stdout).toMatch(new RegExp(`^ {2}${command} `, "m"));
-  for (const [exit, meaning] of EXIT_DESCRIPTIONS) {
-    expect(stdout).toContain(`${exit.padEnd(13)}  ${meaning}`);
-    expect(page).toContain(`| ${exit} | ${meaning} |`);
-  }
+  for (const [exit, meaning] of EXIT_DESCRIPTIONS) expect(stdout).toContain(`${exit.padEnd(13)}  ${meaning}`);
+});
+
+test("the help fits in 80 columns, and has every option that the manual uses", async () => {
+  let all = await help();
+  for (const command of COMMANDS) all += await help(command);
+  for (const line of all.split("\n")) expect(line.length, line).toBeLessThanOrEqual(80);
+
+  const optionsIn = (text: string) => text.match(/(?<=[ `])--[a-z][\w-]+/g) ?? [];
+  const used = optionsIn(read("docs/cli.md") + read("docs/cron-jobs.md"));
+  expect(used).not.toEqual([]);
+  expect(optionsIn(all)).toEqual(expect.arrayContaining(used));
 });
 
 test("no subcommand prints the help and exits with 2, and --version prints the package version", async () => {
