@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { memory } from "../../adapters/memory.ts";
-import { createLocks, isLockError, type Locks } from "../../src/index.ts";
+import { createLocks, isLockError, type Locks, type Transport } from "../../src/index.ts";
 import { singleFlight } from "../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../src/testing.ts";
 import { exported } from "./exported.ts";
@@ -40,22 +40,25 @@ test.each(["POST", "sync"] as const)("%s rethrows the work's own error", async (
   await expect(call(name, () => Promise.reject(bug))).rejects.toBe(bug);
 });
 
-test("production does not serve a result from a preview deployment", async () => {
-  const store = memory();
+/** Evaluates `app/locks.ts` in a production build with these environment variables. */
+function deploy(store: Transport, env: NodeJS.ProcessEnv): { getLocks(): Locks } {
   const modules = {
     holdfast: { createLocks },
     "holdfast/upstash": { upstash: { fromEnv: () => store } },
     "next/server": { after() {} },
   };
+  return exported("docs/nextjs.md", "// app/locks.ts", modules, { globalThis: {}, process: { env } });
+}
 
-  for (const VERCEL_ENV of ["preview", "production"]) {
-    const globals = { globalThis: {}, process: { env: { VERCEL_ENV } } };
-    await using locks = exported<{ getLocks(): Locks }>(
-      "docs/nextjs.md",
-      "// app/locks.ts",
-      modules,
-      globals,
-    ).getLocks();
-    expect(await singleFlight(locks, "report", { keep: "1m" }, () => VERCEL_ENV)).toBe(VERCEL_ENV);
+test.each(["VERCEL_ENV", "APP_ENV"])("with %s, production does not serve a preview's result", async (variable) => {
+  const store = memory();
+  for (const environment of ["preview", "production"]) {
+    await using locks = deploy(store, { [variable]: environment }).getLocks();
+    expect(await singleFlight(locks, "report", { keep: "1m" }, () => environment)).toBe(environment);
   }
+});
+
+test.each([{}, { APP_ENV: "" }])("a deployment with %j can be built, but refuses to guess its prefix", (env) => {
+  const { getLocks } = deploy(memory(), env);
+  expect(getLocks).toThrow("APP_ENV");
 });

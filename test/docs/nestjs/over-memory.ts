@@ -1,4 +1,4 @@
-// Runs the example's service with in-memory locks and no Redis, as a user's test would.
+// Runs the example's service with an in-memory `locks.ts`.
 import "reflect-metadata";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Global, Module } from "@nestjs/common";
@@ -6,7 +6,10 @@ import { Test } from "@nestjs/testing";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 
-const { Invoices, LOCKS, LocksModule, REDIS } = await import(process.argv[2] as string);
+const locks: Locks = createLocks(memory());
+Object.assign(globalThis, { locks, closeLocks: () => locks.close({ grace: "10s" }) });
+
+const { Invoices, LOCKS, LocksModule } = await import(process.argv[2] as string);
 let connected = true;
 class DatabaseModule {
   onApplicationShutdown(): void {
@@ -25,15 +28,9 @@ class WorkerModule {
 Module({})(WorkerModule);
 
 const imports = [WorkerModule, DatabaseModule, LocksModule];
-const module = await Test.createTestingModule({ imports, providers: [Invoices] })
-  .overrideProvider(LOCKS)
-  .useValue(createLocks(memory()))
-  .overrideProvider(REDIS)
-  .useValue({ quit() {} })
-  .compile();
+const module = await Test.createTestingModule({ imports, providers: [Invoices] }).compile();
 const invoices = module.get(Invoices);
-const locks: Locks = module.get(LOCKS);
-console.log(invoices.locks === locks, await invoices.settle("7"));
+console.log(invoices.locks === module.get(LOCKS), await invoices.settle("7"));
 
 const held = await locks.acquire("invoice:8");
 const settling = invoices.settle("8");
@@ -47,3 +44,11 @@ console.log(connected && job.held ? "job finished" : "job interrupted");
 await job.release();
 await closed;
 console.log(await invoices.settle("9").catch(({ code }: { code: string }) => code));
+
+// A user's test replaces the provider.
+const overridden = await Test.createTestingModule({ imports: [LocksModule], providers: [Invoices] })
+  .overrideProvider(LOCKS)
+  .useValue(createLocks(memory()))
+  .compile();
+console.log(await overridden.get(Invoices).settle("10"));
+await overridden.close();

@@ -69,9 +69,25 @@ const GLOBAL_ROUTE = `// app/global/route/route.ts
 import { report } from "../report";
 export const GET = async () => new Response(await report());`;
 
-/** Adds a page, a route handler and middleware that use the manual's `app/locks.ts`, and two that use `globalThis`. */
+/** Streams the reply of `CHAT_URL` under a lock, and records the end of the body in Redis. */
+const STREAM = `// app/stream/route.ts
+import { respond } from "holdfast/respond";
+import { after } from "next/server";
+import { connect } from "../clients";
+export async function POST(request: Request): Promise<Response> {
+  const message = await request.text();
+  const { redis, locks } = connect();
+  return respond(locks, "stream", { ifAvailable: true, waitUntil: after }, async (lease) => {
+    if (!lease) return new Response(null, { status: 409 });
+    const { body } = await fetch(process.env.CHAT_URL as string, { method: "POST", signal: lease.signal });
+    const flush = async () => void (await redis.rpush("finished", message));
+    return new Response(body?.pipeThrough(new TransformStream({ flush })));
+  });
+}`;
+
+/** Adds a page, route handlers and middleware that lock, including two that use `globalThis`. */
 export function addEntryPoints(folder: string): void {
-  addFiles(folder, [CALL, PAGE, ROUTE, MIDDLEWARE, GLOBAL_LOCKS, GLOBAL_REPORT, GLOBAL_PAGE, GLOBAL_ROUTE]);
+  addFiles(folder, [CALL, PAGE, ROUTE, MIDDLEWARE, GLOBAL_LOCKS, GLOBAL_REPORT, GLOBAL_PAGE, GLOBAL_ROUTE, STREAM]);
 }
 
 /** Holds a lock for longer than its TTL, and counts the requests that it passes to Next.js's `fetch`. */

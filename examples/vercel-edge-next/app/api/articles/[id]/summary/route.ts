@@ -13,8 +13,9 @@ export async function POST(_request: Request, { params }: { params: Promise<{ id
   const cached = await redis.get<string>(key);
   if (cached !== null) return Response.json({ summary: cached, made: false });
   try {
-    // `after` keeps the function alive until the call and its cleanup have finished.
+    // `after` keeps the function alive until the call and its cleanup have finished, even after a disconnect.
     return await locks.withOptions({ waitUntil: after }).request(key, async (lease) => {
+      // The previous holder may have generated the summary while this request waited.
       const meanwhile = await redis.get<string>(key);
       if (meanwhile !== null) return Response.json({ summary: meanwhile, made: false });
       const summary = await summarize(id, lease.signal);
