@@ -40,6 +40,7 @@ declare global {
   const url: string;
   const token: string;
   const client: { send(args: string[]): Promise<unknown> };
+  const redis: import("ioredis").Redis;
   const bunRedis: { send(name: string, args: string[]): Promise<unknown> };
   const glide: { customCommand(args: string[]): Promise<unknown> };
   const denoRedis: { sendCommand(name: string, args: string[]): Promise<unknown> };

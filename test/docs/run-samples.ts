@@ -6,7 +6,7 @@ import { mock } from "node:test";
 import { parentPort, workerData } from "node:worker_threads";
 import { command } from "../../adapters/command.ts";
 import { createLocks } from "../../src/index.ts";
-import { objects, REDIS_URL, type Send, server, servers } from "./clients.ts";
+import { objects, REDIS_URL, Redis, type Send, server, servers } from "./clients.ts";
 import type { Ended, Program } from "./programs.ts";
 
 const { programs, callers } = workerData as { programs: Program[]; callers: number };
@@ -67,6 +67,7 @@ function surroundings(calls: Ended["calls"]): object {
     token: env.UPSTASH_REDIS_REST_TOKEN,
     client: { send },
     subscriber: { subscribe: done, unsubscribe: done },
+    redis: new Redis(REDIS_URL),
     bunRedis: { send: (name: string, args: string[]) => send([name, ...args]) },
     glide: { customCommand: send },
     denoRedis: { sendCommand: (name: string, args: string[]) => send([name, ...args]) },
