@@ -5,8 +5,8 @@
  */
 
 import type { Transport } from "../src/api/transport.ts";
+import { portOf } from "./js-scripts/all.ts";
 import { MemoryData } from "./memory/data.ts";
-import { portOf } from "./ports/all.ts";
 import { rejectMisplacedOptions } from "./support/options.ts";
 
 /** Options for {@link memory}. */

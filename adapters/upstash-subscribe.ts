@@ -5,7 +5,7 @@
  */
 
 import type { Wakeups } from "../src/api/transport.ts";
-import { type Connect, reconnecting } from "./support/reconnecting.ts";
+import { type OpenStream, reconnecting } from "./support/reconnecting.ts";
 import { noStore, uniqueHeader } from "./support/uncached.ts";
 import type { UpstashOptions } from "./upstash/rest.ts";
 import { eventData } from "./upstash/sse.ts";
@@ -70,7 +70,7 @@ export function subscribe({ url, token, timeout = 5000, fetch: own }: UpstashOpt
     }
   }
 
-  function connect(channel: string): Connect {
+  function connect(channel: string): OpenStream {
     return (onMessage, signal) =>
       new Promise((resolve, reject) => {
         const controller = new AbortController();

@@ -1,4 +1,4 @@
-import { nextTime, type Store } from "../ports/store.ts";
+import { type Keyspace, nextTime } from "../js-scripts/keyspace.ts";
 import type { ObjectState, Socket } from "./platform.ts";
 
 /**
@@ -18,7 +18,7 @@ const OPEN = 1;
 /**
  * A store backed by a Durable Object. An expired key stays in storage until it is overwritten or the object is cleared.
  */
-export class ObjectStore implements Store {
+export class ObjectStore implements Keyspace {
   readonly #state: ObjectState;
   /**
    * The messages published in the current transaction. They are buffered because a failed transaction must send none.

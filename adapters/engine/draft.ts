@@ -1,12 +1,12 @@
 import { QUEUE, RECORD } from "../../src/protocol/keys.ts";
 import { sharedFenceOf, withoutMarker } from "../../src/protocol/token.ts";
-import { readRecord } from "../ports/record.ts";
-import { SortedSet } from "../ports/sorted-set.ts";
-import type { Store } from "../ports/store.ts";
+import type { Keyspace } from "../js-scripts/keyspace.ts";
+import { readRecord } from "../js-scripts/record.ts";
+import { SortedSet } from "../js-scripts/sorted-set.ts";
 import { type Change, type Entry, HOUR, type Row, type State } from "./row.ts";
 
 /** The JavaScript port of a script, bound to its keys and arguments. Returns the script's reply. */
-export type Script = (store: Store) => unknown;
+export type Script = (store: Keyspace) => unknown;
 
 /** The prefix of the lock's own entry. */
 export const LOCK = "";
@@ -15,7 +15,7 @@ export const LOCK = "";
 const holderOf = (value = ""): string => (sharedFenceOf(value) ? "" : withoutMarker(value));
 
 /** An in-memory copy of a row, which scripts read and change as if it were Redis. */
-export class Draft implements Store {
+export class Draft implements Keyspace {
   /** Limits the heartbeats of a queue to about ten writes a second, however long it is. */
   readonly queueSlack = 100;
   /** The database's time, in milliseconds since 1970. */

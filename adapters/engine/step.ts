@@ -1,7 +1,7 @@
 import { NAMES } from "../../src/protocol/all.ts";
 import { readArguments, type ScriptName, SIGNATURES } from "../../src/protocol/signatures.ts";
-import { PORTS } from "../ports/all.ts";
-import { set } from "../ports/lock-scripts.ts";
+import { PORTS } from "../js-scripts/all.ts";
+import { set } from "../js-scripts/lock-scripts.ts";
 import { unusable } from "../support/errors.ts";
 import type { Script } from "./draft.ts";
 import { Priority } from "./limiter.ts";
@@ -52,7 +52,7 @@ export function setStep(key: string, token: string, ttl: number): Step {
   return { name: "set", args, script: (store) => set(store, [key, ""], args), priority: Priority.request, token };
 }
 
-export const isRelease = ({ priority }: Step): boolean => priority === Priority.release;
+export const isReleaseStep = ({ priority }: Step): boolean => priority === Priority.release;
 
 /** Whether this reply grants a lock or gives it a new TTL. `verify` is an extension without a TTL. */
 export function isConfirming({ name, args }: Step, reply: unknown): boolean {

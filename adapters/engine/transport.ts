@@ -1,7 +1,7 @@
 import type { Transport } from "../../src/api/transport.ts";
 import { SCAN } from "../../src/protocol/lock-scripts.ts";
 import { readArguments } from "../../src/protocol/signatures.ts";
-import { prefixOf } from "../ports/lock-scripts.ts";
+import { prefixOf } from "../js-scripts/lock-scripts.ts";
 import { type Capacity, Scheduler } from "./scheduler.ts";
 import { setStep, stepOf } from "./step.ts";
 import type { RowStore } from "./store.ts";

@@ -1,7 +1,7 @@
 import { unreferenced, within } from "../support/timers.ts";
 import { closed } from "./errors.ts";
 import { confirmAll, type Tally } from "./replica-count.ts";
-import { checkServer, confirm, type Send, tooFewReplicas } from "./wait-command.ts";
+import { checkServer, confirm, type SendOnConnection, tooFewReplicas } from "./wait-command.ts";
 
 /** How many replicas must confirm a request. */
 export type Replicas = number | "all";
@@ -10,7 +10,7 @@ export type Replicas = number | "all";
 export interface Dedicated {
   /** Resolves when the connection is ready for commands. */
   opened: Promise<unknown>;
-  send: Send;
+  send: SendOnConnection;
   /** May be called at any time, and more than once. */
   close(): void;
 }
@@ -20,7 +20,7 @@ export interface Origin {
   client: object;
   isClosed(): boolean;
   /** Sends a command over the application's own connection. */
-  send: Send;
+  send: SendOnConnection;
   /** `ended` may be called more than once. */
   connect(ended: (error?: unknown) => void): Dedicated;
 }
@@ -116,7 +116,7 @@ export class ConfirmingConnection {
     return !isDemoted && !!result && result.confirmed >= mostRequired(batch, result.all);
   }
 
-  async #confirm(send: Send, batch: Request[]): Promise<Tally> {
+  async #confirm(send: SendOnConnection, batch: Request[]): Promise<Tally> {
     const wanted = mostRequired(batch, this.#all);
     if (!batch.some(({ replicas }) => replicas === "all")) {
       return { confirmed: wanted && (await confirm(send, this.#id, wanted)), all: 0 };

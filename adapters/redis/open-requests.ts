@@ -62,7 +62,7 @@ export class OpenRequests {
   }
 }
 
-export function isRelease(script: string): boolean {
+export function isReleaseScript(script: string): boolean {
   const name = NAMES.get(script);
   return name ? SIGNATURES[name].kind === "release" : script === DELETE_IF;
 }

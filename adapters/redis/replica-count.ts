@@ -1,6 +1,6 @@
 // How many replicas `replicas: "all"` waits for. See "Counting replicas" in docs/internals/protocol.md.
 import { permanent } from "../support/errors.ts";
-import { confirm, type Send, unconfirmed } from "./wait-command.ts";
+import { confirm, type SendOnConnection, unconfirmed } from "./wait-command.ts";
 
 /** Where the primary stores its count. */
 export const COUNT_KEY = "holdfast.replicas";
@@ -60,7 +60,7 @@ export interface Tally {
   hint?: string;
 }
 
-async function count(send: Send): Promise<{ all: number; replicationId: string; hint: string }> {
+async function count(send: SendOnConnection): Promise<{ all: number; replicationId: string; hint: string }> {
   const reply = await send(["EVAL", COUNT, "1", COUNT_KEY]).catch((cause) => {
     const { message } = Object(cause);
     const text = `could not count the replicas: ${message}`;
@@ -75,7 +75,7 @@ async function count(send: Send): Promise<{ all: number; replicationId: string; 
 }
 
 /** Like `confirm`, for all replicas. WAIT is sent before their number is known, so it is repeated if there are more. */
-export async function confirmAll(send: Send, id: unknown, expected: number): Promise<Tally> {
+export async function confirmAll(send: SendOnConnection, id: unknown, expected: number): Promise<Tally> {
   const ask = (replicas: number) => Promise.all([count(send), confirm(send, id, replicas)]);
   const [{ all, replicationId, hint }, confirmed] = await ask(expected);
   if (all <= Math.max(expected, confirmed)) return { confirmed, all, hint };

@@ -16,9 +16,9 @@ const OF_CLIENTS = /* @__PURE__ */ new WeakMap<object, ConfirmingConnection>();
 const CONFIRMATION: Record<ScriptOfKind<"release" | "query" | "list">, "always" | "if-granted" | "never" | "read"> = {
   release: "never",
   "shared-release": "never",
-  "line-release": "if-granted",
+  "queue-release": "if-granted",
   "result-release": "always",
-  "result-line-release": "always",
+  "result-queue-release": "always",
   "flight-store": "always",
   "quorum-release": "always",
   "quorum-query": "always",
@@ -55,7 +55,7 @@ export function withReplicas(plain: Transport, replicas: Replicas, origin: Origi
   function transportFor(script: string, args: string[]): Transport {
     const confirmation = script === DELETE_IF ? "never" : CONFIRMATION[NAMES.get(script) as keyof typeof CONFIRMATION];
     if (confirmation === "if-granted") {
-      return readArguments("line-release", args).nextToken ? confirmedIfGranted : unconfirmed;
+      return readArguments("queue-release", args).nextToken ? confirmedIfGranted : unconfirmed;
     }
     return confirmation === "never" ? unconfirmed : confirmation === "read" ? plain : confirmed;
   }

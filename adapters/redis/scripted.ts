@@ -1,7 +1,6 @@
 import type { Transport } from "../../src/api/transport.ts";
-import { DELETE_IF } from "../../src/protocol/delete-if.ts";
 import { readRefusal, unconnected } from "./errors.ts";
-import { isRelease, OpenRequests, overtaken, type TokenRequests, withoutResend } from "./open-requests.ts";
+import { isReleaseScript, OpenRequests, overtaken, type TokenRequests, withoutResend } from "./open-requests.ts";
 
 /**
  * Sends one command. `key` is the command's first key, for clients that route by key. A function that delays the command
@@ -59,7 +58,7 @@ export function scripted(send: SendCommand, openRequests: OpenRequests = new Ope
     async eval(script, keys, args, timeout) {
       const token = args[0] ?? "";
       let requests: TokenRequests | undefined;
-      if (isRelease(script)) openRequests.onRelease(token);
+      if (isReleaseScript(script)) openRequests.onRelease(token);
       else requests = openRequests.begin(token);
 
       const rest = [String(keys.length), ...keys, ...args];
@@ -81,14 +80,6 @@ export function scripted(send: SendCommand, openRequests: OpenRequests = new Ope
         if (requests) openRequests.end(requests);
       }
     },
-  };
-}
-
-/** Adds `deleteIf` as a compare-and-delete script, which costs the server half as much as the full release script. */
-export function withDeleteIf(transport: Transport): Transport {
-  return {
-    ...transport,
-    deleteIf: async (key, value, timeout) => Number(await transport.eval(DELETE_IF, [key], [value], timeout)),
   };
 }
 

@@ -1,5 +1,5 @@
 import type { Wakeups } from "../../src/api/transport.ts";
-import { type Connect, subscriptionsOf } from "../support/subscriptions.ts";
+import { type CreateSubscriber, subscriptionsOf } from "../support/subscriptions.ts";
 
 /** Advice for each kind of subscription error. The first match wins. */
 const ADVICE: readonly (readonly [pattern: RegExp, hint: string])[] = [
@@ -21,7 +21,7 @@ const ADVICE: readonly (readonly [pattern: RegExp, hint: string])[] = [
   [/$/, "Check that Redis accepts another connection from this host (maxclients, URL, firewall)"],
 ];
 
-export function redisSubscriptions(client: object, connect: Connect): Wakeups {
+export function redisSubscriptions(client: object, connect: CreateSubscriber): Wakeups {
   return subscriptionsOf(client, connect, {
     // Redis errors start with a code, but Envoy's do not.
     isRefusal: (text) => /^([A-Z]+|unsupported command) /.test(text),

@@ -2,7 +2,7 @@
 import { AdapterError } from "../../src/backend/adapter-error.ts";
 import { permanent, unusable } from "../support/errors.ts";
 
-export type Send = (args: string[]) => Promise<unknown>;
+export type SendOnConnection = (args: string[]) => Promise<unknown>;
 
 /** How long WAIT blocks its connection, in milliseconds. */
 const WAIT_TIMEOUT = 500;
@@ -25,7 +25,7 @@ function fieldsOf(hello: unknown): { id?: unknown; mode?: unknown; role?: unknow
 }
 
 /** Throws unless the connection leads to a primary on which `confirm` works. Resolves to the connection's ID. */
-export async function checkServer(send: Send): Promise<unknown> {
+export async function checkServer(send: SendOnConnection): Promise<unknown> {
   try {
     const [first, second] = await Promise.all([send(["HELLO"]), send(["HELLO"])]);
     const { id, mode, role } = fieldsOf(first);
@@ -47,7 +47,7 @@ export async function checkServer(send: Send): Promise<unknown> {
 }
 
 /** Resolves to the number of replicas that have received everything sent over the connection with this ID. */
-export async function confirm(send: Send, id: unknown, replicas: number): Promise<number> {
+export async function confirm(send: SendOnConnection, id: unknown, replicas: number): Promise<number> {
   const replies = [send(MARKER), send(["WAIT", `${replicas}`, `${WAIT_TIMEOUT}`]), send(["HELLO"])];
   const [, count, hello] = await Promise.all(replies).catch((cause) => Promise.reject(unconfirmed(cause)));
   if (fieldsOf(hello).id !== id) throw permanent(PROXIED, DIRECT);

@@ -6,13 +6,16 @@ const MAX_PAUSE = 30_000;
  * Opens a connection that passes its messages to `onMessage` and closes when `signal` aborts. Resolves once the server
  * has confirmed the subscription. `closed` must not reject.
  */
-export type Connect = (onMessage: (message: string) => void, signal: AbortSignal) => Promise<{ closed: Promise<void> }>;
+export type OpenStream = (
+  onMessage: (message: string) => void,
+  signal: AbortSignal,
+) => Promise<{ closed: Promise<void> }>;
 
 /**
  * Subscribes over a connection of its own, and resolves to a function that unsubscribes. Rejects if the first connection
  * fails. When a later one drops, this reconnects and emits an empty message to signal that messages may have been lost.
  */
-export async function reconnecting(onMessage: (message: string) => void, connect: Connect): Promise<() => void> {
+export async function reconnecting(onMessage: (message: string) => void, connect: OpenStream): Promise<() => void> {
   let isStopped = false;
   /** Closes the connection or ends the pause. */
   let interrupt = () => {};
@@ -21,7 +24,7 @@ export async function reconnecting(onMessage: (message: string) => void, connect
     if (!isStopped) onMessage(message);
   }
 
-  function open(): ReturnType<Connect> {
+  function open(): ReturnType<OpenStream> {
     const controller = new AbortController();
     interrupt = () => controller.abort();
     return connect(deliver, controller.signal);

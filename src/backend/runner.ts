@@ -8,7 +8,7 @@ import { FailureError, withoutText } from "./failures.ts";
 import { isUnrecognized } from "./redis-errors.ts";
 import type { Instant, Reply, ReplySchema } from "./reply.ts";
 import { instant, malformed, parseReply, parseStrings } from "./reply.ts";
-import type { Attempt, Claim, OnLate, ReleaseOutcome, Result, Send } from "./store.ts";
+import type { Attempt, Claim, OnLate, ReleaseOutcome, Result, SendRequest } from "./store.ts";
 
 const ACQUIRE_REPLIES = { outcomes: ["granted", "busy", "relayed", "spent"] } as const;
 const RELEASE_REPLIES = { outcomes: ["freed", "granted", "gone", "forced", "unrecorded"] } as const;
@@ -35,7 +35,7 @@ export class Runner {
 
   /** Pass `args` as a function if they depend on the time, because the command may be repeated. */
   run<Outcome extends string>(
-    send: Send,
+    send: SendRequest,
     script: string,
     replies: ReplySchema<Outcome>,
     keys: string[],
@@ -64,14 +64,14 @@ export class Runner {
   }
 
   /** Runs a script that returns a list of strings. */
-  list(send: Send, script: string, keys: string[], args: string[]): Promise<string[]> {
+  list(send: SendRequest, script: string, keys: string[], args: string[]): Promise<string[]> {
     return send((ms) => this.transport.eval(script, keys, args, timeoutOf(ms))).then(parseStrings, this.#fail);
   }
 
   /**
    * Acquires the lock with a plain SET. Resolves to `undefined` if it is held, possibly by a duplicate of this command.
    */
-  set({ keys, token, settings }: Claim, send: Send): Promise<Reply<"granted"> | undefined> {
+  set({ keys, token, settings }: Claim, send: SendRequest): Promise<Reply<"granted"> | undefined> {
     const options = { nx: true, px: settings.ttl } as const;
     const command = (ms: number) => this.#stamp(() => this.transport.set(keys.lock, token, options, ms));
     return send(command).then(({ reply, sentAt: { mono, wall } }) => {
@@ -85,7 +85,7 @@ export class Runner {
   async acquire(
     { keys, token, settings }: Claim,
     { fence, wantsTimeLeft }: { fence: boolean; wantsTimeLeft: boolean },
-    send: Send,
+    send: SendRequest,
   ): Promise<Attempt> {
     const args = [token, `${settings.ttl}`, fence ? `${settings.recordTtl}` : "", wantsTimeLeft ? "1" : ""];
     const answer = await this.run(send, ACQUIRE, ACQUIRE_REPLIES, [keys.lock, keys.record], args);
@@ -94,7 +94,13 @@ export class Runner {
   }
 
   /** Runs a release script. Also stores the claim's result, unless the backend rejects it. */
-  release(script: string, claim: Claim, keys: string[], args: string[], send: Send): Promise<Reply<ReleaseOutcome>> {
+  release(
+    script: string,
+    claim: Claim,
+    keys: string[],
+    args: string[],
+    send: SendRequest,
+  ): Promise<Reply<ReleaseOutcome>> {
     const release = (result: Result | undefined): Promise<Reply<ReleaseOutcome>> => {
       if (!result) return this.run(send, script, RELEASE_REPLIES, keys, args);
 
@@ -119,7 +125,7 @@ export class Runner {
     return release(claim.result?.());
   }
 
-  async *scan(prefix: string, send: Send): AsyncGenerator<string> {
+  async *scan(prefix: string, send: SendRequest): AsyncGenerator<string> {
     const pattern = `${prefix.replace(/[\\*?[\]^-]/g, "\\$&")}*`;
     for (const node of this.transport.nodes?.() ?? [this.transport]) {
       let cursor = "0";

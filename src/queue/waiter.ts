@@ -1,5 +1,5 @@
 import { malformed, type Reply } from "../backend/reply.ts";
-import type { Attempt, Caller, Send, Wait } from "../backend/store.ts";
+import type { Attempt, Caller, SendRequest, Wait } from "../backend/store.ts";
 import { ENTRY_TTL, MAX_ENTRY_TTL } from "../protocol/formats.ts";
 import { queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { QUEUE_ACQUIRE } from "../protocol/queue-scripts.ts";
@@ -96,7 +96,7 @@ export class Waiter implements Wait {
     return fair || limit > 1;
   }
 
-  attempt(send: Send): Promise<Attempt> {
+  attempt(send: SendRequest): Promise<Attempt> {
     if (!this.#caller.triesSetFirst || this.#needsQueue) return this.#queueOrPoll(send);
     return this.#queues.runner.set(this.#caller, send).then((granted) => granted ?? this.#queueOrPoll(send));
   }
@@ -116,7 +116,7 @@ export class Waiter implements Wait {
     return settings.fair || this.#canSubscribe || this.#mustQueue;
   }
 
-  #queueOrPoll(send: Send): Promise<Attempt> {
+  #queueOrPoll(send: SendRequest): Promise<Attempt> {
     if (!this.#wantsToQueue) return this.#poll(send);
     if (this.#needsQueue) return this.#queue(send);
 
@@ -129,7 +129,7 @@ export class Waiter implements Wait {
   }
 
   /** Tries to acquire the lock without joining the queue. */
-  async #poll(send: Send): Promise<Attempt> {
+  async #poll(send: SendRequest): Promise<Attempt> {
     const caller = this.#caller;
     const { wantsTimeLeft, settings } = caller;
 
@@ -148,7 +148,7 @@ export class Waiter implements Wait {
   }
 
   /** Tries to acquire the lock, and joins the queue or refreshes the entry if the lock is held. */
-  #queue(send: Send): Promise<Attempt> {
+  #queue(send: SendRequest): Promise<Attempt> {
     const entry = this.#entryForToken();
     // A release in this process may already have granted the lock.
     if (entry.grant) return Promise.resolve(this.#onGranted(entry, entry.grant));
@@ -175,14 +175,14 @@ export class Waiter implements Wait {
   }
 
   /** Runs the acquire script. `entryTtl` is in milliseconds, or `NO_ENTRY`. */
-  async #request(entry: QueueEntry, entryTtl: string, send: Send): Promise<Attempt> {
+  async #request(entry: QueueEntry, entryTtl: string, send: SendRequest): Promise<Attempt> {
     const { runner } = this.#queues;
     const { keys, settings, began } = this.#caller;
     const isShared = settings.limit > 1;
     const script = isShared ? SHARED_ACQUIRE : QUEUE_ACQUIRE;
     const scriptKeys = isShared ? sharedKeysOf(keys) : queueKeysOf(keys);
     const args = () =>
-      listArguments("line-acquire", {
+      listArguments("queue-acquire", {
         token: entry.token,
         ttl: `${settings.ttl}`,
         recordTtl: `${settings.recordTtl}`,

@@ -2,7 +2,7 @@
 // not wait must not take that for a held lock, or nobody would get it.
 import type { Clock, Timer } from "../api/clock.ts";
 import { responseTimeout } from "../backend/failures.ts";
-import { responseTimer } from "../core/send/cancellation.ts";
+import { responseTimer } from "../core/send/timers-and-cancellation.ts";
 import { withoutMarker } from "../protocol/token.ts";
 import type { Vote } from "./votes.ts";
 import { most, repliesWith } from "./votes.ts";

@@ -2,7 +2,7 @@ import type { Clock, Timer } from "../api/clock.ts";
 import type { Failure } from "../backend/failures.ts";
 import { classify, responseTimeout } from "../backend/failures.ts";
 import type { Reply } from "../backend/reply.ts";
-import { responseTimer } from "../core/send/cancellation.ts";
+import { responseTimer } from "../core/send/timers-and-cancellation.ts";
 
 /** A server's response, or the reason why there is none. An outstanding vote has neither. */
 export interface Vote<T = Reply> {

@@ -2,10 +2,10 @@ import { truncate } from "../../../src/backend/redact.ts";
 import type { Change } from "../../engine/row.ts";
 import { DEFAULT_POSTGRES_TABLE } from "../../support/default-tables.ts";
 import type { Dialect, Statement } from "../dialect.ts";
-import { attemptBlocked, storedState } from "./blocked.ts";
 import { errors } from "./errors.ts";
 import { fastPathOf } from "./fast-path.ts";
-import { guardOf } from "./guard.ts";
+import { attemptBlocked, storedState } from "./guarded-transactions/blocked-steps.ts";
+import { guardOf } from "./guarded-transactions/guard-sql.ts";
 import {
   advisoryLock,
   asciiJson,

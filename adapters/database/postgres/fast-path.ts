@@ -8,7 +8,7 @@ import { type NoOtherArguments, readArguments } from "../../../src/protocol/sign
 import { idOf, isFlight } from "../../../src/protocol/token.ts";
 import { HOUR, RESERVATION_TTL } from "../../engine/row.ts";
 import type { Step } from "../../engine/step.ts";
-import { reply } from "../../ports/lock-scripts.ts";
+import { reply } from "../../js-scripts/lock-scripts.ts";
 import type { FastPath } from "../dialect.ts";
 import {
   advisoryLock,
@@ -77,9 +77,9 @@ extended AS (
 SELECT ${rowColumns("time", "EXISTS (SELECT FROM extended)")} FROM clock LEFT JOIN ${table} ON key = $1::text`;
 
   return (key, { name, args }) => {
-    if (name === "acquire" || name === "line-acquire") return acquirePath(acquire, key, args);
+    if (name === "acquire" || name === "queue-acquire") return acquirePath(acquire, key, args);
     if (name === "extend") return extendPath(extend, key, args);
-    if (name === "release" || name === "line-release") return releasePath(release, key, args);
+    if (name === "release" || name === "queue-release") return releasePath(release, key, args);
     return undefined;
   };
 }
@@ -88,7 +88,7 @@ function acquirePath(sql: string, key: string, args: Step["args"]): FastPath | u
   // The other arguments only matter if the lock is held, which leaves it to the script.
   const { token, ttl, recordTtl, waited, wantsTimeLeft, address, entryTtl, fair, ...others } = {
     ...readArguments("acquire", args),
-    ...readArguments("line-acquire", args),
+    ...readArguments("queue-acquire", args),
   };
   others satisfies NoOtherArguments;
 
@@ -109,7 +109,7 @@ function releasePath(sql: string, key: string, args: Step["args"]): FastPath | u
   // The other arguments only matter if the lock is not held or has waiters.
   const { token, keepFor, recordTtl, address, nextToken, nextTtl, ...others } = {
     ...readArguments("release", args),
-    ...readArguments("line-release", args),
+    ...readArguments("queue-release", args),
   };
   others satisfies NoOtherArguments;
 

@@ -1,5 +1,5 @@
 import type { Wakeups } from "../../../src/api/transport.ts";
-import { type Connect, subscriptionsOf } from "../../support/subscriptions.ts";
+import { type CreateSubscriber, subscriptionsOf } from "../../support/subscriptions.ts";
 import { within } from "../../support/timers.ts";
 
 /** A pg pool, which has what is needed to open a dedicated connection. */
@@ -21,7 +21,7 @@ export interface Listening {
   listen(channel: string, onMessage: (text: string) => void, onListen: () => void): Promise<{ unlisten(): unknown }>;
 }
 
-type Send = (text: string, values: string[]) => Promise<unknown>;
+type SendQuery = (text: string, values: string[]) => Promise<unknown>;
 
 const ECHO = "holdfast:echo";
 
@@ -32,7 +32,7 @@ const POLL_FOR = 600_000;
 const NO_ECHO = "LISTEN receives no notifications on this connection";
 const HINT = "Behind a transaction pooler, pass { wakeups: false } or connect the locks directly to PostgreSQL";
 
-export function overPg(pool: Notifying, send: Send): Wakeups {
+export function overPg(pool: Notifying, send: SendQuery): Wakeups {
   return withEcho(pool, send, ({ message, ended }) => {
     const connection = new pool.Client(pool.options);
     connection.on("notification", ({ channel, payload }) => message(channel, payload));
@@ -55,7 +55,7 @@ export function overPg(pool: Notifying, send: Send): Wakeups {
   });
 }
 
-export function overPostgresJs(sql: Listening, send: Send): Wakeups {
+export function overPostgresJs(sql: Listening, send: SendQuery): Wakeups {
   return withEcho(sql, send, ({ message }) => {
     const channels = new Map<string, ReturnType<Listening["listen"]>>();
 
@@ -89,9 +89,9 @@ export function overPostgresJs(sql: Listening, send: Send): Wakeups {
  * Behind a pooler that shares connections, LISTEN succeeds but receives nothing. So each connection must receive an
  * echo first.
  */
-function withEcho(client: object, send: Send, connect: Connect): Wakeups {
+function withEcho(client: object, send: SendQuery, connect: CreateSubscriber): Wakeups {
   let pollUntil = 0;
-  const open: Connect = ({ message, ended }) => {
+  const open: CreateSubscriber = ({ message, ended }) => {
     if (Date.now() < pollUntil) throw new Error(NO_ECHO);
 
     let onEcho = () => {};

@@ -3,7 +3,7 @@ import type { Failure } from "../../backend/failures.ts";
 import type { Attempt, Claim, LockTarget, Wait } from "../../backend/store.ts";
 import type { Context } from "../context.ts";
 import { minusDrift } from "../deadline.ts";
-import { cleanUp } from "../send/background-release.ts";
+import { cleanUp } from "../send/clean-up.ts";
 import type { Pace } from "../send/late-responses.ts";
 
 /** How a wait ended without the lock. */

@@ -1,5 +1,5 @@
 import type { LockHolder, LockSnapshot } from "../../api/locks.ts";
-import type { Send } from "../../backend/store.ts";
+import type { SendRequest } from "../../backend/store.ts";
 import type { Keys } from "../../protocol/keys.ts";
 import { keysOf } from "../../protocol/keys.ts";
 import { ownerOf } from "../../protocol/token.ts";
@@ -36,7 +36,7 @@ export async function query(context: Context, settings: Settings, keys: Keys): P
 
 export async function* list(context: Context, settings: Settings, prefix: string): AsyncGenerator<LockSnapshot> {
   const seen = new Set<string>();
-  const send: Send = (command) =>
+  const send: SendRequest = (command) =>
     retryBriefly(context, settings, prefix, "list locks with prefix", (limited) => limited(command));
 
   const batch: Keys[] = [];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { lend } from "../../../adapters/database/postgres/connections.ts";
+import { lend } from "../../../adapters/database/postgres/guarded-transactions/pg.ts";
 
 test.each([
   ["COMMIT", true],

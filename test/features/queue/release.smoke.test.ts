@@ -14,16 +14,16 @@ async function waiting() {
     subscriber.disconnect();
   });
   const lock = inject("redisPrefix") + randomUUID();
-  const line = `queue.b0v5:${lock}`;
+  const queue = `queue.b0v5:${lock}`;
   const address = (letter: string) => `${lock}:${letter}`;
   const run = (script: string, letter: string, ms: number, ...more: string[]) =>
-    redis.eval(script, 3, lock, `fence.7t5:${lock}`, line, `${id(letter)}:`, ms, 90_000, address(letter), ...more);
+    redis.eval(script, 3, lock, `fence.7t5:${lock}`, queue, `${id(letter)}:`, ms, 90_000, address(letter), ...more);
   const messages: string[] = [];
   subscriber.on("message", (_, message) => messages.push(message));
   await subscriber.subscribe(address("b"), address("c"));
   for (const letter of "acb") await run(QUEUE_ACQUIRE, letter, 60_000, "11000", "", "");
   return {
-    lapse: (letter: string) => redis.zincrby(line, -11_001, address(letter)),
+    lapse: (letter: string) => redis.zincrby(queue, -11_001, address(letter)),
     /** Returns the lock's new value and the IDs of the waiters that were notified. */
     async release(letter: string, keepFor = 0) {
       await run(QUEUE_RELEASE, letter, keepFor);

@@ -8,7 +8,7 @@ import { afterAll, expect, inject, test } from "vitest";
 import type { Lease, Transport } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { until } from "../../support/until.ts";
-import { FENCE, LINE, LONGEST_PLACE, RECORD } from "./keys.ts";
+import { FENCE, LONGEST_PLACE, QUEUE, RECORD } from "./keys.ts";
 import { RELEASED, today, type Version } from "./versions.ts";
 
 const redis = new Redis(inject("redisUrl"));
@@ -70,12 +70,12 @@ async function stored(name: string): Promise<{ value: string | null; time: numbe
 
 /** Gives every queue entry the maximum TTL, so that none expires on a busy machine. Returns the new expiry. */
 async function prolongPlaces(name: string): Promise<number> {
-  const line = `${LINE}${prefix}${name}`;
+  const queue = `${QUEUE}${prefix}${name}`;
   const lapses = (await stored(name)).time + LONGEST_PLACE;
   // Queue entries have small scores, and expiry times have large ones.
-  const times = await redis.zrangebyscore(line, 1e12, "+inf", "WITHSCORES");
+  const times = await redis.zrangebyscore(queue, 1e12, "+inf", "WITHSCORES");
   for (let at = 0; at < times.length; at += 2)
-    await redis.zadd(line, `${lapses + (Number(times[at + 1]) % 1)}`, times[at] as string);
+    await redis.zadd(queue, `${lapses + (Number(times[at + 1]) % 1)}`, times[at] as string);
   return lapses;
 }
 
@@ -90,7 +90,7 @@ async function nextInLine(name: string) {
   const process = observed(ab04b0e.ioredis(redis));
   const locks = ab04b0e.createLocks(process.transport, { ...options, clock });
   const worker = working((work) => locks.request(name, work));
-  const last = () => redis.zrange(`${LINE}${prefix}${name}`, "-1", "-1", "WITHSCORES");
+  const last = () => redis.zrange(`${QUEUE}${prefix}${name}`, "-1", "-1", "WITHSCORES");
   // An integer score means that the waiter has subscribed.
   await until(async () => /^\d{13}$/.test((await last())[1] ?? ""), "nobody listens");
   const lapses = await prolongPlaces(name);
@@ -171,7 +171,7 @@ test.concurrent("a waiter of ab04b0e does not start on any other message", async
   });
   expect(await first.release()).toBe(true);
   // Anything that the release published arrives before this message.
-  const [place = ""] = await redis.zrange(`${LINE}${prefix}${name}`, "0", "0");
+  const [place = ""] = await redis.zrange(`${QUEUE}${prefix}${name}`, "0", "0");
   await redis.publish(place.split(" ")[0] as string, "the last");
   await until(async () => waiter.process.messages.includes("the last"), "no message");
   expect(hasBegun).toBe(false);

@@ -8,9 +8,9 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import {
   FENCE,
   HOLDERS,
-  LINE,
   LONGEST_PLACE,
   PLACES,
+  QUEUE,
   RECORD,
   RECORDED,
   RESULT,
@@ -129,9 +129,9 @@ async function stand(lock: string, lasting: number): Promise<void> {
   const until = Number(seconds) * 1000 + Math.floor(Number(micros) / 1000) + lasting;
   const listening = "holdfast:wJ7qx59i/dIZzMusCLrK";
   const polling = "tXJsZ31lcSFKz1bfz1ogRxb";
-  await redis.zadd(LINE + prefix + lock, 1, `${listening} ttiX7780v98jyyrWyla73Ja w1`, 2, `${polling} ${polling}`);
-  await redis.zadd(LINE + prefix + lock, until, listening, until, polling);
-  await redis.pexpire(LINE + prefix + lock, 60_000);
+  await redis.zadd(QUEUE + prefix + lock, 1, `${listening} ttiX7780v98jyyrWyla73Ja w1`, 2, `${polling} ${polling}`);
+  await redis.zadd(QUEUE + prefix + lock, until, listening, until, polling);
+  await redis.pexpire(QUEUE + prefix + lock, 60_000);
 }
 
 test.concurrent("a new waiter queues behind the stored entries until they expire", async () => {
@@ -253,8 +253,8 @@ test.concurrent.each(Object.entries(PLACES))("a waiter of ab04b0e %s", async (_,
   const locks = createLocks(ioredis(redis), { prefix });
   const lock = name();
   const lease = await locks.acquire(lock);
-  await redis.zadd(LINE + prefix + lock, 1, `${who} ${token}`);
-  await writeTimes(LINE + prefix + lock, { [who]: lapses });
+  await redis.zadd(QUEUE + prefix + lock, 1, `${who} ${token}`);
+  await writeTimes(QUEUE + prefix + lock, { [who]: lapses });
   expect(await lease.release()).toBe(true);
   expect(await redis.get(prefix + lock)).toBe(isNext ? `?${token}` : null);
   expect((await locks.query(lock)).waiting).toBeUndefined();

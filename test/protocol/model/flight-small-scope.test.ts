@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { PORTS } from "../../../adapters/js-scripts/all.ts";
+import type { ScriptPort } from "../../../adapters/js-scripts/lock-scripts.ts";
 import { MemoryData } from "../../../adapters/memory/data.ts";
-import { PORTS } from "../../../adapters/ports/all.ts";
-import type { ScriptPort } from "../../../adapters/ports/lock-scripts.ts";
 import { ENOUGH } from "./small-scope/explore.ts";
 
 const LOCK = "lock:x";

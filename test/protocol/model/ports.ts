@@ -40,7 +40,7 @@ export const keysOf = (script: string, key: string): string[] =>
     : [
         key,
         recordOf(key),
-        /^(line-|shared-|query)/.test(script) ? queueOf(key) : resultOf(key),
+        /^(queue-|shared-|query)/.test(script) ? queueOf(key) : resultOf(key),
         ...(script.startsWith("shared-") ? [holdersOf(key)] : []),
       ];
 
@@ -54,7 +54,7 @@ export const SMALL = 1e6;
  * waiter or holder with its remaining milliseconds and the fraction of its score, which encodes flags. A released
  * holder has a negative score.
  */
-export function lineOf(members: Member[], now: number): string {
+export function describeMembers(members: Member[], now: number): string {
   const isTime = (score: number) => Math.abs(score) > 1e12;
   const places = members
     .filter(([, score]) => !isTime(score))
@@ -119,7 +119,9 @@ export async function runPorts(backend: Ports, { steps, keys, times }: Run): Pro
     backend.setTime(now + passed);
     const entries = backend
       .entries()
-      .map((entry) => (isSet(entry.key) ? { ...entry, value: lineOf(JSON.parse(entry.value), now + passed) } : entry));
+      .map((entry) =>
+        isSet(entry.key) ? { ...entry, value: describeMembers(JSON.parse(entry.value), now + passed) } : entry,
+      );
     states.push({ reply: answer, keys: entries });
   }
   return states;

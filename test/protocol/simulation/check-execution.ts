@@ -19,11 +19,11 @@ export function checkExecution(witness: Witness, execution: Execution): void {
   facts.denied ||= message.denied;
   if (Array.isArray(reply) && /^(busy|relayed)$/.test(`${reply[0]}`) && kind === "acquire")
     witness.busy.add(labelOf(token));
-  if (kind === "line-acquire" && Array.isArray(reply) && /^(busy|handed|watch|waiting)$/.test(`${reply[0]}`))
+  if (kind === "queue-acquire" && Array.isArray(reply) && /^(busy|handed|watch|waiting)$/.test(`${reply[0]}`))
     witness.busy.add(labelOf(token));
   checkKeys(witness, execution, facts);
   if (kind === "force" && before && after && after.value !== before.value) witness.evict(before.value, "force");
-  const gives = ["release", "delete-if", "line-release"].includes(kind);
+  const gives = ["release", "delete-if", "queue-release"].includes(kind);
   if (gives && before?.value === token && facts.shared) facts.evicted ??= "a shared lease";
   const given = newHolder(before?.value, after?.value);
   const holder = given?.replace("?", "");
@@ -73,7 +73,7 @@ function note(
   else
     facts.ranOut ||=
       kind === "force" ? outcome === "gone" : kind === "acquire" && /^(busy|relayed)$/.test(`${outcome}`);
-  if (!["release", "delete-if", "line-release"].includes(kind)) return;
+  if (!["release", "delete-if", "queue-release"].includes(kind)) return;
   if (kind !== "delete-if" || outcome === 1) {
     // A release with `fence: false` writes no record, so it cannot make up for one that Redis has lost.
     facts.lossesThen = more[1] === "" && !recordBefore?.includes(facts.id) ? -1 : server.losses;

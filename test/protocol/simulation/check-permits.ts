@@ -21,7 +21,7 @@ export function checkOthers(
       if (now !== end) witness.fail(5, `${kind} of ${label} changed the permit of ${labelOf(other)}`);
     } else if (before.value?.[0] === "?") continue;
     else if (
-      now === undefined ? !/^(release|line-release|shared-release|delete-if)$/.test(kind) : now < end && end % 1 === 0
+      now === undefined ? !/^(release|queue-release|shared-release|delete-if)$/.test(kind) : now < end && end % 1 === 0
     )
       witness.fail(5, `${kind} of ${label} shortened its TTL`);
   }

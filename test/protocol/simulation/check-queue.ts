@@ -14,16 +14,16 @@ const IMPOSSIBLE = 12_000;
 /**
  * Checks how one request changed the wait queue, by comparing the keys before and after. This holds under any fault.
  */
-export function checkLine(witness: Witness, execution: Execution): void {
+export function checkQueue(witness: Witness, execution: Execution): void {
   const { message, companyBefore: before, companyAfter: after, clock, recordBefore = "" } = execution;
-  const due = before.line.filter(({ token, lapses }) => {
+  const due = before.queue.filter(({ token, lapses }) => {
     const left = lapses - Math.floor(clock);
     return left > 0 && left < IMPOSSIBLE && !recordBefore.includes(idOf(token)) && !before.listed.has(token);
   });
-  const leaves = /^(line|shared)-release$/.test(message.kind);
+  const leaves = /^(queue|shared)-release$/.test(message.kind);
   const waiting = due.filter(({ token }) => !after.places.has(token) && !(leaves && token === message.token));
   for (const place of waiting) {
-    const now = after.line.find(({ token, address }) => token === place.token && address === place.address);
+    const now = after.queue.find(({ token, address }) => token === place.token && address === place.address);
     if (now?.since !== place.since || (now.lapses !== place.lapses && place.address !== message.more[2]))
       witness.fail(
         12,
@@ -49,13 +49,13 @@ const hasRoom = ({ value, fence, places }: Company, token: string) =>
 function checkTurn(witness: Witness, execution: Execution, token: string, first: Place | undefined): void {
   const { message, companyBefore: before, companyAfter: after } = execution;
   const label = labelOf(token);
-  const place = before.line.find((each) => each.token === token);
+  const place = before.queue.find((each) => each.token === token);
   if (after.handed.has(token)) {
     const longer = Math.floor(after.places.get(token) as number) - (place?.lapses ?? 0);
     if (longer) witness.fail(14, `the lock is handed to ${label} for ${longer} ms longer than its queue entry lasts`);
     if (witness.tokens.get(idOf(token))?.client.dead) witness.count("queue: handed to a waiter that had crashed");
   }
-  if (!first || (place && before.line.indexOf(place) < before.line.indexOf(first))) return;
+  if (!first || (place && before.queue.indexOf(place) < before.queue.indexOf(first))) return;
   if (token === message.token) {
     if (message.kind === "force" || witness.requests.thieves.has(label)) return;
     // A new caller that is not `fair` may acquire a free lock.
@@ -74,7 +74,7 @@ function checkRelease(witness: Witness, execution: Execution, first: Place | und
   // An entry under another address is harmless once Redis knows that its token is spent.
   const isSpent =
     after.listed.has(message.token) || execution.server.peek(message.record)?.value.includes(idOf(message.token));
-  if (after.line.some(({ token, address }) => token === message.token && (!isSpent || address === message.more[2])))
+  if (after.queue.some(({ token, address }) => token === message.token && (!isSpent || address === message.more[2])))
     witness.fail(14, `${label} has left the queue but still has an entry`);
 }
 
@@ -83,14 +83,14 @@ function checkPlace(witness: Witness, { message, companyBefore, companyAfter, cl
   const [, , address, , waited] = message.more;
   const label = labelOf(message.token);
   const isOwn = (place: Place) => place.token === message.token && place.address === address;
-  const place = companyAfter.line.find(isOwn);
+  const place = companyAfter.queue.find(isOwn);
   const life = place ? place.lapses - Math.floor(clock) : 0;
   if (life < PLACE_TTL || life > (address === idOf(message.token) ? LONGEST_PLACE_TTL : PLACE_TTL))
     witness.fail(14, `${label} has a queue entry with a TTL of ${life} ms`);
   if (!place) return;
-  const old = companyBefore.line.find(isOwn);
+  const old = companyBefore.queue.find(isOwn);
   if (old?.since === place.since) return;
   if (waited) witness.count("queue entry: restored");
-  if (waited ? place.since !== Math.floor(clock) - Number(waited) : place !== companyAfter.line.at(-1))
+  if (waited ? place.since !== Math.floor(clock) - Number(waited) : place !== companyAfter.queue.at(-1))
     witness.fail(12, `${label} gets the wrong position in the queue`);
 }

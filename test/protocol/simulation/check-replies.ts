@@ -5,7 +5,7 @@ import type { Witness } from "./witness.ts";
 export function checkReply(witness: Witness, message: Message, value: unknown): void {
   const { kind, client, token } = message;
   witness.election?.crowd.delivered(message, witness.world.timeline.now);
-  if (["acquire", "set", "line-acquire", "shared-acquire"].includes(kind)) checkLateGrant(witness, message, value);
+  if (["acquire", "set", "queue-acquire", "shared-acquire"].includes(kind)) checkLateGrant(witness, message, value);
   if (kind === "extend" || kind === "shared-extend") checkLateRenewal(witness, message, value);
   witness.waits.replied(message, value);
   if (!["extend", "verify", "shared-extend"].includes(kind) || !Array.isArray(value) || value[0] === "held") return;

@@ -50,7 +50,7 @@ export class Companies {
     facts.spent ||= outcome === "spent";
     if (
       /^(busy|relayed|handed|watch|waiting|gone)$/.test(`${outcome}`) &&
-      /^(acquire|line-acquire|shared-acquire|force)$/.test(kind)
+      /^(acquire|queue-acquire|shared-acquire|force)$/.test(kind)
     )
       witness.busy.add(labelOf(token));
 
@@ -74,7 +74,7 @@ export class Companies {
     if (fresh.length) this.#granted(execution, facts, before, after, fresh);
     const others = fresh.filter((each) => each !== token).length;
     if (others) witness.count(`${kind}: let ${others > 1 ? "several" : "one"} in`);
-    if (/^(release|line-release|shared-release|delete-if)$/.test(kind) && (kind !== "delete-if" || outcome === 1)) {
+    if (/^(release|queue-release|shared-release|delete-if)$/.test(kind) && (kind !== "delete-if" || outcome === 1)) {
       facts.releasedAt ??= server.clock();
       facts.lossesThen = server.losses;
     }

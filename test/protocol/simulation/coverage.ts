@@ -21,7 +21,7 @@ export function tallyExecution(witness: Witness, execution: Execution): void {
   if (executions === 1 && number < (latest[store] ?? 0)) witness.count("message: overtaken by a later one");
   latest[store] = Math.max(number, latest[store] ?? 0);
   if (timeline.now - sentAt > client.plan.commandTimeout) witness.count("message: executed after its sender gave up");
-  const outcome = Array.isArray(reply) ? reply[0] : kind === "line-release" && Number(reply) > 1 ? "granted" : reply;
+  const outcome = Array.isArray(reply) ? reply[0] : kind === "queue-release" && Number(reply) > 1 ? "granted" : reply;
   if (kind === "quorum-acquire" && outcome === "granted" && server.uptime() * 1000 < (plan.quorum?.maxTtl ?? longest))
     witness.count("quorum-acquire: granted by a recently started server");
   witness.count(kind === "shared-query" ? "shared-query: answered" : `${kind}: ${outcome}${detailOf(execution)}`);
@@ -55,14 +55,14 @@ function detailOf({ message, before, after, recordBefore = "", reply }: Executio
     case "quorum-repair gone":
       return after ? ", taken" : /[,!]/.test(recordBefore.charAt(at - 1)) ? ", spent" : ", late";
     case "shared-acquire granted":
-    case "line-acquire granted":
+    case "queue-acquire granted":
       return before?.value === `?${token}` ? ", it was handed it" : own ? ", replayed" : "";
     case "shared-release freed":
-    case "line-release freed":
+    case "queue-release freed":
       if (handsOn) return before?.value === `?${token}` ? ", handed over unseen" : ", handed over";
       return more[0] === "0" ? "" : ", and kept";
     default:
-      return kind === "line-acquire" && handsOn ? ", a free lock went to another" : "";
+      return kind === "queue-acquire" && handsOn ? ", a free lock went to another" : "";
   }
 }
 
@@ -90,10 +90,10 @@ const OF_ONE_SERVER = names(`
 `);
 
 const OF_A_LINE = names(`
-  line-acquire: granted | granted, it was handed it | granted, replayed | busy | handed | watch | waiting | spent
-  line-acquire: busy, a free lock went to another | handed, a free lock went to another
-  line-release: freed | freed, handed over | freed, handed over unseen | freed, and kept
-  line-release: granted | gone | forced | unrecorded
+  queue-acquire: granted | granted, it was handed it | granted, replayed | busy | handed | watch | waiting | spent
+  queue-acquire: busy, a free lock went to another | handed, a free lock went to another
+  queue-release: freed | freed, handed over | freed, handed over unseen | freed, and kept
+  queue-release: granted | gone | forced | unrecorded
   join: held | gone
   message: received | no subscriber
   server: NOPERM | OOM | TRYAGAIN

@@ -12,7 +12,7 @@ export interface Company {
   handed: Set<string>;
   /** The current and recent shared holders. */
   listed: Set<string>;
-  line: Place[];
+  queue: Place[];
 }
 
 /** A queue entry. Times are on the server's clock. */
@@ -41,13 +41,13 @@ export function companyOf(server: Server, lock: string): Company {
   const alone: typeof listed = value === undefined ? [] : [[value.replace("?", ""), expires]];
   const holders = fence ? listed.filter(([, end]) => end > now) : alone;
   const members = membersOf(server, `queue.b0v5:${lock}`);
-  const line: Place[] = [];
+  const queue: Place[] = [];
   for (const [member, score] of members) {
     const space = member.indexOf(" ");
     if (space < 0) continue;
     const address = member.slice(0, space);
     const lapses = Math.floor(members.find(([each]) => each === address)?.[1] ?? 0);
-    line.push({ token: member.slice(space + 1), address, since: EPOCH + score, lapses });
+    queue.push({ token: member.slice(space + 1), address, since: EPOCH + score, lapses });
   }
   return {
     value,
@@ -56,6 +56,6 @@ export function companyOf(server: Server, lock: string): Company {
     places: new Map(holders),
     handed: new Set(holders.filter(([, end]) => (fence ? end % 1 : value?.[0] === "?")).map(([token]) => token)),
     listed: new Set(listed.map(([token]) => token)),
-    line,
+    queue,
   };
 }

@@ -11,7 +11,7 @@ function needsMemory({ kind, token, lock, more }: Message, server: Server): bool
   const newcomer = held === undefined && (kind === "acquire" || !(waited || fair));
   switch (kind) {
     case "acquire":
-    case "line-acquire":
+    case "queue-acquire":
     case "shared-acquire":
       return newcomer;
     case "set":

@@ -1,7 +1,7 @@
 // Gives the simulation and the model checker access to the names of the scripts and their JavaScript ports.
 import { createHash } from "node:crypto";
+import { PORTS } from "../../../adapters/js-scripts/all.ts";
 import { MemoryData } from "../../../adapters/memory/data.ts";
-import { PORTS } from "../../../adapters/ports/all.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
 import type { ScriptName } from "../../../src/protocol/signatures.ts";
 

@@ -187,7 +187,7 @@ export class Waits {
     const now = this.#now;
     const clock = server.clock();
     const at = (moment: number) => now + (moment - clock) / server.rate;
-    const place = company.line.find(({ token, lapses }) => token === wait.token && lapses > clock);
+    const place = company.queue.find(({ token, lapses }) => token === wait.token && lapses > clock);
     if (wait.lapses <= now) this.#witness.count("queue entry: expired");
     wait.lapses = place ? at(place.lapses) : Infinity;
     wait.lostAt = place || company.places.has(wait.token) ? Infinity : Math.min(wait.lostAt, now);
@@ -242,9 +242,9 @@ export class Waits {
 }
 
 /** When the lock expires, or has a free permit with no earlier waiter left, on the server's clock. */
-function opensAt({ expires, fence, places, line }: Company, token: string): number {
+function opensAt({ expires, fence, places, queue }: Company, token: string): number {
   if (!fence || limitOf(token) === 1) return expires;
   const room = [...places.values()].sort((one, other) => other - one)[limitOf(token) - 1] ?? 0;
-  const rank = line.findIndex((place) => place.token === token);
-  return Math.min(expires, Math.max(room, ...line.slice(0, rank).map(({ lapses }) => lapses)));
+  const rank = queue.findIndex((place) => place.token === token);
+  return Math.min(expires, Math.max(room, ...queue.slice(0, rank).map(({ lapses }) => lapses)));
 }

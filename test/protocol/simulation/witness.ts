@@ -2,7 +2,7 @@ import type { LockEvent } from "../../../src/index.ts";
 import { checkBeliefs } from "./check-beliefs.ts";
 import { checkExecution } from "./check-execution.ts";
 import { checkLost } from "./check-leases.ts";
-import { checkLine } from "./check-queue.ts";
+import { checkQueue } from "./check-queue.ts";
 import { Election } from "./check-quorum.ts";
 import { Companies } from "./check-sharing.ts";
 import type { Client } from "./client.ts";
@@ -81,7 +81,7 @@ export class Witness {
     if (message.kind === "quorum-release") this.election?.given(message, facts);
     // The request may reach one server late, after the others have replied that the lock is free.
     if (message.kind === "force" && this.election) facts.byForce = true;
-    if (["release", "delete-if", "quorum-release", "line-release", "shared-release"].includes(message.kind))
+    if (["release", "delete-if", "quorum-release", "queue-release", "shared-release"].includes(message.kind))
       facts.releaseSent = true;
   }
 
@@ -92,7 +92,7 @@ export class Witness {
     }
     if (this.companies) this.companies.executed(execution);
     else checkExecution(this, execution);
-    checkLine(this, execution);
+    checkQueue(this, execution);
     this.waits.executed(execution);
   }
 

@@ -1,7 +1,7 @@
 // The REST adapter in virtual time, with a `fetch` that runs the JavaScript ports of the scripts.
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { portOf } from "../../../../adapters/js-scripts/all.ts";
 import { MemoryData } from "../../../../adapters/memory/data.ts";
-import { portOf } from "../../../../adapters/ports/all.ts";
 import { type Fetch, upstash } from "../../../../adapters/upstash.ts";
 import { createLocks } from "../../../../src/index.ts";
 import { noUnhandledRejections, outcome } from "../../../support/outcome.ts";

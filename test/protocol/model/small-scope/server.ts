@@ -60,8 +60,8 @@ function judge(world: World, request: Request, before: Stored | undefined, { out
   }
   if (outcome === "granted" && world.grants.find((each) => each.token === token)?.fence !== fence)
     throw new Broken("a replay changed the fencing token");
-  if (kind === "release" || kind === "line-release") leave(world, token);
-  if (kind === "line-acquire") stand(world, request, outcome);
+  if (kind === "release" || kind === "queue-release") leave(world, token);
+  if (kind === "queue-acquire") stand(world, request, outcome);
 }
 
 function grant(world: World, { kind, token, args }: Request, holder: string, fence: number): void {
@@ -70,7 +70,7 @@ function grant(world: World, { kind, token, args }: Request, holder: string, fen
   if (grants.some((each) => each.token === holder)) throw new Broken(`${kind} brought a lease back`);
   if (grants.some((each) => each.fence >= fence)) throw new Broken("the fencing token did not increase");
   // A new caller may skip the queue when the lock is free, unless it is `fair`.
-  const comes = kind === "line-acquire" && !args[5] && !args[6] && holder === token;
+  const comes = kind === "queue-acquire" && !args[5] && !args[6] && holder === token;
   const first = queue.find((queueEntry) => queueEntry.token === holder || !queueEntry.lapsed);
   if (!comes && first && first.token !== holder) throw new Broken("a caller overtook an earlier waiter");
   world.queue = queue.filter((queueEntry) => queueEntry.token !== holder);

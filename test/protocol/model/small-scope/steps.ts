@@ -35,7 +35,7 @@ function onRequest(request: Request, index: number, { calm, losses }: Scope, rul
     else world.requests.splice(index, 1);
     const reply = execute(world, request, rules);
     // No client waits for the reply to a release, or to a duplicate that a proxy sent.
-    if (kind !== "release" && kind !== "line-release" && !again) world.replies.push(reply);
+    if (kind !== "release" && kind !== "queue-release" && !again) world.replies.push(reply);
   };
   const found: Step[] = [{ label: () => `${label()} executed`, take: run(false) }];
   if (!again && !calm) found.push({ label: () => `${label()} executed, and a copy stays behind`, take: run(true) });
@@ -65,7 +65,7 @@ function receive(world: World, reply: Reply, scope: Scope, rules: Rules): void {
     if (outcome === "held") client.deadline = Math.max(client.deadline, deadline);
     else client.phase = "idle";
   }
-  if (client.phase !== "asking" || (kind !== "acquire" && kind !== "line-acquire")) return;
+  if (client.phase !== "asking" || (kind !== "acquire" && kind !== "queue-acquire")) return;
   if (outcome === "granted" && world.now < deadline) Object.assign(client, { phase: "holding", deadline, fence });
   else if (kind === "acquire" || outcome === "granted") giveUp(world, from, scope, rules);
   else if (outcome === "spent") goOn(world, from, scope, rules);
@@ -110,8 +110,8 @@ function ofClient(world: World, client: Client, index: number, scope: Scope, rul
     });
   if (phase === "asking") {
     if (!scope.calm) on("gives up", (world) => giveUp(world, index, scope, rules));
-    const asks = world.requests.some((each) => each.token === token && each.kind === "line-acquire");
-    if (scope.line && !asks) on("polls", (world) => ask(world, index, scope));
+    const asks = world.requests.some((each) => each.token === token && each.kind === "queue-acquire");
+    if (scope.queue && !asks) on("polls", (world) => ask(world, index, scope));
   }
   if (scope.losses && (phase === "asking" || phase === "holding"))
     on("crashes", (_, client) => {

@@ -1,7 +1,7 @@
 import type { Port } from "../../simulation/scripts.ts";
 
 /** The scripts sent by polling callers, queued callers, holders and operators. */
-export type Kind = "acquire" | "release" | "line-acquire" | "line-release" | "extend" | "query" | "force";
+export type Kind = "acquire" | "release" | "queue-acquire" | "queue-release" | "extend" | "query" | "force";
 
 /** Protocol rules that an exploration can disable. The tests find a counterexample for each. */
 export interface Rules {
@@ -111,7 +111,7 @@ export interface Scope {
    */
   losses?: boolean;
   /** The process of each client. Clients of one process refresh each other's queue entries. @default no wait queue */
-  line?: string[];
+  queue?: string[];
   /** Whether callers leave a free lock to earlier waiters, even on their first attempt. @default false */
   fair?: boolean;
   /** The labels of steps to take before the exploration starts. */
@@ -137,7 +137,7 @@ export const TICK = 1000;
 /**
  * The TTL outlasts one tick but not two. With a wait queue it is one tick longer, and also applies to queue entries.
  */
-export const ttlOf = ({ line }: Scope): number => (line ? 2500 : 1500);
+export const ttlOf = ({ queue }: Scope): number => (queue ? 2500 : 1500);
 
 /** The TTL of the record, which outlives every exploration. */
 const LIFE = 3_600_000;
@@ -146,11 +146,11 @@ const LIFE = 3_600_000;
 export const tokenOf = (client: number, nth: number): string => `t${client}${nth}${"-".repeat(20)}`;
 
 export function start(scope: Scope): World {
-  const { clients, operator, tries = 1, extends: extensions = 0, writes = 0, line = [] } = scope;
+  const { clients, operator, tries = 1, extends: extensions = 0, writes = 0, queue = [] } = scope;
   const client = (index: number): Client => ({
     phase: "asking",
     token: tokenOf(index, 0),
-    who: line[index] ?? "",
+    who: queue[index] ?? "",
     deadline: 0,
     fence: 0,
     tries: tries - 1,
@@ -187,12 +187,12 @@ function send(world: World, from: number, kind: Kind, ...args: (string | number)
 export function ask(world: World, from: number, scope: Scope): void {
   const { token, who, joinedAt } = world.clients[from] as Client;
   const ttl = ttlOf(scope);
-  if (!scope.line) send(world, from, "acquire", token, ttl, LIFE, "");
+  if (!scope.queue) send(world, from, "acquire", token, ttl, LIFE, "");
   else
     send(
       world,
       from,
-      "line-acquire",
+      "queue-acquire",
       token,
       ttl,
       LIFE,
@@ -207,9 +207,9 @@ export function extend(world: World, from: number, ttl: number): void {
   send(world, from, "extend", (world.clients[from] as Client).token, ttl);
 }
 
-export function giveBack(world: World, from: number, { line }: Scope, rest: number = 0): void {
+export function giveBack(world: World, from: number, { queue }: Scope, rest: number = 0): void {
   const { token, who } = world.clients[from] as Client;
-  if (line) send(world, from, "line-release", token, rest, LIFE, who);
+  if (queue) send(world, from, "queue-release", token, rest, LIFE, who);
   else send(world, from, "release", token, rest, LIFE);
 }
 

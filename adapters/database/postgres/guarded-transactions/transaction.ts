@@ -1,13 +1,13 @@
-import { LockLostError, LockOptionsError } from "../../../src/api/errors.ts";
-import { readObject, rejectOption } from "../../../src/core/settings.ts";
-import { MAX_TRIES, pause } from "../../engine/backoff.ts";
-import { type Guarded, quoted } from "../dialect.ts";
-import { codeOf } from "../errors.ts";
-import { type Client, methodCheck } from "../query.ts";
-import { borrow, type PgConnection, type PgPool } from "./connections.ts";
-import { isDisconnected } from "./errors.ts";
-import { STILL_GUARDED } from "./guard.ts";
+import { LockLostError, LockOptionsError } from "../../../../src/api/errors.ts";
+import { readObject, rejectOption } from "../../../../src/core/settings.ts";
+import { MAX_TRIES, pause } from "../../../engine/backoff.ts";
+import { type Guarded, quoted } from "../../dialect.ts";
+import { codeOf } from "../../errors.ts";
+import { type Client, methodCheck } from "../../query.ts";
+import { isDisconnected } from "../errors.ts";
+import { STILL_GUARDED } from "./guard-sql.ts";
 import { type BoundKysely, compiled, protect } from "./kysely.ts";
+import { borrow, type PgConnection, type PgPool } from "./pg.ts";
 import { confine } from "./postgres-js.ts";
 
 /** Options for `transaction`. */

@@ -1,6 +1,6 @@
-import { type Dialect, hexOf, quoted } from "../dialect.ts";
-import type { BlockerSql } from "./blocked.ts";
-import { advisoryLock, GUARD_MARK, NOW, type PgTable } from "./sql.ts";
+import { type Dialect, hexOf, quoted } from "../../dialect.ts";
+import { advisoryLock, GUARD_MARK, NOW, type PgTable } from "../sql.ts";
+import type { BlockerSql } from "./blocked-steps.ts";
 
 /** The guard sets this until its transaction ends. */
 const GUARD_SETTING = "holdfast.guarded";

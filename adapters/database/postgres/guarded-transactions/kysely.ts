@@ -1,4 +1,4 @@
-import { lend, type Send, surviveErrors } from "./connections.ts";
+import { lend, type SendStatement, surviveErrors } from "./pg.ts";
 
 /** Kysely, bound to one connection. */
 export interface BoundKysely {
@@ -6,7 +6,7 @@ export interface BoundKysely {
 }
 
 interface KyselyConnection {
-  executeQuery: Send;
+  executeQuery: SendStatement;
 }
 
 /** Forwards server messages and socket events to a pg client. */

@@ -15,13 +15,13 @@ export const PORTS: Readonly<Record<ScriptName, ScriptPort>> = {
   query,
   scan,
   join,
-  "line-acquire": queueAcquire,
-  "line-release": queueRelease,
+  "queue-acquire": queueAcquire,
+  "queue-release": queueRelease,
   "shared-acquire": sharedAcquire,
   "shared-extend": sharedExtend,
   "shared-release": sharedRelease,
   "shared-query": sharedQuery,
-  // These stores never lose their locks in a restart, so the reply omits the run ID and the uptime.
+  // These backends never lose their locks in a restart, so the reply omits the run ID and the uptime.
   "quorum-acquire": quorumAcquire,
   "quorum-extend": quorumExtend,
   "quorum-repair": quorumRepair,
@@ -31,7 +31,7 @@ export const PORTS: Readonly<Record<ScriptName, ScriptPort>> = {
   "flight-query": flightQuery,
   "flight-store": flightStore,
   "result-release": storingResult(release),
-  "result-line-release": storingResult(queueRelease),
+  "result-queue-release": storingResult(queueRelease),
 };
 
 /** Looks up the port of a script by its Lua source. */

@@ -9,7 +9,7 @@ import {
   SPENT,
 } from "../../src/protocol/formats.ts";
 import { ID_LENGTH, idOf } from "../../src/protocol/token.ts";
-import type { Store } from "./store.ts";
+import type { Keyspace } from "./keyspace.ts";
 
 /** An immutable copy of a record. Its methods take a token or just its ID. */
 export class LockRecord {
@@ -93,7 +93,7 @@ export function readRecord(text = ""): LockRecord {
  * Stores the record with a new grant and returns its fencing token, which is larger than the last one and at least the
  * server's time in microseconds.
  */
-export function recordGrant(data: Store, key: string, record: LockRecord, token: string, recordTtl: string): string {
+export function recordGrant(data: Keyspace, key: string, record: LockRecord, token: string, recordTtl: string): string {
   const now = data.time();
   const fence = Math.max(Number(record.lastFence) + 1, now);
   if (fence > Number.MAX_SAFE_INTEGER) throw new Error("ERR the last fence of this name is too large");

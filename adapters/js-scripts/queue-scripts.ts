@@ -10,21 +10,21 @@ import {
 } from "../../src/protocol/formats.ts";
 import { readArguments } from "../../src/protocol/signatures.ts";
 import { belongsTo, idOf, isKeptValue, isReservedValue, isTaggedValue, RESERVED } from "../../src/protocol/token.ts";
+import { type Keyspace, readSorted, writeSorted } from "./keyspace.ts";
 import { grant, notifyFlight, release, reply, type ScriptPort } from "./lock-scripts.ts";
 import { type LockRecord, readRecord, recordGrant } from "./record.ts";
 import type { SortedSet } from "./sorted-set.ts";
-import { readSorted, type Store, writeSorted } from "./store.ts";
 
 /** An unchanged queue is rewritten once its remaining TTL falls below this many milliseconds. */
 const REFRESH_BELOW = 45_000;
 
 /** A wait queue as a sorted set: first the queue entries, then the addresses, scored by when their entries expire. */
 export class Queue {
-  readonly #data: Store;
+  readonly #data: Keyspace;
   readonly #key: string;
   readonly members: SortedSet;
 
-  constructor(data: Store, key: string) {
+  constructor(data: Keyspace, key: string) {
     this.#data = data;
     this.#key = key;
     this.members = readSorted(data, key);
@@ -50,7 +50,7 @@ export class Queue {
     writeSorted(this.#data, this.#key, this.members, px);
   }
 
-  /** How many milliseconds an address lasts beyond the `ttl` that it asks for. See `Store.queueSlack`. */
+  /** How many milliseconds an address lasts beyond the `ttl` that it asks for. See `Keyspace.queueSlack`. */
   slackFor(address: string, ttl: number): number {
     const { queueSlack } = this.#data;
     if (!queueSlack) return 0;
@@ -99,13 +99,13 @@ export class QueueScript {
   /** The record as it was when the script began, and the caller's mark in it. */
   readonly record: LockRecord;
   readonly mark: string | undefined;
-  readonly #data: Store;
+  readonly #data: Keyspace;
   readonly #keys: Parameters<ScriptPort>[1];
   readonly #recordTtl: string;
 
-  constructor(data: Store, keys: Parameters<ScriptPort>[1], args: string[]) {
+  constructor(data: Keyspace, keys: Parameters<ScriptPort>[1], args: string[]) {
     // Every queue script has these three arguments in the same positions.
-    const { token, recordTtl, address } = readArguments("line-acquire", args);
+    const { token, recordTtl, address } = readArguments("queue-acquire", args);
     this.#data = data;
     this.#keys = keys;
     this.#recordTtl = recordTtl;
@@ -170,7 +170,7 @@ export class QueueScript {
 
   /** Adds or refreshes the queue entry of a caller that has to wait. */
   enqueue(held: string, left: number, args: string[]): unknown[] {
-    const { address, entryTtl, waited } = readArguments("line-acquire", args);
+    const { address, entryTtl, waited } = readArguments("queue-acquire", args);
     if (!entryTtl) return reply("busy", left, "", held);
 
     const { queue, entry, now } = this;
@@ -202,7 +202,7 @@ export class QueueScript {
 
 export const queueAcquire: ScriptPort = (data, keys, args) => {
   const [lock] = keys;
-  const { token, ttl, waited, fair } = readArguments("line-acquire", args);
+  const { token, ttl, waited, fair } = readArguments("queue-acquire", args);
   let held = data.get(lock);
   const mayOvertake = !waited && !fair;
   if (held === undefined && mayOvertake) return grant(data, keys, held, args);
@@ -239,7 +239,7 @@ const releaseOrHandOver: ScriptPort = (data, keys, args) => {
   const hasQueue = data.pttl(queueKey) !== -2;
   if (!hasQueue) return release(data, keys, args);
 
-  const { token, keepFor, address, nextToken, nextTtl } = readArguments("line-release", args);
+  const { token, keepFor, address, nextToken, nextTtl } = readArguments("queue-release", args);
   const holds = belongsTo(data.get(lock), token);
   const script = new QueueScript(data, keys, args);
   const [firstEntry] = script.queue.members.at(0) ?? [];

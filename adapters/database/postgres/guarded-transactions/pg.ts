@@ -1,9 +1,9 @@
 // The connection handling that pg leaves to users of its pool, and that query builders omit.
 
-export type Send = (...args: unknown[]) => Promise<{ command?: string }>;
+export type SendStatement = (...args: unknown[]) => Promise<{ command?: string }>;
 
 export interface PgConnection {
-  query: Send;
+  query: SendStatement;
   release(isBroken: boolean): void;
 }
 
@@ -40,12 +40,12 @@ export const ended = (): Error => Object.assign(new Error(ENDED), { code: "HF002
  */
 export function lend<Connection extends object>(connection: Connection, method: keyof Connection): Loan<Connection> {
   let state: "open" | "ending" | "ended" = "open";
-  const send: Send = (statement, ...more) => {
+  const send: SendStatement = (statement, ...more) => {
     const { text, sql } = Object(statement);
     const isEnd = END.test(text ?? sql ?? statement);
     if (!isEnd && state !== "open") return Promise.reject(ended());
 
-    const reply = (connection[method] as Send)(statement, ...more);
+    const reply = (connection[method] as SendStatement)(statement, ...more);
     if (!isEnd) return reply;
 
     state = "ending";

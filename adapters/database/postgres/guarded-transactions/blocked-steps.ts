@@ -1,15 +1,15 @@
 // What steps do while a guarded transaction blocks grants.
 
-import { AdapterError } from "../../../src/backend/adapter-error.ts";
-import { QUEUE, RECORD } from "../../../src/protocol/keys.ts";
-import { KEPT } from "../../../src/protocol/token.ts";
-import { Draft, LOCK, type Script } from "../../engine/draft.ts";
-import { type Change, HOUR, type State } from "../../engine/row.ts";
-import type { BlockedAttempt, StepResult } from "../../engine/store.ts";
-import { QueueScript } from "../../ports/queue-scripts.ts";
-import type { SqlStore } from "../dialect.ts";
-import { parseColumns } from "../results.ts";
-import { rowKeyOf } from "../row-key.ts";
+import { AdapterError } from "../../../../src/backend/adapter-error.ts";
+import { QUEUE, RECORD } from "../../../../src/protocol/keys.ts";
+import { KEPT } from "../../../../src/protocol/token.ts";
+import { Draft, LOCK, type Script } from "../../../engine/draft.ts";
+import { type Change, HOUR, type State } from "../../../engine/row.ts";
+import type { BlockedAttempt, StepResult } from "../../../engine/store.ts";
+import { QueueScript } from "../../../js-scripts/queue-scripts.ts";
+import type { SqlStore } from "../../dialect.ts";
+import { parseColumns } from "../../results.ts";
+import { rowKeyOf } from "../../row-key.ts";
 
 /** The SQL for the sessions that block a free lock. Both statements take its key. */
 export interface BlockerSql {

@@ -8,10 +8,10 @@ import {
 } from "../../src/protocol/formats.ts";
 import { readArguments } from "../../src/protocol/signatures.ts";
 import { KEPT, limitOf, RESERVED, sharedFenceOf, sharedValueOf } from "../../src/protocol/token.ts";
+import { type Keyspace, readSorted, writeSorted } from "./keyspace.ts";
 import { reply, type ScriptPort } from "./lock-scripts.ts";
 import { QueueScript } from "./queue-scripts.ts";
 import type { Member, SortedSet } from "./sorted-set.ts";
-import { readSorted, type Store, writeSorted } from "./store.ts";
 
 /** How many holders a waiter allows, including itself, or 0 if it wants an exclusive lock. */
 const sharingLimit = (token: string) => (limitOf(token) > 1 ? limitOf(token) : 0);
@@ -21,7 +21,7 @@ type TokenState = "holding" | "lost" | "ended" | "unknown";
 
 /** The holders of a shared lock. src/protocol/shared-scripts.ts explains their scores. */
 class Holders {
-  readonly #data: Store;
+  readonly #data: Keyspace;
   readonly #lock: string;
   readonly #key: string;
   readonly #now: number;
@@ -31,7 +31,7 @@ class Holders {
   /** The fencing token that all holders have in common while the lock is shared. */
   #fence: string | undefined;
 
-  constructor(data: Store, lock: string, key: string, now: number) {
+  constructor(data: Keyspace, lock: string, key: string, now: number) {
     this.#data = data;
     this.#lock = lock;
     this.#key = key;
@@ -153,7 +153,7 @@ class Holders {
 }
 
 function start(
-  data: Store,
+  data: Keyspace,
   keys: Parameters<ScriptPort>[1],
   args: string[],
 ): { script: QueueScript; holders: Holders } {

@@ -1,8 +1,8 @@
 import { readArguments } from "../../src/protocol/signatures.ts";
 import { isFlight } from "../../src/protocol/token.ts";
+import type { Keyspace } from "./keyspace.ts";
 import { acquire, type ScriptPort } from "./lock-scripts.ts";
 import { readRecord } from "./record.ts";
-import type { Store } from "./store.ts";
 
 interface Result {
   fence: string;
@@ -15,7 +15,7 @@ function resultIn(value = ""): Partial<Result> {
   return { fence, kind, text: kind === "=" ? value.slice(header.length) : "" };
 }
 
-function lastFence(data: Store, record: string): string {
+function lastFence(data: Keyspace, record: string): string {
   return String(Number(readRecord(data.get(record)).lastFence) || data.time());
 }
 

@@ -19,14 +19,14 @@ import {
   sharedFenceOf,
   withoutMarker,
 } from "../../src/protocol/token.ts";
+import { type Keyspace, readSorted } from "./keyspace.ts";
 import { readRecord, recordGrant } from "./record.ts";
-import { readSorted, type Store } from "./store.ts";
 
 /**
  * The JavaScript port of a Lua script. `keys` are the lock key, the record key and any other keys that the script uses.
  */
 export type ScriptPort = (
-  data: Store,
+  data: Keyspace,
   keys: [lock: string, record: string, more?: string, fourth?: string, fifth?: string],
   args: string[],
 ) => unknown;
@@ -37,7 +37,7 @@ export function reply(outcome: string, left = -1, fence = "", value = ""): unkno
 
 /** Grants the lock to a token that already holds it or may acquire it. `value` is the current value of the lock key. */
 export function grant(
-  data: Store,
+  data: Keyspace,
   [lock, recordKey]: Parameters<ScriptPort>[1],
   value: string | undefined,
   [token = "", ttl, recordTtl = ""]: string[],
@@ -130,7 +130,7 @@ export function storingResult(port: ScriptPort): ScriptPort {
 
 /** Mirrors `notify_flight`. `held` is the value that the lock key had before the script changed it. */
 export function notifyFlight(
-  data: Store,
+  data: Keyspace,
   keys: Parameters<ScriptPort>[1],
   args: string[],
   held = "",
