@@ -1,4 +1,4 @@
-import { startTcpProxy } from "../../test/support/tcp-proxy.ts";
+import { startTcpProxy } from "../../test/support/network/tcp-proxy.ts";
 import { median } from "../support/statistics.ts";
 import type { Locker } from "./lockers.ts";
 import { cleanup, portsOf, type Site, withPorts } from "./site.ts";

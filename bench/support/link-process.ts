@@ -1,6 +1,6 @@
 // Simulates network latency in a separate process, so that it does not take time from the process that measures.
 // links.ts starts it with the links as JSON. It prints its ports, and exits when its stdin closes.
-import { startTcpProxy } from "../../test/support/tcp-proxy.ts";
+import { startTcpProxy } from "../../test/support/network/tcp-proxy.ts";
 import type { Link } from "./links.ts";
 
 const links: Link[] = JSON.parse(process.argv[2] ?? "[]");

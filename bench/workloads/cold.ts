@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { startRestServer } from "../../test/support/rest-server.ts";
+import { startRestServer } from "../../test/support/upstash/server.ts";
 import type { Place } from "../contenders/contender.ts";
 import { ROOT } from "../support/built.ts";
 import { interleave, known, type Measures, series } from "../support/interleave.ts";

@@ -1,7 +1,7 @@
 // Runs a few tests of `npm run test:live` against the emulator. live.long.test.ts runs all of them.
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { startTcpProxy } from "../support/tcp-proxy.ts";
+import { startTcpProxy } from "../support/network/tcp-proxy.ts";
 import { runLive, startEmulator, startLive } from "./run.ts";
 
 const FEW = "release: a released lock is free";

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from "node:events";
 import { createLocks, type Lease, type Locks, type LocksOptions } from "../../../src/index.ts";
+import { startTcpProxy, type TcpProxy } from "../../support/network/tcp-proxy.ts";
 import { outcome } from "../../support/outcome.ts";
-import { startTcpProxy, type TcpProxy } from "../../support/tcp-proxy.ts";
 import type { Client, ClientOptions } from "./entries.ts";
 
 /** One client behind its own proxy, and locks over it. */

@@ -1,6 +1,6 @@
 import { describe, test } from "vitest";
 import { createLocks, type Transport } from "../../../src/index.ts";
-import { serveHttp } from "../../support/http.ts";
+import { serveHttp } from "../../support/network/http.ts";
 import { outcome } from "../../support/outcome.ts";
 
 /** The content type and body of each response with status 429. */

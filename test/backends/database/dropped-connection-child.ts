@@ -1,7 +1,7 @@
 // Drops the connection of a guarded transaction for each client, keeps writing, and prints the outcomes.
 import { setTimeout as sleep } from "node:timers/promises";
 import { database } from "../../../adapters/database.ts";
-import { startTcpProxy } from "../../support/tcp-proxy.ts";
+import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { BUILDERS } from "./builders.ts";
 import { guardFixture } from "./guard-fixture.ts";
 

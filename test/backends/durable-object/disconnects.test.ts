@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { seededRandom } from "../../support/random.ts";
+import { seededRandom } from "../../support/random/random.ts";
 import { until } from "../../support/until.ts";
 import { fleet } from "./support/fleet.ts";
 

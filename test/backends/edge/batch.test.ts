@@ -1,9 +1,9 @@
 // What the two forms of the Upstash adapter send from workerd. docs/upstash.md has these counts.
 import { Miniflare } from "miniflare";
 import { expect, onTestFinished, test } from "vitest";
-import { startRedis } from "../../support/redis-server.ts";
-import { startRestServer } from "../../support/rest-server.ts";
-import { startTcpProxy } from "../../support/tcp-proxy.ts";
+import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
+import { startRedis } from "../../support/servers/redis.ts";
+import { startRestServer } from "../../support/upstash/server.ts";
 import { bundle } from "./support/bundle.ts";
 
 const FORMS = { fetch: "upstash(REST)", client: "upstash(client)" };

@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { vi } from "vitest";
 import type { MongoDatabase } from "../../../adapters/mongodb.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
-import { latch } from "../../support/fault-plan.ts";
+import { latch } from "../../support/network/fault-plan.ts";
 
 /** Resolves to how many commands of a burst the transport hands to the driver before it gets a response. */
 export async function countSlots(transport: Transport, db: MongoDatabase): Promise<number> {

@@ -2,8 +2,8 @@
 import { describe, expect, test } from "vitest";
 import type { interruptSignal } from "../../../examples/patterns/interrupt.ts";
 import type { Lease } from "../../../src/index.ts";
-import { MODES, virtualQueue } from "../../support/virtual-queue.ts";
-import { BLACK_HOLE } from "../../support/wire.ts";
+import { MODES, virtualQueue } from "../../support/virtual/queue.ts";
+import { BLACK_HOLE } from "../../support/virtual/wire.ts";
 import { sourceOf } from "../fleet.ts";
 
 const load = new Function("setTimeout", `${sourceOf("patterns/interrupt.ts")}return interruptSignal;`);

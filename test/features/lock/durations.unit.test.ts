@@ -3,8 +3,8 @@ import { memory } from "../../../adapters/memory.ts";
 import { readDuration } from "../../../src/core/settings.ts";
 import { createLocks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { durationLike, validDuration } from "../../support/durations.ts";
-import { fuzz } from "../../support/fuzz.ts";
+import { durationLike, validDuration } from "../../support/random/durations.ts";
+import { fuzz } from "../../support/random/fuzz.ts";
 
 const parse = (value: unknown) => readDuration("wait", value, 0, Infinity);
 

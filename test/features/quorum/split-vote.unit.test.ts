@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import type { LockEvent, Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { outcome, rejection } from "../../support/outcome.ts";
-import { DOWN } from "../../support/unit.ts";
-import { holdersOf, treat, type VirtualQuorum, virtualQuorum } from "../../support/virtual-quorum.ts";
-import { BLACK_HOLE, type Treatment } from "../../support/wire.ts";
+import { DOWN } from "../../support/virtual/helpers.ts";
+import { holdersOf, treat, type VirtualQuorum, virtualQuorum } from "../../support/virtual/quorum.ts";
+import { BLACK_HOLE, type Treatment } from "../../support/virtual/wire.ts";
 
 const tokenOf = (letter: string) => `t${letter.repeat(22)}`;
 const [A, B, C] = ["a", "b", "c"].map(tokenOf) as [string, string, string];

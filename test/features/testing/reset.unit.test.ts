@@ -6,7 +6,7 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
 import { exported } from "../../docs/exported.ts";
 import { sampleOf } from "../../docs/fleet.ts";
-import { AsyncFunction } from "../../docs/programs.ts";
+import { AsyncFunction } from "../../docs/samples/programs.ts";
 
 const cached = (locks: Locks, value: string) => singleFlight(locks, "cached", { keep: "1h" }, () => value);
 

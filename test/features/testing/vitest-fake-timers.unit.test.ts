@@ -3,7 +3,7 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { dateClock, faulty } from "../../../src/testing.ts";
 import { sampleOf } from "../../docs/fleet.ts";
-import { AsyncFunction } from "../../docs/programs.ts";
+import { AsyncFunction } from "../../docs/samples/programs.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -3,7 +3,7 @@ import Redis from "ioredis";
 import { afterAll, expect, inject, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Lease, type Locks, type SerializedLease } from "../../../src/index.ts";
-import { fuzz } from "../../support/fuzz.ts";
+import { fuzz } from "../../support/random/fuzz.ts";
 import { text, value } from "./arbitraries.ts";
 import { AUXILIARY, assertInside, ending, texts, type Watched, watched } from "./watch.ts";
 

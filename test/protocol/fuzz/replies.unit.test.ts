@@ -11,7 +11,7 @@ import {
 } from "../../../src/index.ts";
 import { RELEASE } from "../../../src/protocol/lock-scripts.ts";
 import { type VirtualClock, virtualClock } from "../../../src/testing/virtual-clock.ts";
-import { fuzz } from "../../support/fuzz.ts";
+import { fuzz } from "../../support/random/fuzz.ts";
 import { text, value } from "./arbitraries.ts";
 import { assertInside, ending, texts, type Watched, watched } from "./watch.ts";
 

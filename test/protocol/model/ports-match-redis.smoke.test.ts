@@ -1,5 +1,5 @@
 import { afterAll, test } from "vitest";
-import { fuzz } from "../../support/fuzz.ts";
+import { fuzz } from "../../support/random/fuzz.ts";
 import { close, compare, OF_AN_OBJECT, OF_MEMORY } from "./compare.ts";
 
 afterAll(close);

@@ -1,9 +1,9 @@
-// Writes chosen.txt: a small set of runs that together cover every fault, branch and failure listed in coverage.ts.
+// Writes chosen.txt: a small set of runs that together cover every fault, branch and failure in runner/coverage.ts.
 import { writeFileSync } from "node:fs";
-import { storesOf } from "./batch.ts";
 import { CHOSEN, planOfOptions } from "./chosen.ts";
-import { expectedWith } from "./coverage.ts";
 import { simulate } from "./run.ts";
+import { storesOf } from "./runner/batch.ts";
+import { expectedWith } from "./runner/coverage.ts";
 
 /** How many runs should cover each item, so that a code change rarely removes it from all of them. */
 const WORLDS_PER_ITEM = 8;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import type { Plan } from "./plan.ts";
-import { planOf } from "./planner.ts";
+import type { Plan } from "./planner/plan.ts";
+import { planOf } from "./planner/planner.ts";
 
 /** The file that choose.ts writes, with one line per run. */
 export const CHOSEN: URL = new URL("chosen.txt", import.meta.url);

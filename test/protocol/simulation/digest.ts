@@ -1,8 +1,8 @@
 // Prints a hash of each simulation run. A refactoring must not change the output.
 import { hash } from "node:crypto";
 import { chosenWorlds, planOfOptions } from "./chosen.ts";
-import { simulateFlights } from "./flights.ts";
 import { simulate } from "./run.ts";
+import { simulateFlights } from "./single-flight/simulate.ts";
 
 for (const options of chosenWorlds()) {
   const { digest } = await simulate(planOfOptions(options), true);

@@ -3,14 +3,14 @@ import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { ClientClock } from "./clock.ts";
-import { planOf } from "./planner.ts";
-import { seedsOf } from "./pool.ts";
-import { run } from "./process.ts";
-import { randomOf } from "./random.ts";
-import { checksOf } from "./report.ts";
+import { planOf } from "./planner/planner.ts";
 import { simulate } from "./run.ts";
-import { Timeline } from "./timeline.ts";
+import { seedsOf } from "./runner/pool.ts";
+import { run } from "./runner/process.ts";
+import { checksOf } from "./runner/report.ts";
+import { ClientClock } from "./world/clock.ts";
+import { randomOf } from "./world/random.ts";
+import { Timeline } from "./world/timeline.ts";
 
 test("a seed gives the same history regardless of earlier runs, recording or process", async () => {
   for (const seed of [1, 4, 12, 50, 113, 200, 281]) {
@@ -29,7 +29,7 @@ test("a seed gives the same history regardless of earlier runs, recording or pro
 });
 
 test("a failing seed shrinks to a smaller plan that reproduces the failure on its own", async () => {
-  const { code, output } = await run("shortening.ts", "--seed", "3");
+  const { code, output } = await run("runner/shortening.ts", "--seed", "3");
   expect(code).toBe(1);
   const [, invariant] = /breaks invariant (\d+)/.exec(output) ?? [];
   const [, before, after] = /shrunk from (\d+) parts to (\d+)/.exec(output) ?? [];
@@ -38,7 +38,7 @@ test("a failing seed shrinks to a smaller plan that reproduces the failure on it
   await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-plan-"));
   const plan = join(folder.path, "plan.json");
   writeFileSync(plan, output.slice(output.indexOf("{\n"), output.indexOf("\n}\n") + 2));
-  const again = await run("shortening.ts", "--plan", plan);
+  const again = await run("runner/shortening.ts", "--plan", plan);
   expect(again.code).toBe(1);
   expect(again.output).toContain(`breaks invariant ${invariant}`);
 });

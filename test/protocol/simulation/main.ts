@@ -1,14 +1,14 @@
 // `npm run simulate` runs many seeds on all cores, or prints the history of one seed.
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { storesOf } from "./batch.ts";
-import type { Plan } from "./plan.ts";
-import { planOf } from "./planner.ts";
-import { runInPool } from "./pool.ts";
-import { showProgress } from "./progress.ts";
-import { checksOf, reportLines } from "./report.ts";
+import type { Plan } from "./planner/plan.ts";
+import { planOf } from "./planner/planner.ts";
+import { shrink, sizeOf } from "./planner/shrink.ts";
 import { simulate } from "./run.ts";
-import { shrink, sizeOf } from "./shrink.ts";
+import { storesOf } from "./runner/batch.ts";
+import { runInPool } from "./runner/pool.ts";
+import { showProgress } from "./runner/progress.ts";
+import { checksOf, reportLines } from "./runner/report.ts";
 
 const HELP = `npm run simulate -- [options]
 

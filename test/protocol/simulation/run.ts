@@ -1,10 +1,10 @@
-import { checkEnd } from "./check-end.ts";
-import { schedule } from "./faults.ts";
-import type { Violation } from "./invariants.ts";
-import type { Plan } from "./plan.ts";
-import { runProgram } from "./tasks.ts";
-import { warmUp } from "./warm-up.ts";
-import { World } from "./world.ts";
+import { runProgram } from "./application/tasks.ts";
+import { checkEnd } from "./checks/end.ts";
+import type { Violation } from "./checks/invariants.ts";
+import type { Plan } from "./planner/plan.ts";
+import { schedule } from "./world/faults.ts";
+import { warmUp } from "./world/warm-up.ts";
+import { World } from "./world/world.ts";
 
 export interface Outcome {
   violations: Violation[];

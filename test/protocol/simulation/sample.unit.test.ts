@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { sumOf } from "./batch.ts";
 import { chosenWorlds, planOfOptions } from "./chosen.ts";
+import { sumOf } from "./runner/batch.ts";
 
 const everyTwentieth = [...chosenWorlds()].filter((_, index) => index % 20 === 0);
 

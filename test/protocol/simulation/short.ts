@@ -2,9 +2,9 @@
 // counts as JSON.
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { add, type Sum, sumOf } from "./batch.ts";
 import { chosenWorlds, planOfOptions } from "./chosen.ts";
-import { checksOf } from "./report.ts";
+import { add, type Sum, sumOf } from "./runner/batch.ts";
+import { checksOf } from "./runner/report.ts";
 
 const { values } = parseArgs({ options: { report: { type: "string" } } });
 

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { isLockError, type Locks } from "../../../src/index.ts";
+import { startTcpProxy } from "../network/tcp-proxy.ts";
 import { failsWith, outcome } from "../outcome.ts";
-import { startTcpProxy } from "../tcp-proxy.ts";
 import { locksIn, namesIn, type Store } from "./store.ts";
 
 /** Names that a collation, a character set or a query language could merge or misread. */

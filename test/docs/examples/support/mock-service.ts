@@ -1,5 +1,5 @@
 import { onTestFinished } from "vitest";
-import { serveHttp } from "../../../support/http.ts";
+import { serveHttp } from "../../../support/network/http.ts";
 
 interface Call {
   path: string;

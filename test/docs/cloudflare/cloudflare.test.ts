@@ -1,0 +1,155 @@
+// Checks the D1, Hyperdrive and request.signal sections of docs/cloudflare.md in workerd.
+import { builtinModules } from "node:module";
+import { setTimeout as sleep } from "node:timers/promises";
+import { build } from "esbuild";
+import { Miniflare, type MiniflareOptions, Response } from "miniflare";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { blockWith, startD1Sample, startSample } from "../../backends/durable-object/support/samples.ts";
+import { call } from "../../backends/edge/support/isolate.ts";
+import { root } from "../../support/manual/markdown.ts";
+import { startPostgres } from "../../support/servers/postgres.ts";
+
+/** Work that records whether two calls have overlapped. */
+function exclusiveWork() {
+  const state = { calls: 0, running: 0, overlapped: false };
+  async function work(): Promise<number> {
+    state.overlapped ||= state.running++ > 0;
+    await sleep(100);
+    state.running--;
+    return ++state.calls;
+  }
+  return { state, work };
+}
+
+function startWorker(contents: string, options: Partial<MiniflareOptions>): Miniflare {
+  const modules = [{ type: "ESModule", path: "index.mjs", contents }];
+  const miniflare = new Miniflare({ cf: false, modules, ...options } as MiniflareOptions);
+  onTestFinished(() => miniflare.dispose());
+  return miniflare;
+}
+
+test("the D1 example serves two concurrent requests one at a time", async () => {
+  const { state, work } = exclusiveWork();
+  const { visit, rows } = await startD1Sample(work);
+  expect(await Promise.all([visit("/"), visit("/")])).toEqual(["200 Updated", "200 Updated"]);
+  expect(state).toMatchObject({ calls: 2, overlapped: false });
+  expect(await rows("SELECT json FROM rates")).toEqual([["2"]]);
+});
+
+test("the D1 example rejects the write of a stale holder", async () => {
+  let resume = (_rates: string) => {};
+  const stalled = new Promise((resolve) => {
+    resume = resolve;
+  });
+  const work = vi.fn().mockReturnValueOnce(stalled).mockReturnValue("current");
+  // Each request steals the lock, so that the first lease is stale without waiting for its TTL.
+  const { visit, rows } = await startD1Sample(work, (code) => code.replace('{ wait: "20s" }', "{ steal: true }"));
+  const stale = visit("/");
+  await vi.waitUntil(() => work.mock.calls.length, { timeout: 30_000 });
+  expect(await visit("/")).toBe("200 Updated");
+  resume("stale");
+  expect(await stale).toMatch(/^500 /);
+  expect(await rows("SELECT json FROM rates")).toEqual([['"current"']]);
+});
+
+const COUNTS_QUERIES = `
+import { createLocks } from "holdfast";
+import { database } from "holdfast/database";
+
+export default {
+  async fetch(_request, env) {
+    let queries = 0;
+    const cleanups = [];
+    const prepare = env.DB.prepare.bind(env.DB);
+    env.DB.prepare = (sql) => (queries++, prepare(sql));
+    async function count(call) {
+      const before = queries;
+      await call();
+      await Promise.allSettled(cleanups);
+      return queries - before;
+    }
+    const waitUntil = (cleanup) => cleanups.push(cleanup);
+    const locks = createLocks(database(env.DB), { wait: "10m", retry: { min: 5, max: 5 }, waitUntil });
+    const lease = await locks.acquire("held", { ttl: "10m" });
+    const waitFor = (maxAttempts) => count(() => locks.acquire("held", { maxAttempts }).catch(() => {}));
+    await locks.request("free", () => {});
+    return Response.json({
+      uncontended: await count(() => locks.request("free", () => {})),
+      renewal: await count(() => lease.extend("20m")),
+      poll: (await waitFor(6)) - (await waitFor(5)),
+    });
+  },
+};`;
+
+test("a lock on D1 takes the documented number of queries", async () => {
+  const { visit } = await startSample(COUNTS_QUERIES);
+  expect(await visit("/")).toBe('200 {"uncontended":3,"renewal":2,"poll":1}');
+});
+
+test("the Hyperdrive example serves concurrent and later requests one at a time", async () => {
+  const server = await startPostgres();
+  onTestFinished(() => server.stop());
+  const example = blockWith("cloudflare.md", "env.HYPERDRIVE");
+  const { outputFiles } = await build({
+    stdin: {
+      contents: `${example}const sendReport = () => fetch("https://work.example/");`,
+      loader: "ts",
+      resolveDir: root,
+    },
+    tsconfig: `${root}/tsconfig.json`,
+    bundle: true,
+    write: false,
+    format: "esm",
+    // Resolves pg and the Node.js modules as Wrangler does.
+    conditions: ["workerd"],
+    external: ["cloudflare:*", "node:*", ...builtinModules],
+    banner: { js: 'import { createRequire } from "node:module"; const require = createRequire("/");' },
+  });
+  const url = new URL(server.url);
+  // Miniflare requires a password.
+  url.password ||= "unused";
+  const { state, work } = exclusiveWork();
+  const miniflare = startWorker(outputFiles[0]?.text ?? "", {
+    compatibilityDate: "2026-07-01",
+    compatibilityFlags: ["nodejs_compat"],
+    hyperdrives: { HYPERDRIVE: url.href },
+    outboundService: async () => Response.json(await work()),
+  });
+  const visit = async () => (await miniflare.dispatchFetch("http://worker/")).text();
+  expect([...(await Promise.all([visit(), visit()])), await visit()]).toEqual(["Sent", "Sent", "Sent"]);
+  expect(state).toMatchObject({ calls: 3, overlapped: false });
+});
+
+const WATCHES_SIGNAL = `
+const state = { arrived: false, aborted: false };
+export default {
+  async fetch(request, _env, ctx) {
+    if (request.url.endsWith("/state")) return Response.json(state);
+    request.signal.addEventListener("abort", () => (state.aborted = true));
+    state.arrived = true;
+    const work = scheduler.wait(60_000);
+    ctx.waitUntil(work);
+    await work;
+    return Response.json(null);
+  },
+};`;
+
+// The flag is the default from 2026-11-17, a later date than the pinned workerd supports.
+test.each([
+  { date: "2026-07-30", flags: [], aborted: false },
+  { date: "2026-07-30", flags: ["enable_request_signal"], aborted: true },
+])("a disconnect aborts request.signal at $date with the flags $flags: $aborted", async ({ date, flags, aborted }) => {
+  const miniflare = startWorker(WATCHES_SIGNAL, {
+    compatibilityDate: date,
+    compatibilityFlags: flags,
+    // Bypass Miniflare's proxy Worker, so that our Worker notices when a client disconnects.
+    unsafeDirectSockets: [{ host: "127.0.0.1", port: 0 }],
+  });
+  const url = await miniflare.unsafeGetDirectURL();
+  const state = () => call(new URL("/state", url), null).answer;
+  const { leave } = call(url, null);
+  await expect.poll(state).toMatchObject({ arrived: true });
+  leave();
+  if (!aborted) await sleep(500);
+  await expect.poll(state, { timeout: 10_000 }).toMatchObject({ aborted });
+});

@@ -1,0 +1,97 @@
+import { expect, test } from "vitest";
+import { objectFixture } from "../../backends/durable-object/support/fixture.ts";
+import type { Answer, Order } from "../../backends/durable-object/workers/locks.ts";
+import { figuresIn, read, sectionUnder, tableUnder } from "../../support/manual/markdown.ts";
+
+const fixture = objectFixture();
+const options = { ttl: "10m", wait: "5m" } as const;
+
+/** Uses a lock once before it is measured, because the first use of an object also sets an alarm. */
+async function used(name: string): Promise<string> {
+  await fixture.ask({ do: "request", name, options });
+  return name;
+}
+
+async function held(name: string) {
+  await used(name);
+  return (await fixture.ask({ do: "acquire", name, options })).value;
+}
+
+/** The scenarios in docs/cloudflare.md, in the order of its table. */
+const WAYS: Record<string, () => Promise<Answer>> = {
+  "Acquire and release": async () => fixture.ask({ do: "request", name: await used("cycle"), options }),
+  "Acquire and release, `fence: false`": async () =>
+    fixture.ask({ do: "request", name: await used("unfenced"), options: { ...options, fence: false } }),
+  "`tryAcquire` on a held lock": async () => {
+    await held("taken");
+    return fixture.ask({ do: "try", name: "taken" });
+  },
+  "Renewal or `extend`": async () => {
+    const lease = await held("extended");
+    return fixture.ask({ do: "extend", name: "extended", lease });
+  },
+  "`verify` or `query`": async () => {
+    const lease = await held("verified");
+    return fixture.ask({ do: "verify", name: "verified", lease });
+  },
+  "`singleFlight`, cache miss": async () => fixture.ask({ do: "fly", name: await used("flight") }),
+  "`singleFlight`, cache hit": async () => {
+    await fixture.ask({ do: "fly", name: "found" });
+    return fixture.ask({ do: "fly", name: "found" });
+  },
+  "A wait and the release that ends it": async () => {
+    const lease = await held("waited");
+    const waiter = fixture.ask({ do: "acquire", name: "waited", options, paused: true });
+    await fixture.subscribed("waited");
+    const released = await fixture.ask({ do: "release", name: "waited", lease });
+    // `written` covers all objects until the waiter has the lock, so it already includes the release.
+    const { asked, written } = await waiter;
+    return { asked: [...released.asked, ...asked], written };
+  },
+};
+
+test("each call on Durable Objects costs what docs/cloudflare.md says", async () => {
+  const counted: string[][] = [];
+  for (const [what, way] of Object.entries(WAYS)) {
+    const { asked, written } = await way();
+    counted.push([what, `${asked.length}`, `${written}`]);
+  }
+  expect(tableUnder(read("docs/cloudflare.md"), "Requests and rows")).toEqual(counted);
+});
+
+test("a lock that is used once costs what docs/cloudflare.md says, up to the point where its object is empty", async () => {
+  const page = read("docs/cloudflare.md");
+  const orders: Record<string, Omit<Order, "name">> = {
+    "`request`": { do: "request" },
+    "`request`, `fence: false`": { do: "request", options: { fence: false } },
+    "`request`, `maxHold: Infinity`": { do: "endless" },
+    '`singleFlight`, `keep: "30d"`': { do: "fly", keep: "720h" },
+  };
+  const counted: string[][] = [];
+  for (const [name, order] of Object.entries(orders)) {
+    const call = await fixture.ask({ ...order, name });
+    const { value: life, written } = await fixture.ask({ do: "age", name });
+    const [requests, rows] = [call.asked.length + life.alarms, call.written + written];
+    const days = life.minutes / (24 * 60);
+    const gigabyteMonths = ((1e6 * life.bytes) / 1e9) * (days / 30);
+    const price = requests * 0.15 + rows + gigabyteMonths * 0.2;
+    const empty = days < 1 ? `${Math.round(life.minutes / 5) * 5} min` : `${Math.round(days)} d`;
+    counted.push([name, `${requests}`, `${rows}`, empty, `$${price.toFixed(2)}`]);
+    expect(figuresIn(sectionUnder(page, "Single-use lock names"))).toContain(`${Math.round(life.bytes / 1000)}`);
+  }
+  expect(tableUnder(page, "Single-use lock names")).toEqual(counted);
+});
+
+test("a month costs what docs/cloudflare.md says", () => {
+  const page = read("docs/cloudflare.md");
+  const costs = new Map(tableUnder(page, "Requests and rows").map(([what, ...cells]) => [what, cells.map(Number)]));
+  const month = (what: string, times: number) => {
+    const [requests = 0, rows = 0] = costs.get(what) ?? [];
+    return ((times * (requests * 0.15 + rows)) / 1e6).toFixed(2);
+  };
+  const minutes = 30 * 24 * 60;
+  const figures = figuresIn(sectionUnder(page, "Requests and rows"));
+  expect(figures).toContain(month("Acquire and release", minutes));
+  expect(figures).toContain(month("Acquire and release", 60 * minutes));
+  expect(figures).toContain(month("Renewal or `extend`", 6 * minutes));
+});

@@ -1,0 +1,58 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { MongoClient } from "../../backends/mongodb/driver.ts";
+import { blocksOf, read, root } from "../../support/manual/markdown.ts";
+import { startMongo } from "../../support/servers/mongodb.ts";
+import { run } from "../examples/support/run.ts";
+
+const firstExampleIn = (text: string) => blocksOf({ path: "", text })[0]?.code ?? "";
+const SETUP = firstExampleIn(read("docs/mongodb.md"));
+
+test("the examples run and exit, and the fenced write rejects a stale holder", { timeout: 300_000 }, async () => {
+  const server = await startMongo();
+  onTestFinished(() => server.stop());
+  const client = new MongoClient(server.url);
+  onTestFinished(() => client.close());
+  const accounts = client.db("app").collection("accounts");
+  await accounts.insertOne({ number: 7, balance: 0 });
+
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-page-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "node_modules"));
+  symlinkSync(root, join(folder, "node_modules/holdfast"));
+  symlinkSync(join(root, "test/backends/mongodb/node_modules/mongodb"), join(folder, "node_modules/mongodb"));
+  const program = `${SETUP}
+    function rebuildCache() { console.log("rebuilt"); }
+    const appClient = new MongoClient(process.env.MONGODB_URI);
+    const { updateFenced } = await import("./fenced-document.mts");
+    const accounts = appClient.db("app").collection("accounts");
+    const write = (balance, { fence }) => updateFenced(accounts, { number: 7 }, { balance }, fence);
+
+    const stale = await locks.acquire("account:7");
+    console.log(await write(100, stale), await write(100, stale), (await accounts.findOne()).balance);
+    const next = await locks.acquire("account:7", { steal: true });
+    console.log(await write(200, next), await write(300, stale));
+    await locks.close();
+    await mongo.close();
+    await appClient.close();`;
+  writeFileSync(join(folder, "main.mts"), program);
+  writeFileSync(join(folder, "fenced-document.mts"), read("examples/fencing/fenced-document.ts"));
+
+  const printed = await run(folder, [process.execPath, "main.mts"], { MONGODB_URI: server.url });
+  expect(printed).toMatch(/^rebuilt\ntrue true 100\n.*true false\n/s);
+  expect(await accounts.findOne()).toMatchObject({ balance: 200 });
+  // The URL names the database "test".
+  expect(await client.db("app").collection("holdfast_locks").countDocuments()).toBeGreaterThan(0);
+});
+
+test.each([
+  "README.md",
+  "docs/mongodb.md",
+  "examples/fencing/fenced-document.ts",
+  "docs/errors.md",
+  "docs/api/mongodb.md",
+])("%s names the database, and never passes the application's Mongoose connection", (page) =>
+  expect(read(page)).not.toMatch(/\.db\(\)|mongoose\.connection\b/),
+);

@@ -1,0 +1,170 @@
+/** Runs both versions of each example in docs/common-mistakes.md under contention, on real servers or in virtual time. */
+import { Redis } from "ioredis";
+import { Pool, type PoolClient } from "pg";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { database } from "../../../adapters/database.ts";
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { createLocks, type Locks } from "../../../src/index.ts";
+import { startPostgres } from "../../support/servers/postgres.ts";
+import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
+import { until } from "../../support/until.ts";
+import { Fleet, sampleOf } from "../fleet.ts";
+import { AsyncFunction } from "../samples/programs.ts";
+
+const PAGE = "docs/common-mistakes.md";
+const CALLERS = 5;
+
+let postgres: Awaited<ReturnType<typeof startPostgres>>;
+let server: RedisServer;
+let redis: Redis;
+let db: Pool;
+let locks: Locks;
+
+beforeAll(async () => {
+  [postgres, server] = await Promise.all([startPostgres(), startRedis()]);
+  // `end` resolves before the sockets have closed, so stopping the server can still fail them.
+  db = new Pool({ connectionString: postgres.url }).on("error", () => {});
+  redis = new Redis(server.url);
+  locks = createLocks(ioredis(redis));
+});
+beforeEach(async () => {
+  await db.query(`DROP TABLE IF EXISTS accounts, invoices;
+    CREATE TABLE accounts AS SELECT 0 AS balance;
+    CREATE TABLE invoices AS SELECT 42 AS id, false AS paid, 0 AS charges`);
+});
+afterAll(async () => {
+  await locks.close();
+  await Promise.all([redis.quit(), db.end()]);
+  await Promise.all([postgres.stop(), server.stop()]);
+});
+
+/** Runs the example that contains `comment` once for each caller, concurrently. */
+async function contend(comment: string, globalsOf: (caller: number) => object): Promise<void> {
+  const code = sampleOf(PAGE, comment);
+  const calls = Array.from({ length: CALLERS }, (_, caller) => {
+    const globals = { locks, db, ...globalsOf(caller) };
+    return new AsyncFunction(...Object.keys(globals), code)(...Object.values(globals));
+  });
+  await Promise.all(calls);
+}
+
+/** Waits until each caller has either read the row or queued for the lock, so that any possible race happens. */
+const allHaveArrived = (name: string, reads: () => number) =>
+  until(async () => reads() + ((await locks.query(name)).waiting ?? 0) >= CALLERS, "a caller is missing");
+
+const firstRow = async (table: string) => (await db.query(`SELECT * FROM ${table}`)).rows[0];
+const payInvoice = (id: unknown) =>
+  db.query("UPDATE invoices SET paid = true, charges = charges + 1 WHERE id = $1", [id]);
+
+test.each([
+  { option: "ifAvailable", rebuilds: CALLERS },
+  { option: "skipIfHeld", rebuilds: 1 },
+])("with $option, a callback that ignores its lease runs $rebuilds time(s)", async ({ option, rebuilds }) => {
+  const fleet = new Fleet();
+  const rebuildCache = vi.fn(() => fleet.sleep(1000));
+
+  fleet.start(CALLERS, sampleOf(PAGE, "Wrong: every caller").replace("ifAvailable", option), () => ({ rebuildCache }));
+  await fleet.clock.advance(2000);
+  expect(rebuildCache).toHaveBeenCalledTimes(rebuilds);
+  expect(fleet.states).toEqual(Array(CALLERS).fill("ended"));
+});
+
+describe("releasing before the commit", () => {
+  async function balanceAfter(comment: string): Promise<number> {
+    let reads = 0;
+    async function deposit(tx: PoolClient): Promise<void> {
+      const { rows } = await tx.query("SELECT balance FROM accounts");
+      reads++;
+      await tx.query("UPDATE accounts SET balance = $1", [rows[0].balance + 1]);
+    }
+    async function transaction(callback: typeof deposit): Promise<void> {
+      const tx = await db.connect();
+      await tx.query("BEGIN");
+      await callback(tx);
+      await allHaveArrived("account:7", () => reads);
+      await tx.query("COMMIT");
+      tx.release();
+    }
+
+    await contend(comment, () => ({ deposit, transaction }));
+    return (await firstRow("accounts")).balance;
+  }
+
+  test("a lock inside the transaction loses deposits", async () => {
+    expect(await balanceAfter("Wrong: begin")).toBeLessThan(CALLERS);
+  });
+
+  test("a lock around the transaction loses none", async () => {
+    expect(await balanceAfter("Right: acquire")).toBe(CALLERS);
+  });
+});
+
+test.each([
+  { source: "a lagging replica", isLagging: true, charges: CALLERS },
+  { source: "the primary", isLagging: false, charges: 1 },
+])("reading from $source makes $charges charge(s)", async ({ isLagging, charges }) => {
+  const snapshot = await db.query("SELECT * FROM invoices");
+  const replica = isLagging ? { query: async () => snapshot } : db;
+  await contend("Wrong: the replica", () => ({ payInvoice, replica }));
+  expect(await firstRow("invoices")).toMatchObject({ charges });
+});
+
+test.each([
+  { id: "raw", comment: 'Wrong: "42"', charges: CALLERS },
+  { id: "parsed", comment: "Right: every spelling", charges: 1 },
+])("naming the lock after a $id ID makes $charges charge(s)", async ({ comment, charges }) => {
+  let reads = 0;
+  async function payIfUnpaid(id: unknown): Promise<void> {
+    const { rows } = await db.query("SELECT paid FROM invoices WHERE id = $1", [id]);
+    reads++;
+    await allHaveArrived("invoice:42", () => reads);
+    if (!rows[0].paid) await payInvoice(id);
+  }
+
+  await contend(comment, (caller) => ({ payIfUnpaid, params: { id: `${"0".repeat(caller)}42` } }));
+  expect(await firstRow("invoices")).toMatchObject({ charges });
+});
+
+test.each([
+  { method: "all", comment: "Wrong: the first failure", steps: "start start end end" },
+  { method: "allSettled", comment: "Right: the lock is held", steps: "start end start end" },
+])("after a failure in Promise.$method, two holders' other tasks run as $steps", async ({ comment, steps }) => {
+  const fleet = new Fleet();
+  const failure = new Error("invalid batch");
+  const log: string[] = [];
+  async function importBatch(batch: string, { signal }: { signal: AbortSignal }): Promise<void> {
+    if (batch === "invalid") throw failure;
+    log.push("start");
+    await fleet.sleep(5000);
+    log.push(signal.aborted ? "aborted" : "end");
+  }
+
+  fleet.start(2, sampleOf(PAGE, comment), () => ({ batches: ["invalid", "slow"], importBatch }));
+  await fleet.clock.advance(20_000);
+  expect(log.join(" ")).toBe(steps);
+  expect(fleet.states).toEqual([failure, failure]);
+});
+
+describe("what identifies a lock", () => {
+  async function holdersAmong(processes: Locks[]): Promise<number> {
+    const leases = await Promise.all(processes.map((each) => each.tryAcquire("invoice:42")));
+    await Promise.all(processes.map((each) => each.close()));
+    return leases.filter(Boolean).length;
+  }
+
+  test.each([
+    { prefixes: ["lock:web:", "lock:worker:"], holders: 2 },
+    { prefixes: ["lock:production:", "lock:production:"], holders: 1 },
+  ])("the prefixes $prefixes allow $holders holder(s)", async ({ prefixes, holders }) => {
+    expect(await holdersAmong(prefixes.map((prefix) => createLocks(ioredis(redis), { prefix })))).toBe(holders);
+  });
+
+  test("?schema= in a PostgreSQL URL does not separate locks", async () => {
+    const processes = ["production", "preview"].map((schema) => {
+      const pool = new Pool({ connectionString: `${postgres.url}?schema=${schema}` }).on("error", () => {});
+      onTestFinished(() => pool.end());
+      return createLocks(database(pool));
+    });
+    expect(await holdersAmong(processes)).toBe(1);
+  });
+});

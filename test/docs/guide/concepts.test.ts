@@ -1,0 +1,41 @@
+/** Checks what docs/concepts.md says about its examples. */
+import { expect, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, type Lease } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing.ts";
+import { sampleOf } from "../fleet.ts";
+import { AsyncFunction } from "../samples/programs.ts";
+
+test("the verify() example skips its step and rejects if the lock was force-released", async () => {
+  await using locks = createLocks(memory());
+  const request = (name: string, options: object, callback: (lease: Lease) => unknown) =>
+    locks.request(name, options, async (lease: Lease) => {
+      await locks.forceRelease(name);
+      return callback(lease);
+    });
+  const charge = vi.fn();
+  const example = new AsyncFunction("locks", "charge", sampleOf("docs/concepts.md", "lease.verify()"));
+  await expect(example({ request }, charge)).rejects.toMatchObject({ code: "LOST" });
+  expect(charge).not.toHaveBeenCalled();
+});
+
+test("the long job stops at the next batch if its lease expired while no timer could run", async () => {
+  const clock = virtualClock();
+  const locks = createLocks(memory({ clock }), { clock });
+  const importBatch = vi.fn(async () => clock.block(60_000));
+  const example = new AsyncFunction("locks", "batches", "importBatch", sampleOf("docs/concepts.md", "importBatch("));
+  await expect(clock.runUntilSettled(example(locks, [[], [], []], importBatch))).rejects.toMatchObject({
+    code: "LOST",
+  });
+  expect(importBatch).toHaveBeenCalledTimes(1);
+});
+
+test("the default prefix lists and force-releases the locks of a prefix that starts with it", async () => {
+  const store = memory();
+  await using locks = createLocks(store);
+  await using preview = createLocks(store, { prefix: "lock:preview:" });
+  const lease = await preview.acquire("job");
+
+  for await (const { name } of locks.list()) await locks.forceRelease(name);
+  expect(await lease.verify()).toBe(false);
+});

@@ -1,0 +1,18 @@
+import { expect, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, type Locks } from "../../../src/index.ts";
+import { exported } from "../exported.ts";
+
+test("the Next.js example creates one store in development, however often its module is evaluated", async () => {
+  const createStore = vi.fn(() => memory());
+  const modules = {
+    holdfast: { createLocks },
+    "holdfast/memory": { memory: createStore },
+    "next/server": { after() {} },
+  };
+  const globals = { globalThis: {}, process: { env: { NODE_ENV: "development" } } };
+  const load = () => exported<{ getLocks(): Locks }>("docs/nextjs.md", "globalThis", modules, globals);
+  await using first = load().getLocks();
+  expect(load().getLocks()).toBe(first);
+  expect(createStore).toHaveBeenCalledTimes(1);
+});

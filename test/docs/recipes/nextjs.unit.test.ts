@@ -1,0 +1,64 @@
+/** Checks the examples in docs/nextjs.md without building a Next.js project. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, isLockError, type Locks, type Transport } from "../../../src/index.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import { faulty, virtualClock } from "../../../src/testing.ts";
+import { exported } from "../exported.ts";
+
+type Work = (lease: { signal: AbortSignal }) => Promise<unknown>;
+
+/** Calls a function of the page while every renewal fails. */
+function call(name: "POST" | "sync", syncShop: Work): Promise<unknown> {
+  const clock = virtualClock();
+  const network = faulty(memory({ clock }));
+  network.next("fail", { on: "extend", times: Infinity });
+  const locks: Locks = createLocks(network, { clock });
+  const globals = { console: { error() {} } };
+  const setup = exported<object>("docs/nextjs.md", "// app/locks.ts", { holdfast: { isLockError } }, globals);
+  const app = { ...setup, getLocks: () => locks, syncShop };
+  const modules = { "../../locks": app, "../../shop": app, "./locks": app, "./shop": app };
+  type Exports = Record<typeof name, () => Promise<unknown>>;
+  const example = exported<Exports>("docs/nextjs.md", `function ${name}(`, modules);
+  return clock.runUntilSettled(example[name]());
+}
+
+/** Rejects with an `AbortError` whose cause is the lock error, like the page's `syncShop`. */
+const slowWork: Work = ({ signal }) => sleep(600_000, null, { signal });
+
+test("the route responds with 503 if the lock is lost during the work", async () => {
+  expect(await call("POST", slowWork)).toMatchObject({ status: 503 });
+});
+
+test("the server action asks to try again if the lock is lost during the work", async () => {
+  expect(await call("sync", slowWork)).toBe("Try again later");
+});
+
+test.each(["POST", "sync"] as const)("%s rethrows the work's own error", async (name) => {
+  const bug = new TypeError("a bug");
+  await expect(call(name, () => Promise.reject(bug))).rejects.toBe(bug);
+});
+
+/** Evaluates `app/locks.ts` in a production build with these environment variables. */
+function deploy(store: Transport, env: NodeJS.ProcessEnv): { getLocks(): Locks } {
+  const modules = {
+    holdfast: { createLocks },
+    "holdfast/upstash": { upstash: { fromEnv: () => store } },
+    "next/server": { after() {} },
+  };
+  return exported("docs/nextjs.md", "// app/locks.ts", modules, { globalThis: {}, process: { env } });
+}
+
+test.each(["VERCEL_ENV", "APP_ENV"])("with %s, production does not serve a preview's result", async (variable) => {
+  const store = memory();
+  for (const environment of ["preview", "production"]) {
+    await using locks = deploy(store, { [variable]: environment }).getLocks();
+    expect(await singleFlight(locks, "report", { keep: "1m" }, () => environment)).toBe(environment);
+  }
+});
+
+test.each([{}, { APP_ENV: "" }])("a deployment with %j can be built, but refuses to guess its prefix", (env) => {
+  const { getLocks } = deploy(memory(), env);
+  expect(getLocks).toThrow("APP_ENV");
+});

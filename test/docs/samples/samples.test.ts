@@ -1,0 +1,83 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type Block, blocksOf, examples, pages, root } from "../../support/manual/markdown.ts";
+import { respClient } from "../../support/redis/resp.ts";
+import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
+import { programOf, runPrograms } from "./programs.ts";
+import { typeCheck } from "./type-check.ts";
+
+const all = [...pages().flatMap(blocksOf), ...examples()];
+const samples = all.filter(({ language }) => language === "ts");
+const folder = mkdtempSync(join(tmpdir(), "holdfast-docs-"));
+let server: RedisServer;
+beforeAll(async () => {
+  server = await startRedis();
+});
+afterAll(async () => {
+  await server?.stop();
+  rmSync(folder, { recursive: true });
+});
+
+test("every example type-checks", { timeout: 120_000 }, () => {
+  const nest = ({ code }: Block) => code.includes("@nestjs/");
+  expect(typeCheck(samples.filter((sample) => !nest(sample)))).toBe("");
+  // The compiler options of a Nest project.
+  const options = { experimentalDecorators: true, emitDecoratorMetadata: true, erasableSyntaxOnly: false };
+  expect(typeCheck(samples.filter(nest), options)).toBe("");
+});
+
+test("every example runs in memory, and none keeps the process alive", { timeout: 300_000 }, async () => {
+  // Each of these needs a real database, framework or runtime, and has a test of its own.
+  const notRun = samples.filter((sample) => !sample.runnable).map(({ page }) => page.replace("docs/", ""));
+  expect(Object.fromEntries(notRun.map((page) => [page, notRun.filter((each) => each === page).length]))).toEqual({
+    "cloudflare.md": 2,
+    "common-mistakes.md": 7,
+    "database.md": 4,
+    "frameworks.md": 4,
+    "database-migrations.md": 3,
+    "job-queues.md": 1,
+    "mongodb.md": 1,
+    "mysql.md": 1,
+    "redis-failovers.md": 1,
+    "streaming.md": 4,
+    "testing.md": 1,
+    "internals/writing-an-adapter.md": 1,
+  });
+  const run = samples.filter(({ runnable, code }) => runnable && !code.includes('from "holdfast/conformance"'));
+  const programs = await Promise.all(run.map((sample) => programOf(sample, folder)));
+  const { ended, said, code } = await runPrograms(programs, 1);
+  const failed = programs.filter(([name]) => ended[name]?.how !== "ran");
+  expect(failed.map(([name]) => `${name}: ${ended[name]?.how}`).join("\n")).toBe("");
+  expect(said).toBe("");
+  expect(code).toBe(0);
+});
+
+const typed = all.filter(({ language, code }) => language === "sh" && /^(.*\()?(npx )?holdfast /m.test(code));
+
+test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ code }) => {
+  const main = join(root, "dist/cli/main.js");
+  const programs = { holdfast: `exec "${process.execPath}" "${main}" "$@"`, npx: '"$@"', charge: "", "deploy.sh": "" };
+  for (const [name, script] of Object.entries(programs)) {
+    writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`);
+    chmodSync(join(folder, name), 0o755);
+  }
+  writeFileSync(join(folder, "report.js"), "");
+  const redis = respClient(server.url);
+  await redis.send("FLUSHALL");
+  await redis.send("SET", "lock:import:nightly", "somebody's", "PX", "600000");
+  // Remove --watch, because it runs until it is interrupted.
+  const child = spawn("/bin/sh", ["-ec", code.replace(" --watch", "")], {
+    cwd: folder,
+    env: { PATH: `${folder}:${process.env.PATH}`, REDIS_URL: server.url },
+    stdio: ["pipe", "ignore", "pipe"],
+  });
+  child.stdin.end("y\n");
+  const [said, [status]] = await Promise.all([text(child.stderr), once(child, "exit")]);
+  expect(status, said).toBe(0);
+  redis.close();
+});

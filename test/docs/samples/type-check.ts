@@ -1,0 +1,71 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { type Block, read, root } from "../../support/manual/markdown.ts";
+
+/** Maps each subpath of the package to its source file. */
+export const SOURCES: Record<string, string> = Object.fromEntries(
+  Object.entries<string>(JSON.parse(read("jsr.json")).exports).map(([subpath, source]) => [
+    subpath.replace(".", "holdfast"),
+    join(root, source),
+  ]),
+);
+
+/** The entry point of `node-cron`. */
+export const NODE_CRON: string = join(root, "test/docs/examples/node_modules/node-cron/dist/node-cron.js");
+
+/** Type-checks each example as a separate module, as a user's compiler would. Errors give the page and line. */
+export function typeCheck(samples: Block[], options: object = {}): string {
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-samples-"));
+  try {
+    const files = samples.map(({ page, line, code }) => {
+      // An example that another one imports starts with its file name in a comment.
+      const file = /^\/\/ (\S+\.ts)\n/.exec(code)?.[1] ?? `${page.replaceAll("/", "-")}-${line}.ts`;
+      mkdirSync(dirname(join(folder, file)), { recursive: true });
+      writeFileSync(join(folder, file), "\n".repeat(line - 1) + code);
+      return file;
+    });
+    symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+    writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
+    const compilerOptions = {
+      moduleDetection: "force",
+      // Node's resolution is the stricter one: code that passes here also passes with a bundler.
+      module: "nodenext",
+      moduleResolution: "nodenext",
+      // An example is only part of an application.
+      isolatedDeclarations: false,
+      declaration: false,
+      noUnusedLocals: false,
+      noUnusedParameters: false,
+      paths: {
+        ...Object.fromEntries(Object.entries(SOURCES).map(([name, source]) => [name, [source]])),
+        "@nestjs/common": [join(root, "test/docs/nestjs/node_modules/@nestjs/common/index.d.ts")],
+        ai: [join(root, "test/docs/nestjs/node_modules/ai/dist/index.d.ts")],
+        express: [join(root, "test/docs/nestjs/node_modules/@types/express/index.d.ts")],
+        hono: [join(root, "test/docs/nestjs/node_modules/hono/dist/index.d.ts")],
+        bullmq: [join(root, "test/docs/migrating/node_modules/bullmq/dist/esm/index.d.ts")],
+        "drizzle-orm/*": ["*/index.d.ts", "*.d.ts"].map((file) =>
+          join(root, "test/backends/database/node_modules/drizzle-orm", file),
+        ),
+        mongodb: [join(root, "test/backends/mongodb/node_modules/mongodb/mongodb.d.ts")],
+        "mysql2/promise": [join(root, "test/backends/database/node_modules/mysql2/promise.d.ts")],
+        "node-cron": [NODE_CRON.replace(".js", ".d.ts")],
+        "@vercel/functions": [join(root, "test/docs/samples/clients.ts")],
+      },
+      ...options,
+    };
+    const config = {
+      extends: join(root, "tsconfig.json"),
+      compilerOptions,
+      files: [...files, join(root, "test/docs/samples/ambient.d.ts")],
+      include: [],
+    };
+    writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
+    // TypeScript 7 checks the same types five times faster than TypeScript 6.
+    const tsc = join(root, "node_modules/typescript7/bin/tsc");
+    return spawnSync(process.execPath, [tsc, "-p", folder, "--singleThreaded"], { encoding: "utf8" }).stdout;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}

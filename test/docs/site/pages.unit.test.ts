@@ -1,0 +1,83 @@
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { expect, test } from "vitest";
+import {
+  figuresIn,
+  generatedPages,
+  headingsOf,
+  pages,
+  read,
+  root,
+  sectionUnder,
+  tableUnder,
+  UPGRADING,
+} from "../../support/manual/markdown.ts";
+import { virtualQueue } from "../../support/virtual/queue.ts";
+
+const headings = new Map<string, ReturnType<typeof headingsOf>>();
+function leadsSomewhere(target: string, anchor: string | undefined): boolean {
+  if (!existsSync(join(root, target))) return false;
+  if (!anchor) return true;
+  if (!headings.has(target)) headings.set(target, headingsOf(read(target)));
+  return headings.get(target)?.has(anchor) ?? false;
+}
+
+test("every relative link resolves", () => {
+  const all = [...pages(), ...generatedPages(), { path: "llms.txt", text: read("llms.txt") }];
+  const broken = all.flatMap(({ path, text }) => {
+    const prose = text.replace(/^ *```[\s\S]*?^ *```$/gm, "").replace(/`[^`\n]*`/g, "");
+    const links = prose.matchAll(/(?:\]\(|<img src=")(?!https?:)([^)"#]*)(?:#([^)]*))?[)"]/g);
+    return [...links].flatMap(([link, file = "", anchor]) => {
+      const target = file ? join(dirname(path), file) : path;
+      return leadsSomewhere(target, anchor) ? [] : [`${path}: ${link}`];
+    });
+  });
+  expect(broken).toEqual([]);
+});
+
+test("no line of code is wider than 80 columns, unless it is a single token such as a URL", () => {
+  const manual = [...pages(), ...generatedPages()].filter(({ path }) => /^(README\.md|docs\/)/.test(path));
+  const wide = manual.flatMap(({ path, text }) =>
+    // A block inside a list is indented, which does not count.
+    [...text.matchAll(/^( *)```.*\n([\s\S]*?)^\1```$/gm)]
+      .flatMap(([, indent = "", code = ""]) => code.split("\n").map((line) => line.slice(indent.length)))
+      .filter((line) => [...line].length > 80 && /\s/.test(line.trim()))
+      .map((line) => `${path}: ${line}`),
+  );
+  expect(wide).toEqual([]);
+});
+
+test("the README links to every page except the internals, and the internals link to the upgrade steps", () => {
+  const readme = read("README.md");
+  const lost = pages().filter(({ path }) => path !== "README.md" && !readme.includes(`](${path}`));
+  expect(lost.map(({ path }) => path).filter((path) => !path.startsWith("docs/internals/"))).toEqual([]);
+  expect(read("docs/internals/runtimes.md")).toContain(`](${basename(UPGRADING)})`);
+});
+
+test("the README's comparison with redlock matches the benchmarks", () => {
+  const rows = tableUnder(read("docs/benchmarks.md"), "An uncontended lock");
+  const time = (name: string) => Number(rows.find(([first]) => first === name)?.[2]);
+  const ratio = (time("holdfast, `request`") / time("redlock")).toFixed(1);
+  expect(figuresIn(sectionUnder(read("README.md"), "Performance"))).toContain(ratio);
+});
+
+test.each(["a free lock", "a lock acquired from the wait queue"])(
+  "%s survives a blocked event loop for almost two thirds of the TTL",
+  async (lock) => {
+    const seconds = 19.6;
+    for (const begin of [0, 5000, 9999, 10_000, 14_000, 19_999]) {
+      const { clock, process } = await virtualQueue("shared subscription", { fair: undefined, ttl: "30s" });
+      const holder = lock === "a free lock" ? undefined : await process().locks.acquire("job");
+      const { locks, network } = process();
+      const call = locks.acquire("job", { renew: true });
+      await clock.advance(500);
+      await holder?.release();
+      const lease = await clock.runUntilSettled(call);
+      network.treat = () => ({ arrives: 25, answers: 25 });
+      await clock.advance(begin);
+      clock.block(seconds * 1000);
+      await clock.advance(100);
+      expect(lease.held, `after ${begin} ms`).toBe(true);
+    }
+  },
+);

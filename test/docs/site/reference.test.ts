@@ -1,0 +1,28 @@
+/** Checks the docstrings, and the files that are generated from them and from docs/index.md. */
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+import { parts } from "../../../docs/.vitepress/contents.ts";
+import { pages, root, UPGRADING } from "../../support/manual/markdown.ts";
+import { publicApi } from "./public-api.ts";
+
+test("docs/api and llms.txt are up to date", async () => {
+  // If they are not, the error names the files and the command that regenerates them.
+  await promisify(execFile)(process.execPath, ["docs/.vitepress/generate.ts", "--check"], { cwd: root });
+});
+
+test("docs/index.md, and therefore the sidebar and llms.txt, lists every page except the upgrade steps", () => {
+  const listed = parts().flatMap((part) => part.pages.map(({ path }) => `docs/${path}`));
+  const manual = pages().filter(({ path }) => path.startsWith("docs/") && path !== "docs/index.md");
+  expect(manual.map(({ path }) => path).filter((path) => !listed.includes(path))).toEqual([UPGRADING]);
+});
+
+test("every export and each of its members has a docstring", () => {
+  const silent = publicApi().flatMap(([subpath, exported]) =>
+    exported.flatMap(({ name, documented, members }) => [
+      ...(documented ? [] : [`${subpath}: ${name}`]),
+      ...members.filter((member) => !member.documented).map((member) => `${subpath}: ${name}.${member.name}`),
+    ]),
+  );
+  expect(silent).toEqual([]);
+});

@@ -1,0 +1,210 @@
+/** Builds the site as the Pages workflow does, and uses it in a browser. */
+import { execFile } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { exampleFiles } from "../../../docs/.vitepress/examples.ts";
+import { keyOf, SEARCH_WORDS, search } from "../../../docs/.vitepress/search.ts";
+import { chromiumArguments, findChromium } from "../../support/install/chromium.ts";
+import { blocksOf, generatedPages, headingsOf, pages, read, root } from "../../support/manual/markdown.ts";
+
+const BASE = "/holdfast/";
+const site = mkdtempSync(join(tmpdir(), "holdfast-site-"));
+const manual = [...pages(), ...generatedPages()].filter(({ path }) => path.startsWith("docs/"));
+const built = (path: string) => readFileSync(join(site, path.replace(/^docs\/(.*)\.md$/, "$1.html")), "utf8");
+
+// VitePress fails the build if a page has a dead link.
+beforeAll(async () => {
+  const vitepress = join(root, "docs/.vitepress/node_modules/vitepress/bin/vitepress.js");
+  const repository = { GITHUB_SERVER_URL: "https://github.com", GITHUB_REPOSITORY: "example/holdfast" };
+  await promisify(execFile)(process.execPath, [vitepress, "build", "docs", "--outDir", site], {
+    cwd: root,
+    // Without PATH, because a source archive has no git, and git refuses the checkout of a container job.
+    env: { ...process.env, ...repository, PATH: "", NODE_ENV: "production", SITE_BASE: BASE },
+  });
+}, 600_000);
+afterAll(() => rmSync(site, { recursive: true }));
+
+test("every heading has the same anchor as on GitHub", () => {
+  for (const { path, text } of manual) {
+    const anchors = [...built(path).matchAll(/<h\d id="([^"]*)"/g)].map(([, anchor]) => anchor);
+    expect(anchors, path).toEqual([...headingsOf(text).keys()]);
+  }
+});
+
+test("links that leave the manual lead to files in the repository", () => {
+  const links = manual.flatMap(({ path }) => [
+    ...built(path).matchAll(/href="https:\/\/github\.com\/example\/holdfast\/blob\/HEAD\/([^"#]*)/g),
+  ]);
+  expect(links).not.toEqual([]);
+  expect(links.map(([, file = ""]) => file).filter((file) => !existsSync(join(root, file)))).toEqual([]);
+});
+
+test("an example's local secrets and generated files are not published", () => {
+  const folder = mkdtempSync(join(site, "examples-"));
+  const local = [".env", ".dev.vars", "service-account.json", "key.pem", ".next/server.js", "node_modules/a/index.js"];
+  for (const file of ["src/main.ts", "package.json", ...local]) {
+    mkdirSync(dirname(join(folder, "shop", file)), { recursive: true });
+    writeFileSync(join(folder, "shop", file), "");
+  }
+
+  expect(exampleFiles(folder)).toEqual(new Map([["shop", ["package.json", "src/main.ts"]]]));
+});
+
+test("links to the examples and their files stay on the site", () => {
+  const examples = ["index", ...exampleFiles().keys()].map((name) => `docs/examples/${name}.md`);
+  for (const path of [...examples, ...manual.map(({ path }) => path)]) {
+    expect(built(path), path).not.toContain("/blob/HEAD/examples");
+  }
+  for (const path of examples) {
+    const [main = ""] = /<main.*<\/main>/s.exec(built(path)) ?? [];
+    for (const [, href = ""] of main.matchAll(/ href="(?!https:)([^"]*)"/g)) {
+      const { pathname, hash } = new URL(href, `http://site/${path.replace(/\.md$/, ".html")}`);
+      const target = pathname
+        .slice(1)
+        .replace(/\/$/, "/index.html")
+        .replace(/\.html$/, ".md");
+      if (hash) expect(built(target), path).toContain(` id="${hash.slice(1)}"`);
+    }
+  }
+});
+
+test("the site serves llms.txt and the Markdown that it links to", () => {
+  const links = [...built("llms.txt").matchAll(/\]\((.+?)\)/g)].map(([, link = ""]) => link);
+  expect(links).toContain(`${BASE}api/options.md`);
+  expect(links.filter((link) => !existsSync(join(site, link.slice(BASE.length))))).toEqual([]);
+});
+
+describe("the search index", () => {
+  let find: (query: string) => string[];
+  let indexed: string[];
+
+  // Loads the built index as the search box does, with the MiniSearch that VitePress uses.
+  beforeAll(async () => {
+    const MiniSearch = createRequire(join(root, "docs/.vitepress/node_modules/vitepress/package.json"))("minisearch");
+    const chunks = join(site, "assets/chunks");
+    const file = readdirSync(chunks).find((name) => name.startsWith("@localSearchIndex")) ?? "";
+    const json = createRequire(import.meta.url)(join(chunks, file)).default;
+    const { options, searchOptions } = search(BASE).miniSearch ?? {};
+    const index = MiniSearch.loadJSON(json, { ...options, searchOptions });
+    const results = (query: unknown): { id: string; titles: string[] }[] => index.search(query);
+    find = (query) => results(query).map((section) => keyOf(section, BASE));
+    indexed = results(MiniSearch.wildcard).map((section) => keyOf(section, BASE));
+  });
+
+  test.each([
+    // A word and a phrase from the table of search words.
+    ["mutex", "getting-started.md"],
+    ["what if Redis is down?", "runbook.md"],
+    ["tested", "guarantees.md"],
+    ["bundle size", "benchmarks.md"],
+    ["memory usage", "redis.md"],
+    ["heroku", "cli.md"],
+    ["HOLDFAST_FENCE", "cli.md"],
+    // The table's phrases with this word must not displace its own page.
+    ["redis", "redis.md"],
+    // A prefix, and a typo.
+    ["postgres", "database.md"],
+    ["idempotancy", "fencing.md"],
+  ])('the first result for "%s" is in %s', (query, page) => {
+    expect(find(query)[0]?.split("#")[0]).toBe(page);
+  });
+
+  test("has every section that has extra search words", () => {
+    expect(Object.keys(SEARCH_WORDS).filter((key) => !indexed.includes(key))).toEqual([]);
+  });
+
+  test("leaves out the internals", () => {
+    expect(indexed.filter((key) => key.startsWith("internals/"))).toEqual([]);
+  });
+});
+
+describe("in a browser", { timeout: 600_000 }, () => {
+  const home = `http://localhost${BASE}`;
+  const errors: string[] = [];
+  let browser: Browser;
+  let page: Page;
+
+  beforeAll(async () => {
+    // No host name resolves. The pages are served from disk by the route below.
+    const args = [...chromiumArguments(), "--host-resolver-rules=MAP * ~NOTFOUND", "--no-proxy-server"];
+    browser = await chromium.launch({ executablePath: await findChromium(), args });
+    page = await browser.newPage({ viewport: { width: 360, height: 800 } });
+    page.setDefaultTimeout(60_000);
+    page.on("pageerror", (error) => errors.push(error.message));
+    await page.route("**", (route) => {
+      const url = route.request().url();
+      const path = join(site, url.slice(home.length).replace(/(^|\/)$/, "$1index.html"));
+      if (url.startsWith(home) && existsSync(path)) return route.fulfill({ path });
+      errors.push(`${url} is not part of the site`);
+      return route.abort();
+    });
+  }, 600_000);
+  afterEach(() => expect(errors.splice(0)).toEqual([]));
+  afterAll(() => browser?.close());
+
+  async function open(path: string): Promise<void> {
+    await page.goto(home + path.replace(/^docs\/(.*)\.md$/, "$1.html"));
+    // Buttons do nothing until the application has mounted.
+    await page.waitForFunction(() => "__vue_app__" in (document.querySelector("#app") ?? {}));
+  }
+
+  test("search finds a phrase from the table, and leads from an option to its description", async () => {
+    await open("");
+    await page.getByRole("button", { name: "Search" }).click();
+    await page.getByRole("searchbox").fill("redis down");
+    expect(await page.locator(".VPLocalSearchBox a.result").first().getAttribute("href")).toContain("runbook.html");
+    await page.getByRole("searchbox").fill("maxHold");
+    await page.locator('.VPLocalSearchBox a[href$="api/options.html#maxhold"]').click();
+    await page.locator("main h3#maxhold").waitFor();
+    expect(page.url()).toBe(`${home}api/options.html#maxhold`);
+  });
+
+  test("the home page leads to every example, with the text of each of its files", async () => {
+    expect(exampleFiles().size).toBeGreaterThan(0);
+    await open("");
+    await page.locator("main").getByRole("link", { name: "Example projects" }).click();
+    for (const [name, files] of exampleFiles()) {
+      await page.locator("main").getByRole("link", { name, exact: true }).click();
+      await page.locator("main h2#files").waitFor();
+      const shown = await page.locator("main h2#files ~ div pre").allTextContents();
+      expect(shown).toEqual(files.map((file) => read(`examples/${name}/${file}`).trimEnd()));
+      await page.goBack();
+    }
+  });
+
+  test("tabs show one code block at a time", async () => {
+    const { path = "", text = "" } = manual.find(({ text }) => text.includes("<!-- tabs -->")) ?? {};
+    const [, source = ""] = text.split(/<!-- \/?tabs -->/);
+    const labels = [...source.matchAll(/^\*\*(.+)\*\*$/gm)].map(([, label = ""]) => label.replaceAll("`", ""));
+    await open(path);
+    const group = page.locator(".vp-code-group").first();
+    expect(await group.locator("label").allTextContents()).toEqual(labels);
+    for (const [index, { code }] of blocksOf({ path, text: source }).entries()) {
+      await group.locator("label").nth(index).click();
+      expect(await group.locator("pre:visible").allTextContents()).toEqual([code.trimEnd()]);
+    }
+  });
+
+  test("no table scrolls sideways on a phone", async () => {
+    await open("docs/concepts.md");
+    const scrolling: string[] = [];
+    for (const { path } of manual.filter(({ path }) => built(path).includes("<table"))) {
+      // All pages share one style sheet, so replacing the body is enough, and much faster than loading each page.
+      const tables = await page.evaluate(async (html) => {
+        document.body = new DOMParser().parseFromString(html, "text/html").body;
+        document.body.getBoundingClientRect();
+        await document.fonts.ready;
+        return [...document.querySelectorAll("table")]
+          .filter((table) => table.scrollWidth > table.clientWidth || table.getBoundingClientRect().right > innerWidth)
+          .map((table) => [...table.querySelectorAll("th")].map((heading) => heading.textContent).join(" | "));
+      }, built(path));
+      scrolling.push(...tables.map((headings) => `${path}: ${headings}`));
+    }
+    expect(scrolling).toEqual([]);
+  });
+});

@@ -1,0 +1,60 @@
+/** Compares the versions in docs/versions.md with those that the tests install. */
+import { expect, test } from "vitest";
+import { SERVERS } from "../../backends/oldest/servers.ts";
+import { read, sectionUnder, tableUnder } from "../../support/manual/markdown.ts";
+
+const PAGE = read("docs/versions.md");
+const HEADING = "Supported versions";
+const table = new Map(tableUnder(PAGE, HEADING).map(([name = "", ...versions]) => [name, versions]));
+
+/** The major and minor version of a package, from the lock file of a folder, which need not be installed. */
+function locked(folder: string, name: string): string {
+  const { version } = JSON.parse(read(`${folder}/package-lock.json`)).packages[`node_modules/${name}`];
+  return version.split(".", 2).join(".");
+}
+
+const OLDEST = "test/backends/oldest";
+const DATABASE = "test/backends/database";
+
+test.each([
+  ["ioredis", "ioredis", "."],
+  ["node-redis", "redis", "."],
+  ["@upstash/redis", "@upstash/redis", "."],
+  ["pg", "pg", "."],
+  ["postgres.js", "postgres", "."],
+  ["Neon", "@neondatabase/serverless", DATABASE],
+  ["mysql2", "mysql2", DATABASE],
+  ["MongoDB driver", "mongodb", "test/backends/mongodb"],
+  ["Mongoose", "mongoose", "test/backends/mongodb"],
+])("the table has the oldest and the newest %s that the tests use", (row, name, newest) => {
+  expect(table.get(row)).toEqual([locked(OLDEST, name), locked(newest, name)]);
+});
+
+test("the table has the oldest and the newest Kysely that the tests use", () => {
+  expect(table.get("Kysely")).toEqual([locked(DATABASE, "kysely27"), locked(DATABASE, "kysely")]);
+});
+
+test("the table has the oldest and the newest TypeScript that the tests use", () => {
+  expect(table.get("TypeScript")).toEqual([locked("test/package/npm", "typescript54"), locked(".", "typescript7")]);
+});
+
+test.each(Object.entries(SERVERS))("the table has the oldest %s that the tests use", (row, [version]) => {
+  expect(table.get(row)?.[0]).toBe(version);
+});
+
+test("the table has the newest PostgreSQL that the tests use", () => {
+  expect(table.get("PostgreSQL")?.[1]).toBe(SERVERS.PostgreSQL.at(-1));
+});
+
+// The manual promises support from these versions on, so the tests must keep using them.
+test.each([
+  ["node-redis needs", "redis46", OLDEST],
+  ["Valkey GLIDE", "@valkey/valkey-glide", "test/extras"],
+  ["better-sqlite3", "better-sqlite3", DATABASE],
+  ["@libsql/client", "@libsql/client", DATABASE],
+  ["@tursodatabase/database", "@tursodatabase/database", DATABASE],
+  ["@tursodatabase/serverless", "@tursodatabase/serverless", DATABASE],
+])('"%s" is followed by the version that the tests use', (words, name, folder) => {
+  const others = sectionUnder(PAGE, "Other tested versions");
+  expect(sectionUnder(PAGE, HEADING) + others).toContain(`${words} ${locked(folder, name)}`);
+});

@@ -1,0 +1,74 @@
+import type { Client } from "../application/client.ts";
+import { nameOf } from "../scripts.ts";
+import { labelOf } from "../world/command.ts";
+import type { Pacing } from "./pacing.ts";
+import type { Witness } from "./witness.ts";
+
+const ACQUIRES = /^(set|acquire|quorum-acquire|queue-acquire|shared-acquire)$/;
+
+/** Counts the requests of each waiter, and checks the delays between them. */
+export class Requests {
+  /** The number of acquire requests, by label and server. */
+  readonly asks: Map<string, number> = new Map();
+  /** How often Redis denied a permission that the wait queue needs, by label. */
+  readonly rightsRefused: Map<string, number> = new Map();
+  /** Labels of calls with `steal`. Their delays are not checked, because they query the holder between attempts. */
+  readonly thieves: Set<string> = new Set();
+  /** By label. A quorum has none, because it waits for no late vote. */
+  readonly pacings: Map<string, Pacing> = new Map();
+  readonly #askedAt = new Map<string, number>();
+  /** When the library sent its last request, by token id. */
+  readonly #sentAt = new Map<string, number>();
+  readonly #witness: Witness;
+
+  constructor(witness: Witness) {
+    this.#witness = witness;
+  }
+
+  refusedRight(label: string): void {
+    this.rightsRefused.set(label, (this.rightsRefused.get(label) ?? 0) + 1);
+  }
+
+  /** The core is about to send a request, which the adapter may send as two. */
+  asked(client: Client, store: number, args: readonly string[], lock: string, script?: string): void {
+    const [token = ""] = args;
+    this.#sentAt.set(token.slice(0, 23), this.#witness.world.timeline.now);
+    const name = script === undefined ? "set" : nameOf(script);
+    // A multi-key call that has all of its names retries with the backoff of a holder.
+    if (name === "join") this.#askedAt.delete(labelOf(token));
+    if (!ACQUIRES.test(`${name}`)) return;
+    const label = labelOf(token);
+    const line = `${label} ${store}`;
+    if (!this.#witness.election) this.#witness.waits.asks(lock, args);
+    this.asks.set(line, (this.asks.get(line) ?? 0) + 1);
+    this.checkSleep(client, label);
+    // In a wait queue, the first waiter of a process sends requests on behalf of the others.
+    if (name === "queue-acquire" || name === "shared-acquire") this.#askedAt.delete(label);
+    else if (!client.plan.shares && !this.thieves.has(label)) this.#askedAt.set(label, client.clock.running());
+  }
+
+  /** Observes how long a request takes, and returns its reply unchanged. */
+  watch<T>(reply: Promise<T>, token: string, script?: string): Promise<T> {
+    const isAcquire = script === undefined || ACQUIRES.test(`${nameOf(script)}`);
+    this.pacings.get(labelOf(token))?.sent(reply, { isAcquire });
+    if (isAcquire) this.#witness.waits.watch(token, reply);
+    return reply;
+  }
+
+  askedAt(token: string): number | undefined {
+    return this.#sentAt.get(token.slice(0, 23));
+  }
+
+  /** Invariant 8: between two requests, a waiter sleeps for at most one retry delay. */
+  checkSleep({ clock, plan }: Client, label: string): void {
+    const last = this.#askedAt.get(label);
+    if (last === undefined) return;
+    const slept = clock.running() - last;
+    const overtime = this.pacings.get(label)?.overtime ?? 0;
+    // SET and the script after it each have a timeout. Contenders that split a quorum's votes add a random delay.
+    const commands = this.#witness.election ? 3 : 2;
+    const longest = commands * plan.commandTimeout + Math.max(plan.retry.min, plan.retry.max) + 3 * clock.lateness + 15;
+    if (slept > (longest + overtime) * 1.001)
+      this.#witness.fail(8, `${label} sent no request for ${slept.toFixed(1)} ms while it waited`);
+  }
+}

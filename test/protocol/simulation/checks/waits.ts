@@ -1,0 +1,250 @@
+import { limitOf } from "../../../../src/protocol/token.ts";
+import type { Client } from "../application/client.ts";
+import { labelOf } from "../world/command.ts";
+import type { Execution, Message } from "../world/network.ts";
+import type { Server } from "../world/server.ts";
+import { type Company, companyOf, idOf } from "./lock-state.ts";
+import { isQueued, PLACE_TTL } from "./queue.ts";
+import type { Witness } from "./witness.ts";
+
+/** The longest interval between requests of a subscribed process, and of any single waiter, in milliseconds. */
+const HEARTBEAT = 1000;
+const RAREST = 5000;
+
+/** How long a polling caller waits before it joins the queue, in ms, if the lock passes directly between holders. */
+const QUEUE_AFTER = 1000;
+
+/** A request that does not join the queue, and its repeats. */
+interface Poll {
+  /** When its first copy was sent, on its client's monotonic clock. */
+  sentAt: number;
+  lastCopy?: Promise<unknown>;
+  /** Whether any copy has had a reply, or the last one has failed. */
+  hasEnded: boolean;
+}
+
+/** A call that is waiting for a lock. Times are in simulation time, and `Infinity` means never. */
+interface Wait {
+  label: string;
+  client: Client;
+  lock: string;
+  fair: boolean;
+  ttl: number;
+  /** When it began, on its client's monotonic clock. */
+  began: number;
+  /** The token of its last request, and the longest delay before its process sends the next one. */
+  token: string;
+  pause: number;
+  /** Whether Redis has ever queued it, and whether it has definitely received a reply that says so. */
+  hasQueued: boolean;
+  knows: boolean;
+  /** When the first reply arrived that said this token is queued. */
+  queuedAt: number;
+  /** When the first such reply arrived that the caller cannot have discarded after a timeout. */
+  knownAt: number;
+  /** Whether a reply has told this polling caller to join the queue. */
+  mustQueue: boolean;
+  /** Its last request, if that was a poll. */
+  poll: Poll | undefined;
+  /** When its queue entry expires. */
+  lapses: number;
+  /** When it lost its queue entry. */
+  lostAt: number;
+  /** When the lock is free for it, has a permit for it or is handed to it, unless another request comes first. */
+  turnAt: number;
+}
+
+/** Checks that waiters send the right requests at the right times. `queue.ts` checks the server's side. */
+export class Waits {
+  readonly #witness: Witness;
+  readonly #all = new Map<string, Wait>();
+  readonly open: Set<Wait> = new Set();
+
+  constructor(witness: Witness) {
+    this.#witness = witness;
+  }
+
+  get #now(): number {
+    return this.#witness.world.timeline.now;
+  }
+
+  get(label: string): Wait | undefined {
+    return this.#all.get(label);
+  }
+
+  begin(label: string, client: Client, lock: string, { fair, ttl }: Pick<Wait, "fair" | "ttl">): Wait {
+    this.end(label);
+    const wait: Wait = {
+      label,
+      client,
+      lock,
+      fair,
+      ttl,
+      began: client.clock.face.monotonic(),
+      token: "",
+      pause: 0,
+      hasQueued: false,
+      knows: false,
+      queuedAt: Infinity,
+      knownAt: Infinity,
+      mustQueue: false,
+      poll: undefined,
+      lapses: Infinity,
+      lostAt: Infinity,
+      turnAt: Infinity,
+    };
+    this.#all.set(label, wait);
+    this.open.add(wait);
+    return wait;
+  }
+
+  end(label: string): void {
+    const wait = this.get(label);
+    if (wait && this.open.delete(wait)) this.#checkTimes(wait);
+  }
+
+  /** Invariant 12: a request reports its call's true wait time. Invariant 15: a caller joins the queue. */
+  asks(lock: string, [token = "", , , address, placeTtl, waited]: readonly string[]): void {
+    let wait = this.get(labelOf(token));
+    if (!wait || !this.open.has(wait)) return;
+    const { label, client } = wait;
+    // A multi-key call waits for one lock after another.
+    if (wait.lock !== lock) wait = this.begin(label, client, lock, wait);
+    if (wait.token !== token) {
+      wait.queuedAt = wait.knownAt = Infinity;
+      wait.poll = undefined;
+    }
+    wait.token = token;
+    if (!placeTtl) {
+      this.#checkPoll(wait);
+      return;
+    }
+    wait.poll = undefined;
+    // A polling caller's entry lasts longer, by the amount that its next delay may exceed the heartbeat interval.
+    const longer = address === idOf(token) ? Number(placeTtl) - PLACE_TTL : 0;
+    wait.pause = Math.min(HEARTBEAT + longer, RAREST);
+    const truly = client.clock.face.monotonic() - wait.began;
+    if (waited ? !wait.hasQueued || Math.abs(Number(waited) - truly) > 1 : wait.knows)
+      this.#witness.fail(12, `${label} reports a wait of "${waited}" ms, after ${truly.toFixed(0)} ms`);
+  }
+
+  /** A repeat is the same command as its original, so only the original has to be sent while polling is allowed. */
+  #checkPoll(wait: Wait): void {
+    const { label, client, poll } = wait;
+    const now = client.clock.face.monotonic();
+    const pacing = this.#witness.requests.pacings.get(label);
+    const isRepeat = poll && !poll.hasEnded && pacing?.mayRepeatAfter(now - poll.sentAt);
+    if (isRepeat) return;
+
+    wait.poll = { sentAt: now, hasEnded: false };
+    if ((wait.mustQueue || wait.knows) && now > client.pollsUntil)
+      this.#witness.fail(15, `${label} polls instead of joining the queue`);
+  }
+
+  /** Observes the reply to the request that was just passed to `asks`, after which the next poll is a new one. */
+  watch(token: string, reply: Promise<unknown>): void {
+    const poll = this.get(labelOf(token))?.poll;
+    if (!poll) return;
+
+    poll.lastCopy = reply;
+    const onReply = () => {
+      poll.hasEnded = true;
+    };
+    const onFailure = () => {
+      if (reply === poll.lastCopy) poll.hasEnded = true;
+    };
+    reply.then(onReply, onFailure);
+  }
+
+  replied({ token, lock, kind, askedAt, client }: Message, reply: unknown): void {
+    const wait = this.get(labelOf(token));
+    if (wait?.lock !== lock || !Array.isArray(reply)) return;
+    if (token === wait.token && isQueued(reply)) wait.queuedAt = Math.min(wait.queuedAt, this.#now);
+    if (this.#settled(wait) > askedAt) return;
+    wait.knows ||= isQueued(reply);
+    if (token === wait.token && isQueued(reply)) wait.knownAt = Math.min(wait.knownAt, this.#now);
+    const starves = reply[0] === (kind === "shared-acquire" ? "busy" : "relayed");
+    const waited = client.clock.face.monotonic() - wait.began;
+    if (starves && !this.#witness.requests.thieves.has(wait.label))
+      wait.mustQueue ||= waited > QUEUE_AFTER + this.#slack(client);
+  }
+
+  executed({ message, server, reply, companyAfter }: Execution): void {
+    const wait = this.get(labelOf(message.token));
+    if (wait && isQueued(reply)) wait.hasQueued = true;
+    for (const each of this.open) if (each.lock === message.lock) this.#look(each, server, companyAfter);
+  }
+
+  /** Called when a fault may have changed the server's keys or its clock. */
+  changed(server: Server): void {
+    for (const wait of this.open) this.#look(wait, server, companyOf(server, wait.lock));
+  }
+
+  /** Checks the time since the previous call, then updates the waiter's deadlines from the current keys. */
+  #look(wait: Wait, server: Server, company: Company): void {
+    if (!wait.hasQueued) return;
+    this.#checkTimes(wait);
+    const now = this.#now;
+    const clock = server.clock();
+    const at = (moment: number) => now + (moment - clock) / server.rate;
+    const place = company.queue.find(({ token, lapses }) => token === wait.token && lapses > clock);
+    if (wait.lapses <= now) this.#witness.count("queue entry: expired");
+    wait.lapses = place ? at(place.lapses) : Infinity;
+    wait.lostAt = place || company.places.has(wait.token) ? Infinity : Math.min(wait.lostAt, now);
+    const isHanded = company.handed.has(wait.token) && !this.#isOverlooked(wait, company);
+    const turnAt = isHanded ? now : place ? at(opensAt(company, wait.token)) : Infinity;
+    wait.turnAt = turnAt > now ? turnAt : Math.min(wait.turnAt, now);
+  }
+
+  /** Whether it was admitted to a shared lock while its process may consider another waiter to be first. */
+  #isOverlooked({ client, lock, knownAt }: Wait, { fence, places }: Company): boolean {
+    if (!fence || !client.plan.shares || !client.plan.listens) return false;
+    return [...this.open].some(
+      (other) => other.client === client && other.lock === lock && other.queuedAt < knownAt && !places.has(other.token),
+    );
+  }
+
+  #checkTimes(wait: Wait): void {
+    const { label, client, pause, lapses, lostAt, turnAt } = wait;
+    const witness = this.#witness;
+    const now = this.#now;
+    const settled = Math.max(this.#settled(wait), this.#resumesAt(wait));
+    const exceeds = (from: number, to: number, ms: number) =>
+      to - Math.max(from, settled) > ms / client.plan.clock.rate + this.#slack(client);
+    if (exceeds(turnAt, now, pause))
+      witness.failIfKept(13, `the lock waits for ${label} for ${(now - turnAt).toFixed(0)} ms`);
+    if (lapses <= now && exceeds(0, lapses, pause))
+      witness.failIfKept(13, `the queue entry of ${label} expires although the waiter is alive`);
+    if (exceeds(lostAt, now, RAREST))
+      witness.fail(15, `${label} has had no queue entry for ${(now - lostAt).toFixed(0)} ms`);
+  }
+
+  /** When the waiter must be back on schedule after it last kept waiting for an overdue reply. */
+  #resumesAt({ label }: Wait): number {
+    return this.#witness.requests.pacings.get(label)?.lastOvertimeAt ?? -Infinity;
+  }
+
+  /** An allowance for network latency and late timers, including an extra round trip after NOSCRIPT. */
+  #slack({ clock }: Client): number {
+    return 8 * this.#witness.world.plan.trip + 4 * clock.lateness + 25;
+  }
+
+  /** The time since which no fault has delayed this waiter's requests or their replies. */
+  #settled({ client, ttl }: Wait): number {
+    const { clock, plan } = client;
+    // If the timeout is shorter than a round trip, no reply gets through.
+    const timeout = Math.min(plan.commandTimeout, ttl) / plan.clock.rate;
+    const isHasty = timeout < 4 * this.#witness.world.plan.trip + clock.lateness + 2;
+    if (client.dead || clock.paused || isHasty) return Infinity;
+    const awake = clock.pausedUntil + plan.commandTimeout + plan.retry.max + this.#slack(client);
+    return Math.max(client.unsettledUntil, clock.pausedUntil > 0 ? awake : 0);
+  }
+}
+
+/** When the lock expires, or has a free permit with no earlier waiter left, on the server's clock. */
+function opensAt({ expires, fence, places, queue }: Company, token: string): number {
+  if (!fence || limitOf(token) === 1) return expires;
+  const room = [...places.values()].sort((one, other) => other - one)[limitOf(token) - 1] ?? 0;
+  const rank = queue.findIndex((place) => place.token === token);
+  return Math.min(expires, Math.max(room, ...queue.slice(0, rank).map(({ lapses }) => lapses)));
+}

@@ -1,0 +1,108 @@
+import { describe, expect, test } from "vitest";
+import { QUEUE_ACQUIRE } from "../../../../src/protocol/queue-scripts.ts";
+import type { Client } from "../application/client.ts";
+import type { ClientPlan, Plan, Take } from "../planner/plan.ts";
+import { simulate } from "../run.ts";
+import { World } from "../world/world.ts";
+import { Pacing } from "./pacing.ts";
+
+const COMMAND_TIMEOUT = 2000;
+const TTL = 30_000;
+
+function clientPlan(id: number, take: Partial<Take>): ClientPlan {
+  const task: Take = {
+    do: "acquire",
+    after: 0,
+    name: "a",
+    ttl: TTL,
+    wait: null,
+    minHold: 0,
+    maxHold: TTL,
+    fence: true,
+    renew: false,
+    maxAttempts: null,
+    abortAfter: null,
+    uses: [],
+    end: "release",
+    ...take,
+  };
+  const clock = { start: 0, offset: 0, rate: 1, late: 0, frozen: false };
+  return { id, wire: "plain", clock, commandTimeout: COMMAND_TIMEOUT, retry: { min: 50, max: 50 }, programs: [[task]] };
+}
+
+/** A queued waiter gets NOPERM, which lets it poll for a second, and the reply to one of those polls is slow. */
+const PLAN: Plan = {
+  seed: 1,
+  regime: "kept",
+  names: ["a"],
+  trip: 1,
+  servers: [{ offset: 0, rate: 1 }],
+  clients: [clientPlan(0, { after: 100 }), { ...clientPlan(1, { uses: [{ do: "sleep", ms: 8000 }] }), listens: true }],
+  messages: [],
+  mishaps: [
+    { kind: "no-permission", at: 1500, whom: 0, ms: 0, by: 1 },
+    { kind: "slow-replies", at: 2000, whom: 0, ms: 500, by: 4000 },
+  ],
+};
+
+/** One request of a scripted caller. Times are in simulation time. */
+interface Sent {
+  at: number;
+  joinsQueue?: boolean;
+  /** The character that its token's ID consists of. */
+  id?: string;
+  replyAt?: number;
+  failsAt?: number;
+}
+
+/** Returns the invariants that a caller violates if it must join the queue, but may poll for the first second. */
+async function violationsOf(requests: Sent[]): Promise<number[]> {
+  const { clients, timeline, witness } = new World(PLAN, false);
+  const client = clients[0] as Client;
+  const label = client.label();
+  witness.waits.begin(label, client, "lock:a", { fair: false, ttl: TTL }).mustQueue = true;
+  witness.requests.pacings.set(label, new Pacing(client, timeline, { ttl: TTL, renew: false }));
+  client.refuseRight();
+
+  for (const { at, joinsQueue, id = "a", replyAt, failsAt } of requests) {
+    const token = `t${id.repeat(22)} ${label}`;
+    const reply = new Promise((resolve, reject) => {
+      if (replyAt) timeline.after(replyAt, () => resolve(null));
+      if (failsAt) timeline.after(failsAt, () => reject(new Error("read ECONNRESET")));
+    });
+    timeline.after(at, () => {
+      witness.requests.asked(client, 0, [token, "", "", "", joinsQueue ? "3000" : ""], "lock:a", QUEUE_ACQUIRE);
+      void witness.requests.watch(reply, token, QUEUE_ACQUIRE);
+    });
+  }
+
+  await timeline.run(TTL);
+  return witness.violations.map(({ invariant }) => invariant);
+}
+
+describe("invariant 15, after the time in which a caller may poll", () => {
+  test("holds when the library repeats an unanswered poll", async () => {
+    const { violations, lines } = await simulate(PLAN, true);
+    expect(violations).toEqual([]);
+    expect(lines.join("\n")).toMatch(/c0 emits failed c0-0 acquire\n.*c0 sends #\d+ acquire /);
+  });
+
+  test.for<[string, Sent[]]>([
+    ["several repeats", [{ at: 0 }, { at: 2000 }, { at: 4000 }]],
+    ["another repeat after only the original has failed", [{ at: 0, failsAt: 3000 }, { at: 2000 }, { at: 4000 }]],
+  ])("allows %s", async ([, requests]) => {
+    expect(await violationsOf(requests)).toEqual([]);
+  });
+
+  test.for<[string, Sent[]]>([
+    ["after a reply", [{ at: 0, replyAt: 10 }, { at: 2000 }]],
+    ["after a failure", [{ at: 0, failsAt: 10 }, { at: 2000 }]],
+    ["after a late reply to the original", [{ at: 0, replyAt: 3000 }, { at: 2000 }, { at: 4000 }]],
+    ["before the last one is overdue", [{ at: 0 }, { at: 1500 }]],
+    ["once a grant would be too old to use", [{ at: 0 }, { at: 2000 }, { at: TTL / 3 }]],
+    ["with another token", [{ at: 0 }, { at: 2000, id: "b" }]],
+    ["after an unanswered request to join the queue", [{ at: 0 }, { at: 500, joinsQueue: true }, { at: 2500 }]],
+  ])("rejects a new poll %s", async ([, requests]) => {
+    expect(await violationsOf(requests)).toEqual([15]);
+  });
+});

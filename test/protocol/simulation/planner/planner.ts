@@ -1,0 +1,118 @@
+import type { Random } from "../world/random.ts";
+import { randomOf } from "../world/random.ts";
+import { planClient, planRate } from "./clients.ts";
+import { planContended } from "./contended.ts";
+import { planUsual } from "./defaults.ts";
+import { planSeveral } from "./multi-key.ts";
+import type { MessageFault, Mishap, Plan } from "./plan.ts";
+import { ALLOWED, BREAKING, MESSAGE_FAULTS } from "./plan.ts";
+import { planTroubled } from "./queue-faults.ts";
+import { planQuorum } from "./quorum.ts";
+import { planSharing } from "./sharing.ts";
+import { planSlow } from "./slow.ts";
+
+export interface Wanted {
+  regime?: Plan["regime"] | undefined;
+  stores?: number | undefined;
+  /** Whether to add heavy contention. By default, one in five pairs of seeds has it. */
+  contended?: boolean | undefined;
+  /** Whether to use shared locks. By default, one in five pairs of seeds does, unless `contended` is set. */
+  sharing?: boolean | undefined;
+}
+
+/** Builds the plan for a seed. By default, even seeds keep the assumptions and odd seeds violate them. */
+export function planOf(seed: number, wanted: Wanted = {}): Plan {
+  const random = randomOf(seed, "world");
+  const longest = random.pick([60, 200, 1000, 2000]);
+  const plan = planBase(seed, wanted, random, longest);
+  return randomOf(seed, "whether slow").chance(0.2) ? planSlow(plan, longest) : plan;
+}
+
+function planBase(seed: number, wanted: Wanted, random: Random, longest: number): Plan {
+  const regime = wanted.regime ?? (seed % 2 ? "broken" : "kept");
+  const names = random.chance(0.75) ? ["a"] : ["a", "b"];
+  const trip = random.pick([1, 5, 20]);
+  const broken = regime === "broken" ? breaking(random) : [];
+  const stores = wanted.stores ?? 1;
+  const count = random.whole(2, 4);
+  // Each part has its own random stream, so a seed has the same clients in all its variants.
+  const clients = Array.from({ length: count }, (_, id) => planClient({ seed, id, names, longest }));
+  const drifting = random.whole(0, count - 1);
+  if (broken.includes("drift")) {
+    const client = clients[drifting];
+    if (client) client.clock.rate = randomOf(seed, "drift").between(0.5, 0.95);
+  }
+  if (stores > 1) return planQuorum({ seed, regime, names, trip, clients, stores, longest, broken });
+  const plan: Plan = {
+    seed,
+    regime,
+    names,
+    trip,
+    servers: Array.from({ length: stores }, () => ({
+      offset: random.between(-1e7, 1e7),
+      rate: planRate(random),
+    })),
+    clients,
+    messages: planMessages(randomOf(seed, "messages"), count, stores, longest),
+    mishaps: planMishaps(randomOf(seed, "mishaps"), { count, stores, longest, broken }),
+  };
+  const fifth = Math.floor(seed / 2) % 5;
+  const sharing = wanted.sharing ?? (wanted.contended === undefined && fifth === 4);
+  const contended = wanted.contended ?? (sharing ? random.chance(0.6) : fifth === 2);
+  const calm = planUsual(contended ? planContended(plan, longest) : plan);
+  const troubled = contended && randomOf(seed, "whether troubled").chance(0.5);
+  const usual = troubled ? planTroubled(calm, longest) : calm;
+  if (sharing) return planSharing(usual);
+  return randomOf(seed, "whether several").chance(0.2) ? planSeveral(usual) : usual;
+}
+
+/** Usually violates only one assumption, so that the report can say why mutual exclusion failed. */
+function breaking(random: Random): string[] {
+  const one = random.pick(BREAKING);
+  return random.chance(0.7) ? [one] : [one, ...random.some(BREAKING)];
+}
+
+function planMessages(random: Random, clients: number, stores: number, longest: number): MessageFault[] {
+  const share = random.pick([0, 0.04, 0.12, 0.3]);
+  const kinds = random.some(MESSAGE_FAULTS);
+  const faults: MessageFault[] = [];
+  if (!kinds.length || !share) return faults;
+  for (let client = 0; client < clients; client++) {
+    for (let store = 0; store < stores; store++) {
+      for (let message = 0; message < 60; message++) {
+        if (!random.chance(share)) continue;
+        const kind = random.pick(kinds);
+        const ms = random.pick([random.between(0, 50), random.between(0, longest), random.between(1, 4) * longest]);
+        faults.push({ kind, client, store, message, ms: Math.round(ms * 10) / 10, variant: random.next() });
+      }
+    }
+  }
+  return faults;
+}
+
+interface Scale {
+  count: number;
+  stores: number;
+  longest: number;
+  broken: readonly string[];
+}
+
+function planMishaps(random: Random, { count, stores, longest, broken }: Scale): Mishap[] {
+  const span = longest * 5 + 1000;
+  const allowed = random.some(ALLOWED);
+  const breaking = broken.filter((kind) => kind !== "drift");
+  const mishaps: Mishap[] = [];
+  const add = (kind: string) => {
+    const befallsServer = ["restart", "script-flush", "delete", "restart-empty", "failover", "server-jump"].includes(
+      kind,
+    );
+    const whom = befallsServer ? random.whole(0, stores - 1) : random.whole(0, count - 1);
+    const at = Math.round(random.between(0, span));
+    const ms = Math.round(random.between(1, longest * random.pick([0.3, 1, 2])));
+    const by = Math.round(random.between(-2, 2) * longest);
+    mishaps.push({ kind: kind as Mishap["kind"], at, whom, ms, by });
+  };
+  if (allowed.length) for (let left = random.whole(0, 5); left > 0; left--) add(random.pick(allowed));
+  for (const kind of breaking) for (let left = random.whole(1, 3); left > 0; left--) add(kind);
+  return mishaps.sort((one, other) => one.at - other.at);
+}

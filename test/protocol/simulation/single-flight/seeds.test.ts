@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import { simulateFlights, type Tamper } from "./simulate.ts";
+
+const SEEDS = 300;
+
+/** Runs the first `count` seeds, and returns their violations and event counts. */
+async function worlds(count: number, tamper?: Tamper): Promise<{ failed: string[]; tally: Map<string, number> }> {
+  const failed: string[] = [];
+  const tally = new Map<string, number>();
+  for (let seed = 1; seed <= count; seed++) {
+    const { violations, tally: one } = await simulateFlights(seed, tamper);
+    for (const [what, times] of one) tally.set(what, (tally.get(what) ?? 0) + times);
+    if (violations[0]) failed.push(`seed ${seed}: ${violations[0]}`);
+  }
+  return { failed, tally };
+}
+
+test("no caller gets a stale result, and no finished call still holds the lock", async () => {
+  const { failed, tally } = await worlds(SEEDS);
+  expect(failed).toEqual([]);
+  for (const what of [
+    "fresh: done",
+    "accept: done",
+    "plain: done",
+    "delete: done",
+    "fault: crash",
+    "fault: unanswered",
+  ])
+    expect(tally.get(what), what).toBeGreaterThan(SEEDS / 20);
+});
+
+/** Changes the last argument of the single-flight acquire script: the fencing token that a result must exceed. */
+const changed = (how: (after: string) => string) => (args: string[]) =>
+  args.length === 6 ? [...args.slice(0, 5), how(args[5] as string)] : args;
+
+test.each<[string, Tamper, RegExp]>([
+  [
+    "accepts a stored result before it knows the last fencing token",
+    changed((after) => after || "0"),
+    /fresh: got version/,
+  ],
+  [
+    "accepts the result of a computation that started before its call",
+    changed((after) => `${Number(after || 1) - 1}`),
+    /fresh: got version/,
+  ],
+])("the simulation detects a caller that %s", async (_, tamper, broken) => {
+  expect((await worlds(30, tamper)).failed.join()).toMatch(broken);
+});

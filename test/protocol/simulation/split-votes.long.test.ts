@@ -1,3 +1,0 @@
-import { testSplitVotes } from "./split-votes.ts";
-
-testSplitVotes(3000);

@@ -1,0 +1,3 @@
+import { testSplitVotes } from "./simulate.ts";
+
+testSplitVotes(60);

@@ -1,0 +1,116 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { anchorOf } from "../../../docs/.vitepress/contents.ts";
+
+export const root: string = join(import.meta.dirname, "../../..");
+
+/** Only the internals link to this page, because it does not concern new users. */
+export const UPGRADING = "docs/internals/upgrading.md";
+
+/** A documentation page. */
+export interface Page {
+  /** Relative to the root. */
+  path: string;
+  text: string;
+}
+
+/** A fenced code block in a page or a docstring. */
+export interface Block {
+  page: string;
+  /** The 1-based line of the page on which the code starts. */
+  line: number;
+  language: string;
+  runnable: boolean;
+  code: string;
+}
+
+export function read(path: string): string {
+  return readFileSync(join(root, path), "utf8");
+}
+
+function pagesIn(folder: string): Page[] {
+  return readdirSync(join(root, folder))
+    .filter((file) => file.endsWith(".md"))
+    .map((file) => ({ path: folder + file, text: read(folder + file) }));
+}
+
+/** The handwritten pages: those at the root, in docs and in docs/internals. */
+export function pages(): Page[] {
+  return ["", "docs/", "docs/internals/"].flatMap(pagesIn);
+}
+
+/** The API reference. Its examples are copies of those in the docstrings, which {@link examples} returns. */
+export function generatedPages(): Page[] {
+  return pagesIn("docs/api/");
+}
+
+export function blocksOf({ path, text }: Page): Block[] {
+  return [...text.matchAll(/^```(\w*)([^\n]*)\n([\s\S]*?)^```$/gm)].map(
+    ({ 1: language = "", 2: info = "", 3: code = "", index }) => ({
+      page: path,
+      line: text.slice(0, index).split("\n").length + 1,
+      language,
+      runnable: info.trim() === "run",
+      code,
+    }),
+  );
+}
+
+/** The examples in the docstrings of the published sources. */
+export function examples(): Block[] {
+  return ["src", "adapters"].flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
+      .filter((file) => file.endsWith(".ts"))
+      // Strip the comment margin without changing the line numbers.
+      .map((file) => ({ path: `${folder}/${file}`, text: read(`${folder}/${file}`).replace(/^ *\*(?: |$)/gm, "") }))
+      .flatMap(blocksOf)
+      .map((block) => ({ ...block, runnable: true })),
+  );
+}
+
+/** The text between a heading and the next heading of any level. */
+export function sectionUnder(text: string, heading: string): string {
+  const [, rest] = text.split(new RegExp(`^#+ ${heading}$`, "m"));
+  if (rest === undefined) throw new Error(`no heading "${heading}"`);
+  return rest.split(/^#+ /m)[0] ?? "";
+}
+
+const proseOf = (text: string) => text.replace(/^ *```[\s\S]*?^ *```$/gm, "");
+
+/** The only inline code that contains `part`. */
+export function inlineCode(text: string, part: string): string {
+  const spans = [...proseOf(text).matchAll(/`([^`]+)`/g)].map(([, code = ""]) => code);
+  const [code, ...others] = new Set(spans.filter((span) => span.includes(part)));
+  if (!code || others.length) throw new Error(`${code ? "more than one" : "no"} inline code contains ${part}`);
+  return code;
+}
+
+/** The numbers outside code blocks, for checking a figure without depending on the sentence around it. */
+export function figuresIn(text: string): string[] {
+  return proseOf(text).match(/\d+(?:[.,]\d+)*/g) ?? [];
+}
+
+/** The body rows of the first table under a heading, each as a list of cells. */
+export function tableUnder(text: string, heading: string): string[][] {
+  const table = /(?:^\|.*\|\n)+/m.exec(sectionUnder(text, heading));
+  if (!table) throw new Error(`no table under "${heading}"`);
+  const [, , ...rows] = table[0].trim().split("\n");
+  return rows.map((row) =>
+    row
+      .slice(1, -1)
+      .split("|")
+      .map((cell) => cell.trim()),
+  );
+}
+
+/** Maps GitHub anchors to headings. A repeated heading gets a suffix, as in `name-1`. */
+export function headingsOf(text: string): Map<string, string> {
+  const headings = new Map<string, string>();
+  for (const [, title = ""] of proseOf(text).matchAll(/^#+ (.*)$/gm)) {
+    const address = anchorOf(title.replace(/\[(.*?)\]\(.*?\)/g, "$1"));
+    let free = address;
+    for (let times = 1; headings.has(free); times++) free = `${address}-${times}`;
+    headings.set(free, title);
+  }
+  return headings;
+}
