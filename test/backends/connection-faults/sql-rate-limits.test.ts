@@ -6,7 +6,7 @@ import {
   createTursoCompatClient,
   neon,
   neonConfig,
-} from "../database/support/drivers.ts";
+} from "../../support/drivers/sql.ts";
 import { SECRET } from "./entries.ts";
 import { testRateLimit } from "./rate-limits.ts";
 

@@ -6,7 +6,7 @@ import * as older from "kysely27";
 import postgres from "postgres";
 import postgres3 from "postgres3";
 import type { TransactionOf } from "../../../adapters/database.ts";
-import { poolAt } from "./guard-fixture.ts";
+import { poolAt } from "../../support/drivers/postgres.ts";
 import { prismaAt } from "./support/prisma.ts";
 
 /** A client that `transaction` accepts. It has only one connection, so a test hangs if that connection leaks. */

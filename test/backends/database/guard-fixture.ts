@@ -1,12 +1,10 @@
-import { Pool } from "pg";
+import type { Pool } from "pg";
 import { type DatabaseTransport, database } from "../../../adapters/database.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
+import { poolAt } from "../../support/drivers/postgres.ts";
 
 export const LEVELS = ["read committed", "repeatable read", "serializable"] as const;
 export type Level = (typeof LEVELS)[number];
-
-export const poolAt = (connectionString: string, max = 10): Pool =>
-  new Pool({ connectionString, max }).on("error", () => {});
 
 /** Locks that expire only when a test says so, and a separate pool for the application. */
 export interface GuardFixture {

@@ -2,7 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Pool, PoolClient } from "pg";
 import { database } from "../../../adapters/database.ts";
 import { createLocks, isLockError } from "../../../src/index.ts";
-import { type Level, poolAt } from "./guard-fixture.ts";
+import { poolAt } from "../../support/drivers/postgres.ts";
+import type { Level } from "./guard-fixture.ts";
 
 export interface Counts {
   committed: number;

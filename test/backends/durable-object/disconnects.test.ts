@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { seededRandom } from "../../support/random/random.ts";
 import { until } from "../../support/until.ts";
-import { fleet } from "./support/fleet.ts";
+import { fleet } from "../../support/workers/fleet.ts";
 
 const open = fleet("today");
 const visitors = (length: number) => Array.from({ length }, (_, index) => `visitor ${index}`);

@@ -1,7 +1,13 @@
 // Runs the examples from the docs in workerd, in real time and with their own `ttl` and `wait`.
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import { blockWith, type Sample, startD1Sample, startSample, walkthroughWorker } from "./support/samples.ts";
+import {
+  blockWith,
+  type Sample,
+  startD1Sample,
+  startSample,
+  walkthroughWorker,
+} from "../../support/manual/worker-samples.ts";
 
 const LONG = { timeout: 120_000 };
 

@@ -1,9 +1,9 @@
 // What the two forms of the Upstash adapter send from workerd. docs/upstash.md has these counts.
-import { Miniflare } from "miniflare";
 import { expect, onTestFinished, test } from "vitest";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
+import { LATEST_DATE, startWorkerd, workerOf } from "../../support/workers/workerd.ts";
 import { bundle } from "./support/bundle.ts";
 
 const FORMS = { fetch: "upstash(REST)", client: "upstash(client)" };
@@ -26,10 +26,8 @@ async function start(form: keyof typeof FORMS) {
   const rest = await startRestServer({ redisUrl: redis.url });
   const proxy = await startTcpProxy(Number(new URL(rest.url).port));
   const define = { REST: { url: `http://127.0.0.1:${proxy.port}`, token: rest.token } };
-  const miniflare = new Miniflare({
-    cf: false,
-    modules: [{ type: "ESModule", path: "index.mjs", contents: await bundle(workerWith(FORMS[form]), { define }) }],
-    compatibilityDate: "2026-07-30",
+  const miniflare = startWorkerd({
+    ...workerOf(await bundle(workerWith(FORMS[form]), { define }), LATEST_DATE),
     compatibilityFlags: ["service_binding_extra_handlers"],
   });
   onTestFinished(async () => {

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { mongodb } from "../../../adapters/mongodb.ts";
+import type { MongoClient } from "../../support/drivers/mongodb.ts";
 import { locksOver, namesIn } from "../../support/stores/store.ts";
-import type { MongoClient } from "./driver.ts";
 
 interface Command {
   readConcern?: { afterClusterTime?: unknown };

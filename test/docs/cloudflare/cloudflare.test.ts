@@ -2,12 +2,13 @@
 import { builtinModules } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
 import { build } from "esbuild";
-import { Miniflare, type MiniflareOptions, Response } from "miniflare";
+import { type Miniflare, type MiniflareOptions, Response } from "miniflare";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { blockWith, startD1Sample, startSample } from "../../backends/durable-object/support/samples.ts";
-import { call } from "../../backends/edge/support/isolate.ts";
 import { root } from "../../support/manual/markdown.ts";
+import { blockWith, startD1Sample, startSample } from "../../support/manual/worker-samples.ts";
+import { call } from "../../support/network/call.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
+import { DIRECT_SOCKET, startWorkerd, workerOf } from "../../support/workers/workerd.ts";
 
 /** Work that records whether two calls have overlapped. */
 function exclusiveWork() {
@@ -22,8 +23,7 @@ function exclusiveWork() {
 }
 
 function startWorker(contents: string, options: Partial<MiniflareOptions>): Miniflare {
-  const modules = [{ type: "ESModule", path: "index.mjs", contents }];
-  const miniflare = new Miniflare({ cf: false, modules, ...options } as MiniflareOptions);
+  const miniflare = startWorkerd({ ...workerOf(contents), ...options } as MiniflareOptions);
   onTestFinished(() => miniflare.dispose());
   return miniflare;
 }
@@ -110,7 +110,6 @@ test("the Hyperdrive example serves concurrent and later requests one at a time"
   url.password ||= "unused";
   const { state, work } = exclusiveWork();
   const miniflare = startWorker(outputFiles[0]?.text ?? "", {
-    compatibilityDate: "2026-07-01",
     compatibilityFlags: ["nodejs_compat"],
     hyperdrives: { HYPERDRIVE: url.href },
     outboundService: async () => Response.json(await work()),
@@ -142,8 +141,7 @@ test.each([
   const miniflare = startWorker(WATCHES_SIGNAL, {
     compatibilityDate: date,
     compatibilityFlags: flags,
-    // Bypass Miniflare's proxy Worker, so that our Worker notices when a client disconnects.
-    unsafeDirectSockets: [{ host: "127.0.0.1", port: 0 }],
+    ...DIRECT_SOCKET,
   });
   const url = await miniflare.unsafeGetDirectURL();
   const state = () => call(new URL("/state", url), null).answer;

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { Client } from "pg";
 import { expect, onTestFinished, test } from "vitest";
 import { blocksOf, read, root } from "../../support/manual/markdown.ts";
+import { run, start } from "../../support/processes/run.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
-import { run, start } from "../examples/support/run.ts";
 
 /** If two replicas ran this concurrently, both would create the table and one would fail. */
 const MIGRATE = `async function migrate(db) {

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { createLocks } from "holdfast";
 import { mongodb } from "holdfast/mongodb";
 import { expect, onTestFinished, test } from "vitest";
-import { MongoClient } from "../../backends/mongodb/driver.ts";
+import { MongoClient } from "../../support/drivers/mongodb.ts";
 import { read } from "../../support/manual/markdown.ts";
 import { type MongoServer, startMongo, startMongoReplicaSet } from "../../support/servers/mongodb.ts";
 

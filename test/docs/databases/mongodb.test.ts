@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { MongoClient } from "../../backends/mongodb/driver.ts";
+import { MongoClient } from "../../support/drivers/mongodb.ts";
 import { blocksOf, read, root } from "../../support/manual/markdown.ts";
+import { run } from "../../support/processes/run.ts";
 import { startMongo } from "../../support/servers/mongodb.ts";
-import { run } from "../examples/support/run.ts";
 
 const firstExampleIn = (text: string) => blocksOf({ path: "", text })[0]?.code ?? "";
 const SETUP = firstExampleIn(read("docs/mongodb.md"));

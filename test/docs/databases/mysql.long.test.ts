@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks } from "holdfast";
 import { database } from "holdfast/database";
 import { expect, onTestFinished, test } from "vitest";
-import { createPool } from "../../backends/database/mysql/driver.ts";
+import { createPool } from "../../support/drivers/mysql.ts";
 import { read } from "../../support/manual/markdown.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startMysql } from "../../support/servers/mysql.ts";

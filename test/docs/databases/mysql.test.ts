@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { CLAIM, READ, TABLE, UPDATE } from "../../../examples/fencing/fenced-mysql.ts";
 import { blocksOf, read, root } from "../../support/manual/markdown.ts";
+import { run } from "../../support/processes/run.ts";
 import { startMysql } from "../../support/servers/mysql.ts";
-import { run } from "../examples/support/run.ts";
 
 const firstExampleIn = (text: string) => blocksOf({ path: "", text })[0]?.code ?? "";
 const SETUP = firstExampleIn(read("docs/mysql.md"));

@@ -4,9 +4,9 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import * as flights from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
+import { sourceOf } from "../../support/manual/fleet.ts";
 import { read } from "../../support/manual/markdown.ts";
 import { noUnhandledRejections, outcome } from "../../support/outcome.ts";
-import { sourceOf } from "../fleet.ts";
 
 noUnhandledRejections();
 

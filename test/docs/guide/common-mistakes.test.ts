@@ -5,11 +5,11 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { database } from "../../../adapters/database.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
+import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
+import { AsyncFunction } from "../../support/manual/functions.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { until } from "../../support/until.ts";
-import { Fleet, sampleOf } from "../fleet.ts";
-import { AsyncFunction } from "../samples/programs.ts";
 
 const PAGE = "docs/common-mistakes.md";
 const CALLERS = 5;

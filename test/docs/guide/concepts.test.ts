@@ -3,8 +3,8 @@ import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Lease } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing.ts";
-import { sampleOf } from "../fleet.ts";
-import { AsyncFunction } from "../samples/programs.ts";
+import { sampleOf } from "../../support/manual/fleet.ts";
+import { AsyncFunction } from "../../support/manual/functions.ts";
 
 test("the verify() example skips its step and rejects if the lock was force-released", async () => {
   await using locks = createLocks(memory());

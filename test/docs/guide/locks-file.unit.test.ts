@@ -4,7 +4,7 @@ import { Redis } from "ioredis";
 import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks } from "../../../src/index.ts";
-import { exported } from "../exported.ts";
+import { exported } from "../../support/manual/exported.ts";
 
 function clientAfterImport(env: object): Redis {
   const clients: Redis[] = [];

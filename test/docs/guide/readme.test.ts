@@ -7,12 +7,12 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks } from "../../../src/index.ts";
+import { sampleOf } from "../../support/manual/fleet.ts";
+import { AsyncFunction } from "../../support/manual/functions.ts";
 import { blocksOf, read, root } from "../../support/manual/markdown.ts";
+import { run } from "../../support/processes/run.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
-import { run } from "../examples/support/run.ts";
-import { sampleOf } from "../fleet.ts";
-import { AsyncFunction } from "../samples/programs.ts";
 
 const PAGE = "docs/getting-started.md";
 const folder = mkdtempSync(join(tmpdir(), "holdfast-getting-started-"));

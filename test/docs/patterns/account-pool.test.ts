@@ -1,7 +1,7 @@
 /** Tests examples/patterns/account-pool.ts in virtual time. */
 import { expect, test, vi } from "vitest";
 import { isLockError } from "../../../src/index.ts";
-import { Fleet, type Instance, sourceOf } from "../fleet.ts";
+import { Fleet, type Instance, sourceOf } from "../../support/manual/fleet.ts";
 
 const sample = `${sourceOf("patterns/account-pool.ts")}
   return withAccount(locks, ["bot-1", "bot-2", "bot-3"], exportOrders);`;

@@ -2,9 +2,9 @@
 import { describe, expect, test } from "vitest";
 import type { interruptSignal } from "../../../examples/patterns/interrupt.ts";
 import type { Lease } from "../../../src/index.ts";
+import { sourceOf } from "../../support/manual/fleet.ts";
 import { MODES, virtualQueue } from "../../support/virtual/queue.ts";
 import { BLACK_HOLE } from "../../support/virtual/wire.ts";
-import { sourceOf } from "../fleet.ts";
 
 const load = new Function("setTimeout", `${sourceOf("patterns/interrupt.ts")}return interruptSignal;`);
 

@@ -1,7 +1,7 @@
 /** Runs examples/patterns/leader.ts while the backend or the leader's service fails, or its process is deployed. */
 import { once } from "node:events";
 import { expect, test, vi } from "vitest";
-import { Fleet, type Instance, sourceOf } from "../fleet.ts";
+import { Fleet, type Instance, sourceOf } from "../../support/manual/fleet.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "../recipes/service.ts";
 
 const RELAY = `${sourceOf("patterns/leader.ts")}await relayOutbox(locks, sendPending);`;

@@ -1,6 +1,6 @@
 /** Tests examples/patterns/lock-store.ts, with each call in a different process. */
 import { expect, test } from "vitest";
-import { Fleet, sourceOf } from "../fleet.ts";
+import { Fleet, sourceOf } from "../../support/manual/fleet.ts";
 import { MINUTE } from "../recipes/service.ts";
 
 const SOURCE = sourceOf("patterns/lock-store.ts");

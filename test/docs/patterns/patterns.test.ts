@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
+import { AsyncFunction } from "../../support/manual/functions.ts";
 import { blocksOf, read } from "../../support/manual/markdown.ts";
-import { AsyncFunction } from "../samples/programs.ts";
 
 test("the rate limit example stays within its limit per minute across all callers", async () => {
   const clock = virtualClock();

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { Fleet, sourceOf } from "../fleet.ts";
+import { Fleet, sourceOf } from "../../support/manual/fleet.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "../recipes/service.ts";
 
 type Sync = (work: { signal: AbortSignal }) => Promise<unknown>;

@@ -1,6 +1,6 @@
 /** Runs the recipes of docs/patterns.md in which one process acquires a lock and another releases it. */
 import { describe, expect, test } from "vitest";
-import { Fleet, sampleOf } from "../fleet.ts";
+import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service } from "./service.ts";
 
 const PAGE = "docs/patterns.md";

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
-import { exported } from "../exported.ts";
+import { exported } from "../../support/manual/exported.ts";
 
 test("the Next.js example creates one store in development, however often its module is evaluated", async () => {
   const createStore = vi.fn(() => memory());

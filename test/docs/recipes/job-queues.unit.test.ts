@@ -1,6 +1,6 @@
 /** Runs the consumers of docs/job-queues.md, with stand-ins for the queues, while their work fails. */
 import { describe, expect, test } from "vitest";
-import { Fleet, sampleOf } from "../fleet.ts";
+import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
 
 /** Each `deliver` hands the consumer one job of the same customer, and returns "done" or "retry". */

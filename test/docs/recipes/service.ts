@@ -1,5 +1,5 @@
 /** The other party of a recipe: a service in virtual time that can be slow, hang, or resolve with an error. */
-import type { Fleet } from "../fleet.ts";
+import type { Fleet } from "../../support/manual/fleet.ts";
 
 export const MINUTE = 60_000;
 

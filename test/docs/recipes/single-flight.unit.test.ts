@@ -1,6 +1,6 @@
 /** Runs the recipes of docs/single-flight.md while their service fails, their process is deployed or data changes. */
 import { describe, expect, test } from "vitest";
-import { Fleet, sampleOf } from "../fleet.ts";
+import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
 
 const PAGE = "docs/single-flight.md";

@@ -1,6 +1,6 @@
 /** Runs the webhook handler of docs/fencing.md while the payment provider fails or other code pays too. */
 import { expect, test } from "vitest";
-import { Fleet, sampleOf } from "../fleet.ts";
+import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service } from "./service.ts";
 
 const PAID = { value: "receipt" };

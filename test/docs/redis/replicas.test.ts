@@ -3,8 +3,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { startDeployment } from "../../support/failover/deployment.ts";
+import { AsyncFunction } from "../../support/manual/functions.ts";
 import { blocksOf, read } from "../../support/manual/markdown.ts";
-import { AsyncFunction } from "../samples/programs.ts";
 
 const page = read("docs/redis-failovers.md");
 

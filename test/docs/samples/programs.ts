@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
 import { transform } from "esbuild";
-import { type Block, blocksOf, read, root } from "../../support/manual/markdown.ts";
+import { type Block, root } from "../../support/manual/markdown.ts";
 import { NODE_CRON, SOURCES } from "./type-check.ts";
 
 /** An example's page and line, and the URL of its module. */
@@ -28,9 +28,9 @@ async function runnable(code: string): Promise<string> {
   return (
     before +
     plain
-      .replace(/from "(?:ioredis|redis|@vercel\/functions)"/g, from(join(root, "test/docs/samples/clients.ts")))
+      .replace(/from "(?:ioredis|redis|@vercel\/functions)"/g, from(join(root, "test/support/manual/fake-clients.ts")))
       .replace(/from "(holdfast[/\w-]*)"/g, (_, name) => from(SOURCES[name] ?? "nowhere"))
-      .replace(/from "mongodb"/g, from(join(root, "test/backends/mongodb/driver.ts")))
+      .replace(/from "mongodb"/g, from(join(root, "test/support/drivers/mongodb.ts")))
       // A global `Deno` would make other packages mistake the runtime.
       .replace("Deno.env", "{ get: (name: string) => process.env[name] }")
       // Shut node-cron down, because its timers keep the process alive by design.
@@ -70,17 +70,4 @@ export async function runPrograms(
   const limit = setTimeout(() => thread.terminate(), 240_000);
   const [code] = await once(thread, "exit").finally(() => clearTimeout(limit));
   return { ended, said: (await said).replace(/\(node:.*Warning[\s\S]*?\n\(Use .*\n/g, ""), code };
-}
-
-/** Compiles an example into a function, from the names of its free variables followed by its code. */
-export const AsyncFunction = (async () => {}).constructor as new (
-  ...parts: string[]
-) => (...given: unknown[]) => Promise<never>;
-
-/** Extracts the function with this name from the example on the page that declares it. */
-export async function declared<T>(page: string, name: string, surroundings: object): Promise<T> {
-  const sample = blocksOf({ path: "", text: read(page) }).find(({ code }) => code.includes(`async function ${name}(`));
-  const [, declaration = ""] = /^(?:export )?(async function[\s\S]*?^})/m.exec(sample?.code ?? "") ?? [];
-  const { code } = await transform(declaration, { loader: "ts" });
-  return new AsyncFunction(...Object.keys(surroundings), `${code}return ${name};`)(...Object.values(surroundings));
 }

@@ -51,7 +51,7 @@ export function typeCheck(samples: Block[], options: object = {}): string {
         mongodb: [join(root, "test/backends/mongodb/node_modules/mongodb/mongodb.d.ts")],
         "mysql2/promise": [join(root, "test/backends/database/node_modules/mysql2/promise.d.ts")],
         "node-cron": [NODE_CRON.replace(".js", ".d.ts")],
-        "@vercel/functions": [join(root, "test/docs/samples/clients.ts")],
+        "@vercel/functions": [join(root, "test/support/manual/fake-clients.ts")],
       },
       ...options,
     };

@@ -1,6 +1,6 @@
 /** Tests the examples that people copy against slow work, killed processes and Redis outages. */
 import { describe, expect, test, vi } from "vitest";
-import { Fleet, type Instance, sampleOf } from "../fleet.ts";
+import { Fleet, type Instance, sampleOf } from "../../support/manual/fleet.ts";
 
 test("the production setup logs an outage while the call is still waiting", async () => {
   const fleet = new Fleet();

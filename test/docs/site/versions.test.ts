@@ -1,6 +1,6 @@
 /** Compares the versions in docs/versions.md with those that the tests install. */
 import { expect, test } from "vitest";
-import { SERVERS } from "../../backends/oldest/servers.ts";
+import { SERVERS } from "../../support/install/server-versions.ts";
 import { read, sectionUnder, tableUnder } from "../../support/manual/markdown.ts";
 
 const PAGE = read("docs/versions.md");

@@ -4,9 +4,9 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
-import { exported } from "../../docs/exported.ts";
-import { sampleOf } from "../../docs/fleet.ts";
-import { AsyncFunction } from "../../docs/samples/programs.ts";
+import { exported } from "../../support/manual/exported.ts";
+import { sampleOf } from "../../support/manual/fleet.ts";
+import { AsyncFunction } from "../../support/manual/functions.ts";
 
 const cached = (locks: Locks, value: string) => singleFlight(locks, "cached", { keep: "1h" }, () => value);
 

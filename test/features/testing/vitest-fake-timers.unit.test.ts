@@ -2,8 +2,8 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { dateClock, faulty } from "../../../src/testing.ts";
-import { sampleOf } from "../../docs/fleet.ts";
-import { AsyncFunction } from "../../docs/samples/programs.ts";
+import { sampleOf } from "../../support/manual/fleet.ts";
+import { AsyncFunction } from "../../support/manual/functions.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

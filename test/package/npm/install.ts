@@ -3,8 +3,8 @@ import { readdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { blocksOf, read } from "../../support/manual/markdown.ts";
+import { node } from "../../support/processes/nodes.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { node } from "./support/nodes.ts";
 import { emptyFolder, run } from "./support/run.ts";
 import { repository } from "./support/sources.ts";
 

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
+import type { nodes } from "../../support/processes/nodes.ts";
 import { project } from "./support/installed.ts";
-import type { nodes } from "./support/nodes.ts";
 import { specifiers } from "./support/project.ts";
 import { run } from "./support/run.ts";
 

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
-import { node } from "./support/nodes.ts";
+import { node } from "../../support/processes/nodes.ts";
 import { installedPackage } from "./support/project.ts";
 import { run } from "./support/run.ts";
 

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
+import { node, nodes } from "../../support/processes/nodes.ts";
 import { bundledBy } from "./bundles.ts";
 import { inNode } from "./javascript.ts";
 import { compilers } from "./support/compilers.ts";
 import { project } from "./support/installed.ts";
-import { node, nodes } from "./support/nodes.ts";
 import { run } from "./support/run.ts";
 import { byOlderResolution, byTypeScript } from "./typescript.ts";
 

@@ -4,11 +4,11 @@ import { homedir, tmpdir } from "node:os";
 import { join, sep } from "node:path";
 import { build } from "esbuild";
 import { expect, test } from "vitest";
+import { nodes } from "../../support/processes/nodes.ts";
 import { bundledBy, importsAreLookedAt } from "./bundles.ts";
 import { inNode } from "./javascript.ts";
 import { compilers } from "./support/compilers.ts";
 import { alone, project } from "./support/installed.ts";
-import { nodes } from "./support/nodes.ts";
 import { root, specifiers } from "./support/project.ts";
 import { byOlderResolution, byTypeScript } from "./typescript.ts";
 

@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import configs from "../../../tsup.config.ts";
 import { pages, read } from "../../support/manual/markdown.ts";
-import { node } from "./support/nodes.ts";
+import { node } from "../../support/processes/nodes.ts";
 import { type Manifest, root } from "./support/project.ts";
 import { emptyFolder, run } from "./support/run.ts";
 

@@ -1,8 +1,8 @@
 import { cp, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { node } from "../../support/processes/nodes.ts";
 import { followReadme, INSTALL_TIMEOUT, NPM_12 } from "./install.ts";
-import { node } from "./support/nodes.ts";
 import { root } from "./support/project.ts";
 import { emptyFolder, run } from "./support/run.ts";
 

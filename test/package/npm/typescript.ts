@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { node } from "../../support/processes/nodes.ts";
 import { compile, type compilers, provideTypes, type Unit } from "./support/compilers.ts";
 import { project } from "./support/installed.ts";
-import { node } from "./support/nodes.ts";
 import { run } from "./support/run.ts";
 
 await provideTypes(project, "@types/node", "node_modules");

@@ -3,6 +3,7 @@ import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type BuildOptions, build, type Plugin } from "esbuild";
+import { bundleWithDist } from "../../support/workers/bundle.ts";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const root = join(here, "../../..");
@@ -28,10 +29,8 @@ export async function compileProject(folder: string): Promise<void> {
 }
 
 /** Bundles an entry point and the built package into one string, for runtimes that take source code. */
-export async function bundle(options: BuildOptions): Promise<string> {
-  const conditions = ["workerd", "worker", "browser", "import"];
-  const { outputFiles } = await compile({ write: false, conditions, ...options });
-  return outputFiles?.[0]?.text ?? "";
+export function bundle(options: BuildOptions): Promise<string> {
+  return bundleWithDist({ absWorkingDir: here, ...options });
 }
 
 function compile(options: BuildOptions) {

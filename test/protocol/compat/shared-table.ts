@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { type AcquireOptions, createLocks } from "../../../src/index.ts";
-import { poolAt } from "../../backends/database/guard-fixture.ts";
+import { poolAt } from "../../support/drivers/postgres.ts";
 import * as released from "./released/8a1e511.js";
 
 const VERSIONS = [{ database, createLocks }, released as never];

@@ -1,8 +1,8 @@
 /** Workers and their Durable Objects are deployed separately. These tests hang if a waiter is never notified. */
 import { describe, expect, test } from "vitest";
-import { fleet } from "../../backends/durable-object/support/fleet.ts";
-import type { Visit } from "../../backends/durable-object/workers/clients.ts";
 import { until } from "../../support/until.ts";
+import type { Visit } from "../../support/workers/entries/clients.ts";
+import { fleet } from "../../support/workers/fleet.ts";
 
 const VERSIONS = ["today", "d8d891c"] as const;
 const open = fleet(...VERSIONS);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Port, portFor } from "../simulation/scripts.ts";
+import { type Port, portFor } from "../../support/lua/js-scripts.ts";
 import { explore } from "./small-scope/explore.ts";
 import { type Kind, type Rules, SCOPES, type Scope } from "./small-scope/world.ts";
 

@@ -9,7 +9,7 @@ export const MONGODB_CLIENTS: Client<"mongodb">[] = [
     server: "mongodb",
     needs: { silent: ["maxPoolSize: 2", "socketTimeoutMS: 10000"] },
     async open({ url, poolSize, responseTimeout, connectTimeout, isScaled }) {
-      const { MongoClient } = await import("../../mongodb/driver.ts");
+      const { MongoClient } = await import("../../../support/drivers/mongodb.ts");
       const mongo = new MongoClient(url, {
         ...(poolSize && { maxPoolSize: poolSize }),
         socketTimeoutMS: responseTimeout,

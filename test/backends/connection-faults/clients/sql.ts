@@ -3,7 +3,7 @@ import { type Client, type Connection, endpointOf, ignore, LOSES_LOCK } from "..
 
 type Entry = Client<"postgres" | "neon" | "turso" | "mysql">;
 
-const drivers = () => import("../../database/support/drivers.ts");
+const drivers = () => import("../../../support/drivers/sql.ts");
 
 const overPool = (pool: { end(): unknown }): Connection => ({ transport: database(pool), close: () => pool.end() });
 
@@ -97,7 +97,7 @@ function mysql2(name: string, connectionLimit?: number): (typeof SQL_CLIENTS)[nu
     server: "mysql",
     fixedTimeout: 10_000,
     async open({ url, poolSize }) {
-      const { createPool } = await import("../../database/mysql/driver.ts");
+      const { createPool } = await import("../../../support/drivers/mysql.ts");
       return overPool(createPool({ uri: url, connectionLimit: connectionLimit ?? poolSize }));
     },
   };

@@ -1,6 +1,6 @@
 import { database } from "../../../../adapters/database.ts";
+import { createPool, type PoolOptions } from "../../../support/drivers/mysql.ts";
 import type { Connection } from "../../../support/stores/store.ts";
-import { createPool, type PoolOptions } from "./driver.ts";
 
 export function connect(uri: string, options?: PoolOptions): Connection {
   const pool = createPool({ uri, connectionLimit: 2, ...options });

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { bundle as bundled } from "../../../package/runtimes/compile.ts";
+import { bundleWithDist } from "../../../support/workers/bundle.ts";
 
 const resolveDir = fileURLToPath(new URL("../workers", import.meta.url));
 
@@ -17,5 +17,5 @@ interface BundleOptions {
 export function bundle(contents: string, { format = "esm", define = {} }: BundleOptions = {}): Promise<string> {
   const constants = Object.entries(define).map(([name, value]) => [name, JSON.stringify(value)]);
   const stdin = { contents, resolveDir, loader: "ts" } as const;
-  return bundled({ stdin, format, platform: "neutral", define: Object.fromEntries(constants) });
+  return bundleWithDist({ stdin, format, platform: "neutral", define: Object.fromEntries(constants) });
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { node } from "./nodes.ts";
+import { node } from "../../../support/processes/nodes.ts";
 import { type Project, root } from "./project.ts";
 import { run } from "./run.ts";
 

@@ -1,6 +1,6 @@
 import { cp, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { node } from "./nodes.ts";
+import { node } from "../../../support/processes/nodes.ts";
 import { installedPackage, type Project, root, specifiers } from "./project.ts";
 import { run } from "./run.ts";
 

@@ -1,4 +1,4 @@
-import { Miniflare } from "miniflare";
+import { startWorkerd, workerOf } from "../../../support/workers/workerd.ts";
 import { bundle, nodeModules } from "../compile.ts";
 import type { Result } from "../suite/environment.ts";
 import { nodePaths, place, print, versionOf } from "./main.ts";
@@ -12,11 +12,9 @@ const contents = await bundle({
   format: "esm",
   plugins: compatibilityFlags.length > 0 ? [nodeModules] : [],
 });
-const miniflare = new Miniflare({
-  modules: [{ type: "ESModule", path: "worker.mjs", contents }],
-  compatibilityDate,
+const miniflare = startWorkerd({
+  ...workerOf(contents, compatibilityDate),
   compatibilityFlags,
-  cf: false,
 });
 try {
   const response = await miniflare.dispatchFetch("http://worker/", { method: "POST", body: JSON.stringify(place) });

@@ -1,4 +1,4 @@
-import { MemoryData, portFor } from "../../simulation/scripts.ts";
+import { MemoryData, portFor } from "../../../support/lua/js-scripts.ts";
 import { Broken, type Reply, type Request, type Rules, type Stored, type World } from "./world.ts";
 
 const LOCK = "lock:x";

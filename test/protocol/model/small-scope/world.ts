@@ -1,4 +1,4 @@
-import type { Port } from "../../simulation/scripts.ts";
+import type { Port } from "../../../support/lua/js-scripts.ts";
 
 /** The scripts sent by polling callers, queued callers, holders and operators. */
 export type Kind = "acquire" | "release" | "queue-acquire" | "queue-release" | "extend" | "query" | "force";

@@ -1,5 +1,5 @@
+import { nameOf } from "../../../support/lua/js-scripts.ts";
 import type { Client } from "../application/client.ts";
-import { nameOf } from "../scripts.ts";
 import { labelOf } from "../world/command.ts";
 import type { Pacing } from "./pacing.ts";
 import type { Witness } from "./witness.ts";

@@ -1,4 +1,4 @@
-import { nameOf, type ScriptName } from "../scripts.ts";
+import { nameOf, type ScriptName } from "../../../support/lua/js-scripts.ts";
 
 /** A parsed Redis command, independent of how it was encoded. */
 export interface Meaning {

@@ -1,5 +1,5 @@
+import { MemoryData, nameOf, portFor, type ScriptName } from "../../../support/lua/js-scripts.ts";
 import type { ServerPlan } from "../planner/plan.ts";
-import { MemoryData, nameOf, portFor, type ScriptName } from "../scripts.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** A stored key. `expires` is on the server's clock. */

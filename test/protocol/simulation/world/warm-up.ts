@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { command } from "../../../../adapters/command.ts";
-import { TEXTS } from "../scripts.ts";
+import { TEXTS } from "../../../support/lua/js-scripts.ts";
 
 let warm: Promise<unknown> | undefined;
 

@@ -1,8 +1,9 @@
 import type { Miniflare } from "miniflare";
 import { afterAll, beforeAll } from "vitest";
-import { until } from "../../../support/until.ts";
-import type { Answer, Order } from "../workers/locks.ts";
-import { startWorker, storageFolder } from "./site.ts";
+import { storageFolder } from "../servers/storage-folder.ts";
+import { until } from "../until.ts";
+import { LOCKS_WORKER, startWorker } from "./durable-object.ts";
+import type { Answer, Order } from "./entries/locks.ts";
 
 /** A Worker and its objects, shared by all tests in a file. */
 export interface ObjectFixture {
@@ -32,12 +33,12 @@ export function objectFixture(): ObjectFixture {
       until(async () => (await fixture.ask({ do: "subscriptions", name })).value >= times, "no waiter subscribed"),
     async restart() {
       await fixture.miniflare.dispose();
-      fixture.miniflare = await startWorker("locks", { storage: storage.path });
+      fixture.miniflare = await startWorker(LOCKS_WORKER, { storage: storage.path });
     },
   };
   beforeAll(async () => {
     storage = storageFolder();
-    fixture.miniflare = await startWorker("locks", { storage: storage.path });
+    fixture.miniflare = await startWorker(LOCKS_WORKER, { storage: storage.path });
   });
   afterAll(async () => {
     await fixture.miniflare?.dispose();

@@ -12,12 +12,12 @@ import { upstash } from "holdfast/upstash";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
-import { compare, OF_MEMORY } from "../../protocol/model/compare.ts";
 import { INTERPRETERS } from "../../support/lua/interpreters.ts";
 import { type LuaServer, startLuaServer } from "../../support/lua/server.ts";
 import { rawCommands } from "../../support/redis/raw-commands.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { type RestServer, startRestServer } from "../../support/upstash/server.ts";
+import { compare, OF_MEMORY } from "./compare.ts";
 
 vi.setConfig({ maxConcurrency: 20 });
 

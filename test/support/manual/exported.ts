@@ -1,5 +1,5 @@
 import { transformSync } from "esbuild";
-import { blocksOf, read } from "../support/manual/markdown.ts";
+import { blocksOf, read } from "./markdown.ts";
 
 /** Returns the page's first example that contains `part`, compiled to CommonJS. */
 export function compiled(page: string, part: string): string {

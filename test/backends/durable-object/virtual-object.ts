@@ -1,10 +1,10 @@
 import { onTestFinished, vi } from "vitest";
-import { NamedObject } from "../../../../adapters/durable-object/object.ts";
-import type { ObjectState, Socket } from "../../../../adapters/durable-object/platform.ts";
-import { durableObject, type LocksResponse } from "../../../../adapters/durable-object.ts";
-import { createLocks, type Locks, type Timer } from "../../../../src/index.ts";
-import { type VirtualClock, virtualClock } from "../../../../src/testing/virtual-clock.ts";
-import { sleep } from "../../../support/virtual/helpers.ts";
+import { NamedObject } from "../../../adapters/durable-object/object.ts";
+import type { ObjectState, Socket } from "../../../adapters/durable-object/platform.ts";
+import { durableObject, type LocksResponse } from "../../../adapters/durable-object.ts";
+import { createLocks, type Locks, type Timer } from "../../../src/index.ts";
+import { type VirtualClock, virtualClock } from "../../../src/testing/virtual-clock.ts";
+import { sleep } from "../../support/virtual/helpers.ts";
 
 /** The real adapter and the real object of one lock, on a simulated platform where a round trip takes 2 ms. */
 export interface VirtualObject {

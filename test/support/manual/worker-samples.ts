@@ -1,9 +1,9 @@
-import type { Readable } from "node:stream";
-import { build } from "esbuild";
-import { Miniflare, type Request, Response } from "miniflare";
+import { type Request, Response } from "miniflare";
 import { onTestFinished } from "vitest";
-import { blocksOf, read, root } from "../../../support/manual/markdown.ts";
-import { storageFolder } from "./site.ts";
+import { storageFolder } from "../servers/storage-folder.ts";
+import { bundleWorker } from "../workers/bundle.ts";
+import { QUIET, startWorkerd, workerOf } from "../workers/workerd.ts";
+import { blocksOf, read, root } from "./markdown.ts";
 
 /** Implements the functions that the examples call as requests to the test. */
 const WORK = `
@@ -55,20 +55,15 @@ export async function startSample(
   bindings: Record<string, string> = {},
 ): Promise<Sample> {
   const stdin = { contents: code + WORK, loader: "ts", resolveDir: root } as const;
-  const { outputFiles } = await build({
+  const contents = await bundleWorker({
     stdin,
     tsconfig: `${root}/tsconfig.json`,
-    bundle: true,
-    write: false,
-    format: "esm",
   });
   const storage = storageFolder();
   const start = () =>
-    new Miniflare({
-      modules: [{ type: "ESModule", path: "index.mjs", contents: outputFiles[0]?.text ?? "" }],
-      compatibilityDate: "2026-07-01",
+    startWorkerd({
+      ...workerOf(contents),
       compatibilityFlags: ["service_binding_extra_handlers"],
-      cf: false,
       bindings,
       durableObjects: code.includes("LocksObject") ? { LOCKS: { className: "LocksObject", useSQLite: true } } : {},
       d1Databases: code.includes("env.DB") ? ["DB"] : [],
@@ -77,7 +72,7 @@ export async function startSample(
         const reply = await world(request);
         return reply instanceof Response ? reply : Response.json(reply ?? null);
       },
-      handleRuntimeStdio: (...streams: Readable[]) => streams.forEach((stream) => void stream.resume()),
+      ...QUIET,
     });
   let miniflare = start();
   onTestFinished(async () => {

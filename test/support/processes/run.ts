@@ -4,14 +4,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { onTestFinished } from "vitest";
 
-const path = (file: string) => fileURLToPath(new URL(`../../../../${file}`, import.meta.url));
+const path = (file: string) => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
 export const NODE: string = process.execPath;
 export const DENO: string = path("test/package/runtimes/node_modules/.bin/deno");
 /** The native compiler, which starts ten times faster. */
 export const TSC: string = path("node_modules/typescript7/bin/tsc");
 export const BUN: string = path("test/node_modules/.bin/bun");
 /** Preload this to skew a process's clock by `CLOCK_AHEAD_MS`. */
-export const CLOCK_AHEAD: string = path("test/docs/examples/support/clock-ahead.ts");
+export const CLOCK_AHEAD: string = path("test/support/processes/clock-ahead.ts");
 
 export interface End {
   code: number | null;

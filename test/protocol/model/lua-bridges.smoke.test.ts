@@ -3,11 +3,11 @@
 import { afterAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
 import type { ScriptName } from "../../../src/protocol/signatures.ts";
-import { TOKENS } from "../../protocol/model/commands.ts";
-import { compare, OF_MEMORY } from "../../protocol/model/compare.ts";
-import { allOf, keysOf } from "../../protocol/model/ports.ts";
 import { fuzz } from "../../support/random/fuzz.ts";
 import { type RespClient, RespError, respClient } from "../../support/redis/resp.ts";
+import { TOKENS } from "./commands.ts";
+import { compare, OF_MEMORY } from "./compare.ts";
+import { allOf, keysOf } from "./ports.ts";
 
 /** Each field is a Lua expression. */
 interface Bridge {

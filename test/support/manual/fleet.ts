@@ -1,13 +1,13 @@
 /** Simulated application instances that run an example from the docs against one store, in virtual time. */
 import { EventEmitter } from "node:events";
 import { transformSync } from "esbuild";
-import { memory } from "../../adapters/memory.ts";
-import { createLocks, isLockError, type Locks, type LocksOptions } from "../../src/index.ts";
-import { deleteResult, singleFlight } from "../../src/single-flight.ts";
-import { faulty, type VirtualClock, virtualClock } from "../../src/testing.ts";
-import { blocksOf, read } from "../support/manual/markdown.ts";
-import { REDIS_URL, Redis } from "./samples/clients.ts";
-import { AsyncFunction } from "./samples/programs.ts";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, isLockError, type Locks, type LocksOptions } from "../../../src/index.ts";
+import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
+import { faulty, type VirtualClock, virtualClock } from "../../../src/testing.ts";
+import { REDIS_URL, Redis } from "./fake-clients.ts";
+import { AsyncFunction } from "./functions.ts";
+import { blocksOf, read } from "./markdown.ts";
 
 /**
  * Returns the page's first code block, or else inline code, that contains `part`, as a function body. A default export

@@ -1,13 +1,13 @@
-import type { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
-import { build } from "esbuild";
-import { Miniflare } from "miniflare";
+import type { Miniflare } from "miniflare";
 import { afterAll, beforeAll } from "vitest";
-import type { LockSnapshot } from "../../../../src/index.ts";
-import { until } from "../../../support/until.ts";
-import { type Call, call } from "../../edge/support/isolate.ts";
-import type { Reply, Steps, Visit } from "../workers/clients.ts";
-import { storageFolder } from "./site.ts";
+import type { LockSnapshot } from "../../../src/index.ts";
+import { type Call, call } from "../network/call.ts";
+import { storageFolder } from "../servers/storage-folder.ts";
+import { until } from "../until.ts";
+import { bundleWorker } from "./bundle.ts";
+import type { Reply, Steps, Visit } from "./entries/clients.ts";
+import { DIRECT_SOCKET, QUIET, startWorkerd, workerOf } from "./workerd.ts";
 
 /** One lock on one Worker. */
 export interface Page {
@@ -31,17 +31,12 @@ type Subject = Pick<Visit, "call" | "name" | "objects">;
 const pathOf = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 const ENTRIES = ["holdfast", "holdfast/durable-object", "holdfast/single-flight"];
 
-async function bundle(version: string): Promise<string> {
-  const released = pathOf(`../../../protocol/compat/released/${version}.js`);
-  const { outputFiles } = await build({
-    entryPoints: [pathOf("../workers/clients.ts")],
+function bundle(version: string): Promise<string> {
+  const released = pathOf(`../../protocol/compat/released/${version}.js`);
+  return bundleWorker({
+    entryPoints: [pathOf("./entries/clients.ts")],
     alias: version === "today" ? {} : Object.fromEntries(ENTRIES.map((entry) => [entry, released])),
-    bundle: true,
-    write: false,
-    format: "esm",
-    logLevel: "silent",
   });
-  return outputFiles[0]?.text ?? "";
 }
 
 function pageAt(url: URL, subject: Subject): Page {
@@ -63,7 +58,7 @@ function pageAt(url: URL, subject: Subject): Page {
 }
 
 /**
- * Starts one workerd for a test file, with a workers/clients.ts Worker for each version ("today" or a released
+ * Starts one workerd for a test file, with an entries/clients.ts Worker for each version ("today" or a released
  * commit). Each Worker has a binding to the objects of every version. Returns a function that opens a page on a Worker,
  * by default the first.
  */
@@ -76,21 +71,18 @@ export function fleet(...versions: [string, ...string[]]): (subject: Subject, wo
     storage = storageFolder();
     const workers = versions.map(async (name) => ({
       name,
-      modules: [{ type: "ESModule" as const, path: "index.mjs", contents: await bundle(name) }],
-      compatibilityDate: "2026-07-01",
+      ...workerOf(await bundle(name)),
       compatibilityFlags: ["enable_request_signal"],
       durableObjects: {
         LOCKS: objectsOf(name),
         ...Object.fromEntries(versions.map((each) => [each, objectsOf(each)])),
       },
-      // Bypass Miniflare's proxy Worker, so that our Worker notices when a client disconnects.
-      unsafeDirectSockets: [{ host: "127.0.0.1", port: 0 }],
+      ...DIRECT_SOCKET,
     }));
-    miniflare = new Miniflare({
-      cf: false,
+    miniflare = startWorkerd({
       workers: await Promise.all(workers),
       durableObjectsPersist: storage.path,
-      handleRuntimeStdio: (...streams: Readable[]) => streams.forEach((stream) => void stream.resume()),
+      ...QUIET,
     });
     for (const version of versions) urls.set(version, await miniflare.unsafeGetDirectURL(version));
   });

@@ -9,7 +9,7 @@ const packages: Record<string, string> = {
 };
 
 function at(path: string): URL {
-  return new URL(`../../../../${path}`, import.meta.url);
+  return new URL(`../../../${path}`, import.meta.url);
 }
 
 /** Each supported major version of Node.js, with its installed version. */

@@ -1,4 +1,4 @@
-// Imports the package by its name, so that support/fleet.ts can build this Worker from any version.
+// Imports the package by its name, so that ../fleet.ts can build this Worker from any version.
 import { createLocks, type Wakeups } from "holdfast";
 import { durableObject, type LocksNamespace } from "holdfast/durable-object";
 import { singleFlight } from "holdfast/single-flight";

@@ -1,2 +1,0 @@
-// Lets code outside this folder use the driver that is installed here.
-export { MongoClient } from "mongodb";

@@ -1,0 +1,15 @@
+import { afterAll, describe, test } from "vitest";
+import { startPgBouncer } from "../../support/servers/pgbouncer.ts";
+import { startPostgres } from "../../support/servers/postgres.ts";
+import { shareTable, WORKLOADS } from "./shared-table.ts";
+
+const server = await startPostgres();
+const pooler = await startPgBouncer(server);
+afterAll(() => pooler.stop().then(server.stop));
+
+describe.each([
+  ["directly", server.url],
+  ["through PgBouncer", pooler.url],
+])("clients of 8a1e511 and of this version share a table, %s", (_, url) => {
+  test.each(WORKLOADS)("%s", (_, options) => shareTable(url, options, 12, 40));
+});
