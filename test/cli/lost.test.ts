@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { until } from "../support/until.ts";
 import {
   COMMAND,
   expectFree,
@@ -61,7 +60,9 @@ test.concurrent("when holdfast is suspended, the watchdog terminates the command
   expect(await running.finished).toMatchObject({ code: 114, signal: null });
 });
 
-test.concurrent("after --max-hold, the lock is not released until the last grandchild has exited", async () => {
+test.concurrent("after --max-hold, the lock is not released until the last grandchild has exited", async ({
+  expect,
+}) => {
   const name = fresh();
   const file = freshFile();
   const [node, flag, program] = stubborn(file) as [string, string, string];
@@ -71,7 +72,7 @@ test.concurrent("after --max-hold, the lock is not released until the last grand
   const running = start(["run", name, ...HERE, ...held, "--", "sh", "-c", script, node, program, file]);
   const pids = await pidsIn(`${file}.pid`, 1);
   // The order matters: a process that is still running after the lock is free has run without it.
-  while ((await holderOf(name)) !== null) await sleep(5);
+  await expect.poll(() => holderOf(name), { interval: 5 }).toBeNull();
   expect(pids.some(runs)).toBe(false);
   const { code, stderr } = await running.finished;
   expect(code).toBe(114);
@@ -101,7 +102,7 @@ test.concurrent("the outer lock is left to expire if a nested run was killed, be
   await untilGone(pids);
 });
 
-test.concurrent("a short Redis outage does not affect the command", async () => {
+test.concurrent("a short Redis outage does not affect the command", async ({ expect }) => {
   const { url, client, kill } = await ownRedis();
   const words = ["--ttl", "12s", "--grace", "500ms", "--", "sh", "-c", "echo up; read -r _; exit 5"];
   const running = start(["run", "it", "--redis", url, ...words]);
@@ -109,12 +110,16 @@ test.concurrent("a short Redis outage does not affect the command", async () => 
   await kill("SIGSTOP");
   await sleep(5000);
   await kill("SIGCONT");
-  await until(async () => Number(await client.send("PTTL", "lock:it")) > 9000, "it was not renewed");
+  await expect
+    .poll(async () => Number(await client.send("PTTL", "lock:it")), { message: "it was not renewed" })
+    .toBeGreaterThan(9000);
   running.child.stdin?.end("go on\n");
   expect(await running.finished).toMatchObject({ code: 5, stderr: "" });
 });
 
-test.concurrent("deleting the lock sends SIGTERM to the command and its children, and exits with 114", async () => {
+test.concurrent("deleting the lock sends SIGTERM to the command and its children, and exits with 114", async ({
+  expect,
+}) => {
   const name = fresh();
   const file = freshFile();
   const script = `trap 'echo outer >> ${file}; exit 0' TERM; sh -c 'trap "echo inner >> ${file}; exit" TERM; echo up; while :; do sleep 0.05; done' & wait; wait`;
@@ -124,7 +129,7 @@ test.concurrent("deleting the lock sends SIGTERM to the command and its children
   const { code, stderr } = await running.finished;
   expect(code).toBe(114);
   expect(stderr).toContain(`holdfast: lost lock "${name}": its key was deleted. Terminating the command`);
-  await until(async () => linesOf(file).length === 2, "SIGTERM did not reach both processes");
+  await expect.poll(() => linesOf(file).length, { message: "SIGTERM did not reach both processes" }).toBe(2);
   expect(linesOf(file).sort()).toEqual(["inner", "outer"]);
   await expectFree(name);
 });

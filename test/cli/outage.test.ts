@@ -1,5 +1,4 @@
-import { expect, test } from "vitest";
-import { until } from "../support/until.ts";
+import { test } from "vitest";
 import { fresh, PREFIX, shared, start, startsProcesses, wayTo } from "./support.ts";
 
 startsProcesses();
@@ -9,7 +8,7 @@ test.concurrent.for([
   ["lock", "--json"],
 ])(
   "%s %s reports an outage during a long wait once, and acquires the lock afterwards",
-  async ([verb = "", ...rest]) => {
+  async ([verb = "", ...rest], { expect }) => {
     const name = fresh();
     await shared().send("SET", PREFIX + name, "x", "PX", "60000");
     let waits = false;
@@ -29,7 +28,7 @@ test.concurrent.for([
       "2s",
       ...rest,
     ]);
-    await until(async () => waits, "the command did not ask for the lock");
+    await expect.poll(() => waits, { message: "the command did not ask for the lock" }).toBe(true);
     way.blackhole(true);
     way.cut();
     await running.says("Retrying");

@@ -2,7 +2,6 @@ import { execSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { processes, startedWith } from "../../cli/run/processes.ts";
-import { until } from "../support/until.ts";
 import {
   COMMAND,
   fresh,
@@ -54,7 +53,9 @@ test.concurrent.for([
   expect((await finished).code).toBe(114);
 });
 
-test.concurrent("on Windows, Ctrl-C during a wait exits with 130, because re-raising the signal would exit with 1", async () => {
+test.concurrent("on Windows, Ctrl-C during a wait exits with 130, because re-raising the signal would exit with 1", async ({
+  expect,
+}) => {
   const name = fresh();
   await shared().send("SET", PREFIX + name, "x", "PX", "60000");
   let waits = false;
@@ -62,7 +63,7 @@ test.concurrent("on Windows, Ctrl-C during a wait exits with 130, because re-rai
     waits ||= bytes.includes(name);
   });
   const { child, finished } = startOn("win32", ["lock", name, "--wait", "1m", "--redis", url, "--prefix", PREFIX]);
-  await until(async () => waits, "the command did not ask for the lock");
+  await expect.poll(() => waits, { message: "the command did not ask for the lock" }).toBe(true);
   child.kill("SIGINT");
   expect(await finished).toMatchObject({ code: 130, signal: null });
 });

@@ -48,7 +48,7 @@ test.concurrent("exits with 3 after --timeout if Redis accepts the connection bu
   expect(JSON.parse(stdout).servers[0]).toMatchObject({ reachable: false, findings });
 });
 
-test.concurrent("run retries a reconnect that hangs, and keeps the lock", async () => {
+test.concurrent("run retries a reconnect that hangs, and keeps the lock", async ({ expect }) => {
   const way = await wayTo();
   const name = fresh();
   const words = ["--timeout", "5s", "--", "sh", "-c", "echo up; read -r _; exit 5"];
@@ -57,7 +57,7 @@ test.concurrent("run retries a reconnect that hangs, and keeps the lock", async 
   const before = way.accepted;
   way.blackhole(true);
   way.cut();
-  await until(async () => way.accepted >= before + 2, "it did not try again");
+  await expect.poll(() => way.accepted, { message: "it did not try again" }).toBeGreaterThanOrEqual(before + 2);
   way.blackhole(false);
   running.child.stdin?.end("go on\n");
   expect(await running.finished).toMatchObject({ code: 5, stderr: "" });

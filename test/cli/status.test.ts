@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { matches } from "../../cli/lookup.ts";
-import { until } from "../support/until.ts";
 import { ask, expectFree, fresh, HERE, holderOf, ownRedis, PREFIX, shared, start, startsProcesses } from "./support.ts";
 
 startsProcesses();
@@ -205,7 +204,7 @@ test("reset --all releases only the locks under the prefix, and their holders no
   expect(JSON.parse(stdout)).toEqual({ prefix, freed: ["foreign", "running"] });
   expect(await holderOf(beside)).toBe("x");
   expect((await running.finished).code).toBe(114);
-  await until(async () => (await shared().send("EXISTS", `${prefix}running`)) === 0, "it was not freed");
+  await expect.poll(() => shared().send("EXISTS", `${prefix}running`), { message: "it was not freed" }).toBe(0);
 });
 
 test("reset warns about keys that may be application data, and --yes deletes them anyway", async () => {

@@ -4,7 +4,6 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { processes } from "../../cli/run/processes.ts";
 import { deadlineIn } from "../../cli/run/terminate.ts";
-import { until } from "../support/until.ts";
 import {
   fresh,
   freshFile,
@@ -84,13 +83,17 @@ test.concurrent.for(["SIGPROF", "SIGKILL"] as const)(
   },
 );
 
-test.concurrent("holdfast warns when the watchdog is killed, and the command then outlives holdfast", async () => {
+test.concurrent("holdfast warns when the watchdog is killed, and the command then outlives holdfast", async ({
+  expect,
+}) => {
   const { running, name, file, command, watchdog } = await held();
   process.kill(watchdog, "SIGKILL");
   await running.says("holdfast: the watchdog exited. If holdfast is killed, the command will keep running.\n");
   process.kill(running.pid, "SIGKILL");
   const before = linesOf(file).length;
-  await until(async () => linesOf(file).length > before + 50, "the command did not keep running");
+  await expect
+    .poll(() => linesOf(file).length, { message: "the command did not keep running" })
+    .toBeGreaterThan(before + 50);
   expect(linesOf(`${file}.term`)).toEqual([]);
   process.kill(command, "SIGKILL");
   await running.finished;

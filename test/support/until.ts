@@ -1,3 +1,5 @@
+// Polling for code that has no test's `expect` at hand, such as fixtures, hooks and scripts, and for checks whose errors
+// must fail the test. Otherwise, use `expect.poll`, which retries after an error.
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Polls until `check` returns true. Rejects if it throws, or after `ms`. */

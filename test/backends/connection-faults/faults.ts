@@ -1,7 +1,7 @@
 // The faults that every client goes through.
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
-import { assert, expect, vi } from "vitest";
+import { assert, expect } from "vitest";
 import { isLockError } from "../../../src/index.ts";
 import { failsWith, outcome } from "../../support/outcome.ts";
 import { until } from "../../support/until.ts";
@@ -92,10 +92,12 @@ async function stall(cell: Cell): Promise<void> {
   await sleep(SETTLE);
   const patient = locks.withOptions({ commandTimeout: "30s" });
   const isHeld = async (index: number) => (await patient.query(`late:${index}`)).held;
-  await vi.waitFor(async () => expect(await times(STALLED_CALLS, isHeld)).not.toContain(true), {
-    timeout: 60_000,
-    interval: 500,
-  });
+  const areReleased = () =>
+    times(STALLED_CALLS, isHeld).then(
+      (held) => !held.includes(true),
+      () => false,
+    );
+  await until(areReleased, "the locks of the stalled calls were not released", 60_000);
   expect(lease.held).toBe(true);
 }
 

@@ -72,7 +72,7 @@ test("a release hands the lock to a waiter that has joined the queue since the l
   const { locks, other } = await setUp();
   const lease = await locks.acquire("a", { fair: true });
   const waiting = other.acquire("a", { fair: true });
-  await vi.waitUntil(async () => (await other.query("a")).waiting === 1, { timeout: 30_000 });
+  await expect.poll(async () => (await other.query("a")).waiting).toBe(1);
   await lease.release();
   expect(await locks.tryAcquire("a")).toBeNull();
   expect((await waiting).fence).toBeGreaterThan(lease.fence);

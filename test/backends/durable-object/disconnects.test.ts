@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { seededRandom } from "../../support/random/random.ts";
-import { until } from "../../support/until.ts";
 import { fleet } from "../../support/workers/fleet.ts";
 
 const open = fleet("today");
@@ -47,10 +46,9 @@ describe("with `waitUntil: ctx`", () => {
       leave();
       await page.reached("left", visitor);
     }
-    await until(
-      async () => ((await page.query()).waiting ?? 0) === places,
-      `the queue does not have ${places} waiters`,
-    );
+    await expect
+      .poll(async () => (await page.query()).waiting ?? 0, { message: `the queue does not have ${places} waiters` })
+      .toBe(places);
     const last = page.visit("last", { signal });
     await page.waiting("last");
     await page.finish();

@@ -1,4 +1,4 @@
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { objectFixture } from "../../support/workers/object-fixture.ts";
 
 const fixture = objectFixture();
@@ -82,6 +82,6 @@ test("an unused object clears its storage", async () => {
   } finally {
     await fixture.ask({ do: "clock", name });
   }
-  await vi.waitUntil(async () => !(await stored()).entries.length, { timeout: 60_000 });
+  await expect.poll(async () => (await stored()).entries.length, { timeout: 60_000 }).toBeFalsy();
   expect(await stored()).toEqual({ entries: [], alarm: null });
 });

@@ -54,7 +54,7 @@ describe.each<Program>([
     const work = vi.fn().mockReturnValueOnce(new Promise(() => {}));
     const sample = await start(work);
     call(sample).catch(() => {});
-    await vi.waitUntil(() => work.mock.calls.length, { timeout: 30_000 });
+    await expect.poll(() => work.mock.calls.length).toBeGreaterThan(0);
     await sample.restart();
     expect(await call(sample)).toEqual(answer);
     expect(work).toHaveBeenCalledTimes(2);

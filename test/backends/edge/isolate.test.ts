@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { noUnhandledRejections } from "../../support/outcome.ts";
-import { until } from "../../support/until.ts";
 import { edgeFixture, isRelease } from "./support/fixture.ts";
 import { type Isolate, startEdgeRuntime } from "./support/isolate.ts";
 import type { Order } from "./workers/routes.ts";
@@ -68,7 +67,7 @@ describe.each(["workerd", "edge-runtime"] as const)("in %s", (runtime) => {
     // In workerd an abandoned stream closes with its request. In edge-runtime, requests share one lifetime, so it would
     // stay open.
     if (runtime === "workerd") await send("listen", { name: "left", hold: 1 });
-    await until(async () => fixture.rest.server.streams.count === 0, "a stream is still open");
+    await expect.poll(() => fixture.rest.server.streams.count, { message: "a stream is still open" }).toBe(0);
   });
 
   test("cleanup is passed to waitUntil", async () => {

@@ -8,7 +8,6 @@ import { SHORT_SUITE } from "../../support/short-suite.ts";
 import { conforms } from "../../support/stores/conforms.ts";
 import { expectExactNames, keepsNamesApart } from "../../support/stores/scenarios.ts";
 import { locksIn, locksOver, namesIn } from "../../support/stores/store.ts";
-import { until } from "../../support/until.ts";
 import { atTime, connect, HOSTILE } from "./client.ts";
 import { readsFormat1 } from "./format-1.ts";
 import { standalone } from "./setup.ts";
@@ -85,7 +84,7 @@ test("expired documents are removed, even if the first attempt to create the ind
   const yesterday = createLocks(atTime(db, Date.now() - 86_400_000, name));
   for (const each of ["a", "b"]) await yesterday.acquire(each);
   const held = await locks.acquire("held", { ttl: "2m" });
-  await until(async () => (await collection.countDocuments()) === 1, "the documents were not removed");
+  await expect.poll(() => collection.countDocuments(), { message: "the documents were not removed" }).toBe(1);
   expect(await held.verify()).toBe(true);
 });
 

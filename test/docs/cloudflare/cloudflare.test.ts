@@ -45,7 +45,7 @@ test("the D1 example rejects the write of a stale holder", async () => {
   // Each request steals the lock, so that the first lease is stale without waiting for its TTL.
   const { visit, rows } = await startD1Sample(work, (code) => code.replace('{ wait: "20s" }', "{ steal: true }"));
   const stale = visit("/");
-  await vi.waitUntil(() => work.mock.calls.length, { timeout: 30_000 });
+  await expect.poll(() => work.mock.calls.length).toBeGreaterThan(0);
   expect(await visit("/")).toBe("200 Updated");
   resume("stale");
   expect(await stale).toMatch(/^500 /);

@@ -9,7 +9,6 @@ import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
 import { AsyncFunction } from "../../support/manual/functions.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
-import { until } from "../../support/until.ts";
 
 const PAGE = "docs/common-mistakes.md";
 const CALLERS = 5;
@@ -50,7 +49,9 @@ async function contend(comment: string, globalsOf: (caller: number) => object): 
 
 /** Waits until each caller has either read the row or queued for the lock, so that any possible race happens. */
 const allHaveArrived = (name: string, reads: () => number) =>
-  until(async () => reads() + ((await locks.query(name)).waiting ?? 0) >= CALLERS, "a caller is missing");
+  expect
+    .poll(async () => reads() + ((await locks.query(name)).waiting ?? 0), { message: "a caller is missing" })
+    .toBeGreaterThanOrEqual(CALLERS);
 
 const firstRow = async (table: string) => (await db.query(`SELECT * FROM ${table}`)).rows[0];
 const payInvoice = (id: unknown) =>

@@ -30,7 +30,7 @@ test("the shutdown example in docs/production.md finishes twenty pending request
   }
 
   const came = Promise.all(Array.from({ length: 20 }, ask));
-  while ((await locks.query("report")).waiting !== 19) await sleep(5);
+  await expect.poll(async () => (await locks.query("report")).waiting, { interval: 5 }).toBe(19);
   const closeLocks = await declared("docs/production.md", "closeLocks", { locks, redis: { disconnect() {} } });
   const surroundings = { closeLocks, once, server, sleep };
   const shutDown = await declared<() => Promise<void>>("docs/production.md", "shutDown", surroundings);

@@ -11,7 +11,6 @@ import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { askOnce, respClient, text } from "../../support/redis/resp.ts";
 import { type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { until } from "../../support/until.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "holdfast-rdb-"));
 const opened: { locks: Locks; client: TcpClient }[] = [];
@@ -40,7 +39,7 @@ test("every key is documented and expires, and a restart from an old snapshot be
   const waiting = other.acquire("NAME", { fair: true });
   const named = tableUnder(read("docs/redis.md"), "Keys").map(([key = ""]) => key.replaceAll("`", ""));
   const keys = async () => ((await redis.send("KEYS", "*NAME")) as Buffer[]).map(String);
-  await until(async () => (await keys()).length > 3, "no caller is queued");
+  await expect.poll(async () => (await keys()).length, { message: "no caller is queued" }).toBeGreaterThan(3);
   for (const key of await keys()) {
     expect(named).toContain(key);
     expect(await redis.send("PTTL", key), key).toBeGreaterThan(0);

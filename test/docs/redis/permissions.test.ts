@@ -10,7 +10,6 @@ import { outcome } from "../../support/outcome.ts";
 import { type RespClient, respClient, text } from "../../support/redis/resp.ts";
 import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
-import { until } from "../../support/until.ts";
 
 const page = read("docs/redis.md");
 /** The ACL rules that follow the user name. */
@@ -81,7 +80,11 @@ async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<
     const over = new AbortController();
     const wait = outcome(locks.acquire("held", { wait: "1m", maxAttempts: 10_000, signal: over.signal }));
     const subscribed = async () => ((await redis.send("PUBSUB", "CHANNELS")) as unknown[]).length > 0;
-    await until(async () => refused || (await subscribed()), "the caller neither subscribed nor said why it cannot");
+    await expect
+      .poll(async () => refused || (await subscribed()), {
+        message: "the caller neither subscribed nor said why it cannot",
+      })
+      .toBe(true);
     over.abort();
     await wait;
   });

@@ -15,7 +15,6 @@ import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { read, tableUnder } from "../../support/manual/markdown.ts";
 import { outcome } from "../../support/outcome.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
-import { until } from "../../support/until.ts";
 import { type RestServer, startRestServer } from "../../support/upstash/server.ts";
 
 const page = read("docs/upstash.md");
@@ -99,7 +98,7 @@ const overQuorum =
       };
     });
     // If the work finished before all stores had responded, the cycle would cost an extra request.
-    const work = () => until(async () => answered === untilGranted, "not all have answered");
+    const work = () => expect.poll(() => answered, { message: "not all have answered" }).toBe(untilGranted);
     return cost(quorum(stores, { maxTtl: 0, timeout: "1m" }), options, (locks) => locks.request(name, work));
   };
 

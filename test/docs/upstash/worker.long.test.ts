@@ -14,7 +14,7 @@ test("the Upstash Worker serves the next request after the holder was killed", a
   const work = vi.fn().mockReturnValueOnce(new Promise(() => {}));
   const { visit, restart } = await startWorker(work);
   visit("/").catch(() => {});
-  await vi.waitUntil(() => work.mock.calls.length, { timeout: 30_000 });
+  await expect.poll(() => work.mock.calls.length).toBeGreaterThan(0);
   await restart();
   expect(await visit("/")).toBe("200 Synced\n");
 });

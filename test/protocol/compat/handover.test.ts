@@ -127,9 +127,9 @@ const WAYS: Record<string, (name: string) => Promise<() => Promise<unknown>>> = 
   },
 };
 
-test.concurrent.each(Object.entries(WAYS))(
+test.concurrent.for(Object.entries(WAYS))(
   "%s: a waiter of ab04b0e starts on the notification alone and keeps the lock",
-  async (name, take) => {
+  async ([name, take], { expect }) => {
     const record = `${RECORD}${prefix}${name}`;
     await redis.set(record, `${FENCE}`, "PX", 60_000);
     const letGo = await take(name);
@@ -137,7 +137,7 @@ test.concurrent.each(Object.entries(WAYS))(
     const before = { requests: process.requests, fence: Number.parseInt((await redis.get(record)) ?? "", 10) };
 
     await letGo();
-    await until(async () => process.messages.length > 0, "no message");
+    await expect.poll(() => process.messages.length, { message: "no message" }).toBeGreaterThan(0);
     expect(process.messages).toEqual([expect.stringMatching(/^t[\w-]{22} [1-9]\d*$/)]);
     const lease = await worker.lease;
     expect(process.requests).toBe(before.requests);
@@ -148,12 +148,12 @@ test.concurrent.each(Object.entries(WAYS))(
 
     // A waiter of the current version respects the lock, and the first renewal extends it to the full TTL.
     const later = now.request(name, ({ fence }) => fence);
-    await until(async () => (await now.query(name)).waiting === 1, "nobody waits");
+    await expect.poll(async () => (await now.query(name)).waiting, { message: "nobody waits" }).toBe(1);
     expect(await now.tryAcquire(name)).toBeNull();
     expect(await now.query(name)).toMatchObject({ held: true, holders: [{ fence: lease.fence }] });
     const { time } = await stored(name);
     await clock.advance(1000);
-    await until(async () => (await stored(name)).value === lease.token, "no renewal");
+    await expect.poll(async () => (await stored(name)).value === lease.token, { message: "no renewal" }).toBe(true);
     expect((await stored(name)).expires).toBeGreaterThanOrEqual(time + 60_000);
     expect(await lease.verify()).toBe(true);
     expect(await worker.finish()).toBe("done");
@@ -161,7 +161,7 @@ test.concurrent.each(Object.entries(WAYS))(
   },
 );
 
-test.concurrent("a waiter of ab04b0e does not start on any other message", async () => {
+test.concurrent("a waiter of ab04b0e does not start on any other message", async ({ expect }) => {
   const name = "kept";
   const first = await now.acquire(name, { minHold: "1m" });
   const waiter = await nextInLine(name);
@@ -173,7 +173,7 @@ test.concurrent("a waiter of ab04b0e does not start on any other message", async
   // Anything that the release published arrives before this message.
   const [place = ""] = await redis.zrange(`${QUEUE}${prefix}${name}`, "0", "0");
   await redis.publish(place.split(" ")[0] as string, "the last");
-  await until(async () => waiter.process.messages.includes("the last"), "no message");
+  await expect.poll(() => waiter.process.messages, { message: "no message" }).toContain("the last");
   expect(hasBegun).toBe(false);
   expect(await now.query(name)).toMatchObject({ held: false, kept: true, waiting: 1 });
   await now.forceRelease(name);
@@ -181,15 +181,15 @@ test.concurrent("a waiter of ab04b0e does not start on any other message", async
   expect(await waiter.finish()).toBe("done");
 });
 
-test.concurrent("a polling caller of ab04b0e joins the queue and is handed the lock", async () => {
+test.concurrent("a polling caller of ab04b0e joins the queue and is handed the lock", async ({ expect }) => {
   const name = "polled";
   const first = await now.acquire(name);
   const locks = ab04b0e.createLocks(ab04b0e.ioredis(redis, { wakeups: false }), options);
   const waiter = working((work) => locks.request(name, work));
   // It joins the queue only because the current version's token contains a colon.
-  await until(async () => (await now.query(name)).waiting === 1, "no waiter is queued");
+  await expect.poll(async () => (await now.query(name)).waiting, { message: "no waiter is queued" }).toBe(1);
   const later = now.request(name, ({ fence }) => fence);
-  await until(async () => (await now.query(name)).waiting === 2, "nobody behind");
+  await expect.poll(async () => (await now.query(name)).waiting, { message: "nobody behind" }).toBe(2);
   await prolongPlaces(name);
   expect(await first.release()).toBe(true);
   const lease = await waiter.lease;
@@ -215,20 +215,24 @@ test.concurrent("the current version can restore a lock that a waiter of ab04b0e
   }
 });
 
-test.concurrent("ab04b0e hands the lock to a waiter of the current version, which is notified and keeps it", async () => {
+test.concurrent("ab04b0e hands the lock to a waiter of the current version, which is notified and keeps it", async ({
+  expect,
+}) => {
   const name = "to today's";
   const locks = ab04b0e.createLocks(ab04b0e.ioredis(redis), options);
   const first = await locks.acquire(name);
   const process = observed(today.ioredis(redis));
   const waiter = working((work) => today.createLocks(process.transport, options).request(name, work));
-  await until(async () => process.isListening && (await locks.query(name)).waiting === 1, "nobody listens");
+  await expect
+    .poll(async () => process.isListening && (await locks.query(name)).waiting === 1, { message: "nobody listens" })
+    .toBe(true);
   const later = locks.request(name, ({ fence }) => fence);
-  await until(async () => (await locks.query(name)).waiting === 2, "nobody waits behind");
+  await expect.poll(async () => (await locks.query(name)).waiting, { message: "nobody waits behind" }).toBe(2);
   await prolongPlaces(name);
   expect(await first.release()).toBe(true);
   const lease = await waiter.lease;
   expect(lease.fence).toBeGreaterThan(first.fence);
-  await until(async () => process.messages.length > 0, "no message");
+  await expect.poll(() => process.messages.length, { message: "no message" }).toBeGreaterThan(0);
   expect(process.messages).toEqual([`${lease.token.slice(0, 23)} ${lease.fence}`]);
   // No queue entry lasts 15 s, so a longer TTL means that the lock was confirmed.
   const isItsOwn = async () => {

@@ -1,5 +1,5 @@
-import { vi } from "vitest";
 import { mongodb } from "../../../../adapters/mongodb.ts";
+import { until } from "../../../support/until.ts";
 import type { Client } from "../entries.ts";
 import { REAL } from "../scales.ts";
 
@@ -17,7 +17,8 @@ export const MONGODB_CLIENTS: Client<"mongodb">[] = [
       });
       // A busy machine can miss a short timeout. Otherwise the first command connects, so that a wrong password reaches
       // holdfast.
-      if (connectTimeout < REAL.connectTimeout) await vi.waitFor(() => mongo.connect(), 60_000);
+      const connects = () => mongo.connect().then(Boolean, () => false);
+      if (connectTimeout < REAL.connectTimeout) await until(connects, "the MongoDB client did not connect", 60_000);
       return { transport: mongodb(mongo.db()), close: () => mongo.close() };
     },
   },
