@@ -1,8 +1,7 @@
-import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { runCommand } from "../../test/support/processes/command.ts";
 import { startRestServer } from "../../test/support/upstash/server.ts";
 import type { Place } from "../contenders/contender.ts";
 import { ROOT } from "../support/built.ts";
@@ -32,7 +31,7 @@ async function runOnce(folder: string, program: ColdProgram, format: Format, pla
   const file = join(folder, format === "ESM" ? "program.mjs" : "program.cjs");
   writeFileSync(file, sourceOf(program, format));
   // An empty environment has no compile cache.
-  const { stdout } = await promisify(execFile)(process.execPath, [file, JSON.stringify(place)], { env: {} });
+  const { stdout } = await runCommand(process.execPath, [file, JSON.stringify(place)], { env: {} });
   return JSON.parse(stdout);
 }
 

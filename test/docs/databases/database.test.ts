@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Client } from "pg";
 import { expect, onTestFinished, test } from "vitest";
 import { blocksOf, read, root } from "../../support/manual/markdown.ts";
-import { run, start } from "../../support/processes/run.ts";
+import { start } from "../../support/processes/start.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 
 /** If two replicas ran this concurrently, both would create the table and one would fail. */
@@ -51,7 +51,7 @@ async function connect(url: string): Promise<Client> {
 
 /** Runs three replicas concurrently, and resolves to their output in sorted order. */
 async function runReplicas({ url, folder }: { url: string; folder: string }): Promise<string[]> {
-  const replicas = [1, 2, 3].map(() => run(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }));
+  const replicas = [1, 2, 3].map(() => start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }).succeeds());
   return (await Promise.all(replicas)).sort();
 }
 
@@ -73,8 +73,8 @@ test.skipIf(!isBuiltin("node:sqlite"))("three processes take turns in a new SQLi
     }`;
   const folder = createProject([SQLITE, work]);
   const enableWal = 'new (require("node:sqlite").DatabaseSync)("app.db").exec("PRAGMA journal_mode = WAL")';
-  await run(folder, [process.execPath, "-e", enableWal], {});
-  await Promise.all([1, 2, 3].map(() => run(folder, [process.execPath, "main.mjs"], {})));
+  await start(folder, [process.execPath, "-e", enableWal], {}).succeeds();
+  await Promise.all([1, 2, 3].map(() => start(folder, [process.execPath, "main.mjs"], {}).succeeds()));
   expect(readFileSync(join(folder, "turns"), "utf8")).toBe("()()()");
 });
 
@@ -85,7 +85,7 @@ async function deposit(example: string, workers: number): Promise<{ output: stri
   using db = new DatabaseSync(join(folder, "app.db"));
   db.exec("PRAGMA journal_mode = WAL; CREATE TABLE accounts AS SELECT 42 AS id, 0 AS balance");
 
-  const runs = Array.from({ length: workers }, () => run(folder, [process.execPath, "main.mjs"], {}));
+  const runs = Array.from({ length: workers }, () => start(folder, [process.execPath, "main.mjs"], {}).succeeds());
   const output = (await Promise.all(runs)).join("");
   return { output, balance: db.prepare("SELECT balance FROM accounts").get()?.balance };
 }
@@ -168,7 +168,7 @@ function withShortTtl(example: string): string {
 async function runPastPausedReplica(folder: string, url: string): Promise<void> {
   const paused = start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url, PAUSES: "1" });
   await paused.prints(/pausing/);
-  await run(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url });
+  await start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }).succeeds();
   paused.kill("SIGCONT");
   await paused.ended;
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
 import { blocksOf, read, root } from "../../support/manual/markdown.ts";
-import { run } from "../../support/processes/run.ts";
+import { start } from "../../support/processes/start.ts";
 import { startMongo } from "../../support/servers/mongodb.ts";
 
 const firstExampleIn = (text: string) => blocksOf({ path: "", text })[0]?.code ?? "";
@@ -40,7 +40,7 @@ test("the examples run and exit, and the fenced write rejects a stale holder", {
   writeFileSync(join(folder, "main.mts"), program);
   writeFileSync(join(folder, "fenced-document.mts"), read("examples/fencing/fenced-document.ts"));
 
-  const printed = await run(folder, [process.execPath, "main.mts"], { MONGODB_URI: server.url });
+  const printed = await start(folder, [process.execPath, "main.mts"], { MONGODB_URI: server.url }).succeeds();
   expect(printed).toMatch(/^rebuilt\ntrue true 100\n.*true false\n/s);
   expect(await accounts.findOne()).toMatchObject({ balance: 200 });
   // The URL names the database "test".

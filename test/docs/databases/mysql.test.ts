@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { CLAIM, READ, TABLE, UPDATE } from "../../../examples/fencing/fenced-mysql.ts";
 import { blocksOf, read, root } from "../../support/manual/markdown.ts";
-import { run } from "../../support/processes/run.ts";
+import { start } from "../../support/processes/start.ts";
 import { startMysql } from "../../support/servers/mysql.ts";
 
 const firstExampleIn = (text: string) => blocksOf({ path: "", text })[0]?.code ?? "";
@@ -47,7 +47,7 @@ test("the examples run and exit, also without eval, and fencing rejects only a s
     await pool.end();`;
   writeFileSync(join(folder, "main.mts"), program);
 
-  const printed = await run(folder, [process.execPath, "main.mts"], { DATABASE_URL: server.url });
+  const printed = await start(folder, [process.execPath, "main.mts"], { DATABASE_URL: server.url }).succeeds();
   expect(printed).toMatch(/^rebuilt\nrepeated 1 1 100\n.*written 1 0\n.*read 1 200 0 0\n/s);
   expect(await server.admin("SELECT balance FROM accounts")).toEqual([{ balance: 200 }]);
 
@@ -56,7 +56,7 @@ test("the examples run and exit, also without eval, and fencing rejects only a s
     function rebuildCache() { console.log("rebuilt"); }
     await pool.end();`;
   writeFileSync(join(folder, "worker.mts"), worker);
-  expect(await run(folder, [process.execPath, NO_EVAL, "worker.mts"], { DATABASE_URL: server.url })).toMatch(
-    /^rebuilt/,
-  );
+  expect(
+    await start(folder, [process.execPath, NO_EVAL, "worker.mts"], { DATABASE_URL: server.url }).succeeds(),
+  ).toMatch(/^rebuilt/);
 });

@@ -10,7 +10,7 @@ import { createLocks } from "../../../src/index.ts";
 import { sampleOf } from "../../support/manual/fleet.ts";
 import { AsyncFunction } from "../../support/manual/functions.ts";
 import { blocksOf, read, root } from "../../support/manual/markdown.ts";
-import { run } from "../../support/processes/run.ts";
+import { start } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
 
@@ -36,7 +36,7 @@ async function outputOf(script: string, command: string, condition: string): Pro
   writeFileSync(join(folder, "charge.mjs"), script.replace(/await sleep\(\d+\);/, payment));
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
-  return linesOf(await run(folder, ["/bin/sh", "-ec", command], { REDIS_URL: redis.url }));
+  return linesOf(await start(folder, ["/bin/sh", "-ec", command], { REDIS_URL: redis.url }).succeeds());
 }
 
 const linesOf = (text = "") => text.trimEnd().split("\n").sort();

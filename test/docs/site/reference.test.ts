@@ -1,14 +1,13 @@
 /** Checks the docstrings, and the files that are generated from them and from docs/index.md. */
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { parts } from "../../../docs/.vitepress/contents.ts";
 import { pages, root, UPGRADING } from "../../support/manual/markdown.ts";
+import { runCommand } from "../../support/processes/command.ts";
 import { publicApi } from "./public-api.ts";
 
 test("docs/api and llms.txt are up to date", async () => {
   // If they are not, the error names the files and the command that regenerates them.
-  await promisify(execFile)(process.execPath, ["docs/.vitepress/generate.ts", "--check"], { cwd: root });
+  await runCommand(process.execPath, ["docs/.vitepress/generate.ts", "--check"], { cwd: root });
 });
 
 test("docs/index.md, and therefore the sidebar and llms.txt, lists every page except the upgrade steps", () => {

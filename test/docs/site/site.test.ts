@@ -1,16 +1,15 @@
 /** Builds the site as the Pages workflow does, and uses it in a browser. */
-import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { promisify } from "node:util";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { exampleFiles } from "../../../docs/.vitepress/examples.ts";
 import { keyOf, SEARCH_WORDS, search } from "../../../docs/.vitepress/search.ts";
 import { chromiumArguments, findChromium } from "../../support/install/chromium.ts";
 import { blocksOf, generatedPages, headingsOf, pages, read, root } from "../../support/manual/markdown.ts";
+import { runCommand } from "../../support/processes/command.ts";
 
 const BASE = "/holdfast/";
 const site = mkdtempSync(join(tmpdir(), "holdfast-site-"));
@@ -21,7 +20,7 @@ const built = (path: string) => readFileSync(join(site, path.replace(/^docs\/(.*
 beforeAll(async () => {
   const vitepress = join(root, "docs/.vitepress/node_modules/vitepress/bin/vitepress.js");
   const repository = { GITHUB_SERVER_URL: "https://github.com", GITHUB_REPOSITORY: "example/holdfast" };
-  await promisify(execFile)(process.execPath, [vitepress, "build", "docs", "--outDir", site], {
+  await runCommand(process.execPath, [vitepress, "build", "docs", "--outDir", site], {
     cwd: root,
     // Without PATH, because a source archive has no git, and git refuses the checkout of a container job.
     env: { ...process.env, ...repository, PATH: "", NODE_ENV: "production", SITE_BASE: BASE },

@@ -1,10 +1,9 @@
-import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
+import { runCommand } from "../../support/processes/command.ts";
 
 /** Counts the members of sets and maps that a call iterates over. */
 async function looks(call: () => Promise<unknown>): Promise<number> {
@@ -50,7 +49,7 @@ test("acquiring one more lock costs the same with 2 or about 10,000 other locks 
 
 test("a loop that never yields to the event loop retains no finished calls", async () => {
   const child = fileURLToPath(new URL("many-child.ts", import.meta.url));
-  const { stdout } = await promisify(execFile)(process.execPath, [child]);
+  const { stdout } = await runCommand(process.execPath, [child]);
   const retained = Object.entries(JSON.parse(stdout));
   expect(retained).toHaveLength(6);
   for (const [use, count] of retained) expect(count, use).toBeLessThan(5);

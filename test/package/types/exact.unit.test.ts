@@ -1,7 +1,6 @@
-import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import { expect, test } from "vitest";
+import { tryCommand } from "../../support/processes/command.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -13,8 +12,7 @@ test("options accept undefined under exactOptionalPropertyTypes, and legacy deco
     "-p",
     "test/package/types/exact.tsconfig.json",
   ];
-  const run = promisify(execFile)(process.execPath, words, { cwd: root });
-  const { stdout } = await run.catch((error: { stdout: string }) => error);
+  const { stdout } = await tryCommand(process.execPath, words, { cwd: root });
   // Ignore errors in the sources, because users see only the declarations.
   expect(stdout.split("\n").filter((line) => !/^(src|adapters)\/|^ |^$/.test(line))).toEqual([]);
 });

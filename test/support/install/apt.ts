@@ -1,9 +1,8 @@
-import { execFile } from "node:child_process";
 import { accessSync, constants, existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { promisify } from "node:util";
+import { runCommand } from "../processes/command.ts";
 
 export function onPath(program: string): string | undefined {
   for (const folder of (process.env.PATH ?? "").split(delimiter)) {
@@ -26,7 +25,6 @@ export function aptObstacle(): string | undefined {
 export async function installWithApt(...names: string[]): Promise<string> {
   const obstacle = aptObstacle();
   if (obstacle) return obstacle;
-  const run = promisify(execFile);
   const options = { timeout: 600_000, env: { ...process.env, DEBIAN_FRONTEND: "noninteractive" } };
   // Exit code 101 stops the package from starting a service, which nothing would shut down.
   const policy = "/usr/sbin/policy-rc.d";
@@ -35,7 +33,7 @@ export async function installWithApt(...names: string[]): Promise<string> {
     if (ownPolicy) await writeFile(policy, "#!/bin/sh\nexit 101\n", { mode: 0o755 });
     // Several test files may install at the same time, and apt-get fails if another instance is running.
     const install = 'apt-get update && apt-get install -y --no-install-recommends "$@"';
-    await run("flock", [join(tmpdir(), "holdfast-apt.lock"), "sh", "-c", install, "sh", ...names], options);
+    await runCommand("flock", [join(tmpdir(), "holdfast-apt.lock"), "sh", "-c", install, "sh", ...names], options);
     return `apt-get installed ${names.join(", ")}, but PATH does not have it`;
   } catch (error) {
     return `apt-get failed: ${(error as Error).message.trim().slice(-300)}`;

@@ -1,8 +1,6 @@
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
+import { runCommand } from "../processes/command.ts";
 import { installWithApt, onPath } from "./apt.ts";
 
-const run = promisify(execFile);
 const programs = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
 const ON_MACOS = "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome";
 
@@ -39,7 +37,7 @@ export async function installedChromium(): Promise<string | undefined> {
 }
 
 async function answers(path: string): Promise<boolean> {
-  return run(path, ["--version"], { timeout: 30_000 }).then(
+  return runCommand(path, ["--version"], { timeout: 30_000 }).then(
     ({ stdout }) => /chrom/i.test(stdout),
     () => false,
   );

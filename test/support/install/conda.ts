@@ -1,9 +1,8 @@
 // Installs servers that Debian does not package from conda-forge, into the user's cache.
-import { execFile } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { runCommand } from "../processes/command.ts";
 import { onPath } from "./apt.ts";
 
 const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "holdfast");
@@ -19,7 +18,7 @@ export function installedWithConda(name: string, program: string, cache: string 
 export async function installWithConda(name: string, cache: string = CACHE): Promise<void> {
   if (existsSync(markerOf(name, cache)) || !onPath("micromamba")) return;
   const options = ["--yes", "--quiet", "--override-channels", "--channel", "conda-forge"];
-  await promisify(execFile)("micromamba", ["create", ...options, "--prefix", join(cache, name), name]);
+  await runCommand("micromamba", ["create", ...options, "--prefix", join(cache, name), name]);
   writeFileSync(markerOf(name, cache), "");
 }
 

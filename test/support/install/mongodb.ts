@@ -1,10 +1,7 @@
 // Finds or installs the MongoDB server. This runs before the test folders' packages are installed.
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
+import { runCommand } from "../processes/command.ts";
 import { onPath } from "./apt.ts";
 import { installedWithConda, installWithConda } from "./conda.ts";
-
-const run = promisify(execFile);
 
 export const MONGOD_ADVICE: string =
   "These tests need MongoDB. Put mongod on PATH, or install micromamba (https://mamba.readthedocs.io) " +
@@ -16,7 +13,7 @@ export function installedMongod(): string | undefined {
 
 export async function canGetMongod(): Promise<boolean> {
   if (installedMongod() ?? onPath("micromamba")) return true;
-  return run("docker", ["info"]).then(
+  return runCommand("docker", ["info"]).then(
     () => true,
     () => false,
   );

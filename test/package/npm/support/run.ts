@@ -1,9 +1,8 @@
-import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { afterAll, vi } from "vitest";
+import { runCommand } from "../../../support/processes/command.ts";
 
 // Compilers, bundlers and npm take seconds, and much longer on a busy machine.
 vi.setConfig({ hookTimeout: 240_000, testTimeout: 240_000 });
@@ -11,8 +10,6 @@ vi.setConfig({ hookTimeout: 240_000, testTimeout: 240_000 });
 const folders: string[] = [];
 // Registered here instead of in `emptyFolder`, because a hook that is registered inside another hook never runs.
 afterAll(() => Promise.all(folders.map((folder) => rm(folder, { recursive: true, force: true }))));
-
-const execute = promisify(execFile);
 
 /** Omits the variables that npm and vitest set for their children, which would affect the consumer's behavior. */
 const environment: NodeJS.ProcessEnv = Object.fromEntries(
@@ -22,7 +19,7 @@ const environment: NodeJS.ProcessEnv = Object.fromEntries(
   ),
 );
 
-/** Runs a command in a folder and resolves to its stdout. On failure, the error message includes all its output. */
+/** Runs a command in a folder with a consumer's environment, and resolves to its stdout. */
 export async function run(
   folder: string,
   file: string,
@@ -30,13 +27,8 @@ export async function run(
   env: Record<string, string> = {},
   timeout = 200_000,
 ): Promise<string> {
-  try {
-    const options = { cwd: folder, env: { ...environment, ...env }, maxBuffer: 2 ** 26, timeout };
-    return (await execute(file, args, options)).stdout;
-  } catch (error) {
-    const { stdout = "", stderr = "", message } = error as { stdout?: string; stderr?: string; message: string };
-    throw new Error(`${message}\n${stdout}\n${stderr}`);
-  }
+  const { stdout } = await runCommand(file, args, { cwd: folder, env: { ...environment, ...env }, timeout });
+  return stdout;
 }
 
 /** Creates a temporary folder outside the repository, so that nothing resolves to the repository's files. */

@@ -1,17 +1,8 @@
+// Starts a child process that a test observes or signals, and fails the test if the child leaves a process behind.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { onTestFinished } from "vitest";
-
-const path = (file: string) => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
-export const NODE: string = process.execPath;
-export const DENO: string = path("test/package/runtimes/node_modules/.bin/deno");
-/** The native compiler, which starts ten times faster. */
-export const TSC: string = path("node_modules/typescript7/bin/tsc");
-export const BUN: string = path("test/node_modules/.bin/bun");
-/** Preload this to skew a process's clock by `CLOCK_AHEAD_MS`. */
-export const CLOCK_AHEAD: string = path("test/support/processes/clock-ahead.ts");
 
 export interface End {
   code: number | null;
@@ -27,6 +18,8 @@ export interface Running {
   prints(pattern: RegExp): Promise<RegExpExecArray>;
   kill(signal: NodeJS.Signals): void;
   ended: Promise<End>;
+  /** Waits until the process exits, and returns its output. Rejects unless the exit code is 0. */
+  succeeds(): Promise<string>;
 }
 
 const groups = new Set<number>();
@@ -90,6 +83,11 @@ export function start(folder: string, command: string[], env: Record<string, str
     printed: () => printed,
     ended,
     kill: (signal) => void child.kill(signal),
+    async succeeds() {
+      const { code, signal } = await ended;
+      if (code !== 0) throw new Error(`${command.join(" ")} ended with ${code ?? signal}:\n${printed}`);
+      return printed;
+    },
     prints: (pattern) =>
       new Promise((resolve, reject) => {
         const look = () => {
@@ -106,13 +104,6 @@ export function start(folder: string, command: string[], env: Record<string, str
         );
       }),
   };
-}
-
-/** Runs a command and returns its output. Rejects unless it exits with code 0. */
-export async function run(folder: string, command: string[], env?: Record<string, string>): Promise<string> {
-  const { code, signal, printed } = await start(folder, command, env).ended;
-  if (code !== 0) throw new Error(`${command.join(" ")} ended with ${code ?? signal}:\n${printed}`);
-  return printed;
 }
 
 export interface Service extends Running {
