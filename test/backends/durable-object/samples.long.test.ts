@@ -1,13 +1,8 @@
 // Runs the examples from the docs in workerd, in real time and with their own `ttl` and `wait`.
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import {
-  blockWith,
-  type Sample,
-  startD1Sample,
-  startSample,
-  walkthroughWorker,
-} from "../../support/manual/worker-samples.ts";
+import { findSample } from "../../support/manual/samples.ts";
+import { type Sample, startD1Sample, startSample, walkthroughWorker } from "../../support/manual/worker-samples.ts";
 
 const LONG = { timeout: 120_000 };
 
@@ -31,13 +26,13 @@ describe.each<Program>([
   { name: "the D1 example", start: startD1Sample, call: ({ visit }) => visit("/"), answer: "200 Updated", runs: 2 },
   {
     name: "the nightly job example",
-    start: (work) => startSample(blockWith("cron-jobs.md", "durableObject("), work),
+    start: (work) => startSample(findSample("docs/cron-jobs.md", "durableObject("), work),
     call: ({ tick }) => tick("2026-12-01T03:00Z"),
     answer: "ok",
   },
   {
     name: "the queue example",
-    start: (work) => startSample(blockWith("job-queues.md", "handleMessage"), work),
+    start: (work) => startSample(findSample("docs/job-queues.md", "handleMessage"), work),
     call: ({ deliver }) => deliver("a1"),
     answer: { acked: ["a1"], retried: [] },
     runs: 2,

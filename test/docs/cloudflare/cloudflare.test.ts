@@ -5,7 +5,8 @@ import { build } from "esbuild";
 import { type Miniflare, type MiniflareOptions, Response } from "miniflare";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { root } from "../../support/manual/markdown.ts";
-import { blockWith, startD1Sample, startSample } from "../../support/manual/worker-samples.ts";
+import { findSample } from "../../support/manual/samples.ts";
+import { startD1Sample, startSample } from "../../support/manual/worker-samples.ts";
 import { call } from "../../support/network/call.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { DIRECT_SOCKET, startWorkerd, workerOf } from "../../support/workers/workerd.ts";
@@ -89,7 +90,7 @@ test("a lock on D1 takes the documented number of queries", async () => {
 test("the Hyperdrive example serves concurrent and later requests one at a time", async () => {
   const server = await startPostgres();
   onTestFinished(() => server.stop());
-  const example = blockWith("cloudflare.md", "env.HYPERDRIVE");
+  const example = findSample("docs/cloudflare.md", "env.HYPERDRIVE");
   const { outputFiles } = await build({
     stdin: {
       contents: `${example}const sendReport = () => fetch("https://work.example/");`,

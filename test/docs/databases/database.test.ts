@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Client } from "pg";
 import { expect, onTestFinished, test } from "vitest";
-import { blocksOf, read, root } from "../../support/manual/markdown.ts";
+import { root } from "../../support/manual/markdown.ts";
+import { samplesOf } from "../../support/manual/samples.ts";
 import { start } from "../../support/processes/start.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 
@@ -14,12 +15,8 @@ const MIGRATE = `async function migrate(db) {
   await db.query("SELECT pg_sleep(0.3); CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
   console.log("migrated");
 }`;
-const examplesOf = (path: string) =>
-  blocksOf({ path, text: read(path) })
-    .filter(({ language }) => language === "ts")
-    .map(({ code }) => code);
-const [SETUP = "", SQLITE = "", GUARDED = "", GUARDED_SQLITE = ""] = examplesOf("docs/database.md");
-const [WITH_PG = "", DRIZZLE = "", UNGUARDED = ""] = examplesOf("docs/database-migrations.md");
+const [SETUP = "", SQLITE = "", GUARDED = "", GUARDED_SQLITE = ""] = samplesOf("docs/database.md", "ts");
+const [WITH_PG = "", DRIZZLE = "", UNGUARDED = ""] = samplesOf("docs/database-migrations.md", "ts");
 const WITH_DRIZZLE = WITH_PG.replace(/^await locks.*/ms, DRIZZLE);
 const EXIT = "process.exit();";
 

@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
-import { blocksOf, read, root } from "../../support/manual/markdown.ts";
+import { read, root } from "../../support/manual/markdown.ts";
+import { samplesOf } from "../../support/manual/samples.ts";
 import { start } from "../../support/processes/start.ts";
 import { startMongo } from "../../support/servers/mongodb.ts";
 
-const firstExampleIn = (text: string) => blocksOf({ path: "", text })[0]?.code ?? "";
-const SETUP = firstExampleIn(read("docs/mongodb.md"));
+const [SETUP = ""] = samplesOf("docs/mongodb.md");
 
 test("the examples run and exit, and the fenced write rejects a stale holder", { timeout: 300_000 }, async () => {
   const server = await startMongo();

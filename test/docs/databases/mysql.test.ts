@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { CLAIM, READ, TABLE, UPDATE } from "../../../examples/fencing/fenced-mysql.ts";
-import { blocksOf, read, root } from "../../support/manual/markdown.ts";
+import { read, root } from "../../support/manual/markdown.ts";
+import { samplesOf } from "../../support/manual/samples.ts";
 import { start } from "../../support/processes/start.ts";
 import { startMysql } from "../../support/servers/mysql.ts";
 
-const firstExampleIn = (text: string) => blocksOf({ path: "", text })[0]?.code ?? "";
-const SETUP = firstExampleIn(read("docs/mysql.md"));
+const [SETUP = ""] = samplesOf("docs/mysql.md");
 
 /** Repeats a write. Then a stale holder writes after the next holder's write, and tries to read after its read. */
 const FENCED = `const changed = async (sql, values) => (await db.query(sql, values))[0].affectedRows;

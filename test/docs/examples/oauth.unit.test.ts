@@ -4,8 +4,8 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import * as flights from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
-import { sourceOf } from "../../support/manual/fleet.ts";
 import { read } from "../../support/manual/markdown.ts";
+import { exampleFileBody } from "../../support/manual/samples.ts";
 import { noUnhandledRejections, outcome } from "../../support/outcome.ts";
 
 noUnhandledRejections();
@@ -13,7 +13,7 @@ noUnhandledRejections();
 /** Evaluates a file of the example with these globals, and returns the expression `result`. */
 function load<T>(file: string, result: string, globals: object): T {
   const scope = { ...flights, ...globals };
-  const code = `${sourceOf(`oauth-refresh/${file}`)}return ${result};`;
+  const code = `${exampleFileBody(`oauth-refresh/${file}`)}return ${result};`;
   return new Function(...Object.keys(scope), code)(...Object.values(scope));
 }
 

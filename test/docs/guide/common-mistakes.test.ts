@@ -5,8 +5,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { database } from "../../../adapters/database.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
-import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
-import { AsyncFunction } from "../../support/manual/functions.ts";
+import { Fleet } from "../../support/manual/fleet.ts";
+import { AsyncFunction, sampleBody } from "../../support/manual/samples.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 
@@ -39,7 +39,7 @@ afterAll(async () => {
 
 /** Runs the example that contains `comment` once for each caller, concurrently. */
 async function contend(comment: string, globalsOf: (caller: number) => object): Promise<void> {
-  const code = sampleOf(PAGE, comment);
+  const code = sampleBody(PAGE, comment);
   const calls = Array.from({ length: CALLERS }, (_, caller) => {
     const globals = { locks, db, ...globalsOf(caller) };
     return new AsyncFunction(...Object.keys(globals), code)(...Object.values(globals));
@@ -64,7 +64,9 @@ test.each([
   const fleet = new Fleet();
   const rebuildCache = vi.fn(() => fleet.sleep(1000));
 
-  fleet.start(CALLERS, sampleOf(PAGE, "Wrong: every caller").replace("ifAvailable", option), () => ({ rebuildCache }));
+  fleet.start(CALLERS, sampleBody(PAGE, "Wrong: every caller").replace("ifAvailable", option), () => ({
+    rebuildCache,
+  }));
   await fleet.clock.advance(2000);
   expect(rebuildCache).toHaveBeenCalledTimes(rebuilds);
   expect(fleet.states).toEqual(Array(CALLERS).fill("ended"));
@@ -140,7 +142,7 @@ test.each([
     log.push(signal.aborted ? "aborted" : "end");
   }
 
-  fleet.start(2, sampleOf(PAGE, comment), () => ({ batches: ["invalid", "slow"], importBatch }));
+  fleet.start(2, sampleBody(PAGE, comment), () => ({ batches: ["invalid", "slow"], importBatch }));
   await fleet.clock.advance(20_000);
   expect(log.join(" ")).toBe(steps);
   expect(fleet.states).toEqual([failure, failure]);

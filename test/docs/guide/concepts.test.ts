@@ -3,8 +3,7 @@ import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Lease } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing.ts";
-import { sampleOf } from "../../support/manual/fleet.ts";
-import { AsyncFunction } from "../../support/manual/functions.ts";
+import { AsyncFunction, sampleBody } from "../../support/manual/samples.ts";
 
 test("the verify() example skips its step and rejects if the lock was force-released", async () => {
   await using locks = createLocks(memory());
@@ -14,7 +13,7 @@ test("the verify() example skips its step and rejects if the lock was force-rele
       return callback(lease);
     });
   const charge = vi.fn();
-  const example = new AsyncFunction("locks", "charge", sampleOf("docs/concepts.md", "lease.verify()"));
+  const example = new AsyncFunction("locks", "charge", sampleBody("docs/concepts.md", "lease.verify()"));
   await expect(example({ request }, charge)).rejects.toMatchObject({ code: "LOST" });
   expect(charge).not.toHaveBeenCalled();
 });
@@ -23,7 +22,7 @@ test("the long job stops at the next batch if its lease expired while no timer c
   const clock = virtualClock();
   const locks = createLocks(memory({ clock }), { clock });
   const importBatch = vi.fn(async () => clock.block(60_000));
-  const example = new AsyncFunction("locks", "batches", "importBatch", sampleOf("docs/concepts.md", "importBatch("));
+  const example = new AsyncFunction("locks", "batches", "importBatch", sampleBody("docs/concepts.md", "importBatch("));
   await expect(clock.runUntilSettled(example(locks, [[], [], []], importBatch))).rejects.toMatchObject({
     code: "LOST",
   });

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
-import { declared } from "../../support/manual/functions.ts";
+import { sampleFunction } from "../../support/manual/samples.ts";
 
 test("the shutdown example in docs/production.md finishes twenty pending requests and refuses new ones", async () => {
   const locks = createLocks(memory());
@@ -31,9 +31,9 @@ test("the shutdown example in docs/production.md finishes twenty pending request
 
   const came = Promise.all(Array.from({ length: 20 }, ask));
   await expect.poll(async () => (await locks.query("report")).waiting, { interval: 5 }).toBe(19);
-  const closeLocks = await declared("docs/production.md", "closeLocks", { locks, redis: { disconnect() {} } });
+  const closeLocks = await sampleFunction("docs/production.md", "closeLocks", { locks, redis: { disconnect() {} } });
   const surroundings = { closeLocks, once, server, sleep };
-  const shutDown = await declared<() => Promise<void>>("docs/production.md", "shutDown", surroundings);
+  const shutDown = await sampleFunction<() => Promise<void>>("docs/production.md", "shutDown", surroundings);
   const down = shutDown();
   await expect(ask()).rejects.toThrow("ECONNREFUSED");
   work.on("began", () => setImmediate(() => work.emit("may end")));

@@ -4,7 +4,7 @@ import { Redis } from "ioredis";
 import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks } from "../../../src/index.ts";
-import { exported } from "../../support/manual/exported.ts";
+import { sampleExports } from "../../support/manual/samples.ts";
 
 function clientAfterImport(env: object): Redis {
   const clients: Redis[] = [];
@@ -20,7 +20,7 @@ function clientAfterImport(env: object): Redis {
     "holdfast/ioredis": { ioredis: recordClient },
     ioredis: { Redis },
   };
-  exported("docs/production.md", "closeLocks", modules, { process: { env } });
+  sampleExports("docs/production.md", "closeLocks", modules, { process: { env } });
   return clients[0] as Redis;
 }
 

@@ -7,9 +7,8 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks } from "../../../src/index.ts";
-import { sampleOf } from "../../support/manual/fleet.ts";
-import { AsyncFunction } from "../../support/manual/functions.ts";
-import { blocksOf, read, root } from "../../support/manual/markdown.ts";
+import { root } from "../../support/manual/markdown.ts";
+import { AsyncFunction, sampleBody, samplesOf } from "../../support/manual/samples.ts";
 import { start } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
@@ -24,10 +23,7 @@ beforeAll(() => {
   symlinkSync(join(root, "node_modules/ioredis"), join(folder, "node_modules/ioredis"));
 });
 
-const [, , bug = "", runBug = "", chargedTwice, fix = "", runFix = "", chargedOnce] = blocksOf({
-  path: PAGE,
-  text: read(PAGE),
-}).map(({ code }) => code);
+const [, , bug = "", runBug = "", chargedTwice, fix = "", runFix = "", chargedOnce] = samplesOf(PAGE);
 
 /** Runs the script, with a payment that lasts until `condition` holds, so that the processes always overlap. */
 async function outputOf(script: string, command: string, condition: string): Promise<string[]> {
@@ -64,7 +60,7 @@ describe("the README", () => {
     const env = { UPSTASH_REDIS_REST_URL: rest.url, UPSTASH_REDIS_REST_TOKEN: rest.token };
     const syncInventory = vi.fn();
     const scope = { createLocks, ioredis, memory, upstash, env, ctx: { waitUntil() {} }, redis, syncInventory };
-    const sample = new AsyncFunction(...Object.keys(scope), sampleOf("README.md", "function sync("));
+    const sample = new AsyncFunction(...Object.keys(scope), sampleBody("README.md", "function sync("));
     await sample(...Object.values(scope));
     expect(syncInventory.mock.calls).toEqual(Array(3).fill([{ signal: expect.any(AbortSignal) }]));
 

@@ -1,9 +1,10 @@
 /** Tests examples/patterns/account-pool.ts in virtual time. */
 import { expect, test, vi } from "vitest";
 import { isLockError } from "../../../src/index.ts";
-import { Fleet, type Instance, sourceOf } from "../../support/manual/fleet.ts";
+import { Fleet, type Instance } from "../../support/manual/fleet.ts";
+import { exampleFileBody } from "../../support/manual/samples.ts";
 
-const sample = `${sourceOf("patterns/account-pool.ts")}
+const sample = `${exampleFileBody("patterns/account-pool.ts")}
   return withAccount(locks, ["bot-1", "bot-2", "bot-3"], exportOrders);`;
 const ACCOUNTS = 3;
 

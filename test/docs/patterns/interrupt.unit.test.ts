@@ -2,11 +2,11 @@
 import { describe, expect, test } from "vitest";
 import type { interruptSignal } from "../../../examples/patterns/interrupt.ts";
 import type { Lease } from "../../../src/index.ts";
-import { sourceOf } from "../../support/manual/fleet.ts";
+import { exampleFileBody } from "../../support/manual/samples.ts";
 import { MODES, virtualQueue } from "../../support/virtual/queue.ts";
 import { BLACK_HOLE } from "../../support/virtual/wire.ts";
 
-const load = new Function("setTimeout", `${sourceOf("patterns/interrupt.ts")}return interruptSignal;`);
+const load = new Function("setTimeout", `${exampleFileBody("patterns/interrupt.ts")}return interruptSignal;`);
 
 describe.each(MODES)("with waiters that are %s", (mode) => {
   async function setUp() {

@@ -1,10 +1,11 @@
 /** Runs examples/patterns/leader.ts while the backend or the leader's service fails, or its process is deployed. */
 import { once } from "node:events";
 import { expect, test, vi } from "vitest";
-import { Fleet, type Instance, sourceOf } from "../../support/manual/fleet.ts";
+import { Fleet, type Instance } from "../../support/manual/fleet.ts";
+import { exampleFileBody } from "../../support/manual/samples.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "../recipes/service.ts";
 
-const RELAY = `${sourceOf("patterns/leader.ts")}await relayOutbox(locks, sendPending);`;
+const RELAY = `${exampleFileBody("patterns/leader.ts")}await relayOutbox(locks, sendPending);`;
 
 type Send = (options: { signal: AbortSignal; fence: number }, instance: Instance) => unknown;
 

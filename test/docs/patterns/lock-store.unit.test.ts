@@ -1,9 +1,10 @@
 /** Tests examples/patterns/lock-store.ts, with each call in a different process. */
 import { expect, test } from "vitest";
-import { Fleet, sourceOf } from "../../support/manual/fleet.ts";
+import { Fleet } from "../../support/manual/fleet.ts";
+import { exampleFileBody } from "../../support/manual/samples.ts";
 import { MINUTE } from "../recipes/service.ts";
 
-const SOURCE = sourceOf("patterns/lock-store.ts");
+const SOURCE = exampleFileBody("patterns/lock-store.ts");
 
 const isHeld = async (fleet: Fleet) => (await fleet.run('return (await locks.query("job")).held;')).value;
 

@@ -3,16 +3,15 @@ import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
-import { AsyncFunction } from "../../support/manual/functions.ts";
-import { blocksOf, read } from "../../support/manual/markdown.ts";
+import { AsyncFunction, findSample } from "../../support/manual/samples.ts";
 
 test("the rate limit example stays within its limit per minute across all callers", async () => {
   const clock = virtualClock();
   const store = memory({ clock });
-  const sample = blocksOf({ path: "", text: read("docs/patterns.md") }).find(({ code }) => code.includes("limit: 60"));
+  const sample = findSample("docs/patterns.md", "limit: 60");
   const began: number[] = [];
   const fetchRates = async () => void began.push(clock.monotonic());
-  const call = new AsyncFunction("locks", "fetchRates", sample?.code.replace("limit: 60", "limit: 4") ?? "");
+  const call = new AsyncFunction("locks", "fetchRates", sample.replace("limit: 60", "limit: 4"));
   const calls = Array.from({ length: 10 }, () => call(createLocks(store, { clock }), fetchRates));
   await clock.runUntilSettled(Promise.all(calls));
   const apart = began.slice(4).map((at, index) => at - (began[index] as number));
@@ -23,10 +22,8 @@ test("the rate limit example stays within its limit per minute across all caller
 test("force-releasing a prefix frees only the locks under it", async () => {
   const locks = createLocks(memory());
   for (const name of ["import:a", "import:b", "importer"]) await locks.acquire(name);
-  const sample = blocksOf({ path: "", text: read("docs/runbook.md") }).find(({ code }) =>
-    code.includes("locks.list()"),
-  );
-  await new AsyncFunction("locks", sample?.code ?? "")(locks);
+  const sample = findSample("docs/runbook.md", "locks.list()");
+  await new AsyncFunction("locks", sample)(locks);
   const left: string[] = [];
   for await (const { name } of locks.list()) left.push(name);
   expect(left).toEqual(["importer"]);

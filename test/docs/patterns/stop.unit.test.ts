@@ -2,7 +2,8 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { Fleet, sourceOf } from "../../support/manual/fleet.ts";
+import { Fleet } from "../../support/manual/fleet.ts";
+import { exampleFileBody } from "../../support/manual/samples.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "../recipes/service.ts";
 
 type Sync = (work: { signal: AbortSignal }) => Promise<unknown>;
@@ -10,7 +11,7 @@ type Sync = (work: { signal: AbortSignal }) => Promise<unknown>;
 function setUp(...replies: Reply[]) {
   const fleet = new Fleet();
   const inventory = service(fleet, ...replies);
-  const handlers = sourceOf("patterns/interrupt.ts");
+  const handlers = exampleFileBody("patterns/interrupt.ts");
   return {
     fleet,
     inventory,

@@ -1,6 +1,7 @@
 /** Runs the recipes of docs/patterns.md in which one process acquires a lock and another releases it. */
 import { describe, expect, test } from "vitest";
-import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
+import { Fleet } from "../../support/manual/fleet.ts";
+import { sampleBody } from "../../support/manual/samples.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service } from "./service.ts";
 
 const PAGE = "docs/patterns.md";
@@ -66,7 +67,7 @@ describe("handing over a lease", () => {
 });
 
 describe("releasing by ID", () => {
-  const [placeOrder, cancel] = halvesOf(sampleOf(PAGE, "seat:14C"), "locks.forceRelease(");
+  const [placeOrder, cancel] = halvesOf(sampleBody(PAGE, "seat:14C"), "locks.forceRelease(");
 
   test("the reservation survives a deploy, and another process can cancel it", async () => {
     const fleet = new Fleet();

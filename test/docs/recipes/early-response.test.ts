@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
-import { exported } from "../../support/manual/exported.ts";
+import { sampleExports } from "../../support/manual/samples.ts";
 
 test("the Worker that releases in the background responds while the lock is still held", async () => {
   const store = memory();
@@ -19,7 +19,7 @@ test("the Worker that releases in the background responds while the lock is stil
   });
   await using observer = createLocks(store);
   type Sample = { sync(ctx: object): Promise<Response> };
-  const { sync } = exported<Sample>("docs/frameworks.md", "lease.release()", {}, { locks, syncInventory });
+  const { sync } = sampleExports<Sample>("docs/frameworks.md", "lease.release()", {}, { locks, syncInventory });
 
   const background: Promise<unknown>[] = [];
   const response = await sync({ waitUntil: (promise: Promise<unknown>) => background.push(promise) });

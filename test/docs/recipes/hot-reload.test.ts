@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
-import { exported } from "../../support/manual/exported.ts";
+import { sampleExports } from "../../support/manual/samples.ts";
 
 test("the Next.js example creates one store in development, however often its module is evaluated", async () => {
   const createStore = vi.fn(() => memory());
@@ -11,7 +11,7 @@ test("the Next.js example creates one store in development, however often its mo
     "next/server": { after() {} },
   };
   const globals = { globalThis: {}, process: { env: { NODE_ENV: "development" } } };
-  const load = () => exported<{ getLocks(): Locks }>("docs/nextjs.md", "globalThis", modules, globals);
+  const load = () => sampleExports<{ getLocks(): Locks }>("docs/nextjs.md", "globalThis", modules, globals);
   await using first = load().getLocks();
   expect(load().getLocks()).toBe(first);
   expect(createStore).toHaveBeenCalledTimes(1);

@@ -1,6 +1,7 @@
 /** Runs the consumers of docs/job-queues.md, with stand-ins for the queues, while their work fails. */
 import { describe, expect, test } from "vitest";
-import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
+import { Fleet } from "../../support/manual/fleet.ts";
+import { sampleBody } from "../../support/manual/samples.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
 
 /** Each `deliver` hands the consumer one job of the same customer, and returns "done" or "retry". */
@@ -32,7 +33,7 @@ describe.each(CONSUMERS)("$queue", ({ work, deliver, part }) => {
     const fleet = new Fleet();
     const other = service(fleet, ...replies);
     const own = { [work]: other.call, Worker, DelayedError: Error, durableObject() {} };
-    const sample = sampleOf("docs/job-queues.md", part) + deliver;
+    const sample = sampleBody("docs/job-queues.md", part) + deliver;
     return { fleet, other, run: (ms?: number, code = sample) => fleet.run(code, own, ms) };
   }
 

@@ -5,7 +5,7 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, isLockError, type Locks, type Transport } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
-import { exported } from "../../support/manual/exported.ts";
+import { sampleExports } from "../../support/manual/samples.ts";
 
 type Work = (lease: { signal: AbortSignal }) => Promise<unknown>;
 
@@ -16,11 +16,11 @@ function call(name: "POST" | "sync", syncShop: Work): Promise<unknown> {
   network.next("fail", { on: "extend", times: Infinity });
   const locks: Locks = createLocks(network, { clock });
   const globals = { console: { error() {} } };
-  const setup = exported<object>("docs/nextjs.md", "// app/locks.ts", { holdfast: { isLockError } }, globals);
+  const setup = sampleExports<object>("docs/nextjs.md", "// app/locks.ts", { holdfast: { isLockError } }, globals);
   const app = { ...setup, getLocks: () => locks, syncShop };
   const modules = { "../../locks": app, "../../shop": app, "./locks": app, "./shop": app };
   type Exports = Record<typeof name, () => Promise<unknown>>;
-  const example = exported<Exports>("docs/nextjs.md", `function ${name}(`, modules);
+  const example = sampleExports<Exports>("docs/nextjs.md", `function ${name}(`, modules);
   return clock.runUntilSettled(example[name]());
 }
 
@@ -47,7 +47,7 @@ function deploy(store: Transport, env: NodeJS.ProcessEnv): { getLocks(): Locks }
     "holdfast/upstash": { upstash: { fromEnv: () => store } },
     "next/server": { after() {} },
   };
-  return exported("docs/nextjs.md", "// app/locks.ts", modules, { globalThis: {}, process: { env } });
+  return sampleExports("docs/nextjs.md", "// app/locks.ts", modules, { globalThis: {}, process: { env } });
 }
 
 test.each(["VERCEL_ENV", "APP_ENV"])("with %s, production does not serve a preview's result", async (variable) => {

@@ -1,6 +1,7 @@
 /** Runs the recipes of docs/single-flight.md while their service fails, their process is deployed or data changes. */
 import { describe, expect, test } from "vitest";
-import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
+import { Fleet } from "../../support/manual/fleet.ts";
+import { sampleBody } from "../../support/manual/samples.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
 
 const PAGE = "docs/single-flight.md";
@@ -13,7 +14,7 @@ function setUp(sample: string, name: string, ...replies: Reply[]) {
 }
 
 describe("the cache stampede", () => {
-  const sample = `${sampleOf(PAGE, "fetchRates(")}return rates;`;
+  const sample = `${sampleBody(PAGE, "fetchRates(")}return rates;`;
   const [OLD, NEW] = [{ USD: 1 }, { USD: 2 }];
   const cache = (...replies: Reply[]) => setUp(sample, "fetchRates", ...replies);
 
@@ -41,7 +42,7 @@ describe("the cache stampede", () => {
   test("drops a result that was being computed when other code changed the data and invalidated it", async () => {
     const { call } = cache({ ms: 5000, value: OLD }, { value: NEW });
     await call();
-    expect((await call(10_000, sampleOf(PAGE, "deleteResult("))).state).toBe("ended");
+    expect((await call(10_000, sampleBody(PAGE, "deleteResult("))).state).toBe("ended");
     expect((await call()).value).toEqual(NEW);
   });
 
@@ -80,7 +81,7 @@ describe("the cache stampede", () => {
 
 describe("sending an email once", () => {
   const SENT = { value: { error: null } };
-  const mail = (...replies: Reply[]) => setUp(sampleOf(PAGE, "sendMail("), "sendMail", ...replies);
+  const mail = (...replies: Reply[]) => setUp(sampleBody(PAGE, "sendMail("), "sendMail", ...replies);
   const twiceWithOneKey = Array(2).fill({ idempotencyKey: "mail:order-42" });
 
   test("sends it again with the same idempotency key if the provider hangs", async () => {
@@ -114,7 +115,7 @@ describe("sending an email once", () => {
 });
 
 describe("running once more after the last trigger", () => {
-  const sync = (...replies: Reply[]) => setUp(sampleOf(PAGE, "syncShop("), "syncShop", ...replies);
+  const sync = (...replies: Reply[]) => setUp(sampleBody(PAGE, "syncShop("), "syncShop", ...replies);
 
   test("aborts a run that hangs, and then runs for the next trigger", async () => {
     const { call, other } = sync(HANGS, {});

@@ -1,6 +1,7 @@
 /** Runs the webhook handler of docs/fencing.md while the payment provider fails or other code pays too. */
 import { expect, test } from "vitest";
-import { Fleet, sampleOf } from "../../support/manual/fleet.ts";
+import { Fleet } from "../../support/manual/fleet.ts";
+import { sampleBody } from "../../support/manual/samples.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service } from "./service.ts";
 
 const PAID = { value: "receipt" };
@@ -10,7 +11,7 @@ function setUp(...replies: Reply[]) {
   const fleet = new Fleet();
   const provider = service(fleet, ...replies);
   const receipts = new Map();
-  const functions = sampleOf("docs/fencing.md", "function webhook(").replace(/await Promise.all.*/, "");
+  const functions = sampleBody("docs/fencing.md", "function webhook(").replace(/await Promise.all.*/, "");
   const run = (code: string, ms?: number) => fleet.run(functions + code, { receipts, charge: provider.call }, ms);
   return { provider, receipts, run, deliver: (ms?: number) => run("return (await webhook(42)).status;", ms) };
 }

@@ -6,7 +6,8 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { blocksOf, read, tableUnder } from "../../support/manual/markdown.ts";
+import { read, tableUnder } from "../../support/manual/markdown.ts";
+import { findSample } from "../../support/manual/samples.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { askOnce, respClient, text } from "../../support/redis/resp.ts";
 import { type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";
@@ -85,7 +86,7 @@ test.for([
   ["dead", "socketTimeout"],
   ["demoted", "reconnectOnError"],
 ] as const)("the documented client leaves a %s primary, and otherwise the error names %s", async ([state, option]) => {
-  const { code } = blocksOf({ path: "", text: read("docs/production.md") }).find(({ code }) => code.includes(option))!;
+  const code = findSample("docs/production.md", option);
   const documented: RedisOptions = new Function(`return ${/new Redis\(url, (\{.*?\n\})\)/s.exec(code)?.[1]}`)();
   expect(documented.socketTimeout).toBeGreaterThan(5000); // longer than the command timeout
   const recovering = await failOver(state, { ...documented, socketTimeout: state === "dead" ? 1000 : undefined });

@@ -3,15 +3,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { startDeployment } from "../../support/failover/deployment.ts";
-import { AsyncFunction } from "../../support/manual/functions.ts";
-import { blocksOf, read } from "../../support/manual/markdown.ts";
+import { AsyncFunction, findSample } from "../../support/manual/samples.ts";
 
-const page = read("docs/redis-failovers.md");
+const PAGE = "docs/redis-failovers.md";
 
 /** Runs the example against the Sentinel on this port. */
 async function runExample(port: number): Promise<Locks> {
-  const { code = "" } = blocksOf({ path: "", text: page }).find(({ code }) => code.includes('replicas: "all"')) ?? {};
-  const local = code
+  const local = findSample(PAGE, 'replicas: "all"')
     .replace(/^import .*$/gm, "")
     .replace('"mymaster"', '"it"')
     .replace('"sentinel.internal", port: 26379', `"127.0.0.1", port: ${port}`);

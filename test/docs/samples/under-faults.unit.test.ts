@@ -1,12 +1,13 @@
 /** Tests the examples that people copy against slow work, killed processes and Redis outages. */
 import { describe, expect, test, vi } from "vitest";
-import { Fleet, type Instance, sampleOf } from "../../support/manual/fleet.ts";
+import { Fleet, type Instance } from "../../support/manual/fleet.ts";
+import { sampleBody } from "../../support/manual/samples.ts";
 
 test("the production setup logs an outage while the call is still waiting", async () => {
   const fleet = new Fleet();
   const error = vi.fn();
   fleet.outage(100_000);
-  const sample = sampleOf("docs/production.md", "onEvent:") + sampleOf("docs/production.md", "rebuildCache()");
+  const sample = sampleBody("docs/production.md", "onEvent:") + sampleBody("docs/production.md", "rebuildCache()");
   fleet.start(1, sample, () => ({ console: { error }, rebuildCache() {} }));
   await fleet.clock.advance(6000);
   expect(error.mock.calls).toEqual([[expect.stringContaining("Could not acquire")]]);
@@ -41,7 +42,7 @@ test.each([
       ...Object.fromEntries(names.map((name) => [name, () => fleet.sleep(15_000).then(() => ({}))])),
       console: { log() {} },
     });
-    fleet.start(callers, sampleOf(page, part), own);
+    fleet.start(callers, sampleBody(page, part), own);
     await fleet.clock.advance(14_000);
     fleet.instances[0]?.kill();
     await fleet.clock.advance(120_000);
@@ -50,7 +51,7 @@ test.each([
 );
 
 describe("the first cron example, on three instances and a late one", () => {
-  const sample = sampleOf("docs/cron-jobs.md", "cron.schedule(");
+  const sample = sampleBody("docs/cron-jobs.md", "cron.schedule(");
   type Job = (fleet: Fleet, instance: Instance, run: number) => unknown;
   const fails = () => Promise.reject(new Error("no mail today"));
 
@@ -126,7 +127,7 @@ describe("the first cron example, on three instances and a late one", () => {
 
 test("the webhook responds with 503 within 5 s after a crash or in an outage, and reuses its idempotency key", async () => {
   const fleet = new Fleet();
-  const sample = sampleOf("docs/fencing.md", "function webhook(").replace(
+  const sample = sampleBody("docs/fencing.md", "function webhook(").replace(
     /await Promise.all.*/,
     "answer(await webhook(42));",
   );
@@ -153,7 +154,7 @@ test.each(["hang", "fail"] as const)(
   "a site responds within 250 ms while requests to Redis %s, and locks again afterwards",
   async (fault) => {
     const fleet = new Fleet();
-    const sample = sampleOf("docs/runbook.md", "function rates(");
+    const sample = sampleBody("docs/runbook.md", "function rates(");
     fleet.outage(100_000, fault);
     fleet.start(3, sample, () => ({ fetchRates: async () => ({}), console: { warn() {} } }));
     await fleet.clock.advance(250);

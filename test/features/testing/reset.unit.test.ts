@@ -4,9 +4,7 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
-import { exported } from "../../support/manual/exported.ts";
-import { sampleOf } from "../../support/manual/fleet.ts";
-import { AsyncFunction } from "../../support/manual/functions.ts";
+import { AsyncFunction, sampleBody, sampleExports } from "../../support/manual/samples.ts";
 
 const cached = (locks: Locks, value: string) => singleFlight(locks, "cached", { keep: "1h" }, () => value);
 
@@ -23,7 +21,7 @@ async function expectFree(locks: Locks): Promise<void> {
 
 test("resetLocks removes locks and results, and rejects waiters and what was derived from the old instance", async () => {
   const modules = { holdfast: { createLocks }, "holdfast/memory": { memory } };
-  const shared = exported<{ locks: Locks; resetLocks(): void }>("docs/testing.md", "resetLocks", modules);
+  const shared = sampleExports<{ locks: Locks; resetLocks(): void }>("docs/testing.md", "resetLocks", modules);
   // node:test's `mock.module` also reads each export only once.
   const { locks, resetLocks } = shared;
   const [scoped, wrapped] = [locks.withOptions({}), locks.wrap(() => {}, { name: "other" })];
@@ -42,7 +40,7 @@ test("resetLocks does not wait for the test's clock after a simulated outage", a
   const clock = virtualClock();
   const network = faulty(memory({ clock }));
   const modules = { holdfast: { createLocks: () => createLocks(network, { clock }) }, "holdfast/memory": { memory } };
-  const shared = exported<{ locks: Locks; resetLocks(): unknown }>("docs/testing.md", "resetLocks", modules);
+  const shared = sampleExports<{ locks: Locks; resetLocks(): unknown }>("docs/testing.md", "resetLocks", modules);
   network.next("fail", { times: Infinity });
   await expect(clock.runUntilSettled(shared.locks.tryAcquire("job"))).rejects.toMatchObject({ code: "BACKEND" });
   network.clear();
@@ -53,7 +51,7 @@ test("resetLocks does not wait for the test's clock after a simulated outage", a
 test("force-releasing every listed lock frees them all, but keeps single-flight results", async () => {
   await using locks = createLocks(memory());
   await leaveState(locks);
-  await new AsyncFunction("locks", sampleOf("docs/testing.md", "locks.list()"))(locks);
+  await new AsyncFunction("locks", sampleBody("docs/testing.md", "locks.list()"))(locks);
   await expectFree(locks);
   expect(await cached(locks, "new")).toBe("old");
 });

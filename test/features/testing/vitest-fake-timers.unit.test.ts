@@ -2,8 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { dateClock, faulty } from "../../../src/testing.ts";
-import { sampleOf } from "../../support/manual/fleet.ts";
-import { AsyncFunction } from "../../support/manual/functions.ts";
+import { AsyncFunction, sampleBody } from "../../support/manual/samples.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -63,7 +62,9 @@ test("the vitest example in the docs passes", async () => {
   vi.useRealTimers();
   const register = vi.fn();
   const scope = { createLocks, faulty, memory, expect, vi, afterEach() {}, test: register };
-  await new AsyncFunction(...Object.keys(scope), sampleOf("docs/testing.md", 'from "vitest"'))(...Object.values(scope));
+  await new AsyncFunction(...Object.keys(scope), sampleBody("docs/testing.md", 'from "vitest"'))(
+    ...Object.values(scope),
+  );
   await register.mock.lastCall?.[1]();
   expect.assertions(2);
 });

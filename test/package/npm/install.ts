@@ -2,7 +2,7 @@
 import { readdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { blocksOf, read } from "../../support/manual/markdown.ts";
+import { samplesOf } from "../../support/manual/samples.ts";
 import { node } from "../../support/processes/nodes.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { emptyFolder, run } from "./support/run.ts";
@@ -12,8 +12,6 @@ export const NPM_12 = "npm@12.2.3";
 export const INSTALL_TIMEOUT: number = 10 * 60_000;
 
 export type Shell = (folder: string, script: string, env?: Record<string, string>) => Promise<string>;
-
-export const codeOf = (path: string): string[] => blocksOf({ path, text: read(path) }).map(({ code }) => code);
 
 /** A shell with a package manager and a major version of Node.js first on PATH, and a clone for the placeholder URL. */
 export async function shellWith(manager: string, major: string): Promise<Shell> {
@@ -41,7 +39,7 @@ export interface Manager {
 
 /** Installs holdfast as the README says, and runs its first example in two processes. */
 export async function followReadme({ manager, major, add = "npm install", start = "node" }: Manager): Promise<void> {
-  const [install = "", example = ""] = codeOf("README.md");
+  const [install = "", example = ""] = samplesOf("README.md");
   const [shell, folder, redis] = await Promise.all([shellWith(manager, major), emptyFolder(), startRedis()]);
   onTestFinished(() => redis.stop());
 

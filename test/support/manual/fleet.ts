@@ -1,41 +1,14 @@
 /** Simulated application instances that run an example from the docs against one store, in virtual time. */
 import { EventEmitter } from "node:events";
-import { transformSync } from "esbuild";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, isLockError, type Locks, type LocksOptions } from "../../../src/index.ts";
 import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
 import { faulty, type VirtualClock, virtualClock } from "../../../src/testing.ts";
 import { REDIS_URL, Redis } from "./fake-clients.ts";
-import { AsyncFunction } from "./functions.ts";
-import { blocksOf, read } from "./markdown.ts";
-
-/**
- * Returns the page's first code block, or else inline code, that contains `part`, as a function body. A default export
- * becomes `worker`.
- */
-export function sampleOf(page: string, part: string): string {
-  const text = read(page);
-  const blocks = blocksOf({ path: page, text }).map(({ code }) => code);
-  const inLines = [...text.matchAll(/`([^`\n]+)`/g)].map(([, call]) => `await ${call}`);
-  const code = [...blocks, ...inLines].find((each) => each.includes(part));
-  if (!code) throw new Error(`${page} has no sample with ${part}`);
-  return bodyOf(code);
-}
-
-/** Returns a module of examples/ as a function body, so that it uses the instance's timers and process. */
-export function sourceOf(path: string): string {
-  return bodyOf(read(`examples/${path}`));
-}
-
-function bodyOf(code: string): string {
-  const body = code
-    .replace(/^import [^;]*;\n|^export \{[^;]*;\n|^export (?=const|async|function|interface|type)/gm, "")
-    .replace(/^export default/m, "const worker =");
-  return transformSync(body, { loader: "ts" }).code;
-}
+import { AsyncFunction, sampleBody } from "./samples.ts";
 
 /** The grace period of `closeLocks`, which the guides import from `locks.ts`. */
-const GRACE = /grace: "(\w+)"/.exec(sampleOf("docs/production.md", "function closeLocks("))?.[1];
+const GRACE = /grace: "(\w+)"/.exec(sampleBody("docs/production.md", "function closeLocks("))?.[1];
 
 export interface Instance {
   /** "running", "ended", or the error that the example threw. */

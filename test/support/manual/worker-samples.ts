@@ -3,7 +3,8 @@ import { onTestFinished } from "vitest";
 import { storageFolder } from "../servers/storage-folder.ts";
 import { bundleWorker } from "../workers/bundle.ts";
 import { QUIET, startWorkerd, workerOf } from "../workers/workerd.ts";
-import { blocksOf, read, root } from "./markdown.ts";
+import { root } from "./markdown.ts";
+import { findSample } from "./samples.ts";
 
 /** Implements the functions that the examples call as requests to the test. */
 const WORK = `
@@ -36,16 +37,9 @@ interface Handlers {
   queue(name: string, messages: object[]): Promise<{ explicitAcks: string[]; retryMessages: { msgId: string }[] }>;
 }
 
-/** The first code block of a page in docs that contains this text. */
-export function blockWith(page: string, text: string): string {
-  const block = blocksOf({ path: page, text: read(`docs/${page}`) }).find(({ code }) => code.includes(text));
-  if (!block) throw new Error(`${page} has no block with ${text}`);
-  return block.code;
-}
-
 /** The Worker from the walkthrough, with a request to the test in place of its timer. */
 export function walkthroughWorker(): string {
-  return blockWith("workers.md", "createLocks(").replace(/new Promise\(.*\)/, "syncInventory()");
+  return findSample("docs/workers.md", "createLocks(").replace(/new Promise\(.*\)/, "syncInventory()");
 }
 
 /** Runs an example in workerd until the test ends. */
@@ -102,7 +96,7 @@ export async function startSample(
 
 /** Runs the D1 example on a database that has its table. */
 export async function startD1Sample(work: World, edit = (code: string): string => code): Promise<Sample> {
-  const sample = await startSample(edit(blockWith("cloudflare.md", "database(env.DB)")), work);
+  const sample = await startSample(edit(findSample("docs/cloudflare.md", "database(env.DB)")), work);
   await sample.sql("CREATE TABLE rates AS SELECT 'null' AS json");
   return sample;
 }
