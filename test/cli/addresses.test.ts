@@ -6,7 +6,7 @@ import { Redis } from "ioredis";
 import { beforeAll, expect, test } from "vitest";
 import { serversOf } from "../../cli/connect/redis-address.ts";
 import { selfSigned } from "./certificate.ts";
-import { ask, closedLater, freshFile, holdfast, ownRedis, startsProcesses } from "./support.ts";
+import { closedLater, freshFile, holdfast, ownRedis, runInSharedProcess, startsProcesses } from "./support.ts";
 
 startsProcesses();
 
@@ -61,9 +61,9 @@ test.for([
 
 test("a Unix socket reaches the same locks as TCP and supports pub/sub", async () => {
   const env = { REDIS_URL: `unix://:${SECRET}@${socket}?db=2` };
-  expect((await ask(["lock", "it", "60000"], env)).code).toBe(0);
-  expect((await ask(["status", "it"], { REDIS_URL: `redis://${plain}/2` })).code).toBe(0);
-  const { stdout } = await ask(["doctor"], env);
+  expect((await runInSharedProcess(["lock", "it", "60000"], env)).code).toBe(0);
+  expect((await runInSharedProcess(["status", "it"], { REDIS_URL: `redis://${plain}/2` })).code).toBe(0);
+  const { stdout } = await runInSharedProcess(["doctor"], env);
   expect(stdout).toContain(`unix://${socket}?db=2 (from REDIS_URL)`);
   expect(stdout).toMatch(/ok +pub\/sub/);
 });
@@ -77,7 +77,7 @@ test("a connection error states the cause without leaking secrets", async () => 
     [`${socket}.missing?password=${SECRET}`, "5s", "no socket at this path"],
   ] as const) {
     for (const command of ["status", "doctor"]) {
-      const { code, stdout, stderr } = await ask([command, "--timeout", timeout], { REDIS_URL });
+      const { code, stdout, stderr } = await runInSharedProcess([command, "--timeout", timeout], { REDIS_URL });
       expect({ code, text: stdout + stderr }).toEqual({ code: 3, text: expect.stringContaining(advice) });
       expect(stdout + stderr).not.toContain(SECRET);
     }
@@ -93,7 +93,7 @@ test("both suggested fixes for a self-signed certificate work", async () => {
 
 test("keyPrefix is a usage error that suggests --prefix", async () => {
   for (const url of [`redis://${plain}`, socket]) {
-    const refused = await ask(["status"], { REDIS_URL: `${url}?keyPrefix=app:` });
+    const refused = await runInSharedProcess(["status"], { REDIS_URL: `${url}?keyPrefix=app:` });
     expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("--prefix") });
   }
 });

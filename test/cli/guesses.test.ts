@@ -4,7 +4,7 @@ import { guessWarning } from "../../cli/connect/guesses.ts";
 import { serversOf } from "../../cli/connect/redis-address.ts";
 import type { Server } from "../../cli/connect/servers.ts";
 import { SECRET } from "./project.ts";
-import { ask, ownRedis, startsProcesses } from "./support.ts";
+import { ownRedis, runInSharedProcess, startsProcesses } from "./support.ts";
 
 startsProcesses();
 
@@ -68,16 +68,20 @@ test("the warning names the Redis database that gets the lock, even with --quiet
     ["?db=2", 2],
     ["/3?db=2", 3],
   ] as const) {
-    const { code, stdout, stderr } = await ask(["lock", "it", "1h", "--quiet"], { REDIS_URL: url + suffix });
+    const { code, stdout, stderr } = await runInSharedProcess(["lock", "it", "1h", "--quiet"], {
+      REDIS_URL: url + suffix,
+    });
     expect([code, stderr]).toEqual([0, expect.stringContaining(`in database ${database}`)]);
 
-    const unlocked = await ask(["unlock", "it", stdout.trim(), "--quiet"], { REDIS_URL: `${url}/${database}` });
+    const unlocked = await runInSharedProcess(["unlock", "it", stdout.trim(), "--quiet"], {
+      REDIS_URL: `${url}/${database}`,
+    });
     expect(unlocked).toMatchObject({ code: 0, stderr: "" });
   }
 });
 
 test.for(["status", "doctor"])("%s --json prints one warning event, and succeeds", async (command) => {
   const { url } = await ownRedis();
-  const { code, stderr } = await ask([command, "--json"], { REDIS_URL: `${url}?db=2` });
+  const { code, stderr } = await runInSharedProcess([command, "--json"], { REDIS_URL: `${url}?db=2` });
   expect([code, JSON.parse(stderr)]).toEqual([0, { event: "warning", message: expect.stringContaining(url) }]);
 });

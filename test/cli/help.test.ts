@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { EXIT_DESCRIPTIONS } from "../../cli/exits.ts";
 import { table, wrapText } from "../../cli/output.ts";
-import { ask, startsProcesses } from "./support.ts";
+import { runInSharedProcess, startsProcesses } from "./support.ts";
 
 startsProcesses();
 
@@ -10,7 +10,7 @@ const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta
 const COMMANDS = ["run", "lock", "extend", "unlock", "status", "reset", "doctor"];
 
 async function help(...words: string[]): Promise<string> {
-  const { code, stdout } = await ask([...words, "--help"]);
+  const { code, stdout } = await runInSharedProcess([...words, "--help"]);
   expect(code).toBe(0);
   return stdout;
 }
@@ -33,17 +33,20 @@ test("the help fits in 80 columns, and has every option that the manual uses", a
 });
 
 test("no subcommand prints the help and exits with 2, and --version prints the package version", async () => {
-  expect(await ask([])).toMatchObject({ code: 2, stderr: expect.stringContaining("Usage: holdfast") });
-  expect(await ask(["--version"])).toMatchObject({ code: 0, stdout: `${JSON.parse(read("package.json")).version}\n` });
+  expect(await runInSharedProcess([])).toMatchObject({ code: 2, stderr: expect.stringContaining("Usage: holdfast") });
+  expect(await runInSharedProcess(["--version"])).toMatchObject({
+    code: 0,
+    stdout: `${JSON.parse(read("package.json")).version}\n`,
+  });
 });
 
 test("the help for doctor names every backend that it checks", async () => {
-  expect((await ask(["doctor", "--help"])).stdout).toMatch(/Redis, PostgreSQL, MySQL or MongoDB is/);
+  expect((await runInSharedProcess(["doctor", "--help"])).stdout).toMatch(/Redis, PostgreSQL, MySQL or MongoDB is/);
 });
 
 test("aliases resolve to their commands", async () => {
   for (const [word, command] of Object.entries({ list: "status", release: "unlock", free: "reset", kill: "reset" }))
-    expect((await ask([word, "--help"])).stdout).toContain(`Usage: holdfast ${command}|`);
+    expect((await runInSharedProcess([word, "--help"])).stdout).toContain(`Usage: holdfast ${command}|`);
 });
 
 test("on a narrow terminal, a long name gets its own line and the columns stay aligned", () => {

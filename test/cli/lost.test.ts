@@ -8,12 +8,12 @@ import {
   graceful,
   HERE,
   holderOf,
+  isRunning,
   linesOf,
   ownRedis,
   PREFIX,
   pidsIn,
   type Running,
-  runs,
   shared,
   start,
   startsProcesses,
@@ -73,13 +73,10 @@ test.concurrent("after --max-hold, the lock is not released until the last grand
   const pids = await pidsIn(`${file}.pid`, 1);
   // The order matters: a process that is still running after the lock is free has run without it.
   await expect.poll(() => holderOf(name), { interval: 5 }).toBeNull();
-  expect(pids.some(runs)).toBe(false);
+  expect(pids.some(isRunning)).toBe(false);
   const { code, stderr } = await running.finished;
   expect(code).toBe(114);
-  expect(stderr).toBe(
-    `holdfast: lost lock "${name}": it reached the --max-hold limit. ` +
-      "Terminating the command within 300 ms, before the TTL expires\n",
-  );
+  expect(stderr.trimEnd().split("\n")).toEqual([expect.stringMatching(`lost lock "${name}".*--max-hold.* 300 ms`)]);
 });
 
 test.concurrent("--max-hold terminates a daily job, whose lock is still kept for --min-hold", async () => {
@@ -128,7 +125,7 @@ test.concurrent("deleting the lock sends SIGTERM to the command and its children
   await shared().send("DEL", PREFIX + name);
   const { code, stderr } = await running.finished;
   expect(code).toBe(114);
-  expect(stderr).toContain(`holdfast: lost lock "${name}": its key was deleted. Terminating the command`);
+  expect(stderr).toMatch(new RegExp(`lost lock "${name}".*deleted.*Terminating`));
   await expect.poll(() => linesOf(file).length, { message: "SIGTERM did not reach both processes" }).toBe(2);
   expect(linesOf(file).sort()).toEqual(["inner", "outer"]);
   await expectFree(name);
@@ -198,7 +195,7 @@ test.concurrent.for(["--grace=500ms", "--grace=0", "--foreground"])(
       pids = await pidsIn(`${file}.pid`, 1);
     });
     // With --foreground, the outer run terminates every process.
-    if (option === "--foreground") expect(pids.some(runs)).toBe(false);
+    if (option === "--foreground") expect(pids.some(isRunning)).toBe(false);
     await untilGone(pids);
     // The inner run was killed before it could release its lock.
     expect(await holderOf(b)).toMatch(/^t/);

@@ -1,5 +1,5 @@
 import { test } from "vitest";
-import { fresh, PREFIX, shared, start, startsProcesses, wayTo } from "./support.ts";
+import { fresh, PREFIX, shared, start, startProxyTo, startsProcesses } from "./support.ts";
 
 startsProcesses();
 
@@ -12,7 +12,7 @@ test.concurrent.for([
     const name = fresh();
     await shared().send("SET", PREFIX + name, "x", "PX", "60000");
     let waits = false;
-    const way = await wayTo(undefined, (bytes) => {
+    const way = await startProxyTo(undefined, (bytes) => {
       waits ||= bytes.includes(name);
     });
     const running = start([

@@ -12,10 +12,10 @@ import {
   pidsIn,
   type Running,
   shared,
+  startProxyTo,
   startsProcesses,
   stubborn,
   untilGone,
-  wayTo,
 } from "./support.ts";
 
 startsProcesses();
@@ -59,7 +59,7 @@ test.concurrent("on Windows, Ctrl-C during a wait exits with 130, because re-rai
   const name = fresh();
   await shared().send("SET", PREFIX + name, "x", "PX", "60000");
   let waits = false;
-  const { url } = await wayTo(undefined, (bytes) => {
+  const { url } = await startProxyTo(undefined, (bytes) => {
     waits ||= bytes.includes(name);
   });
   const { child, finished } = startOn("win32", ["lock", name, "--wait", "1m", "--redis", url, "--prefix", PREFIX]);

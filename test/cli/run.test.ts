@@ -6,7 +6,6 @@ import { expect, inject, test } from "vitest";
 import { ioredis } from "../../adapters/ioredis.ts";
 import { createLocks } from "../../src/index.ts";
 import {
-  ask,
   COMMAND,
   expectFree,
   fresh,
@@ -16,6 +15,7 @@ import {
   holdfast,
   launch,
   PREFIX,
+  runInSharedProcess,
   shared,
   start,
   startsProcesses,
@@ -101,9 +101,10 @@ test.concurrent("run and an application exclude each other, and run reports that
 
 test("with --wait 0, run prints the holder and exits with 1, or 111 with --distinct-codes", async () => {
   const name = fresh();
-  await ask(["lock", name, "10m", "--owner", "the first", ...HERE]);
+  await runInSharedProcess(["lock", name, "10m", "--owner", "the first", ...HERE]);
   const file = freshFile();
-  const run = (...options: string[]) => ask(["run", name, ...HERE, "--wait", "0", ...options, "--", "touch", file]);
+  const run = (...options: string[]) =>
+    runInSharedProcess(["run", name, ...HERE, "--wait", "0", ...options, "--", "touch", file]);
   const people = await run();
   expect(people).toMatchObject({ code: 1, stdout: "" });
   expect(people.stderr).toContain(`"${name}" (held by "the first")`);
@@ -146,10 +147,10 @@ test.concurrent("with --min-hold, the lock stays held after the command exits ea
   const name = fresh();
   const crash = ["run", name, ...HERE, "--min-hold", "1h", "--", "sh", "-c", "kill -KILL $$"];
   expect(await holdfast(crash)).toMatchObject({ signal: "SIGKILL" });
-  const { stdout } = await ask(["status", name, ...HERE, "--json"]);
+  const { stdout } = await runInSharedProcess(["status", name, ...HERE, "--json"]);
   expect(JSON.parse(stdout).locks[0]).toMatchObject({ held: false, kept: true });
   expect(Number(await shared().send("PTTL", PREFIX + name))).toBeGreaterThan(3_000_000);
-  expect((await ask(["run", name, ...HERE, "--wait", "0", "--", "true"])).code).toBe(1);
+  expect((await runInSharedProcess(["run", name, ...HERE, "--wait", "0", "--", "true"])).code).toBe(1);
 });
 
 test.concurrent("leftover processes are terminated before the lock is released", async () => {

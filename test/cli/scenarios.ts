@@ -2,7 +2,7 @@
 import type { Locks } from "holdfast";
 import { expect } from "vitest";
 import { expectFailure } from "./project.ts";
-import { type Finished, fresh, type Running, wayTo } from "./support.ts";
+import { type Finished, fresh, type Running, startProxyTo } from "./support.ts";
 
 /** Starts the CLI on the database at this URL. */
 type Start = (url: string, args: string[]) => Running;
@@ -33,7 +33,7 @@ export async function expectLockManaged(cli: (...args: string[]) => Promise<Fini
 
 /** When the server stops responding, `run` terminates COMMAND, and other commands say that it is unreachable. */
 export async function expectOutageHandled(start: Start, url: string): Promise<void> {
-  const way = await wayTo(url);
+  const way = await startProxyTo(url);
   const proxied = url.replace(`:${new URL(url).port}/`, `:${way.port}/`);
   const run = start(proxied, ["run", "job", "--table", "lost", "--ttl", "3s", "--", "sh", "-c", "echo began; read _"]);
   await run.says("began");

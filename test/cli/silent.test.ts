@@ -2,18 +2,18 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { until } from "../support/until.ts";
 import {
-  ask,
   expectFree,
   fresh,
   holderOf,
   ownRedis,
   PREFIX,
   type Running,
+  runInSharedProcess,
   silentAfter,
   start,
+  startProxyTo,
   startsProcesses,
   untilGone,
-  wayTo,
 } from "./support.ts";
 
 startsProcesses();
@@ -27,7 +27,7 @@ const left = (name: string) => `lock "${name}" ${NOT_RELEASED}`;
 const MAYBE_LEFT = `holdfast: lock "it" may have been acquired and ${NOT_RELEASED}`;
 
 test.concurrent("exits with 3 after --timeout if Redis accepts the connection but does not respond", async () => {
-  const silent = await wayTo();
+  const silent = await startProxyTo();
   silent.blackhole(true);
   const here = ["--redis", silent.url, "--timeout", "500ms"];
   const commands = [
@@ -38,18 +38,18 @@ test.concurrent("exits with 3 after --timeout if Redis accepts the connection bu
     ["reset", "it", ...here],
   ];
   for (const words of commands) {
-    const { code, stdout, stderr } = await ask(words);
+    const { code, stdout, stderr } = await runInSharedProcess(words);
     expect({ words, code, stdout }).toEqual({ words, code: 3, stdout: "" });
     expect(stderr).toContain(`${silent.url} (from --redis) is unreachable: no response within 500 ms.`);
   }
-  const { code, stdout } = await ask(["doctor", ...here, "--json"]);
+  const { code, stdout } = await runInSharedProcess(["doctor", ...here, "--json"]);
   expect(code).toBe(3);
   const findings = [{ check: "reachable", status: "fail", found: "no response within 500 ms" }];
   expect(JSON.parse(stdout).servers[0]).toMatchObject({ reachable: false, findings });
 });
 
 test.concurrent("run retries a reconnect that hangs, and keeps the lock", async ({ expect }) => {
-  const way = await wayTo();
+  const way = await startProxyTo();
   const name = fresh();
   const words = ["--timeout", "5s", "--", "sh", "-c", "echo up; read -r _; exit 5"];
   const running = start(["run", name, "--redis", way.url, "--prefix", PREFIX, ...words]);
@@ -102,10 +102,19 @@ test.concurrent("lock warns and exits with 3 if it can neither print the token n
 });
 
 test.concurrent("an acquisition that gets no response fails after --wait and warns that the lock may be held", async () => {
-  const way = await wayTo(undefined, (bytes, direction) => {
+  const way = await startProxyTo(undefined, (bytes, direction) => {
     if (direction === "requests" && bytes.includes("eval")) way.blackhole(true);
   });
-  const { code, stderr } = await ask(["lock", "it", TTL, "--redis", way.url, ...TIMEOUT, "--wait", "3s"]);
+  const { code, stderr } = await runInSharedProcess([
+    "lock",
+    "it",
+    TTL,
+    "--redis",
+    way.url,
+    ...TIMEOUT,
+    "--wait",
+    "3s",
+  ]);
   expect(code).toBe(3);
   // The client and the library have the same timeout, so either may fire first.
   expect(stderr).toMatch(

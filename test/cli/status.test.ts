@@ -1,6 +1,17 @@
 import { expect, test } from "vitest";
 import { matches } from "../../cli/lookup.ts";
-import { ask, expectFree, fresh, HERE, holderOf, ownRedis, PREFIX, shared, start, startsProcesses } from "./support.ts";
+import {
+  expectFree,
+  fresh,
+  HERE,
+  holderOf,
+  ownRedis,
+  PREFIX,
+  runInSharedProcess,
+  shared,
+  start,
+  startsProcesses,
+} from "./support.ts";
 
 startsProcesses();
 
@@ -12,12 +23,12 @@ function apart(): { prefix: string; here: string[] } {
 
 test("status lists locks with their owner and remaining time, and escapes control characters", async () => {
   const { here, prefix } = apart();
-  const none = await ask(["status", ...here]);
+  const none = await runInSharedProcess(["status", ...here]);
   const where = `under the prefix ${JSON.stringify(prefix)} on ${here[1]} (from --redis)`;
   expect(none).toMatchObject({ code: 0, stdout: `No locks are held ${where}.\n` });
-  await ask(["lock", "b", "60000", "--owner", "the owner", ...here]);
+  await runInSharedProcess(["lock", "b", "60000", "--owner", "the owner", ...here]);
   await shared().send("SET", `${prefix}a\u001b[2J\n`, "tAAAAAAAAAAAAAAAAAAAAAA \u001b]0;title\u0007");
-  const { code, stdout } = await ask(["status", ...here]);
+  const { code, stdout } = await runInSharedProcess(["status", ...here]);
   expect(code).toBe(0);
   const [head, first, second] = stdout.split("\n").map((line) => line.split(/ {2,}/));
   expect(head).toEqual(["NAME", "STATE", "LEFT", "SINCE", "OWNER"]);
@@ -30,9 +41,9 @@ test("status lists locks with their owner and remaining time, and escapes contro
 
 test("status with names reports each lock, and exits with 1 unless all are held", async () => {
   const { here, prefix } = apart();
-  await ask(["lock", "held", "60000", "--owner", "the owner", ...here]);
+  await runInSharedProcess(["lock", "held", "60000", "--owner", "the owner", ...here]);
   await shared().send("SET", `${prefix}foreign`, "x");
-  const { code, stdout } = await ask(["status", "held", "foreign", "free", "--json", ...here]);
+  const { code, stdout } = await runInSharedProcess(["status", "held", "foreign", "free", "--json", ...here]);
   expect(code).toBe(1);
   const holder = { owner: "the owner", fence: expect.any(Number), remaining: expect.any(Number) };
   expect(JSON.parse(stdout)).toEqual({
@@ -44,19 +55,20 @@ test("status with names reports each lock, and exits with 1 unless all are held"
       { name: "free", held: false, kept: false, holders: [], remaining: 0 },
     ],
   });
-  expect((await ask(["status", "held", "--quiet", ...here])).code).toBe(0);
+  expect((await runInSharedProcess(["status", "held", "--quiet", ...here])).code).toBe(0);
 });
 
 test("status expands * unless a lock has exactly that name", async () => {
   const { here } = apart();
   async function status(...names: string[]): Promise<unknown[]> {
-    const { code, stdout } = await ask(["status", ...names, "--json", ...here]);
+    const { code, stdout } = await runInSharedProcess(["status", ...names, "--json", ...here]);
     return [code, ...JSON.parse(stdout).locks.map(({ name }: { name: string }) => name)];
   }
-  for (const name of ["import:nightly", "import:hourly", "export:nightly"]) await ask(["lock", name, ...here]);
+  for (const name of ["import:nightly", "import:hourly", "export:nightly"])
+    await runInSharedProcess(["lock", name, ...here]);
   expect(await status("import:*")).toEqual([0, "import:hourly", "import:nightly"]);
   expect(await status("ex*", "backup:*")).toEqual([1, "export:nightly", "backup:*"]);
-  await ask(["lock", "import:*", ...here]);
+  await runInSharedProcess(["lock", "import:*", ...here]);
   expect(await status("import:*")).toEqual([0, "import:*"]);
 });
 
@@ -70,11 +82,14 @@ test("only * is special in a pattern, and the pattern must match the whole name"
 
 test("reset never expands *, and says which locks it left alone", async () => {
   const { here } = apart();
-  for (const name of ["import:nightly", "import:*"]) await ask(["lock", name, ...here]);
+  for (const name of ["import:nightly", "import:*"]) await runInSharedProcess(["lock", name, ...here]);
   const reset = ["reset", "import:*", "--yes", ...here];
-  expect(JSON.parse((await ask([...reset, "--json"])).stdout).freed).toEqual(["import:*"]);
-  expect(await ask(reset)).toMatchObject({ code: 0, stderr: expect.stringContaining('matches "import:nightly"') });
-  expect((await ask(["status", "import:nightly", ...here])).code).toBe(0);
+  expect(JSON.parse((await runInSharedProcess([...reset, "--json"])).stdout).freed).toEqual(["import:*"]);
+  expect(await runInSharedProcess(reset)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('matches "import:nightly"'),
+  });
+  expect((await runInSharedProcess(["status", "import:nightly", ...here])).code).toBe(0);
 });
 
 test("--limit caps the number of holders, and status shows a row for each", async () => {
@@ -82,9 +97,11 @@ test("--limit caps the number of holders, and status shows a row for each", asyn
   const words = ["run", name, "--limit", "2", ...HERE, "--", "sh", "-c", "echo up; read -r _"];
   const running = [start(words), start(words)];
   await Promise.all(running.map(({ says }) => says("up")));
-  const [third, alone] = [["--limit", "2"], []].map((more) => ask(["lock", name, "--wait", "0", ...more, ...HERE]));
+  const [third, alone] = [["--limit", "2"], []].map((more) =>
+    runInSharedProcess(["lock", name, "--wait", "0", ...more, ...HERE]),
+  );
   expect([(await third)?.code, (await alone)?.code]).toEqual([1, 1]);
-  const { stdout } = await ask(["status", name, ...HERE]);
+  const { stdout } = await runInSharedProcess(["status", name, ...HERE]);
   const rows = stdout.trim().split("\n").slice(1);
   for (const { pid } of running) expect(rows.filter((row) => row.endsWith(`:${pid}`))).toHaveLength(1);
   expect(rows).toEqual([expect.stringMatching(`^${name} +shared `), expect.stringMatching(`^${name} +shared `)]);
@@ -97,16 +114,16 @@ test("--shared allows multiple holders, each with its own token", async () => {
   const name = fresh();
   const keys = [];
   for (const owner of ["a", "b"]) {
-    keys.push((await ask(["lock", name, "60000", "--shared", "--owner", owner, ...HERE])).stdout.trim());
+    keys.push((await runInSharedProcess(["lock", name, "60000", "--shared", "--owner", owner, ...HERE])).stdout.trim());
   }
-  expect((await ask(["lock", name, "--wait", "0", ...HERE])).code).toBe(1);
+  expect((await runInSharedProcess(["lock", name, "--wait", "0", ...HERE])).code).toBe(1);
   const [first, second] = keys as [string, string];
-  expect((await ask(["unlock", name, first, ...HERE])).code).toBe(0);
-  expect((await ask(["extend", name, first, ...HERE])).code).toBe(1);
-  expect((await ask(["extend", name, second, ...HERE])).code).toBe(0);
-  const { locks } = JSON.parse((await ask(["status", name, "--json", ...HERE])).stdout);
+  expect((await runInSharedProcess(["unlock", name, first, ...HERE])).code).toBe(0);
+  expect((await runInSharedProcess(["extend", name, first, ...HERE])).code).toBe(1);
+  expect((await runInSharedProcess(["extend", name, second, ...HERE])).code).toBe(0);
+  const { locks } = JSON.parse((await runInSharedProcess(["status", name, "--json", ...HERE])).stdout);
   expect(locks).toMatchObject([{ name, held: true, holders: [{ owner: "b", mode: "shared" }] }]);
-  expect((await ask(["unlock", name, second, ...HERE])).code).toBe(0);
+  expect((await runInSharedProcess(["unlock", name, second, ...HERE])).code).toBe(0);
   await expectFree(name);
 });
 
@@ -141,14 +158,14 @@ test.concurrent("--watch exits with 3 when Redis is unavailable, and exits immed
 
 test("reset asks for confirmation and does nothing without it", async () => {
   const { here, prefix } = apart();
-  await ask(["lock", "it", "60000", "--owner", "the owner", ...here]);
+  await runInSharedProcess(["lock", "it", "60000", "--owner", "the owner", ...here]);
   for (const answer of ["", "\n", "yesterday\n"]) {
-    const refused = await ask(["reset", "it", ...here], {}, answer);
+    const refused = await runInSharedProcess(["reset", "it", ...here], {}, answer);
     expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining("the owner") });
     expect(refused.stderr).toContain("Force-release this lock? [y/N]");
     expect(await shared().send("EXISTS", `${prefix}it`)).toBe(1);
   }
-  const freed = await ask(["reset", "it", ...here], {}, "y\n");
+  const freed = await runInSharedProcess(["reset", "it", ...here], {}, "y\n");
   expect(freed).toMatchObject({
     code: 0,
     stdout: "",
@@ -156,7 +173,7 @@ test("reset asks for confirmation and does nothing without it", async () => {
   });
   expect(await shared().send("EXISTS", `${prefix}it`)).toBe(0);
   const nothing = `holdfast: no locks to release under the prefix "${prefix}" on ${here[1]} (from --redis)\n`;
-  expect(await ask(["reset", "it", ...here])).toMatchObject({ code: 0, stderr: nothing });
+  expect(await runInSharedProcess(["reset", "it", ...here])).toMatchObject({ code: 0, stderr: nothing });
 });
 
 test.each([
@@ -164,21 +181,21 @@ test.each([
   ["a semaphore", ["--limit", "3"]],
 ])("reset leaves a holder of %s alone that arrived during the prompt", async (_, flags) => {
   const { here } = apart();
-  const lock = (owner: string) => ask(["lock", "it", "5m", "--owner", owner, ...flags, ...here]);
+  const lock = (owner: string) => runInSharedProcess(["lock", "it", "5m", "--owner", owner, ...flags, ...here]);
   const { stdout: token } = await lock("stuck");
   const reset = start(["reset", "it", ...here]);
   await reset.says("[y/N]");
-  if (flags.length === 0) await ask(["unlock", "it", token.trim(), ...here]);
+  if (flags.length === 0) await runInSharedProcess(["unlock", "it", token.trim(), ...here]);
   expect(await lock("next")).toMatchObject({ code: 0 });
   reset.child.stdin?.end("y\n");
   expect(await reset.finished).toMatchObject({ code: 0, stderr: expect.stringContaining('lock "it" has changed') });
-  const { stdout } = await ask(["status", "it", "--json", ...here]);
+  const { stdout } = await runInSharedProcess(["status", "it", "--json", ...here]);
   expect(stdout.match(/stuck|next/g)).toEqual(["next"]);
 });
 
 test("reset names the owners whose permits it freed, and skips one that gained a permit during the prompt", async () => {
   const { here } = apart();
-  const lock = (owner: string) => ask(["lock", "it", "5m", "--owner", owner, "--limit", "3", ...here]);
+  const lock = (owner: string) => runInSharedProcess(["lock", "it", "5m", "--owner", owner, "--limit", "3", ...here]);
   await lock("stuck");
   await lock("busy");
   const reset = start(["reset", "it", ...here]);
@@ -188,7 +205,7 @@ test("reset names the owners whose permits it freed, and skips one that gained a
   expect((await reset.finished).stderr.match(/force-released .*/g)).toEqual([
     'force-released the permits of "stuck" on lock "it"',
   ]);
-  const { stdout } = await ask(["status", "it", "--json", ...here]);
+  const { stdout } = await runInSharedProcess(["status", "it", "--json", ...here]);
   expect(stdout.match(/stuck|busy/g)).toEqual(["busy", "busy"]);
 });
 
@@ -199,7 +216,7 @@ test("reset --all releases only the locks under the prefix, and their holders no
   await running.says("up");
   await shared().send("SET", `${prefix}foreign`, "x");
   await shared().send("SET", PREFIX + beside, "x", "PX", "60000");
-  const { code, stdout } = await ask(["reset", "--all", "--yes", "--json", ...here]);
+  const { code, stdout } = await runInSharedProcess(["reset", "--all", "--yes", "--json", ...here]);
   expect(code).toBe(0);
   expect(JSON.parse(stdout)).toEqual({ prefix, freed: ["foreign", "running"] });
   expect(await holderOf(beside)).toBe("x");
@@ -212,21 +229,21 @@ test("reset warns about keys that may be application data, and --yes deletes the
   const here = ["--redis", url, "--prefix", ""];
   await client.send("SET", "user:42", "Ann");
   await client.send("SET", "session:1", "Ann", "PX", "60000");
-  await ask(["lock", "job", "60000", ...here]);
-  const { stderr } = await ask(["reset", "user:42", "session:1", "job", ...here], {}, "n\n");
+  await runInSharedProcess(["lock", "job", "60000", ...here]);
+  const { stderr } = await runInSharedProcess(["reset", "user:42", "session:1", "job", ...here], {}, "n\n");
   expect(stderr.match(/^.*(?=, so it may be application data)/gm)).toEqual([
     '"user:42" has no expiry',
     '"session:1" has no prefix and no fencing token',
   ]);
   expect(await client.send("EXISTS", "user:42")).toBe(1);
-  expect((await ask(["reset", "user:42", "--yes", ...here])).code).toBe(0);
+  expect((await runInSharedProcess(["reset", "user:42", "--yes", ...here])).code).toBe(0);
   expect(await client.send("GET", "user:42")).toBeNull();
 });
 
 test("without a terminal, reset suggests --yes before the prompt and when it gets no answer", async () => {
   const { here } = apart();
-  await ask(["lock", "it", "60000", "--no-fence", ...here]);
-  const { code, stderr } = await ask(["reset", "it", ...here]);
+  await runInSharedProcess(["lock", "it", "60000", "--no-fence", ...here]);
+  const { code, stderr } = await runInSharedProcess(["reset", "it", ...here]);
   expect(code).toBe(1);
   expect(stderr).toMatch(/--yes.*\nForce-release this lock.*\nholdfast: no locks released.*Use --yes.*\n$/);
   expect(stderr).not.toContain("application data");
@@ -234,8 +251,8 @@ test("without a terminal, reset suggests --yes before the prompt and when it get
 
 test("piped output contains only the table, even if a lock has no owner", async () => {
   const { here } = apart();
-  await ask(["lock", "it", "60000", ...here]);
-  expect(await ask(["status", ...here])).toMatchObject({
+  await runInSharedProcess(["lock", "it", "60000", ...here]);
+  expect(await runInSharedProcess(["status", ...here])).toMatchObject({
     stdout: expect.stringMatching(/^NAME.*\nit .* -\n$/),
     stderr: "",
   });

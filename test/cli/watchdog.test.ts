@@ -11,11 +11,11 @@ import {
   HERE,
   holderOf,
   holdfast,
+  isRunning,
   launch,
   linesOf,
   PREFIX,
   pidsIn,
-  runs,
   shared,
   start,
   startsProcesses,
@@ -55,7 +55,7 @@ test.concurrent("a process that leaves the session keeps running without the loc
   // holdfast neither waited for it nor terminated anything.
   expect(finished).toMatchObject({ code: 0, stderr: "" });
   const [pid] = (await pidsIn(`${file}.pid`, 1)) as [number];
-  expect(runs(pid)).toBe(true);
+  expect(isRunning(pid)).toBe(true);
   process.kill(pid, "SIGKILL");
   expect(linesOf(`${file}.term`)).toEqual([]);
 });

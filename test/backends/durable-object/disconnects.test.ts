@@ -1,19 +1,19 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { seededRandom } from "../../support/random/random.ts";
-import { fleet } from "../../support/workers/fleet.ts";
+import { useClientWorkers } from "../../support/workers/client-workers.ts";
 
-const open = fleet("today");
-const visitors = (length: number) => Array.from({ length }, (_, index) => `visitor ${index}`);
+const open = useClientWorkers("today");
+const callers = (length: number) => Array.from({ length }, (_, index) => `visitor ${index}`);
 
 describe("with `waitUntil: ctx`", () => {
   test("a computation continues after its client disconnects, and the next client gets the result", async () => {
     const page = open({ call: "singleFlight", name: "token" });
-    const first = page.visit("first");
+    const first = page.sendRequest("first");
     await page.reached("began", "first");
     first.leave();
     await page.reached("left", "first");
-    const next = page.visit("next");
+    const next = page.sendRequest("next");
     await page.waiting("next");
     await page.finish();
     expect(await next.answer).toMatchObject({ result: "first" });
@@ -22,13 +22,13 @@ describe("with `waitUntil: ctx`", () => {
 
   test("a waiter whose client reloads the page still acquires and releases the lock", async () => {
     const page = open({ call: "request", name: "reload" });
-    page.visit("holder");
+    page.sendRequest("holder");
     await page.reached("began", "holder");
-    const waiter = page.visit("waiter", { takes: 200 });
+    const waiter = page.sendRequest("waiter", { takes: 200 });
     await page.waiting("waiter");
     waiter.leave();
     await page.reached("left", "waiter");
-    const reloaded = page.visit("reloaded");
+    const reloaded = page.sendRequest("reloaded");
     await page.waiting("reloaded");
     await page.finish();
     expect(await reloaded.answer).toMatchObject({ result: "reloaded" });
@@ -40,16 +40,16 @@ describe("with `waitUntil: ctx`", () => {
     { signal: true, waiters: "leave the queue on `request.signal`", places: 0 },
   ])("an invoice is charged once despite four reloads; waiters $waiters", async ({ signal, places }) => {
     const page = open({ call: "charge", name: `invoice ${signal}` });
-    for (const visitor of ["first", ...visitors(3)]) {
-      const { leave } = page.visit(visitor, { signal });
-      await (visitor === "first" ? page.reached("began", visitor) : page.waiting(visitor));
+    for (const caller of ["first", ...callers(3)]) {
+      const { leave } = page.sendRequest(caller, { signal });
+      await (caller === "first" ? page.reached("began", caller) : page.waiting(caller));
       leave();
-      await page.reached("left", visitor);
+      await page.reached("left", caller);
     }
     await expect
       .poll(async () => (await page.query()).waiting ?? 0, { message: `the queue does not have ${places} waiters` })
       .toBe(places);
-    const last = page.visit("last", { signal });
+    const last = page.sendRequest("last", { signal });
     await page.waiting("last");
     await page.finish();
     expect(await last.answer).toMatchObject({ result: "first" });
@@ -62,25 +62,25 @@ describe("with `waitUntil: ctx`", () => {
     async (seed) => {
       const random = seededRandom(seed);
       const page = open({ call: "singleFlight", name: `random ${seed}` });
-      const plans = visitors(30).map((visitor, index) => ({
-        visitor,
+      const plans = callers(30).map((caller, index) => ({
+        caller,
         arrives: index * 10 + random() * 10,
         // The first clients always disconnect, because one of them runs the computation.
         stays: index < 5 || random() < 0.5 ? random() * 100 : Infinity,
         signal: random() < 0.5,
       }));
       const replies = await Promise.all(
-        plans.map(async ({ visitor, arrives, stays, signal }) => {
+        plans.map(async ({ caller, arrives, stays, signal }) => {
           await sleep(arrives);
-          const { answer, leave } = page.visit(visitor, { signal, takes: 250 });
+          const { answer, leave } = page.sendRequest(caller, { signal, takes: 250 });
           if (stays === Infinity) return [await answer];
-          await page.reached("arrived", visitor);
+          await page.reached("arrived", caller);
           await sleep(stays);
           leave();
           return [];
         }),
       );
-      await page.reached("settled", ...visitors(30));
+      await page.reached("settled", ...callers(30));
       const { began } = await page.steps();
       expect(began).toHaveLength(1);
       expect(new Set(replies.flat().map(({ result, error }) => result ?? error))).toEqual(new Set(began));
@@ -91,10 +91,10 @@ describe("with `waitUntil: ctx`", () => {
 
 test("100 singleFlight waiters stay out of the wait queue, and each needs one more request for the result", async () => {
   const page = open({ call: "singleFlight", name: "crowd" });
-  page.visit("first");
+  page.sendRequest("first");
   await page.reached("began", "first");
-  const crowd = visitors(100).map((visitor) => page.visit(visitor, { polls: false }).answer);
-  await page.waiting(...visitors(100));
+  const crowd = callers(100).map((caller) => page.sendRequest(caller, { polls: false }).answer);
+  await page.waiting(...callers(100));
   expect((await page.query()).waiting ?? 0).toBe(0);
   await page.finish();
   const sent = ["flight-acquire/1", "listen/1", "flight-acquire/1", "flight-acquire/1"];
@@ -104,9 +104,9 @@ test("100 singleFlight waiters stay out of the wait queue, and each needs one mo
 
 test("a result that is too large causes a `failed` event, and a waiter computes again", async () => {
   const page = open({ call: "singleFlight", name: "large" });
-  const large = page.visit("large", { length: 5_000_000 });
+  const large = page.sendRequest("large", { length: 5_000_000 });
   await page.reached("began", "large");
-  const waiter = page.visit("waiter");
+  const waiter = page.sendRequest("waiter");
   await page.waiting("waiter");
   await page.finish();
   expect(await large.answer).toMatchObject({

@@ -6,8 +6,8 @@ const LONG = { ttl: "10m", wait: "10m" } as const;
 
 /** Sets up a holder and an idle waiter for a lock. */
 async function contended(name: string) {
-  const { value: lease } = await fixture.ask({ do: "acquire", name, options: LONG });
-  const waiter = fixture.ask({ do: "acquire", name, options: LONG });
+  const { value: lease } = await fixture.sendOrder({ do: "acquire", name, options: LONG });
+  const waiter = fixture.sendOrder({ do: "acquire", name, options: LONG });
   await fixture.subscribed(name);
   return { lease, waiter };
 }
@@ -26,12 +26,12 @@ test.each(["hibernate", "close"] as const)(
     const { lease, waiter } = await contended(name);
     await evict(name, sockets);
     if (sockets === "close") await fixture.subscribed(name, 2);
-    expect((await fixture.ask({ do: "verify", name, lease })).value).toBe(true);
+    expect((await fixture.sendOrder({ do: "verify", name, lease })).value).toBe(true);
     await evict(name, sockets);
-    expect((await fixture.ask({ do: "release", name, lease })).value).toBe(true);
+    expect((await fixture.sendOrder({ do: "release", name, lease })).value).toBe(true);
     const { value: next } = await waiter;
     expect(next.fence).toBeGreaterThan(lease.fence);
-    expect((await fixture.ask({ do: "verify", name, lease: next })).value).toBe(true);
+    expect((await fixture.sendOrder({ do: "verify", name, lease: next })).value).toBe(true);
   },
 );
 
@@ -39,20 +39,20 @@ test("a waiter whose socket is closed by a deployment keeps its position, and is
   const name = "cut";
   const { lease, waiter } = await contended(name);
   await evict(name, "close");
-  const later = fixture.ask({ do: "acquire", name, options: LONG });
+  const later = fixture.sendOrder({ do: "acquire", name, options: LONG });
   // The first waiter subscribes twice, and the later one once.
   await fixture.subscribed(name, 3);
-  await fixture.ask({ do: "release", name, lease });
+  await fixture.sendOrder({ do: "release", name, lease });
   const { value: next, asked } = await waiter;
   expect(asked.filter((operation) => operation === "listen/1")).toHaveLength(2);
-  await fixture.ask({ do: "release", name, lease: next });
+  await fixture.sendOrder({ do: "release", name, lease: next });
   expect((await later).value.fence).toBeGreaterThan(next.fence);
 });
 
 test("repeated evictions preserve mutual exclusion, and every caller gets its turns", async () => {
   const name = "crowd";
   let over = false;
-  const crowd = fixture.ask({ do: "crowd", name, callers: 10, options: { wait: "10m" } }).finally(() => {
+  const crowd = fixture.sendOrder({ do: "crowd", name, callers: 10, options: { wait: "10m" } }).finally(() => {
     over = true;
   });
   for (let times = 0; !over; times++) {
@@ -69,18 +69,18 @@ test("repeated evictions preserve mutual exclusion, and every caller gets its tu
 
 test("an unused object clears its storage", async () => {
   const name = "unused";
-  const stored = async () => (await fixture.ask({ do: "stored", name })).value;
+  const stored = async () => (await fixture.sendOrder({ do: "stored", name })).value;
   const early = 300_000;
-  await fixture.ask({ do: "clock", name, ahead: -early });
+  await fixture.sendOrder({ do: "clock", name, ahead: -early });
   try {
     // With `fence: false`, no record outlives the lock.
-    const { value: lease } = await fixture.ask({ do: "acquire", name, options: { ttl: "1s", fence: false } });
+    const { value: lease } = await fixture.sendOrder({ do: "acquire", name, options: { ttl: "1s", fence: false } });
     expect(lease.token).toBeTypeOf("string");
     const { entries, alarm } = await stored();
     expect(entries).toEqual([[`lock:${name}`, [lease.token, expect.any(Number)]]]);
     expect(alarm).toBe(entries[0][1][1] + early);
   } finally {
-    await fixture.ask({ do: "clock", name });
+    await fixture.sendOrder({ do: "clock", name });
   }
   await expect.poll(async () => (await stored()).entries.length, { timeout: 60_000 }).toBeFalsy();
   expect(await stored()).toEqual({ entries: [], alarm: null });

@@ -19,15 +19,21 @@ describe.each<Program>([
   {
     name: "the walkthrough",
     start: (work) => startSample(walkthroughWorker(), work),
-    call: ({ visit }) => visit("/orders/42"),
+    call: ({ fetchText }) => fetchText("/orders/42"),
     answer: "200 Synced\n",
     runs: 2,
   },
-  { name: "the D1 example", start: startD1Sample, call: ({ visit }) => visit("/"), answer: "200 Updated", runs: 2 },
+  {
+    name: "the D1 example",
+    start: startD1Sample,
+    call: ({ fetchText }) => fetchText("/"),
+    answer: "200 Updated",
+    runs: 2,
+  },
   {
     name: "the nightly job example",
     start: (work) => startSample(findSample("docs/cron-jobs.md", "durableObject("), work),
-    call: ({ tick }) => tick("2026-12-01T03:00Z"),
+    call: ({ runScheduled }) => runScheduled("2026-12-01T03:00Z"),
     answer: "ok",
   },
   {

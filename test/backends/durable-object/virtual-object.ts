@@ -4,7 +4,7 @@ import type { ObjectState, Socket } from "../../../adapters/durable-object/platf
 import { durableObject, type LocksResponse } from "../../../adapters/durable-object.ts";
 import { createLocks, type Locks, type Timer } from "../../../src/index.ts";
 import { type VirtualClock, virtualClock } from "../../../src/testing/virtual-clock.ts";
-import { sleep } from "../../support/virtual/helpers.ts";
+import { sleep } from "../../support/virtual/faults-and-timing.ts";
 
 /** The real adapter and the real object of one lock, on a simulated platform where a round trip takes 2 ms. */
 export interface VirtualObject {

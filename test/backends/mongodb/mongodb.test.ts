@@ -5,7 +5,7 @@ import { createLocks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { failsWith, noUnhandledRejections, outage } from "../../support/outcome.ts";
 import { SHORT_SUITE } from "../../support/short-suite.ts";
-import { conforms } from "../../support/stores/conforms.ts";
+import { testStoreConformance } from "../../support/stores/conformance.ts";
 import { expectExactNames, keepsNamesApart } from "../../support/stores/scenarios.ts";
 import { locksIn, locksOver, namesIn } from "../../support/stores/store.ts";
 import { atTime, connect, HOSTILE } from "./client.ts";
@@ -30,7 +30,7 @@ const failOnce = (command: string, failure: object) =>
     .admin({ configureFailPoint: "failCommand", mode: { times: 1 }, data: { failCommands: [command], ...failure } });
 
 describe("conformance, with hostile client defaults", () =>
-  conforms(() => connect(store.server().url, HOSTILE), { only: SHORT_SUITE }));
+  testStoreConformance(() => connect(store.server().url, HOSTILE), { only: SHORT_SUITE }));
 
 keepsNamesApart(store);
 readsFormat1(store);

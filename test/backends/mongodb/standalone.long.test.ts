@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import { beforeAll, describe, expect, test } from "vitest";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { noUnhandledRejections, outage } from "../../support/outcome.ts";
-import { conforms } from "../../support/stores/conforms.ts";
+import { testStoreConformance } from "../../support/stores/conformance.ts";
 import { locksOver, namesIn } from "../../support/stores/store.ts";
 import { connect } from "./client.ts";
 import { standalone } from "./setup.ts";
@@ -31,7 +31,7 @@ beforeAll(async () => {
   await close();
 });
 
-describe.each([false, true])("conformance (fair: %s)", (fair) => conforms(() => as("app"), { fair }));
+describe.each([false, true])("conformance (fair: %s)", (fair) => testStoreConformance(() => as("app"), { fair }));
 
 test("locks need find, insert and update, and inspecting them needs only find", async () => {
   await locksOver(as("minimal", PASSWORD, "restricted")).acquire("a");

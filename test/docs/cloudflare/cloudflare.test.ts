@@ -31,8 +31,8 @@ function startWorker(contents: string, options: Partial<MiniflareOptions>): Mini
 
 test("the D1 example serves two concurrent requests one at a time", async () => {
   const { state, work } = exclusiveWork();
-  const { visit, rows } = await startD1Sample(work);
-  expect(await Promise.all([visit("/"), visit("/")])).toEqual(["200 Updated", "200 Updated"]);
+  const { fetchText, rows } = await startD1Sample(work);
+  expect(await Promise.all([fetchText("/"), fetchText("/")])).toEqual(["200 Updated", "200 Updated"]);
   expect(state).toMatchObject({ calls: 2, overlapped: false });
   expect(await rows("SELECT json FROM rates")).toEqual([["2"]]);
 });
@@ -44,10 +44,10 @@ test("the D1 example rejects the write of a stale holder", async () => {
   });
   const work = vi.fn().mockReturnValueOnce(stalled).mockReturnValue("current");
   // Each request steals the lock, so that the first lease is stale without waiting for its TTL.
-  const { visit, rows } = await startD1Sample(work, (code) => code.replace('{ wait: "20s" }', "{ steal: true }"));
-  const stale = visit("/");
+  const { fetchText, rows } = await startD1Sample(work, (code) => code.replace('{ wait: "20s" }', "{ steal: true }"));
+  const stale = fetchText("/");
   await expect.poll(() => work.mock.calls.length).toBeGreaterThan(0);
-  expect(await visit("/")).toBe("200 Updated");
+  expect(await fetchText("/")).toBe("200 Updated");
   resume("stale");
   expect(await stale).toMatch(/^500 /);
   expect(await rows("SELECT json FROM rates")).toEqual([['"current"']]);
@@ -83,8 +83,8 @@ export default {
 };`;
 
 test("a lock on D1 takes the documented number of queries", async () => {
-  const { visit } = await startSample(COUNTS_QUERIES);
-  expect(await visit("/")).toBe('200 {"uncontended":3,"renewal":2,"poll":1}');
+  const { fetchText } = await startSample(COUNTS_QUERIES);
+  expect(await fetchText("/")).toBe('200 {"uncontended":3,"renewal":2,"poll":1}');
 });
 
 test("the Hyperdrive example serves concurrent and later requests one at a time", async () => {
@@ -115,8 +115,8 @@ test("the Hyperdrive example serves concurrent and later requests one at a time"
     hyperdrives: { HYPERDRIVE: url.href },
     outboundService: async () => Response.json(await work()),
   });
-  const visit = async () => (await miniflare.dispatchFetch("http://worker/")).text();
-  expect([...(await Promise.all([visit(), visit()])), await visit()]).toEqual(["Sent", "Sent", "Sent"]);
+  const fetchText = async () => (await miniflare.dispatchFetch("http://worker/")).text();
+  expect([...(await Promise.all([fetchText(), fetchText()])), await fetchText()]).toEqual(["Sent", "Sent", "Sent"]);
   expect(state).toMatchObject({ calls: 3, overlapped: false });
 });
 

@@ -8,42 +8,42 @@ const options = { ttl: "10m", wait: "5m" } as const;
 
 /** Uses a lock once before it is measured, because the first use of an object also sets an alarm. */
 async function used(name: string): Promise<string> {
-  await fixture.ask({ do: "request", name, options });
+  await fixture.sendOrder({ do: "request", name, options });
   return name;
 }
 
 async function held(name: string) {
   await used(name);
-  return (await fixture.ask({ do: "acquire", name, options })).value;
+  return (await fixture.sendOrder({ do: "acquire", name, options })).value;
 }
 
 /** The scenarios in docs/cloudflare.md, in the order of its table. */
 const WAYS: Record<string, () => Promise<Answer>> = {
-  "Acquire and release": async () => fixture.ask({ do: "request", name: await used("cycle"), options }),
+  "Acquire and release": async () => fixture.sendOrder({ do: "request", name: await used("cycle"), options }),
   "Acquire and release, `fence: false`": async () =>
-    fixture.ask({ do: "request", name: await used("unfenced"), options: { ...options, fence: false } }),
+    fixture.sendOrder({ do: "request", name: await used("unfenced"), options: { ...options, fence: false } }),
   "`tryAcquire` on a held lock": async () => {
     await held("taken");
-    return fixture.ask({ do: "try", name: "taken" });
+    return fixture.sendOrder({ do: "try", name: "taken" });
   },
   "Renewal or `extend`": async () => {
     const lease = await held("extended");
-    return fixture.ask({ do: "extend", name: "extended", lease });
+    return fixture.sendOrder({ do: "extend", name: "extended", lease });
   },
   "`verify` or `query`": async () => {
     const lease = await held("verified");
-    return fixture.ask({ do: "verify", name: "verified", lease });
+    return fixture.sendOrder({ do: "verify", name: "verified", lease });
   },
-  "`singleFlight`, cache miss": async () => fixture.ask({ do: "fly", name: await used("flight") }),
+  "`singleFlight`, cache miss": async () => fixture.sendOrder({ do: "fly", name: await used("flight") }),
   "`singleFlight`, cache hit": async () => {
-    await fixture.ask({ do: "fly", name: "found" });
-    return fixture.ask({ do: "fly", name: "found" });
+    await fixture.sendOrder({ do: "fly", name: "found" });
+    return fixture.sendOrder({ do: "fly", name: "found" });
   },
   "A wait and the release that ends it": async () => {
     const lease = await held("waited");
-    const waiter = fixture.ask({ do: "acquire", name: "waited", options, paused: true });
+    const waiter = fixture.sendOrder({ do: "acquire", name: "waited", options, paused: true });
     await fixture.subscribed("waited");
-    const released = await fixture.ask({ do: "release", name: "waited", lease });
+    const released = await fixture.sendOrder({ do: "release", name: "waited", lease });
     // `written` covers all objects until the waiter has the lock, so it already includes the release.
     const { asked, written } = await waiter;
     return { asked: [...released.asked, ...asked], written };
@@ -69,8 +69,8 @@ test("a lock that is used once costs what docs/cloudflare.md says, up to the poi
   };
   const counted: string[][] = [];
   for (const [name, order] of Object.entries(orders)) {
-    const call = await fixture.ask({ ...order, name });
-    const { value: life, written } = await fixture.ask({ do: "age", name });
+    const call = await fixture.sendOrder({ ...order, name });
+    const { value: life, written } = await fixture.sendOrder({ do: "age", name });
     const [requests, rows] = [call.asked.length + life.alarms, call.written + written];
     const days = life.minutes / (24 * 60);
     const gigabyteMonths = ((1e6 * life.bytes) / 1e9) * (days / 30);

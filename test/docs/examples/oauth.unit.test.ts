@@ -242,9 +242,10 @@ describe("the example for cookies", () => {
   test("refreshes each device's token once, and gives a device only its own", async () => {
     const locks: Locks = createLocks(memory());
     const askProvider = vi.fn(async (token: string) => ({ refresh_token: `${token}+` }));
-    const visit = (refreshToken: string) => refreshCookie({ ...cipherWith("key"), locks, askProvider }, refreshToken);
+    const refreshWith = (refreshToken: string) =>
+      refreshCookie({ ...cipherWith("key"), locks, askProvider }, refreshToken);
 
-    const responses = await Promise.all(["phone", "phone", "laptop", "phone"].map(visit));
+    const responses = await Promise.all(["phone", "phone", "laptop", "phone"].map(refreshWith));
     expect(responses).toEqual(["phone+", "phone+", "laptop+", "phone+"].map((next) => ({ refresh_token: next })));
     expect(askProvider).toHaveBeenCalledTimes(2);
   });

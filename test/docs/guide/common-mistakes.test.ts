@@ -5,8 +5,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { database } from "../../../adapters/database.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
-import { Fleet } from "../../support/manual/fleet.ts";
 import { AsyncFunction, sampleBody } from "../../support/manual/samples.ts";
+import { SimulatedApp } from "../../support/manual/simulated-app.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 
@@ -61,15 +61,15 @@ test.each([
   { option: "ifAvailable", rebuilds: CALLERS },
   { option: "skipIfHeld", rebuilds: 1 },
 ])("with $option, a callback that ignores its lease runs $rebuilds time(s)", async ({ option, rebuilds }) => {
-  const fleet = new Fleet();
-  const rebuildCache = vi.fn(() => fleet.sleep(1000));
+  const app = new SimulatedApp();
+  const rebuildCache = vi.fn(() => app.sleep(1000));
 
-  fleet.start(CALLERS, sampleBody(PAGE, "Wrong: every caller").replace("ifAvailable", option), () => ({
+  app.start(CALLERS, sampleBody(PAGE, "Wrong: every caller").replace("ifAvailable", option), () => ({
     rebuildCache,
   }));
-  await fleet.clock.advance(2000);
+  await app.clock.advance(2000);
   expect(rebuildCache).toHaveBeenCalledTimes(rebuilds);
-  expect(fleet.states).toEqual(Array(CALLERS).fill("ended"));
+  expect(app.states).toEqual(Array(CALLERS).fill("ended"));
 });
 
 describe("releasing before the commit", () => {
@@ -132,20 +132,20 @@ test.each([
   { method: "all", comment: "Wrong: the first failure", steps: "start start end end" },
   { method: "allSettled", comment: "Right: the lock is held", steps: "start end start end" },
 ])("after a failure in Promise.$method, two holders' other tasks run as $steps", async ({ comment, steps }) => {
-  const fleet = new Fleet();
+  const app = new SimulatedApp();
   const failure = new Error("invalid batch");
   const log: string[] = [];
   async function importBatch(batch: string, { signal }: { signal: AbortSignal }): Promise<void> {
     if (batch === "invalid") throw failure;
     log.push("start");
-    await fleet.sleep(5000);
+    await app.sleep(5000);
     log.push(signal.aborted ? "aborted" : "end");
   }
 
-  fleet.start(2, sampleBody(PAGE, comment), () => ({ batches: ["invalid", "slow"], importBatch }));
-  await fleet.clock.advance(20_000);
+  app.start(2, sampleBody(PAGE, comment), () => ({ batches: ["invalid", "slow"], importBatch }));
+  await app.clock.advance(20_000);
   expect(log.join(" ")).toBe(steps);
-  expect(fleet.states).toEqual([failure, failure]);
+  expect(app.states).toEqual([failure, failure]);
 });
 
 describe("what identifies a lock", () => {

@@ -23,19 +23,19 @@ test("the shutdown example in docs/production.md finishes twenty pending request
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
-  async function ask(): Promise<number | undefined> {
+  async function fetchStatus(): Promise<number | undefined> {
     const [response] = (await once(get({ port, agent: false }), "response")) as [IncomingMessage];
     response.resume();
     return response.statusCode;
   }
 
-  const came = Promise.all(Array.from({ length: 20 }, ask));
+  const came = Promise.all(Array.from({ length: 20 }, fetchStatus));
   await expect.poll(async () => (await locks.query("report")).waiting, { interval: 5 }).toBe(19);
   const closeLocks = await sampleFunction("docs/production.md", "closeLocks", { locks, redis: { disconnect() {} } });
   const surroundings = { closeLocks, once, server, sleep };
   const shutDown = await sampleFunction<() => Promise<void>>("docs/production.md", "shutDown", surroundings);
   const down = shutDown();
-  await expect(ask()).rejects.toThrow("ECONNREFUSED");
+  await expect(fetchStatus()).rejects.toThrow("ECONNREFUSED");
   work.on("began", () => setImmediate(() => work.emit("may end")));
   work.emit("may end");
   expect(await came).toEqual(Array(20).fill(200));

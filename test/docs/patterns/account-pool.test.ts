@@ -1,8 +1,8 @@
 /** Tests examples/patterns/account-pool.ts in virtual time. */
 import { expect, test, vi } from "vitest";
 import { isLockError } from "../../../src/index.ts";
-import { Fleet, type Instance } from "../../support/manual/fleet.ts";
 import { exampleFileBody } from "../../support/manual/samples.ts";
+import { type Instance, SimulatedApp } from "../../support/manual/simulated-app.ts";
 
 const sample = `${exampleFileBody("patterns/account-pool.ts")}
   return withAccount(locks, ["bot-1", "bot-2", "bot-3"], exportOrders);`;
@@ -10,7 +10,7 @@ const ACCOUNTS = 3;
 
 /** Runs callers of the example, and records how they use the accounts. */
 class Pool {
-  readonly fleet = new Fleet();
+  readonly app = new SimulatedApp();
   readonly users = new Map<string, Instance>();
   readonly usedTwice: string[] = [];
   started = 0;
@@ -18,10 +18,10 @@ class Pool {
   retries = 0;
 
   call(duration: number, code = sample): void {
-    this.fleet.start(1, code, (instance) => ({
+    this.app.start(1, code, (instance) => ({
       sleep: (ms: number) => {
         this.retries++;
-        return this.fleet.sleep(ms);
+        return this.app.sleep(ms);
       },
       exportOrders: async (account: string, { signal }: { signal: AbortSignal }) => {
         if (this.users.has(account)) this.usedTwice.push(account);
@@ -34,7 +34,7 @@ class Pool {
             resolve();
           };
           signal.addEventListener("abort", stop);
-          if (duration < Infinity) this.fleet.sleep(duration).then(stop);
+          if (duration < Infinity) this.app.sleep(duration).then(stop);
         });
       },
     }));
@@ -48,11 +48,11 @@ test.each([0, 70, 900, 2500])(
     let mostInUse = 0;
     for (let caller = 0; caller < 30; caller++) {
       pool.call(500 + ((caller * 7919) % 15_000));
-      await pool.fleet.clock.advance(interval);
+      await pool.app.clock.advance(interval);
       mostInUse = Math.max(mostInUse, pool.users.size);
     }
-    await pool.fleet.clock.advance(300_000);
-    expect(pool.fleet.states).toEqual(Array(30).fill("ended"));
+    await pool.app.clock.advance(300_000);
+    expect(pool.app.states).toEqual(Array(30).fill("ended"));
     expect(pool).toMatchObject({ usedTwice: [], started: 30, retries: 0 });
     expect(mostInUse).toBe(ACCOUNTS);
   },
@@ -62,21 +62,21 @@ test("callers share the last free account while the others stay busy for longer 
   const pool = new Pool();
   for (const duration of [600_000, 1000, 600_000]) {
     pool.call(duration);
-    await pool.fleet.clock.advance(10);
+    await pool.app.clock.advance(10);
   }
   for (let caller = 0; caller < 10; caller++) pool.call(15_000);
-  await pool.fleet.clock.advance(299_000);
-  expect(pool.fleet.states.slice(ACCOUNTS)).toEqual(Array(10).fill("ended"));
+  await pool.app.clock.advance(299_000);
+  expect(pool.app.states.slice(ACCOUNTS)).toEqual(Array(10).fill("ended"));
   expect(pool.usedTwice).toEqual([]);
 });
 
 test("a caller times out only if every account was busy for the whole wait", async () => {
   const pool = new Pool();
   for (let caller = 0; caller <= ACCOUNTS; caller++) pool.call(600_000);
-  await pool.fleet.clock.advance(299_000);
-  expect(pool.fleet.states).toEqual(Array(ACCOUNTS + 1).fill("running"));
-  await pool.fleet.clock.advance(2000);
-  expect(pool.fleet.states.filter((state) => isLockError(state, "TIMEOUT"))).toHaveLength(1);
+  await pool.app.clock.advance(299_000);
+  expect(pool.app.states).toEqual(Array(ACCOUNTS + 1).fill("running"));
+  await pool.app.clock.advance(2000);
+  expect(pool.app.states.filter((state) => isLockError(state, "TIMEOUT"))).toHaveLength(1);
   expect(pool.users.size).toBe(ACCOUNTS);
 });
 
@@ -84,32 +84,32 @@ test("a caller gets a crashed process's account even if its permit expires first
   const pool = new Pool();
   // Acquiring the account later than the permit also makes it expire later.
   pool.call(Infinity, sample.replace("while (true)", "await sleep(5000); while (true)"));
-  await pool.fleet.clock.advance(6000);
+  await pool.app.clock.advance(6000);
   pool.retries = 0;
   for (const duration of [600_000, 600_000, 1000]) {
     pool.call(duration);
-    await pool.fleet.clock.advance(10);
+    await pool.app.clock.advance(10);
   }
-  pool.fleet.instances[0]?.kill();
-  await pool.fleet.clock.advance(40_000);
-  expect(pool.fleet.states.at(-1)).toBe("ended");
+  pool.app.instances[0]?.kill();
+  await pool.app.clock.advance(40_000);
+  expect(pool.app.states.at(-1)).toBe("ended");
   expect(pool.usedTwice).toEqual([]);
   expect(pool.retries).toBeGreaterThan(0);
 });
 
 test("an error in the work frees both the account and the permit", async () => {
-  const fleet = new Fleet();
+  const app = new SimulatedApp();
   const error = new Error("The export failed");
-  fleet.start(10, sample, () => ({ exportOrders: () => Promise.reject(error) }));
-  await fleet.clock.advance(20_000);
-  expect(fleet.states).toEqual(Array(10).fill(error));
+  app.start(10, sample, () => ({ exportOrders: () => Promise.reject(error) }));
+  await app.clock.advance(20_000);
+  expect(app.states).toEqual(Array(10).fill(error));
 });
 
 test.each([undefined, null, "orders"])(
   "work that returns %s runs once, and the caller gets that result",
   async (result) => {
     const exportOrders = vi.fn(async () => result);
-    expect(await new Fleet().run(sample, { exportOrders })).toMatchObject({ state: "ended", value: result });
+    expect(await new SimulatedApp().run(sample, { exportOrders })).toMatchObject({ state: "ended", value: result });
     expect(exportOrders).toHaveBeenCalledOnce();
   },
 );

@@ -1,8 +1,8 @@
 /** Runs examples/patterns/leader.ts while the backend or the leader's service fails, or its process is deployed. */
 import { once } from "node:events";
 import { expect, test, vi } from "vitest";
-import { Fleet, type Instance } from "../../support/manual/fleet.ts";
 import { exampleFileBody } from "../../support/manual/samples.ts";
+import { type Instance, SimulatedApp } from "../../support/manual/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "../recipes/service.ts";
 
 const RELAY = `${exampleFileBody("patterns/leader.ts")}await relayOutbox(locks, sendPending);`;
@@ -10,7 +10,7 @@ const RELAY = `${exampleFileBody("patterns/leader.ts")}await relayOutbox(locks, 
 type Send = (options: { signal: AbortSignal; fence: number }, instance: Instance) => unknown;
 
 /** Like `setTimeout` of node:timers/promises, in virtual time. */
-function sleepIn({ clock }: Fleet) {
+function sleepIn({ clock }: SimulatedApp) {
   return (ms: number, _: unknown, { signal }: { signal: AbortSignal }) =>
     new Promise<void>((resolve, reject) => {
       const abort = () => reject(Object.assign(new Error("aborted", { cause: signal.reason }), { name: "AbortError" }));
@@ -24,24 +24,24 @@ function sleepIn({ clock }: Fleet) {
     });
 }
 
-function startRelays(fleet: Fleet, count: number, send: Send): void {
-  fleet.start(count, RELAY, (instance) => ({
-    sleep: sleepIn(fleet),
+function startRelays(app: SimulatedApp, count: number, send: Send): void {
+  app.start(count, RELAY, (instance) => ({
+    sleep: sleepIn(app),
     sendPending: (options: Parameters<Send>[0]) => send(options, instance),
   }));
 }
 
 function setUp(...replies: Reply[]) {
-  const fleet = new Fleet();
-  const sender = service(fleet, ...replies);
-  const start = (ms?: number, code = RELAY) => fleet.run(code, { sleep: sleepIn(fleet), sendPending: sender.call }, ms);
-  return { fleet, sender, start };
+  const app = new SimulatedApp();
+  const sender = service(app, ...replies);
+  const start = (ms?: number, code = RELAY) => app.run(code, { sleep: sleepIn(app), sendPending: sender.call }, ms);
+  return { app, sender, start };
 }
 
 /** Work that runs until its signal aborts, and then throws `error`, or else the signal's reason. */
-function leadersOf(fleet: Fleet, count: number, error?: Error): Set<Instance> {
+function leadersOf(app: SimulatedApp, count: number, error?: Error): Set<Instance> {
   const leaders = new Set<Instance>();
-  startRelays(fleet, count, async ({ signal }, instance) => {
+  startRelays(app, count, async ({ signal }, instance) => {
     leaders.add(instance);
     await once(signal, "abort");
     leaders.delete(instance);
@@ -51,92 +51,92 @@ function leadersOf(fleet: Fleet, count: number, error?: Error): Set<Instance> {
 }
 
 test("the first leader keeps working, and no other process repeats its work", async () => {
-  const fleet = new Fleet();
+  const app = new SimulatedApp();
   const senders: Instance[] = [];
-  startRelays(fleet, 3, (_, instance) => senders.push(instance));
-  await fleet.clock.advance(MINUTE);
+  startRelays(app, 3, (_, instance) => senders.push(instance));
+  await app.clock.advance(MINUTE);
   expect(new Set(senders).size).toBe(1);
   expect(senders.length).toBeGreaterThanOrEqual(60);
 
-  for (const instance of fleet.instances) instance.terminate();
-  await fleet.clock.advance(1000);
-  expect(fleet.states).toEqual(Array(3).fill("ended"));
+  for (const instance of app.instances) instance.terminate();
+  await app.clock.advance(1000);
+  expect(app.states).toEqual(Array(3).fill("ended"));
 });
 
 test("there is one leader at a time, replaced within the TTL after a crash and promptly after a stop", async () => {
-  const fleet = new Fleet();
-  const leaders = leadersOf(fleet, 3);
-  await fleet.clock.advance(1000);
+  const app = new SimulatedApp();
+  const leaders = leadersOf(app, 3);
+  await app.clock.advance(1000);
   const [first] = leaders;
-  await fleet.clock.advance(60 * MINUTE);
+  await app.clock.advance(60 * MINUTE);
   expect([leaders.size, leaders.has(first!)]).toEqual([1, true]);
 
   first?.kill();
-  await fleet.clock.advance(11_000);
+  await app.clock.advance(11_000);
   const [second] = leaders;
   expect([leaders.size, leaders.has(first!)]).toEqual([1, false]);
 
   second?.terminate();
-  await fleet.clock.advance(1100);
+  await app.clock.advance(1100);
   expect([second?.state, leaders.size, leaders.has(second!)]).toEqual(["ended", 1, false]);
 });
 
 test("a save that fails on SIGTERM makes the leader reject, and another process takes over", async () => {
-  const fleet = new Fleet();
+  const app = new SimulatedApp();
   const failure = new Error("Could not save the progress");
-  const leaders = leadersOf(fleet, 2, failure);
-  await fleet.clock.advance(1000);
+  const leaders = leadersOf(app, 2, failure);
+  await app.clock.advance(1000);
   const [first] = leaders;
 
   first?.terminate();
-  await fleet.clock.advance(1100);
+  await app.clock.advance(1100);
   expect(first?.state).toBe(failure);
   expect([leaders.size, leaders.has(first!)]).toEqual([1, false]);
 });
 
 test("survives an outage in which its work throws its own error", async () => {
-  const fleet = new Fleet();
-  const leaders = leadersOf(fleet, 3, new Error("Reached the max retries per request limit"));
-  await fleet.clock.advance(1000);
-  fleet.outage(100_000);
-  await fleet.clock.advance(99_000);
+  const app = new SimulatedApp();
+  const leaders = leadersOf(app, 3, new Error("Reached the max retries per request limit"));
+  await app.clock.advance(1000);
+  app.outage(100_000);
+  await app.clock.advance(99_000);
   expect(leaders.size).toBe(0);
-  await fleet.clock.advance(20_000);
+  await app.clock.advance(20_000);
   expect(leaders.size).toBe(1);
-  expect(fleet.states).toEqual(Array(3).fill("running"));
+  expect(app.states).toEqual(Array(3).fill("running"));
 });
 
 test("after SIGTERM, the next leader starts only when the previous one has finished its batch", async () => {
-  const fleet = new Fleet();
+  const app = new SimulatedApp();
   const steps: string[] = [];
-  startRelays(fleet, 2, async (_, instance) => {
+  startRelays(app, 2, async (_, instance) => {
     steps.push("start");
     instance.terminate();
-    await fleet.sleep(MINUTE);
+    await app.sleep(MINUTE);
     steps.push("end");
   });
-  await fleet.clock.advance(130_000);
+  await app.clock.advance(130_000);
   expect(steps).toEqual(["start", "end", "start", "end"]);
-  expect(fleet.states).toEqual(["ended", "ended"]);
+  expect(app.states).toEqual(["ended", "ended"]);
 });
 
 test("does not continue with its old lease after a suspend that outlasted it", async () => {
-  const fleet = new Fleet();
+  const app = new SimulatedApp();
   const fences: number[] = [];
-  startRelays(fleet, 1, ({ fence }) => {
-    if (fences.push(fence) === 1) fleet.clock.jumpWall(MINUTE);
+  startRelays(app, 1, ({ fence }) => {
+    if (fences.push(fence) === 1) app.clock.jumpWall(MINUTE);
   });
-  await fleet.clock.advance(15_000);
+  await app.clock.advance(15_000);
   expect(fences[1]).toBeGreaterThan(fences[0]!);
 });
 
 test.each([new TypeError("a bug"), new DOMException("Aborted by the SDK", "AbortError")])(
   "does not swallow the $name that the work throws while it is the leader",
   async (error) => {
-    const fleet = new Fleet();
-    startRelays(fleet, 1, vi.fn().mockRejectedValueOnce(error));
-    await fleet.clock.advance(1000);
-    expect(fleet.states).toEqual([error]);
+    const app = new SimulatedApp();
+    startRelays(app, 1, vi.fn().mockRejectedValueOnce(error));
+    await app.clock.advance(1000);
+    expect(app.states).toEqual([error]);
   },
 );
 
@@ -154,10 +154,10 @@ test("the leader carries on after a failure that is not thrown", async () => {
 });
 
 test("SIGTERM replaces even a leader that hangs", async () => {
-  const { fleet, sender, start } = setUp(HANGS);
+  const { app, sender, start } = setUp(HANGS);
   (await start()).terminate();
   await start(5000);
-  expect(fleet.states).toEqual(["ended", "running"]);
+  expect(app.states).toEqual(["ended", "running"]);
   expect([sender.calls.length, sender.mostAtOnce]).toEqual([2, 1]);
 });
 

@@ -2,30 +2,30 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { Fleet } from "../../support/manual/fleet.ts";
 import { exampleFileBody } from "../../support/manual/samples.ts";
+import { SimulatedApp } from "../../support/manual/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "../recipes/service.ts";
 
 type Sync = (work: { signal: AbortSignal }) => Promise<unknown>;
 
 function setUp(...replies: Reply[]) {
-  const fleet = new Fleet();
-  const inventory = service(fleet, ...replies);
+  const app = new SimulatedApp();
+  const inventory = service(app, ...replies);
   const handlers = exampleFileBody("patterns/interrupt.ts");
   return {
-    fleet,
+    app,
     inventory,
     start: (syncInventory: Sync = inventory.call, ms = 1000) =>
-      fleet.run(`${handlers}return runUntilInterrupted(locks, "inventory", syncInventory);`, { syncInventory }, ms),
-    stop: (ms = 5000) => fleet.run(`${handlers}await stopHolder(locks, "inventory");`, {}, ms),
+      app.run(`${handlers}return runUntilInterrupted(locks, "inventory", syncInventory);`, { syncInventory }, ms),
+    stop: (ms = 5000) => app.run(`${handlers}await stopHolder(locks, "inventory");`, {}, ms),
   };
 }
 
 test("the status tells whether a sync was stopped, never began or finished", async () => {
-  const { fleet, inventory, start } = setUp({ ms: 20_000 });
+  const { app, inventory, start } = setUp({ ms: 20_000 });
   for (let request = 0; request < 3; request++) await start(inventory.call, 100);
-  await fleet.clock.advance(MINUTE);
-  expect(fleet.instances.map(({ value }) => value)).toEqual(["stopped", "skipped", "finished"]);
+  await app.clock.advance(MINUTE);
+  expect(app.instances.map(({ value }) => value)).toEqual(["stopped", "skipped", "finished"]);
   expect([inventory.calls.length, inventory.mostAtOnce]).toEqual([2, 1]);
 });
 
@@ -71,15 +71,15 @@ test.each<[string, Sync | undefined]>([
   ["the signal's reason", undefined],
   ["an AbortError", ({ signal }) => sleep(MINUTE, null, { signal, ref: false })],
 ])("a deploy makes the sync reject, if the work throws %s", async (_, work) => {
-  const { fleet, start } = setUp(HANGS);
+  const { app, start } = setUp(HANGS);
   const sync = await start(work);
   sync.close();
-  await fleet.clock.advance(1000);
+  await app.clock.advance(1000);
   expect(sync.state).toMatchObject({ code: "LOST" });
 });
 
 test("Stop does not reach a sync that was started without the lock", async () => {
-  const { fleet, inventory, stop } = setUp(HANGS);
-  const sync = await fleet.run(withoutLock("syncInventory"), { syncInventory: inventory.call });
+  const { app, inventory, stop } = setUp(HANGS);
+  const sync = await app.run(withoutLock("syncInventory"), { syncInventory: inventory.call });
   expect([(await stop()).state, sync.state]).toEqual(["ended", "running"]);
 });

@@ -1,13 +1,13 @@
 /** Runs the recipes of docs/patterns.md in which one process acquires a lock and another releases it. */
 import { describe, expect, test } from "vitest";
-import { Fleet } from "../../support/manual/fleet.ts";
 import { sampleBody } from "../../support/manual/samples.ts";
+import { SimulatedApp } from "../../support/manual/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service } from "./service.ts";
 
 const PAGE = "docs/patterns.md";
 
-const isHeld = async (fleet: Fleet, name: string) =>
-  (await fleet.run(`return (await locks.query("${name}")).held;`)).value;
+const isHeld = async (app: SimulatedApp, name: string) =>
+  (await app.run(`return (await locks.query("${name}")).held;`)).value;
 
 /** Splits an example before the line that contains `part`. */
 function halvesOf(sample: string, part: string): [string, string] {
@@ -23,37 +23,37 @@ describe("handing over a lease", () => {
     await encodeVideo({ signal: restored.signal });`;
 
   async function setUp(...replies: Reply[]) {
-    const fleet = new Fleet();
-    const encoder = service(fleet, ...replies);
-    const sender = await fleet.run(`${handler}return message;`);
-    const deliver = (ms?: number) => fleet.run(worker, { message: sender.value, encodeVideo: encoder.call }, ms);
-    return { fleet, encoder, sender, deliver };
+    const app = new SimulatedApp();
+    const encoder = service(app, ...replies);
+    const sender = await app.run(`${handler}return message;`);
+    const deliver = (ms?: number) => app.run(worker, { message: sender.value, encodeVideo: encoder.call }, ms);
+    return { app, encoder, sender, deliver };
   }
 
   test("an encoder that hangs keeps the lock until maxHold", async () => {
-    const { fleet, deliver } = await setUp(HANGS);
+    const { app, deliver } = await setUp(HANGS);
     const job = await deliver(119 * MINUTE);
-    expect(await isHeld(fleet, "video:9")).toBe(true);
-    await fleet.clock.advance(MINUTE);
-    expect([job.state, await isHeld(fleet, "video:9")]).toMatchObject([{ code: "LOST" }, false]);
+    expect(await isHeld(app, "video:9")).toBe(true);
+    await app.clock.advance(MINUTE);
+    expect([job.state, await isHeld(app, "video:9")]).toMatchObject([{ code: "LOST" }, false]);
   });
 
   test("a failure that is not thrown releases the lock like a success", async () => {
-    const { fleet, deliver } = await setUp(REJECTED);
-    expect([(await deliver()).state, await isHeld(fleet, "video:9")]).toEqual(["ended", false]);
+    const { app, deliver } = await setUp(REJECTED);
+    expect([(await deliver()).state, await isHeld(app, "video:9")]).toEqual(["ended", false]);
   });
 
   test("the lock survives a deploy of the sender", async () => {
-    const { fleet, sender, deliver } = await setUp();
+    const { app, sender, deliver } = await setUp();
     sender.close();
-    await fleet.clock.advance(MINUTE);
+    await app.clock.advance(MINUTE);
     expect((await deliver()).state).toBe("ended");
   });
 
   test("after a deploy of the worker, a retry finds the lock released", async () => {
-    const { fleet, encoder, deliver } = await setUp({ ms: 10 * MINUTE });
+    const { app, encoder, deliver } = await setUp({ ms: 10 * MINUTE });
     (await deliver()).close();
-    await fleet.clock.advance(1000);
+    await app.clock.advance(1000);
     expect((await deliver()).state).toEqual(new Error("The lock was lost"));
     expect(encoder.calls).toHaveLength(1);
   });
@@ -70,26 +70,26 @@ describe("releasing by ID", () => {
   const [placeOrder, cancel] = halvesOf(sampleBody(PAGE, "seat:14C"), "locks.forceRelease(");
 
   test("the reservation survives a deploy, and another process can cancel it", async () => {
-    const fleet = new Fleet();
-    (await fleet.run(placeOrder)).close();
-    await fleet.clock.advance(14 * MINUTE);
-    expect(await isHeld(fleet, "seat:14C")).toBe(true);
-    await fleet.run(cancel);
-    expect(await isHeld(fleet, "seat:14C")).toBe(false);
+    const app = new SimulatedApp();
+    (await app.run(placeOrder)).close();
+    await app.clock.advance(14 * MINUTE);
+    expect(await isHeld(app, "seat:14C")).toBe(true);
+    await app.run(cancel);
+    expect(await isHeld(app, "seat:14C")).toBe(false);
   });
 
   test("a cancellation by another process is not reported as a lost lock", async () => {
-    const fleet = new Fleet();
-    await fleet.run(placeOrder);
-    await fleet.run(cancel, {}, 20 * MINUTE);
-    expect(fleet.events).toEqual(["acquired"]);
+    const app = new SimulatedApp();
+    await app.run(placeOrder);
+    await app.run(cancel, {}, 20 * MINUTE);
+    expect(app.events).toEqual(["acquired"]);
   });
 
   test("a late cancellation leaves another order's reservation alone", async () => {
-    const fleet = new Fleet();
-    await fleet.run(placeOrder, {}, 16 * MINUTE);
-    await fleet.run(placeOrder.replace("order-81", "order-82"));
-    await fleet.run(cancel);
-    expect(await isHeld(fleet, "seat:14C")).toBe(true);
+    const app = new SimulatedApp();
+    await app.run(placeOrder, {}, 16 * MINUTE);
+    await app.run(placeOrder.replace("order-81", "order-82"));
+    await app.run(cancel);
+    expect(await isHeld(app, "seat:14C")).toBe(true);
   });
 });

@@ -1,7 +1,7 @@
 /** Runs the consumers of docs/job-queues.md, with stand-ins for the queues, while their work fails. */
 import { describe, expect, test } from "vitest";
-import { Fleet } from "../../support/manual/fleet.ts";
 import { sampleBody } from "../../support/manual/samples.ts";
+import { SimulatedApp } from "../../support/manual/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
 
 /** Each `deliver` hands the consumer one job of the same customer, and returns "done" or "retry". */
@@ -30,11 +30,11 @@ class Worker {
 
 describe.each(CONSUMERS)("$queue", ({ work, deliver, part }) => {
   function setUp(...replies: Reply[]) {
-    const fleet = new Fleet();
-    const other = service(fleet, ...replies);
+    const app = new SimulatedApp();
+    const other = service(app, ...replies);
     const own = { [work]: other.call, Worker, DelayedError: Error, durableObject() {} };
     const sample = sampleBody("docs/job-queues.md", part) + deliver;
-    return { fleet, other, run: (ms?: number, code = sample) => fleet.run(code, own, ms) };
+    return { app, other, run: (ms?: number, code = sample) => app.run(code, own, ms) };
   }
 
   test("a job that hangs is retried after a minute, and the customer's next job runs", async () => {
@@ -48,10 +48,10 @@ describe.each(CONSUMERS)("$queue", ({ work, deliver, part }) => {
   });
 
   test("a job that a deploy stops is retried", async () => {
-    const { fleet, other, run } = setUp({ ms: 30_000 }, {});
+    const { app, other, run } = setUp({ ms: 30_000 }, {});
     const first = await run();
     first.close();
-    await fleet.clock.advance(1000);
+    await app.clock.advance(1000);
     const second = await run();
     expect([first.value, second.value, other.mostAtOnce]).toEqual(["retry", "done", 1]);
   });

@@ -1,5 +1,5 @@
 /** The other party of a recipe: a service in virtual time that can be slow, hang, or resolve with an error. */
-import type { Fleet } from "../../support/manual/fleet.ts";
+import type { SimulatedApp } from "../../support/manual/simulated-app.ts";
 
 export const MINUTE = 60_000;
 
@@ -21,7 +21,7 @@ export interface Service {
 }
 
 /** Gives each call the next reply, and repeats the last one. */
-export function service({ clock }: Fleet, ...replies: Reply[]): Service {
+export function service({ clock }: SimulatedApp, ...replies: Reply[]): Service {
   let running = 0;
   const self: Service = {
     calls: [],

@@ -1,16 +1,16 @@
 /** Runs the recipes of docs/single-flight.md while their service fails, their process is deployed or data changes. */
 import { describe, expect, test } from "vitest";
-import { Fleet } from "../../support/manual/fleet.ts";
 import { sampleBody } from "../../support/manual/samples.ts";
+import { SimulatedApp } from "../../support/manual/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
 
 const PAGE = "docs/single-flight.md";
 
 /** `call` runs the example in a new instance, with a service called `name` that gives these replies. */
 function setUp(sample: string, name: string, ...replies: Reply[]) {
-  const fleet = new Fleet();
-  const other = service(fleet, ...replies);
-  return { fleet, other, call: (ms?: number, code = sample) => fleet.run(code, { [name]: other.call }, ms) };
+  const app = new SimulatedApp();
+  const other = service(app, ...replies);
+  return { app, other, call: (ms?: number, code = sample) => app.run(code, { [name]: other.call }, ms) };
 }
 
 describe("the cache stampede", () => {
@@ -31,10 +31,10 @@ describe("the cache stampede", () => {
   });
 
   test("has a waiter take over in a deploy", async () => {
-    const { fleet, call, other } = cache({ ms: 20_000, value: OLD }, { value: NEW });
+    const { app, call, other } = cache({ ms: 20_000, value: OLD }, { value: NEW });
     const [old, waiter] = [await call(), await call()];
     old.close();
-    await fleet.clock.advance(2000);
+    await app.clock.advance(2000);
     expect(old.state).toMatchObject({ code: "LOST" });
     expect([waiter.value, other.mostAtOnce]).toEqual([NEW, 1]);
   });
@@ -59,13 +59,13 @@ describe("the cache stampede", () => {
     const decrypt = "async (text) => JSON.parse(text.split('new key')[1])";
 
     test("rejects every call until keep ends, if decode throws", async () => {
-      const { fleet, call, other } = cache({ value: OLD }, { value: NEW });
+      const { app, call, other } = cache({ value: OLD }, { value: NEW });
       const next = withOptions(`${encode}, decode: ${decrypt}`);
       await call();
-      await fleet.clock.advance(55_000);
+      await app.clock.advance(55_000);
       expect((await call(1000, next)).state).toBeInstanceOf(SyntaxError);
       expect(other.calls).toHaveLength(1);
-      await fleet.clock.advance(5000);
+      await app.clock.advance(5000);
       expect((await call(1000, next)).value).toEqual(NEW);
     });
 
@@ -125,10 +125,10 @@ describe("running once more after the last trigger", () => {
   });
 
   test("counts a failure that is not thrown as the run of all waiting triggers", async () => {
-    const { fleet, call, other } = sync({ ms: 5000 }, REJECTED, {});
+    const { app, call, other } = sync({ ms: 5000 }, REJECTED, {});
     for (let trigger = 0; trigger < 3; trigger++) await call();
-    await fleet.clock.advance(MINUTE);
-    expect(fleet.states).toEqual(Array(3).fill("ended"));
+    await app.clock.advance(MINUTE);
+    expect(app.states).toEqual(Array(3).fill("ended"));
     expect(other.calls).toHaveLength(2);
   });
 
@@ -140,11 +140,11 @@ describe("running once more after the last trigger", () => {
   });
 
   test("loses a trigger whose only waiter is deployed", async () => {
-    const { fleet, call, other } = sync({ ms: 20_000 });
+    const { app, call, other } = sync({ ms: 20_000 });
     await call();
     (await call()).close();
-    await fleet.clock.advance(MINUTE);
-    expect(fleet.states).toMatchObject(["ended", { code: "CLOSED" }]);
+    await app.clock.advance(MINUTE);
+    expect(app.states).toMatchObject(["ended", { code: "CLOSED" }]);
     expect(other.calls).toHaveLength(1);
   });
 

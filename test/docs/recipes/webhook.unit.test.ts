@@ -1,18 +1,18 @@
 /** Runs the webhook handler of docs/fencing.md while the payment provider fails or other code pays too. */
 import { expect, test } from "vitest";
-import { Fleet } from "../../support/manual/fleet.ts";
 import { sampleBody } from "../../support/manual/samples.ts";
+import { SimulatedApp } from "../../support/manual/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service } from "./service.ts";
 
 const PAID = { value: "receipt" };
 const twiceWithOneKey = Array(2).fill({ idempotencyKey: "invoice:42" });
 
 function setUp(...replies: Reply[]) {
-  const fleet = new Fleet();
-  const provider = service(fleet, ...replies);
+  const app = new SimulatedApp();
+  const provider = service(app, ...replies);
   const receipts = new Map();
   const functions = sampleBody("docs/fencing.md", "function webhook(").replace(/await Promise.all.*/, "");
-  const run = (code: string, ms?: number) => fleet.run(functions + code, { receipts, charge: provider.call }, ms);
+  const run = (code: string, ms?: number) => app.run(functions + code, { receipts, charge: provider.call }, ms);
   return { provider, receipts, run, deliver: (ms?: number) => run("return (await webhook(42)).status;", ms) };
 }
 

@@ -1,7 +1,7 @@
 // Measures the Redis CPU time of a lock, compared with a minimal lock, and its memory use.
 // Usage: node test/docs/redis/capacity.ts
 import { createLocks } from "../../../src/index.ts";
-import { respClient, text } from "../../support/redis/resp.ts";
+import { replyText, respClient } from "../../support/redis/resp.ts";
 import { tcpClient } from "../../support/redis/tcp-clients.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
@@ -30,7 +30,7 @@ const contestants: Record<string, (name: string) => Promise<unknown>> = {
 
 /** Seconds of CPU time that the server has used so far. */
 async function used(): Promise<number> {
-  const info = text(await redis.send("INFO", "cpu"));
+  const info = replyText(await redis.send("INFO", "cpu"));
   return [...info.matchAll(/^used_cpu_(?:user|sys):([\d.]+)/gm)].reduce((sum, [, each]) => sum + Number(each), 0);
 }
 
@@ -52,7 +52,7 @@ for (const [what, each] of Object.entries(taken))
 
 /** The memory per lock in bytes after these steps, averaged over many locks. */
 async function bytes(...steps: ((name: string) => Promise<unknown>)[]): Promise<number> {
-  const memory = async () => Number(/^used_memory:(\d+)/m.exec(text(await redis.send("INFO", "memory")))?.[1]);
+  const memory = async () => Number(/^used_memory:(\d+)/m.exec(replyText(await redis.send("INFO", "memory")))?.[1]);
   await redis.send("FLUSHALL");
   const before = await memory();
   for (const step of steps)

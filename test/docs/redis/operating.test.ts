@@ -9,7 +9,7 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import { read, tableUnder } from "../../support/manual/markdown.ts";
 import { findSample } from "../../support/manual/samples.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
-import { askOnce, respClient, text } from "../../support/redis/resp.ts";
+import { replyText, respClient, sendOnce } from "../../support/redis/resp.ts";
 import { type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
@@ -48,7 +48,7 @@ test("every key is documented and expires, and a restart from an old snapshot be
   await held.release();
   await (await waiting).release();
 
-  expect(text(await redis.send("SAVE"))).toBe("OK");
+  expect(replyText(await redis.send("SAVE"))).toBe("OK");
   await old.release();
   const later = await locks.acquire("released");
   const newer = await locks.acquire("newer");
@@ -78,7 +78,7 @@ async function failOver(oldPrimary: "dead" | "demoted", options: RedisOptions): 
   await locks.request("x", () => {});
   proxy.point(promoted.port);
   if (oldPrimary === "dead") proxy.forget();
-  else await askOnce(old.url, "REPLICAOF", promoted.host, `${promoted.port}`);
+  else await sendOnce(old.url, "REPLICAOF", promoted.host, `${promoted.port}`);
   return locks.withOptions({ commandTimeout: "1s" });
 }
 

@@ -7,7 +7,7 @@ import { createLocks, isLockError, type LockEvent, type Transport } from "../../
 import { singleFlight } from "../../../src/single-flight.ts";
 import { read, tableUnder } from "../../support/manual/markdown.ts";
 import { outcome } from "../../support/outcome.ts";
-import { type RespClient, respClient, text } from "../../support/redis/resp.ts";
+import { type RespClient, replyText, respClient } from "../../support/redis/resp.ts";
 import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 
@@ -37,7 +37,7 @@ afterAll(async () => {
 /** Returns the operations that fail for a user with these ACL rules, with their error messages. */
 async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<Record<string, string>> {
   const name = `user-${clients.length}`;
-  expect(text(await redis.send("ACL", "SETUSER", name, ...rules))).toBe("OK");
+  expect(replyText(await redis.send("ACL", "SETUSER", name, ...rules))).toBe("OK");
   await redis.send("FLUSHALL");
   await redis.send("SCRIPT", "FLUSH");
   const client = await tcpClient(kind, `redis://${name}:secret@${server.host}:${server.port}`);
@@ -158,7 +158,7 @@ test("a user without queue or pub/sub permissions waits by polling, and query() 
     await Promise.all([0, 1, 2].map(() => locks.request("shared", work)));
   });
   await Promise.all(callers);
-  expect(text(await redis.send("EXISTS", "queue.b0v5:lock:shared"))).toBe("0");
+  expect(replyText(await redis.send("EXISTS", "queue.b0v5:lock:shared"))).toBe("0");
 });
 
 /** Uses the Cluster as a user with these additional permissions, and returns the error if there is one. */
@@ -166,7 +166,8 @@ async function atCluster(kind: ClientKind, ...more: string[]): Promise<unknown> 
   const nodes = inject("clusterNodes");
   const username = `${inject("redisPrefix")}${kind}-${more.length}`;
   const admins = nodes.map(({ host, port }) => respClient(`redis://${host}:${port}`));
-  for (const admin of admins) expect(text(await admin.send("ACL", "SETUSER", username, ...RULES, ...more))).toBe("OK");
+  for (const admin of admins)
+    expect(replyText(await admin.send("ACL", "SETUSER", username, ...RULES, ...more))).toBe("OK");
   async function use(transport: Transport): Promise<void> {
     const locks = createLocks(transport);
     for (const name of ["a", "b", "c"]) await locks.request(inject("redisPrefix") + name, () => {});

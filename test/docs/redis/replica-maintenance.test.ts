@@ -9,7 +9,7 @@ import { createLocks, isLockError, type Lease, type Locks, type Transport } from
 import { type Quorum, quorum } from "../../../src/quorum.ts";
 import { inlineCode, read, sectionUnder, tableUnder } from "../../support/manual/markdown.ts";
 import { noUnhandledRejections } from "../../support/outcome.ts";
-import { askOnce } from "../../support/redis/resp.ts";
+import { sendOnce } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { startPair, startReplica, untilReplicating } from "../../support/servers/redis-replica.ts";
 import { until } from "../../support/until.ts";
@@ -24,10 +24,10 @@ const DURABLE = ["--appendonly", "yes", "--appendfsync", "always", "--repl-diskl
 
 /** Runs the command of a procedure that starts with this word. */
 const run = (server: RedisServer, procedure: string, word: string) =>
-  askOnce(server.url, ...inlineCode(sectionUnder(page, procedure), word).split(" "));
+  sendOnce(server.url, ...inlineCode(sectionUnder(page, procedure), word).split(" "));
 
 const untilConnected = ({ url }: RedisServer, replicas: number) =>
-  until(async () => (await askOnce(url, "INFO")).includes(`connected_slaves:${replicas}`), `no ${replicas} replicas`);
+  until(async () => (await sendOnce(url, "INFO")).includes(`connected_slaves:${replicas}`), `no ${replicas} replicas`);
 
 /** Whether a new lock is granted. */
 const works = (locks: Locks, wait = "2s") =>
@@ -76,7 +76,7 @@ function toolsOf({ onTestFinished, expect }: TestContext) {
     onTestFinished((await startReplica(primary)).stop);
     await until(async () => {
       await works(locks, "0ms");
-      return (await askOnce(primary.url, "GET", "holdfast.replicas")).startsWith("2 ");
+      return (await sendOnce(primary.url, "GET", "holdfast.replicas")).startsWith("2 ");
     }, "the new replica was not counted");
   }
   return { adapter, locksOn, durable, expectStillHeld, pairInUse, addReplica };
@@ -98,7 +98,7 @@ describe.concurrent('with replicas: "all"', () => {
     const { pairInUse, addReplica, expectStillHeld } = toolsOf(context);
     const { primary, replica, link, locks, lease } = await pairInUse();
     const procedure = "Recover from a vanished machine";
-    await askOnce(primary.url, "CONFIG", "SET", "repl-timeout", "600");
+    await sendOnce(primary.url, "CONFIG", "SET", "repl-timeout", "600");
     link.forget();
     link.blackhole(true);
     await replica.kill("SIGKILL");
@@ -148,12 +148,12 @@ describe.concurrent("a rolling restart of three servers matches the table", () =
     }
 
     // Sentinel promotes a replica before clients and the other replica learn of it.
-    await askOnce(successor.url, "REPLICAOF", "NO", "ONE");
+    await sendOnce(successor.url, "REPLICAOF", "NO", "ONE");
     await untilConnected(primary, 1);
     await locksOn(adapter(successor)).acquire("only on the new primary", PATIENT);
     context.expect(await locks.query("only on the new primary")).toMatchObject({ held: false });
     const first = await locks.acquire("contested", { wait: hasTwoHolders ? "1m" : "2s" }).catch(() => undefined);
-    await askOnce(other.url, "REPLICAOF", successor.host, `${successor.port}`);
+    await sendOnce(other.url, "REPLICAOF", successor.host, `${successor.port}`);
     await primary.stop();
     await primary.start(successor);
     await untilReplicating(successor, 2);

@@ -1,15 +1,15 @@
 /** Tests the examples that people copy against slow work, killed processes and Redis outages. */
 import { describe, expect, test, vi } from "vitest";
-import { Fleet, type Instance } from "../../support/manual/fleet.ts";
 import { sampleBody } from "../../support/manual/samples.ts";
+import { type Instance, SimulatedApp } from "../../support/manual/simulated-app.ts";
 
 test("the production setup logs an outage while the call is still waiting", async () => {
-  const fleet = new Fleet();
+  const app = new SimulatedApp();
   const error = vi.fn();
-  fleet.outage(100_000);
+  app.outage(100_000);
   const sample = sampleBody("docs/production.md", "onEvent:") + sampleBody("docs/production.md", "rebuildCache()");
-  fleet.start(1, sample, () => ({ console: { error }, rebuildCache() {} }));
-  await fleet.clock.advance(6000);
+  app.start(1, sample, () => ({ console: { error }, rebuildCache() {} }));
+  await app.clock.advance(6000);
   expect(error.mock.calls).toEqual([[expect.stringContaining("Could not acquire")]]);
 });
 
@@ -26,7 +26,7 @@ test.each([
 ])(
   "%s, %s: with 15 s of work and the first of %i callers killed, all other callers succeed",
   async (page, part, callers) => {
-    const fleet = new Fleet();
+    const app = new SimulatedApp();
     const names = [
       "callback",
       "compute",
@@ -39,45 +39,45 @@ test.each([
       "transfer",
     ];
     const own = () => ({
-      ...Object.fromEntries(names.map((name) => [name, () => fleet.sleep(15_000).then(() => ({}))])),
+      ...Object.fromEntries(names.map((name) => [name, () => app.sleep(15_000).then(() => ({}))])),
       console: { log() {} },
     });
-    fleet.start(callers, sampleBody(page, part), own);
-    await fleet.clock.advance(14_000);
-    fleet.instances[0]?.kill();
-    await fleet.clock.advance(120_000);
-    expect(fleet.states.slice(1)).toEqual(Array(callers - 1).fill("ended"));
+    app.start(callers, sampleBody(page, part), own);
+    await app.clock.advance(14_000);
+    app.instances[0]?.kill();
+    await app.clock.advance(120_000);
+    expect(app.states.slice(1)).toEqual(Array(callers - 1).fill("ended"));
   },
 );
 
 describe("the first cron example, on three instances and a late one", () => {
   const sample = sampleBody("docs/cron-jobs.md", "cron.schedule(");
-  type Job = (fleet: Fleet, instance: Instance, run: number) => unknown;
+  type Job = (app: SimulatedApp, instance: Instance, run: number) => unknown;
   const fails = () => Promise.reject(new Error("no mail today"));
 
   /** A `Date` whose current time is `ms` after the run that the tests schedule. */
   const dateAt = (ms: number) => Object.assign(class extends Date {}, { now: () => ms });
 
-  async function runs(job: Job, { fleet = new Fleet() } = {}): Promise<number> {
+  async function runs(job: Job, { app = new SimulatedApp() } = {}): Promise<number> {
     let begun = 0;
     const own = (instance: Instance) => ({
       cron: { schedule: (_: string, tick: (context: object) => void) => tick({ date: new Date(0) }) },
       Date: dateAt(0),
-      sendReport: async () => job(fleet, instance, ++begun),
+      sendReport: async () => job(app, instance, ++begun),
     });
-    fleet.start(3, sample, own);
-    await fleet.clock.advance(200_000);
+    app.start(3, sample, own);
+    await app.clock.advance(200_000);
     const inTime = begun;
-    fleet.start(1, sample, own);
-    await fleet.clock.advance(1000);
+    app.start(1, sample, own);
+    await app.clock.advance(1000);
     expect(begun).toBe(inTime);
     return begun;
   }
 
   test.each<[number, string, Job]>([
-    [1, "the job is slow", (fleet) => fleet.sleep(120_000)],
+    [1, "the job is slow", (app) => app.sleep(120_000)],
     [2, "the instance dies", (_, instance, run) => run === 1 && instance.kill()],
-    [2, "Redis goes down during the run", (fleet, _, run) => run === 1 && fleet.outage(100_000)],
+    [2, "Redis goes down during the run", (app, _, run) => run === 1 && app.outage(100_000)],
   ])("runs %i times if %s", async (expected, _, job) => {
     expect(await runs(job)).toBe(expected);
   });
@@ -86,11 +86,11 @@ describe("the first cron example, on three instances and a late one", () => {
     ["outlasts the grace period", 120_000, 2],
     ["ends within the grace period", 15_000, 1],
   ])("finishes once in a rolling deploy if the job %s", async (_, takes, attempts) => {
-    const fleet = new Fleet();
+    const app = new SimulatedApp();
     const count = { begun: 0, finished: 0 };
     async function sendReport({ signal }: { signal: AbortSignal }) {
       count.begun++;
-      for (let ms = 0; ms < takes; ms += 1000) await fleet.sleep(1000).then(() => signal.throwIfAborted());
+      for (let ms = 0; ms < takes; ms += 1000) await app.sleep(1000).then(() => signal.throwIfAborted());
       count.finished++;
     }
     /** Only the instances that are running at the scheduled time get a call from the scheduler. */
@@ -99,25 +99,25 @@ describe("the first cron example, on three instances and a late one", () => {
         if (ms === 0) run({ date: new Date(0) });
         return { stop() {} };
       };
-      fleet.start(1, sample, () => ({ sendReport, Date: dateAt(ms), cron: { schedule } }));
+      app.start(1, sample, () => ({ sendReport, Date: dateAt(ms), cron: { schedule } }));
     }
     startAt(0);
     startAt(0);
-    await fleet.clock.advance(5000);
-    for (const old of [...fleet.instances]) {
+    await app.clock.advance(5000);
+    for (const old of [...app.instances]) {
       startAt(5000);
       old.terminate();
     }
-    await fleet.clock.advance(300_000);
+    await app.clock.advance(300_000);
     startAt(3_599_000);
-    await fleet.clock.advance(1000);
+    await app.clock.advance(1000);
     expect(count).toEqual({ begun: attempts, finished: 1 });
   });
 
   test("runs late if Redis is unavailable", async () => {
-    const fleet = new Fleet();
-    fleet.outage(100_000);
-    expect(await runs(() => {}, { fleet })).toBe(1);
+    const app = new SimulatedApp();
+    app.outage(100_000);
+    expect(await runs(() => {}, { app })).toBe(1);
   });
 
   test("is retried until an instance succeeds", async () => {
@@ -126,26 +126,26 @@ describe("the first cron example, on three instances and a late one", () => {
 });
 
 test("the webhook responds with 503 within 5 s after a crash or in an outage, and reuses its idempotency key", async () => {
-  const fleet = new Fleet();
+  const app = new SimulatedApp();
   const sample = sampleBody("docs/fencing.md", "function webhook(").replace(
     /await Promise.all.*/,
     "answer(await webhook(42));",
   );
   const receipts = new Map();
-  const charge = vi.fn(() => fleet.sleep(15_000).then(() => "receipt"));
+  const charge = vi.fn(() => app.sleep(15_000).then(() => "receipt"));
   async function deliver(within: number): Promise<number | undefined> {
     const answer = vi.fn();
-    fleet.start(1, sample, () => ({ receipts, charge, answer }));
-    await fleet.clock.advance(within);
+    app.start(1, sample, () => ({ receipts, charge, answer }));
+    await app.clock.advance(within);
     return answer.mock.lastCall?.[0].status;
   }
   charge.mockReturnValueOnce(new Promise(() => {}));
   await deliver(1000);
-  fleet.instances[0]?.kill();
+  app.instances[0]?.kill();
   expect(await deliver(5000)).toBe(503);
-  fleet.outage(100_000);
+  app.outage(100_000);
   expect(await deliver(5000)).toBe(503);
-  await fleet.clock.advance(100_000);
+  await app.clock.advance(100_000);
   expect([await deliver(15_010), await deliver(10)]).toEqual([200, 200]);
   expect(charge.mock.calls).toMatchObject(Array(2).fill([{ idempotencyKey: "invoice:42" }]));
 });
@@ -153,17 +153,17 @@ test("the webhook responds with 503 within 5 s after a crash or in an outage, an
 test.each(["hang", "fail"] as const)(
   "a site responds within 250 ms while requests to Redis %s, and locks again afterwards",
   async (fault) => {
-    const fleet = new Fleet();
+    const app = new SimulatedApp();
     const sample = sampleBody("docs/runbook.md", "function rates(");
-    fleet.outage(100_000, fault);
-    fleet.start(3, sample, () => ({ fetchRates: async () => ({}), console: { warn() {} } }));
-    await fleet.clock.advance(250);
-    expect(fleet.states).toEqual(Array(3).fill("ended"));
-    await fleet.clock.advance(100_000);
-    const fetchRates = vi.fn(() => fleet.sleep(15_000));
-    fleet.start(3, sample, () => ({ fetchRates }));
-    await fleet.clock.advance(20_000);
-    expect(fleet.states).toEqual(Array(6).fill("ended"));
+    app.outage(100_000, fault);
+    app.start(3, sample, () => ({ fetchRates: async () => ({}), console: { warn() {} } }));
+    await app.clock.advance(250);
+    expect(app.states).toEqual(Array(3).fill("ended"));
+    await app.clock.advance(100_000);
+    const fetchRates = vi.fn(() => app.sleep(15_000));
+    app.start(3, sample, () => ({ fetchRates }));
+    await app.clock.advance(20_000);
+    expect(app.states).toEqual(Array(6).fill("ended"));
     expect(fetchRates).toHaveBeenCalledTimes(1);
   },
 );

@@ -5,23 +5,23 @@ import { startWorker } from "./worker.ts";
 
 test("the Upstash Worker serves a second request that waits for 15 s of work", async () => {
   const work = vi.fn().mockImplementationOnce(() => sleep(15_000));
-  const { visit } = await startWorker(work);
-  expect(await Promise.all([visit("/"), visit("/")])).toEqual(["200 Synced\n", "200 Synced\n"]);
+  const { fetchText } = await startWorker(work);
+  expect(await Promise.all([fetchText("/"), fetchText("/")])).toEqual(["200 Synced\n", "200 Synced\n"]);
   expect(work).toHaveBeenCalledTimes(2);
 });
 
 test("the Upstash Worker serves the next request after the holder was killed", async () => {
   const work = vi.fn().mockReturnValueOnce(new Promise(() => {}));
-  const { visit, restart } = await startWorker(work);
-  visit("/").catch(() => {});
+  const { fetchText, restart } = await startWorker(work);
+  fetchText("/").catch(() => {});
   await expect.poll(() => work.mock.calls.length).toBeGreaterThan(0);
   await restart();
-  expect(await visit("/")).toBe("200 Synced\n");
+  expect(await fetchText("/")).toBe("200 Synced\n");
 });
 
 test("the Upstash Worker responds with a 503 while Upstash is down", async () => {
   const work = vi.fn();
-  const { visit } = await startWorker(work, () => true);
-  expect(await visit("/")).toBe("503 Try again later\n");
+  const { fetchText } = await startWorker(work, () => true);
+  expect(await fetchText("/")).toBe("503 Try again later\n");
   expect(work).not.toHaveBeenCalled();
 });

@@ -4,11 +4,11 @@ import { startWorker } from "./worker.ts";
 
 test("the Upstash Worker serves concurrent requests one at a time", async () => {
   const steps: string[] = [];
-  const { visit } = await startWorker(async () => {
+  const { fetchText } = await startWorker(async () => {
     steps.push("start");
     await sleep(100);
     steps.push("end");
   });
-  expect(await Promise.all([visit("/"), visit("/")])).toEqual(["200 Synced\n", "200 Synced\n"]);
+  expect(await Promise.all([fetchText("/"), fetchText("/")])).toEqual(["200 Synced\n", "200 Synced\n"]);
   expect(steps).toEqual(["start", "end", "start", "end"]);
 });

@@ -23,7 +23,7 @@ async function waiting() {
   await subscriber.subscribe(address("b"), address("c"));
   for (const letter of "acb") await run(QUEUE_ACQUIRE, letter, 60_000, "11000", "", "");
   return {
-    lapse: (letter: string) => redis.zincrby(queue, -11_001, address(letter)),
+    expireEntry: (letter: string) => redis.zincrby(queue, -11_001, address(letter)),
     /** Returns the lock's new value and the IDs of the waiters that were notified. */
     async release(letter: string, keepFor = 0) {
       await run(QUEUE_RELEASE, letter, keepFor);
@@ -35,8 +35,8 @@ async function waiting() {
 }
 
 test("a release hands the lock to the first queue entry that has not expired", async () => {
-  const { lapse, release } = await waiting();
-  await lapse("c");
+  const { expireEntry, release } = await waiting();
+  await expireEntry("c");
   expect(await release("a")).toEqual({ value: `?${id("b")}:`, woken: [id("b")] });
 });
 

@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import type { LockEvent, Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { outcome, rejection } from "../../support/outcome.ts";
-import { DOWN } from "../../support/virtual/helpers.ts";
-import { holdersOf, treat, type VirtualQuorum, virtualQuorum } from "../../support/virtual/quorum.ts";
+import { DOWN } from "../../support/virtual/faults-and-timing.ts";
+import { holdersOf, setTreatments, type VirtualQuorum, virtualQuorum } from "../../support/virtual/quorum.ts";
 import { BLACK_HOLE, type Treatment } from "../../support/virtual/wire.ts";
 
 const tokenOf = (letter: string) => `t${letter.repeat(22)}`;
@@ -42,7 +42,7 @@ describe.each<[string, Start]>([
         (index: number) =>
         ({ command }: { command: string }) =>
           command === "quorum-acquire" ? (index === zone ? near : far) : undefined;
-      treat(instance, only(0), only(1), only(2));
+      setTreatments(instance, only(0), only(1), only(2));
       return outcome(start(instance.locks, () => ++runs));
     });
     await world.clock.runUntilSettled(Promise.all(calls));
@@ -95,7 +95,7 @@ describe("while the votes stay split, a single attempt", () => {
 
   test("ends within the command timeout, even if a server hangs", async () => {
     const world = await withValues("", A, "");
-    treat(world, undefined, undefined, BLACK_HOLE);
+    setTreatments(world, undefined, undefined, BLACK_HOLE);
     const startedAt = world.clock.monotonic();
 
     expect(await world.clock.runUntilSettled(world.locks.tryAcquire("x"))).toBe(null);
@@ -121,7 +121,7 @@ describe("while the votes stay split, a single attempt", () => {
     const world = await withValues("", A, B);
     const call = rejection(world.locks.tryAcquire("x"));
     await world.clock.advance(1);
-    treat(world, DOWN, DOWN);
+    setTreatments(world, DOWN, DOWN);
 
     expect(await world.clock.runUntilSettled(call)).toMatchObject({ code: "BACKEND" });
   });

@@ -1,11 +1,11 @@
 /** Workers and their Durable Objects are deployed separately. These tests hang if a waiter is never notified. */
 import { describe, expect, test } from "vitest";
 import { until } from "../../support/until.ts";
-import type { Visit } from "../../support/workers/entries/clients.ts";
-import { fleet } from "../../support/workers/fleet.ts";
+import { useClientWorkers } from "../../support/workers/client-workers.ts";
+import type { LockRequest } from "../../support/workers/entries/clients.ts";
 
 const VERSIONS = ["today", "d8d891c"] as const;
-const open = fleet(...VERSIONS);
+const open = useClientWorkers(...VERSIONS);
 
 const MIXES = VERSIONS.flatMap((objects) =>
   VERSIONS.flatMap((holder) =>
@@ -17,24 +17,24 @@ describe.each(MIXES)(
   "objects of $objects, a holder of $holder, waiters of $waiters",
   ({ objects, holder, workers }) => {
     /** Two callers in each Worker wait for the holder. Returns their results and the waiters whose callback ran. */
-    async function behind(held: Partial<Visit>, call: Visit["call"]) {
+    async function behind(held: Partial<LockRequest>, call: LockRequest["call"]) {
       const subject = { call, objects, name: JSON.stringify([objects, holder, workers, held, call]) };
       const first = open(subject, holder);
-      first.visit("holder", held);
+      first.sendRequest("holder", held);
       await first.reached("began", "holder");
       const pages = workers.map((worker) => ({
         page: open(subject, worker),
-        visitors: [`${worker} 1`, `${worker} 2`],
+        callers: [`${worker} 1`, `${worker} 2`],
       }));
-      const replies = pages.flatMap(({ page, visitors }) =>
-        visitors.map((each) => page.visit(each, { takes: 5 }).answer),
+      const replies = pages.flatMap(({ page, callers }) =>
+        callers.map((each) => page.sendRequest(each, { takes: 5 }).answer),
       );
-      for (const { page, visitors } of pages) await page.waiting(...visitors);
+      for (const { page, callers } of pages) await page.waiting(...callers);
       await first.finish();
       const results = (await Promise.all(replies)).map(({ result, error }) => result ?? error);
       await until(async () => !(await first.query()).held, "the name is not free");
       const steps = await Promise.all(pages.map(({ page }) => page.steps()));
-      return { results, worked: steps.flatMap(({ began }) => began).filter((visitor) => visitor !== "holder") };
+      return { results, worked: steps.flatMap(({ began }) => began).filter((caller) => caller !== "holder") };
     }
 
     test.concurrent("every waiter gets the holder's single-flight result", async () => {
@@ -43,7 +43,7 @@ describe.each(MIXES)(
       expect(worked).toEqual([]);
     });
 
-    test.concurrent.each<[string, Partial<Visit>]>([
+    test.concurrent.each<[string, Partial<LockRequest>]>([
       ["a single-flight call that fails", { fails: true }],
       ["a result that is too large", { length: 3_000_000 }],
       ["a plain lock", { call: "request" }],

@@ -41,7 +41,7 @@ const tokenOf = (caller: number) => `t${String(caller).repeat(22)}`;
 const ASK = PORTS["flight-acquire"];
 const LEAVE = PORTS["result-release"];
 
-function ask(world: World, from: number): void {
+function sendAcquire(world: World, from: number): void {
   const caller = world.callers[from] as Caller;
   caller.phase = "asks";
   world.requests.push({ from, args: [tokenOf(from), "1000", `${LIFE}`, "", "", caller.after], copy: false });
@@ -108,10 +108,10 @@ function stepsOf(world: World, script: ScriptPort): Step[] {
         (next) => {
           const caller = next.callers[from] as Caller;
           if (caller.wish === "fresh") caller.early = [...next.begun];
-          ask(next, from);
+          sendAcquire(next, from);
         },
       ]);
-    if (phase === "waits") steps.push([`${from} asks again`, (next) => ask(next, from)]);
+    if (phase === "waits") steps.push([`${from} asks again`, (next) => sendAcquire(next, from)]);
     if (phase === "computes")
       steps.push([
         `${from} has computed`,

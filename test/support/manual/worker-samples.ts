@@ -17,13 +17,13 @@ const [sendMail, sendReport, fetchRates, handleMessage] = ["mail", "report", "ra
 const syncInventory = work("inventory");`;
 
 /** Handles every `fetch` of a Worker. It can return a response or a value to send as JSON, or throw for a 500. */
-export type World = (request: Request) => unknown;
+export type OutboundHandler = (request: Request) => unknown;
 
 export interface Sample {
   /** Resolves to the status and the body. */
-  visit(path: string, init?: { method?: string; headers?: Record<string, string> }): Promise<string>;
+  fetchText(path: string, init?: { method?: string; headers?: Record<string, string> }): Promise<string>;
   /** Triggers a scheduled run, and resolves to its outcome. */
-  tick(time: string): Promise<string>;
+  runScheduled(time: string): Promise<string>;
   /** Delivers one batch. The first letter of a message ID is its customer. */
   deliver(...ids: string[]): Promise<{ acked: string[]; retried: string[] }>;
   sql(statements: string): Promise<unknown>;
@@ -45,7 +45,7 @@ export function walkthroughWorker(): string {
 /** Runs an example in workerd until the test ends. */
 export async function startSample(
   code: string,
-  world: World = () => {},
+  world: OutboundHandler = () => {},
   bindings: Record<string, string> = {},
 ): Promise<Sample> {
   const stdin = { contents: code + WORK, loader: "ts", resolveDir: root } as const;
@@ -75,11 +75,11 @@ export async function startSample(
   });
   const handlers = async () => (await miniflare.getWorker()) as unknown as Handlers;
   return {
-    async visit(path, init) {
+    async fetchText(path, init) {
       const response = await miniflare.dispatchFetch(`http://worker${path}`, init);
       return `${response.status} ${await response.text()}`;
     },
-    tick: async (time) => (await (await handlers()).scheduled({ scheduledTime: new Date(time) })).outcome,
+    runScheduled: async (time) => (await (await handlers()).scheduled({ scheduledTime: new Date(time) })).outcome,
     async deliver(...ids) {
       const messages = ids.map((id) => ({ id, timestamp: new Date(), attempts: 1, body: { id, customer: id[0] } }));
       const { explicitAcks, retryMessages } = await (await handlers()).queue("events", messages);
@@ -95,7 +95,7 @@ export async function startSample(
 }
 
 /** Runs the D1 example on a database that has its table. */
-export async function startD1Sample(work: World, edit = (code: string): string => code): Promise<Sample> {
+export async function startD1Sample(work: OutboundHandler, edit = (code: string): string => code): Promise<Sample> {
   const sample = await startSample(edit(findSample("docs/cloudflare.md", "database(env.DB)")), work);
   await sample.sql("CREATE TABLE rates AS SELECT 'null' AS json");
   return sample;

@@ -154,25 +154,25 @@ function parse(bytes: Buffer, start: number): { reply: RespReply; end: number } 
 }
 
 /** Converts a string reply to a string, and throws an error reply. */
-export function text(reply: RespReply | undefined): string {
+export function replyText(reply: RespReply | undefined): string {
   if (reply instanceof RespError) throw reply;
   return String(reply);
 }
 
 /** Sends one command on a new connection. */
-export async function askOnce(url: string, ...command: string[]): Promise<string> {
+export async function sendOnce(url: string, ...command: string[]): Promise<string> {
   const client = respClient(url);
   try {
-    return text(await client.send(...command));
+    return replyText(await client.send(...command));
   } finally {
     client.close();
   }
 }
 
 /** Decodes a reply as ordinary clients do: bytes become strings, and errors are thrown. */
-export function decoded(reply: RespReply): unknown {
+export function decodeReply(reply: RespReply): unknown {
   if (reply instanceof RespError) throw reply;
-  if (Array.isArray(reply)) return reply.map(decoded);
+  if (Array.isArray(reply)) return reply.map(decodeReply);
   return reply instanceof Buffer ? reply.toString() : reply;
 }
 
@@ -182,7 +182,7 @@ export async function keysLike(client: RespClient, pattern: string): Promise<str
   let cursor = "0";
   do {
     const reply = await client.send("SCAN", cursor, "MATCH", pattern, "COUNT", "1000");
-    const [next, keys] = decoded(reply) as [string, string[]];
+    const [next, keys] = decodeReply(reply) as [string, string[]];
     for (const key of keys) found.add(key);
     cursor = next;
   } while (cursor !== "0");

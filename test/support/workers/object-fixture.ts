@@ -9,7 +9,7 @@ import type { Answer, Order } from "./entries/locks.ts";
 export interface ObjectFixture {
   miniflare: Miniflare;
   /** Sends an order to the Worker and returns its response. */
-  ask(order: Order): Promise<Answer>;
+  sendOrder(order: Order): Promise<Answer>;
   /** Resolves when the lock's waiters have subscribed `times` times in total, and have gone back to sleep. */
   subscribed(name: string, times?: number): Promise<void>;
   /** Kills workerd and restarts it with the same storage. */
@@ -20,7 +20,7 @@ export function objectFixture(): ObjectFixture {
   let storage: ReturnType<typeof storageFolder>;
   const fixture: ObjectFixture = {
     miniflare: undefined as never,
-    async ask(order) {
+    async sendOrder(order) {
       const response = await fixture.miniflare.dispatchFetch("http://worker/", {
         method: "POST",
         body: JSON.stringify(order),
@@ -30,7 +30,10 @@ export function objectFixture(): ObjectFixture {
       return JSON.parse(text) as Answer;
     },
     subscribed: (name, times = 1) =>
-      until(async () => (await fixture.ask({ do: "subscriptions", name })).value >= times, "no waiter subscribed"),
+      until(
+        async () => (await fixture.sendOrder({ do: "subscriptions", name })).value >= times,
+        "no waiter subscribed",
+      ),
     async restart() {
       await fixture.miniflare.dispose();
       fixture.miniflare = await startWorker(LOCKS_WORKER, { storage: storage.path });

@@ -10,7 +10,7 @@ import { database } from "../../../../adapters/database.ts";
 import { createConnection } from "../../../support/drivers/mysql.ts";
 import { noUnhandledRejections, outage } from "../../../support/outcome.ts";
 import { SHORT_SUITE } from "../../../support/short-suite.ts";
-import { conforms } from "../../../support/stores/conforms.ts";
+import { testStoreConformance } from "../../../support/stores/conformance.ts";
 import { managesItsTable, staysOutOfSessions, worksWithEveryPool } from "./behavior.ts";
 import { connect } from "./client.ts";
 import { readsFormat1 } from "./format-1.ts";
@@ -21,7 +21,7 @@ noUnhandledRejections();
 const store = serverOf("MariaDB");
 
 describe("conformance, with hostile pool options", () =>
-  conforms(() => connect(store.server().url, HOSTILE), { only: SHORT_SUITE }));
+  testStoreConformance(() => connect(store.server().url, HOSTILE), { only: SHORT_SUITE }));
 
 worksWithEveryPool(store);
 staysOutOfSessions(store);

@@ -1,6 +1,6 @@
 import { describe } from "vitest";
 import { noUnhandledRejections } from "../../../support/outcome.ts";
-import { conforms } from "../../../support/stores/conforms.ts";
+import { testStoreConformance } from "../../../support/stores/conformance.ts";
 import { managesItsTable, staysOutOfSessions, worksWithEveryPool } from "./behavior.ts";
 import { connect } from "./client.ts";
 import { readsFormat1 } from "./format-1.ts";
@@ -11,7 +11,7 @@ noUnhandledRejections();
 describe.each(["MariaDB", "MySQL"] as const)("%s", (flavor) => {
   const store = serverOf(flavor);
   describe.each([false, true])("conformance (fair: %s)", (fair) =>
-    conforms(() => connect(store.server().url), { fair }),
+    testStoreConformance(() => connect(store.server().url), { fair }),
   );
   // mariadb.test.ts runs the rest on MariaDB.
   if (flavor === "MariaDB") return;

@@ -12,7 +12,7 @@ interface Reply {
   body: string;
 }
 
-interface Outside {
+interface MockService {
   url: string;
   /** The requests received, in order. */
   calls: Call[];
@@ -21,7 +21,7 @@ interface Outside {
 }
 
 /** A mock external service. Its calls show which side effects an example had, and how often. */
-export async function outside(answer: (call: Call) => Promise<Reply> | Reply): Promise<Outside> {
+export async function startMockService(answer: (call: Call) => Promise<Reply> | Reply): Promise<MockService> {
   const calls: Call[] = [];
   const waiting = new Set<() => void>();
   const { url, close } = await serveHttp(async (request, body, response) => {

@@ -1,6 +1,6 @@
 import { execute } from "./server.ts";
 import type { Client, Message, Reply, Request, Rules, Scope, World } from "./world.ts";
-import { ask, Broken, believes, extend, giveBack, TICK, takeOver, tokenOf, ttlOf } from "./world.ts";
+import { Broken, believes, extend, sendAcquire, sendRelease, TICK, takeOver, tokenOf, ttlOf } from "./world.ts";
 
 /** A possible next event and its effect on the state. */
 export interface Step {
@@ -58,7 +58,7 @@ function receive(world: World, reply: Reply, scope: Scope, rules: Rules): void {
   const client = world.clients[from] as Client;
   if (client.phase === "crashed") return;
   if (kind === "query" && outcome === "held") takeOver(world, from, scope, reply.value);
-  if (kind === "force" && outcome === "granted") giveBack(world, from, scope);
+  if (kind === "force" && outcome === "granted") sendRelease(world, from, scope);
   if (client.token !== token) return;
   const deadline = (rules.deadlineFrom === "send" ? sentAt : world.now) + left;
   if (kind === "extend" && believes(world, client)) {
@@ -78,14 +78,14 @@ function onMessage({ id }: Message, index: number, scope: Scope, { asksWhenWoken
     const from = world.clients.findIndex((each) => each.token === id);
     const client = world.clients[from];
     if (client?.phase !== "asking" || client.joinedAt === undefined) return;
-    if (asksWhenWoken) ask(world, from, scope);
+    if (asksWhenWoken) sendAcquire(world, from, scope);
     else Object.assign(client, { phase: "holding", deadline: world.now + ttlOf(scope) });
   };
   return { label: () => `a message for ${nameOf(id)} arrives`, take };
 }
 
 function giveUp(world: World, index: number, scope: Scope, rules: Rules): void {
-  giveBack(world, index, scope);
+  sendRelease(world, index, scope);
   goOn(world, index, scope, rules);
 }
 
@@ -97,7 +97,7 @@ function goOn(world: World, index: number, scope: Scope, { freshTokens }: Rules)
   client.tries--;
   const token = freshTokens ? tokenOf(index, (scope.tries ?? 1) - client.tries - 1) : client.token;
   Object.assign(client, { phase: "asking", joinedAt: undefined, token });
-  ask(world, index, scope);
+  sendAcquire(world, index, scope);
 }
 
 function ofClient(world: World, client: Client, index: number, scope: Scope, rules: Rules): Step[] {
@@ -111,7 +111,7 @@ function ofClient(world: World, client: Client, index: number, scope: Scope, rul
   if (phase === "asking") {
     if (!scope.calm) on("gives up", (world) => giveUp(world, index, scope, rules));
     const asks = world.requests.some((each) => each.token === token && each.kind === "queue-acquire");
-    if (scope.queue && !asks) on("polls", (world) => ask(world, index, scope));
+    if (scope.queue && !asks) on("polls", (world) => sendAcquire(world, index, scope));
   }
   if (scope.losses && (phase === "asking" || phase === "holding"))
     on("crashes", (_, client) => {
@@ -119,7 +119,7 @@ function ofClient(world: World, client: Client, index: number, scope: Scope, rul
     });
   if (!believes(world, client)) return found;
   on("releases", (world, client) => {
-    giveBack(world, index, scope, scope.minHold);
+    sendRelease(world, index, scope, scope.minHold);
     client.phase = "idle";
     if (scope.calm) goOn(world, index, scope, rules);
   });

@@ -171,7 +171,7 @@ export function start(scope: Scope): World {
     queue: [],
     lapses: {},
   };
-  for (const index of world.clients.keys()) ask(world, index, scope);
+  for (const index of world.clients.keys()) sendAcquire(world, index, scope);
   if (operator) {
     world.clients.push({ ...client(clients), phase: "idle" });
     send(world, clients, "query", 1);
@@ -184,7 +184,7 @@ function send(world: World, from: number, kind: Kind, ...args: (string | number)
   world.requests.push({ kind, from, token, args: args.map(String), sentAt: world.now, again: false });
 }
 
-export function ask(world: World, from: number, scope: Scope): void {
+export function sendAcquire(world: World, from: number, scope: Scope): void {
   const { token, who, joinedAt } = world.clients[from] as Client;
   const ttl = ttlOf(scope);
   if (!scope.queue) send(world, from, "acquire", token, ttl, LIFE, "");
@@ -207,7 +207,7 @@ export function extend(world: World, from: number, ttl: number): void {
   send(world, from, "extend", (world.clients[from] as Client).token, ttl);
 }
 
-export function giveBack(world: World, from: number, { queue }: Scope, rest: number = 0): void {
+export function sendRelease(world: World, from: number, { queue }: Scope, rest: number = 0): void {
   const { token, who } = world.clients[from] as Client;
   if (queue) send(world, from, "queue-release", token, rest, LIFE, who);
   else send(world, from, "release", token, rest, LIFE);

@@ -1,6 +1,6 @@
 // Progress on a quorum: single attempts that start together, over networks with random latencies.
 import { expect, test } from "vitest";
-import { DOWN } from "../../../support/virtual/helpers.ts";
+import { DOWN } from "../../../support/virtual/faults-and-timing.ts";
 import { holdersOf, virtualQuorum } from "../../../support/virtual/quorum.ts";
 import { BLACK_HOLE, type Treatment } from "../../../support/virtual/wire.ts";
 import { randomOf } from "../world/random.ts";

@@ -1,16 +1,16 @@
-// Imports the package by its name, so that ../fleet.ts can build this Worker from any version.
+// Imports the package by its name, so that ../client-workers.ts can build this Worker from any version.
 import { createLocks, type Wakeups } from "holdfast";
 import { durableObject, type LocksNamespace } from "holdfast/durable-object";
 import { singleFlight } from "holdfast/single-flight";
 
 export { LocksObject } from "holdfast/durable-object";
 
-/** One client request. Its work returns the visitor's name. */
-export interface Visit {
+/** One client request. Its work returns the caller's name. */
+export interface LockRequest {
   /** "charge" is a `request` that does the work only if no earlier one has stored a receipt. */
   call: "request" | "charge" | "singleFlight";
   name: string;
-  visitor: string;
+  caller: string;
   /** The version of the Durable Object class. @default the Worker's version */
   objects?: string;
   /** How long the work takes, in milliseconds. @default until the test calls `finish` */
@@ -36,7 +36,7 @@ export interface Reply {
 
 type Step = "arrived" | "replied" | "left" | "began" | "finished" | "settled";
 
-/** For each step, the visitors of one lock that reached it, in order. "replied" has one entry per object reply. */
+/** For each step, the callers of one lock that reached it, in order. "replied" has one entry per object reply. */
 export type Steps = Record<Step, string[]>;
 
 type Env = Record<string, LocksNamespace>;
@@ -52,10 +52,15 @@ function stateOf(name: string) {
   return state;
 }
 
-async function serve(visit: Visit, signal: AbortSignal, binding: LocksNamespace, ctx: Context): Promise<Reply> {
-  const { name, visitor } = visit;
+async function serve(
+  lockRequest: LockRequest,
+  signal: AbortSignal,
+  binding: LocksNamespace,
+  ctx: Context,
+): Promise<Reply> {
+  const { name, caller } = lockRequest;
   const state = stateOf(name);
-  const note = (step: Step) => state.steps[step].push(visitor);
+  const note = (step: Step) => state.steps[step].push(caller);
   const reply: Reply = { sent: [], failures: [] };
   note("arrived");
   signal.addEventListener("abort", () => note("left"));
@@ -78,21 +83,21 @@ async function serve(visit: Visit, signal: AbortSignal, binding: LocksNamespace,
       ttl: "1h",
       wait: "10m",
       commandTimeout: "5m",
-      retry: visit.polls === false ? () => 600_000 : undefined,
+      retry: lockRequest.polls === false ? () => 600_000 : undefined,
       waitUntil: ctx,
-      signal: visit.signal ? signal : undefined,
+      signal: lockRequest.signal ? signal : undefined,
       onEvent: (event) => void (event.type === "failed" && reply.failures.push(event.error.message)),
     },
   );
 
   async function work(): Promise<string> {
     note("began");
-    if (visit.takes !== undefined) await sleep(visit.takes);
+    if (lockRequest.takes !== undefined) await sleep(lockRequest.takes);
     // Poll, because one request cannot settle another request's promise.
     else while (!state.mayFinish) await sleep(10);
-    if (visit.fails) throw new Error("the work failed");
+    if (lockRequest.fails) throw new Error("the work failed");
     note("finished");
-    return visitor.padEnd(visit.length ?? 0);
+    return caller.padEnd(lockRequest.length ?? 0);
   }
   async function charge(): Promise<string> {
     state.receipt ??= await work();
@@ -100,9 +105,9 @@ async function serve(visit: Visit, signal: AbortSignal, binding: LocksNamespace,
   }
 
   try {
-    const result = await (visit.call === "singleFlight"
+    const result = await (lockRequest.call === "singleFlight"
       ? singleFlight(locks, name, { keep: "50m" }, work)
-      : locks.request(name, visit.call === "charge" ? charge : work));
+      : locks.request(name, lockRequest.call === "charge" ? charge : work));
     return { ...reply, result: result.trimEnd() };
   } catch (error) {
     return { ...reply, error: (error as Error).message };
@@ -114,11 +119,11 @@ async function serve(visit: Visit, signal: AbortSignal, binding: LocksNamespace,
 export default {
   async fetch(request: Request, env: Env, ctx: Context): Promise<Response> {
     const { pathname } = new URL(request.url);
-    const visit = (await request.json()) as Visit;
-    const binding = env[visit.objects ?? "LOCKS"] as LocksNamespace;
-    if (pathname === "/visit") return Response.json(await serve(visit, request.signal, binding, ctx));
-    if (pathname === "/query") return Response.json(await createLocks(durableObject(binding)).query(visit.name));
-    if (pathname === "/finish") stateOf(visit.name).mayFinish = true;
-    return Response.json(stateOf(visit.name).steps);
+    const lockRequest = (await request.json()) as LockRequest;
+    const binding = env[lockRequest.objects ?? "LOCKS"] as LocksNamespace;
+    if (pathname === "/request") return Response.json(await serve(lockRequest, request.signal, binding, ctx));
+    if (pathname === "/query") return Response.json(await createLocks(durableObject(binding)).query(lockRequest.name));
+    if (pathname === "/finish") stateOf(lockRequest.name).mayFinish = true;
+    return Response.json(stateOf(lockRequest.name).steps);
   },
 };

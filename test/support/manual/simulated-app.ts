@@ -23,7 +23,7 @@ export interface Instance {
   close(): void;
 }
 
-export class Fleet {
+export class SimulatedApp {
   readonly clock: VirtualClock = virtualClock();
   readonly instances: Instance[] = [];
   /** The type of each event that an instance has reported. */

@@ -1,13 +1,13 @@
 import { until } from "../../support/until.ts";
 
 /** Records received messages, and lets a test wait for a specific one. */
-export interface Ear {
+export interface MessageRecorder {
   received: string[];
   onMessage(message: string): void;
   receives(message: string): Promise<void>;
 }
 
-export function ear(): Ear {
+export function messageRecorder(): MessageRecorder {
   const received: string[] = [];
   return {
     received,

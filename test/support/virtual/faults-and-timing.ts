@@ -14,14 +14,18 @@ export function sleep(clock: VirtualClock, ms: number): Promise<void> {
 }
 
 /** Records when the lease's signal fires, on the monotonic clock. */
-export function aborts({ clock }: { clock: VirtualClock }, { signal }: Lease): number[] {
+export function recordAborts({ clock }: { clock: VirtualClock }, { signal }: Lease): number[] {
   const at: number[] = [];
   signal.addEventListener("abort", () => at.push(clock.monotonic()));
   return at;
 }
 
 /** Simulates a client in a Worker. When a request ends, its timers never fire and code waiting on them hangs. */
-export function worker(all: VirtualQuorum): { wires: Wire[]; locks: Locks; endRequest(pause: number): Promise<void> } {
+export function workerClient(all: VirtualQuorum): {
+  wires: Wire[];
+  locks: Locks;
+  endRequest(pause: number): Promise<void>;
+} {
   let over = false;
   const timer: Clock["timer"] = (ms, callback) => all.clock.timer(ms, () => over || callback());
   return {

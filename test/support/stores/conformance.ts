@@ -3,7 +3,7 @@ import { conformance } from "../../../src/conformance/index.ts";
 import type { Connection } from "./store.ts";
 
 /** Runs the conformance tests whose names match `only`. */
-export function conforms(
+export function testStoreConformance(
   connect: () => Connection | Promise<Connection>,
   { only = /^/, fair = false }: { only?: RegExp; fair?: boolean } = {},
 ): void {

@@ -8,7 +8,7 @@ import { Clients, type Kind } from "./open.ts";
 const TOO_FEW = 20;
 
 /** Runs the conformance tests whose names match `only`. */
-export function conformsOver(kind: Kind, address: () => string, only: RegExp = /^/, fair = false): void {
+export function testDatabaseConformance(kind: Kind, address: () => string, only: RegExp = /^/, fair = false): void {
   describe(`the conformance suite over ${kind}`, () => {
     const clients = new Clients();
     afterAll(() => clients.close());
@@ -26,7 +26,7 @@ export function conformsOver(kind: Kind, address: () => string, only: RegExp = /
   });
 }
 
-export function conformsOverD1(run: ReturnType<typeof useD1>, only: RegExp = /^/, fair = false): void {
+export function testD1Conformance(run: ReturnType<typeof useD1>, only: RegExp = /^/, fair = false): void {
   test("the conformance suite over D1", { timeout: 300_000 }, async () => {
     const report = await run({ task: "suite", only: only.source, fair });
     expect(report).toEqual({ count: expect.toSatisfy((count) => count > TOO_FEW), errors: [] });

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { until } from "../until.ts";
-import { keysLike, type RespClient, text } from "./resp.ts";
+import { keysLike, type RespClient, replyText } from "./resp.ts";
 
 /** The lock of one test: its name, its Redis key, and a predicate for the commands that use it. */
 export interface Subject {
@@ -9,7 +9,7 @@ export interface Subject {
   about(command: string[]): boolean;
 }
 
-export interface KeyRing {
+export interface LockInspector {
   fresh(): Subject;
   /** The value of the lock's key, `null` when it is free. */
   holder(subject: Subject): Promise<string | null>;
@@ -19,7 +19,7 @@ export interface KeyRing {
 
 let count = 0;
 
-export function keyRing(redis: RespClient, prefix: string): KeyRing {
+export function lockInspector(redis: RespClient, prefix: string): LockInspector {
   async function leftovers({ name }: Subject): Promise<string[]> {
     const left: string[] = [];
     for (const key of await keysLike(redis, `*${name}*`)) {
@@ -38,7 +38,7 @@ export function keyRing(redis: RespClient, prefix: string): KeyRing {
     },
     async holder({ key }) {
       const value = await redis.send("GET", key);
-      return value === null ? null : text(value);
+      return value === null ? null : replyText(value);
     },
     async expectNothingLeft(subject, ms = 0) {
       let left: string[] = [];

@@ -6,27 +6,27 @@ import { type Call, call } from "../network/call.ts";
 import { storageFolder } from "../servers/storage-folder.ts";
 import { until } from "../until.ts";
 import { bundleWorker } from "./bundle.ts";
-import type { Reply, Steps, Visit } from "./entries/clients.ts";
+import type { LockRequest, Reply, Steps } from "./entries/clients.ts";
 import { DIRECT_SOCKET, QUIET, startWorkerd, workerOf } from "./workerd.ts";
 
 /** One lock on one Worker. */
-export interface Page {
+export interface WorkerLock {
   /** Sends a request on a new connection. */
-  visit(visitor: string, more?: Partial<Visit>): Call<Reply>;
+  sendRequest(caller: string, more?: Partial<LockRequest>): Call<Reply>;
   steps(): Promise<Steps>;
-  /** Resolves when all these visitors have reached the step. */
-  reached(step: keyof Steps, ...visitors: string[]): Promise<void>;
+  /** Resolves when all these callers have reached the step. */
+  reached(step: keyof Steps, ...callers: string[]): Promise<void>;
   /**
-   * Resolves when all these visitors are waiting. That takes three replies each: to polls, or to two attempts and a
+   * Resolves when all these callers are waiting. That takes three replies each: to polls, or to two attempts and a
    * subscription.
    */
-  waiting(...visitors: string[]): Promise<void>;
+  waiting(...callers: string[]): Promise<void>;
   /** Lets current and future work finish. */
   finish(): Promise<unknown>;
   query(): Promise<LockSnapshot>;
 }
 
-type Subject = Pick<Visit, "call" | "name" | "objects">;
+type Subject = Pick<LockRequest, "call" | "name" | "objects">;
 
 const pathOf = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 const ENTRIES = ["holdfast", "holdfast/durable-object", "holdfast/single-flight"];
@@ -39,19 +39,19 @@ function bundle(version: string): Promise<string> {
   });
 }
 
-function pageAt(url: URL, subject: Subject): Page {
+function lockAt(url: URL, subject: Subject): WorkerLock {
   const send = <T>(path: string, more = {}) => call<T>(new URL(path, url), { ...subject, ...more });
   const steps = () => send<Steps>("/steps").answer;
-  const taken = (step: keyof Steps, times: number, visitors: string[]) =>
+  const taken = (step: keyof Steps, times: number, callers: string[]) =>
     until(async () => {
       const noted = (await steps())[step];
-      return visitors.every((visitor) => noted.filter((each) => each === visitor).length >= times);
-    }, `${visitors} did not reach "${step}"`);
+      return callers.every((caller) => noted.filter((each) => each === caller).length >= times);
+    }, `${callers} did not reach "${step}"`);
   return {
-    visit: (visitor, more) => send("/visit", { visitor, ...more }),
+    sendRequest: (caller, more) => send("/request", { caller, ...more }),
     steps,
-    reached: (step, ...visitors) => taken(step, 1, visitors),
-    waiting: (...visitors) => taken("replied", 3, visitors),
+    reached: (step, ...callers) => taken(step, 1, callers),
+    waiting: (...callers) => taken("replied", 3, callers),
     finish: () => send("/finish").answer,
     query: () => send<LockSnapshot>("/query").answer,
   };
@@ -59,10 +59,12 @@ function pageAt(url: URL, subject: Subject): Page {
 
 /**
  * Starts one workerd for a test file, with an entries/clients.ts Worker for each version ("today" or a released
- * commit). Each Worker has a binding to the objects of every version. Returns a function that opens a page on a Worker,
+ * commit). Each Worker has a binding to the objects of every version. Returns a function that selects a lock on a Worker,
  * by default the first.
  */
-export function fleet(...versions: [string, ...string[]]): (subject: Subject, worker?: string) => Page {
+export function useClientWorkers(
+  ...versions: [string, ...string[]]
+): (subject: Subject, worker?: string) => WorkerLock {
   const urls = new Map<string, URL>();
   const objectsOf = (scriptName: string) => ({ className: "LocksObject", useSQLite: true, scriptName });
   let storage: ReturnType<typeof storageFolder>;
@@ -90,5 +92,5 @@ export function fleet(...versions: [string, ...string[]]): (subject: Subject, wo
     await miniflare?.dispose();
     storage?.remove();
   });
-  return (subject, worker = versions[0]) => pageAt(urls.get(worker) as URL, subject);
+  return (subject, worker = versions[0]) => lockAt(urls.get(worker) as URL, subject);
 }
