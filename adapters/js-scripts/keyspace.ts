@@ -18,18 +18,18 @@ export interface Keyspace {
   /** Sends a message to all subscribers of the channel. */
   publish(channel: string, message: string): void;
   /**
-   * Whether the channel currently has a subscriber. If a keyspace implements this, a waiter stays queued for as long as it
-   * is subscribed. Otherwise its queue entry expires unless it sends heartbeats.
+   * Whether the channel currently has a subscriber. If a keyspace implements this, a waiter stays queued for as long as
+   * it is subscribed. Otherwise its queue entry expires unless it sends heartbeats.
    */
   hasSubscriber?(channel: string): boolean;
   /**
-   * For keyspaces where writes conflict: how many milliseconds a queue entry lasts beyond what its waiter asks for, for each
-   * other process in the queue. A heartbeat that arrives within that extra time writes nothing.
+   * For keyspaces where writes conflict: how many milliseconds a queue entry lasts beyond what its waiter asks for, for
+   * each other process in the queue. A heartbeat that arrives within that extra time writes nothing.
    */
   readonly queueSlack?: number;
   /**
-   * For keyspaces that can keep a sorted set as an object, which scripts then change in place. Other keyspaces keep it as
-   * JSON, so every script takes time in proportion to its size.
+   * For keyspaces that can keep a sorted set as an object, which scripts then change in place. Other keyspaces keep it
+   * as JSON, so every script takes time in proportion to its size.
    */
   getSorted?(key: string): SortedSet;
   setSorted?(key: string, value: SortedSet, px: number): void;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { useClientWorkers } from "../../support/cloudflare/client-workers.ts";
 import { seededRandom } from "../../support/random/random.ts";
-import { useClientWorkers } from "../../support/workers/client-workers.ts";
 
 const open = useClientWorkers("today");
 const callers = (length: number) => Array.from({ length }, (_, index) => `visitor ${index}`);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { objectFixture } from "../../support/workers/object-fixture.ts";
+import { objectFixture } from "../../support/cloudflare/object-fixture.ts";
 
 const fixture = objectFixture();
 

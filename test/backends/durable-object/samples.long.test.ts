@@ -1,8 +1,8 @@
 // Runs the examples from the docs in workerd, in real time and with their own `ttl` and `wait`.
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import { findSample } from "../../support/manual/samples.ts";
-import { type Sample, startD1Sample, startSample, walkthroughWorker } from "../../support/manual/worker-samples.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { type Sample, startD1Sample, startSample, walkthroughWorker } from "../../support/docs/worker-samples.ts";
 
 const LONG = { timeout: 120_000 };
 

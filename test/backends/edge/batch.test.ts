@@ -1,9 +1,9 @@
 // What the two forms of the Upstash adapter send from workerd. docs/upstash.md has these counts.
 import { expect, onTestFinished, test } from "vitest";
+import { LATEST_DATE, startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
-import { LATEST_DATE, startWorkerd, workerOf } from "../../support/workers/workerd.ts";
 import { bundle } from "./support/bundle.ts";
 
 const FORMS = { fetch: "upstash(REST)", client: "upstash(client)" };

@@ -4,12 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { build } from "esbuild";
 import { type Miniflare, type MiniflareOptions, Response } from "miniflare";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { root } from "../../support/manual/markdown.ts";
-import { findSample } from "../../support/manual/samples.ts";
-import { startD1Sample, startSample } from "../../support/manual/worker-samples.ts";
+import { DIRECT_SOCKET, startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
+import { root } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { startD1Sample, startSample } from "../../support/docs/worker-samples.ts";
 import { call } from "../../support/network/call.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
-import { DIRECT_SOCKET, startWorkerd, workerOf } from "../../support/workers/workerd.ts";
 
 /** Work that records whether two calls have overlapped. */
 function exclusiveWork() {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { figuresIn, read, sectionUnder, tableUnder } from "../../support/manual/markdown.ts";
-import type { Answer, Order } from "../../support/workers/entries/locks.ts";
-import { objectFixture } from "../../support/workers/object-fixture.ts";
+import type { Answer, Order } from "../../support/cloudflare/entries/locks.ts";
+import { objectFixture } from "../../support/cloudflare/object-fixture.ts";
+import { figuresIn, read, sectionUnder, tableUnder } from "../../support/docs/markdown.ts";
 
 const fixture = objectFixture();
 const options = { ttl: "10m", wait: "5m" } as const;

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Client } from "pg";
 import { expect, onTestFinished, test } from "vitest";
-import { root } from "../../support/manual/markdown.ts";
-import { samplesOf } from "../../support/manual/samples.ts";
+import { root } from "../../support/docs/markdown.ts";
+import { samplesOf } from "../../support/docs/samples.ts";
 import { start } from "../../support/processes/start.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 

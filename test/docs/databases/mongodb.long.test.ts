@@ -2,8 +2,8 @@ import { createRequire } from "node:module";
 import { createLocks } from "holdfast";
 import { mongodb } from "holdfast/mongodb";
 import { expect, onTestFinished, test } from "vitest";
+import { read } from "../../support/docs/markdown.ts";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
-import { read } from "../../support/manual/markdown.ts";
 import { type MongoServer, startMongo, startMongoReplicaSet } from "../../support/servers/mongodb.ts";
 
 test("the TTL in the example outlasts a primary that stops responding", { timeout: 300_000 }, async () => {

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { read, root } from "../../support/docs/markdown.ts";
+import { samplesOf } from "../../support/docs/samples.ts";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
-import { read, root } from "../../support/manual/markdown.ts";
-import { samplesOf } from "../../support/manual/samples.ts";
 import { start } from "../../support/processes/start.ts";
 import { startMongo } from "../../support/servers/mongodb.ts";
 

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks } from "holdfast";
 import { database } from "holdfast/database";
 import { expect, onTestFinished, test } from "vitest";
+import { read } from "../../support/docs/markdown.ts";
 import { createPool } from "../../support/drivers/mysql.ts";
-import { read } from "../../support/manual/markdown.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startMysql } from "../../support/servers/mysql.ts";
 

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { CLAIM, READ, TABLE, UPDATE } from "../../../examples/fencing/fenced-mysql.ts";
-import { read, root } from "../../support/manual/markdown.ts";
-import { samplesOf } from "../../support/manual/samples.ts";
+import { read, root } from "../../support/docs/markdown.ts";
+import { samplesOf } from "../../support/docs/samples.ts";
 import { start } from "../../support/processes/start.ts";
 import { startMysql } from "../../support/servers/mysql.ts";
 

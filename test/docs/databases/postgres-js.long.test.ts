@@ -3,7 +3,7 @@ import postgres from "postgres";
 import { expect, onTestFinished, test } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { createLocks } from "../../../src/index.ts";
-import { read, tableUnder } from "../../support/manual/markdown.ts";
+import { read, tableUnder } from "../../support/docs/markdown.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 

@@ -4,8 +4,8 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import * as flights from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
-import { read } from "../../support/manual/markdown.ts";
-import { exampleFileBody } from "../../support/manual/samples.ts";
+import { read } from "../../support/docs/markdown.ts";
+import { exampleFileBody } from "../../support/docs/samples.ts";
 import { noUnhandledRejections, outcome } from "../../support/outcome.ts";
 
 noUnhandledRejections();

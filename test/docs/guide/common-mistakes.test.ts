@@ -5,8 +5,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { database } from "../../../adapters/database.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
-import { AsyncFunction, sampleBody } from "../../support/manual/samples.ts";
-import { SimulatedApp } from "../../support/manual/simulated-app.ts";
+import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
+import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 

@@ -3,7 +3,7 @@ import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Lease } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing.ts";
-import { AsyncFunction, sampleBody } from "../../support/manual/samples.ts";
+import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 
 test("the verify() example skips its step and rejects if the lock was force-released", async () => {
   await using locks = createLocks(memory());

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
-import { sampleFunction } from "../../support/manual/samples.ts";
+import { sampleFunction } from "../../support/docs/samples.ts";
 
 test("the shutdown example in docs/production.md finishes twenty pending requests and refuses new ones", async () => {
   const locks = createLocks(memory());

@@ -4,7 +4,7 @@ import { Redis } from "ioredis";
 import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks } from "../../../src/index.ts";
-import { sampleExports } from "../../support/manual/samples.ts";
+import { sampleExports } from "../../support/docs/samples.ts";
 
 function clientAfterImport(env: object): Redis {
   const clients: Redis[] = [];

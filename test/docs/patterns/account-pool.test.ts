@@ -1,8 +1,8 @@
 /** Tests examples/patterns/account-pool.ts in virtual time. */
 import { expect, test, vi } from "vitest";
 import { isLockError } from "../../../src/index.ts";
-import { exampleFileBody } from "../../support/manual/samples.ts";
-import { type Instance, SimulatedApp } from "../../support/manual/simulated-app.ts";
+import { exampleFileBody } from "../../support/docs/samples.ts";
+import { type Instance, SimulatedApp } from "../../support/docs/simulated-app.ts";
 
 const sample = `${exampleFileBody("patterns/account-pool.ts")}
   return withAccount(locks, ["bot-1", "bot-2", "bot-3"], exportOrders);`;

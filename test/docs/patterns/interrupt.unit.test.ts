@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import type { interruptSignal } from "../../../examples/patterns/interrupt.ts";
 import type { Lease } from "../../../src/index.ts";
-import { exampleFileBody } from "../../support/manual/samples.ts";
+import { exampleFileBody } from "../../support/docs/samples.ts";
 import { MODES, virtualQueue } from "../../support/virtual/queue.ts";
 import { BLACK_HOLE } from "../../support/virtual/wire.ts";
 

@@ -1,8 +1,8 @@
 /** Runs examples/patterns/leader.ts while the backend or the leader's service fails, or its process is deployed. */
 import { once } from "node:events";
 import { expect, test, vi } from "vitest";
-import { exampleFileBody } from "../../support/manual/samples.ts";
-import { type Instance, SimulatedApp } from "../../support/manual/simulated-app.ts";
+import { exampleFileBody } from "../../support/docs/samples.ts";
+import { type Instance, SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "../recipes/service.ts";
 
 const RELAY = `${exampleFileBody("patterns/leader.ts")}await relayOutbox(locks, sendPending);`;

@@ -1,7 +1,7 @@
 /** Tests examples/patterns/lock-store.ts, with each call in a different process. */
 import { expect, test } from "vitest";
-import { exampleFileBody } from "../../support/manual/samples.ts";
-import { SimulatedApp } from "../../support/manual/simulated-app.ts";
+import { exampleFileBody } from "../../support/docs/samples.ts";
+import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { MINUTE } from "../recipes/service.ts";
 
 const SOURCE = exampleFileBody("patterns/lock-store.ts");

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
-import { AsyncFunction, findSample } from "../../support/manual/samples.ts";
+import { AsyncFunction, findSample } from "../../support/docs/samples.ts";
 
 test("the rate limit example stays within its limit per minute across all callers", async () => {
   const clock = virtualClock();

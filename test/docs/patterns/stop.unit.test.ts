@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { exampleFileBody } from "../../support/manual/samples.ts";
-import { SimulatedApp } from "../../support/manual/simulated-app.ts";
+import { exampleFileBody } from "../../support/docs/samples.ts";
+import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "../recipes/service.ts";
 
 type Sync = (work: { signal: AbortSignal }) => Promise<unknown>;

@@ -1,7 +1,7 @@
 /** Runs the recipes of docs/patterns.md in which one process acquires a lock and another releases it. */
 import { describe, expect, test } from "vitest";
-import { sampleBody } from "../../support/manual/samples.ts";
-import { SimulatedApp } from "../../support/manual/simulated-app.ts";
+import { sampleBody } from "../../support/docs/samples.ts";
+import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service } from "./service.ts";
 
 const PAGE = "docs/patterns.md";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
-import { sampleExports } from "../../support/manual/samples.ts";
+import { sampleExports } from "../../support/docs/samples.ts";
 
 test("the Worker that releases in the background responds while the lock is still held", async () => {
   const store = memory();

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
-import { sampleExports } from "../../support/manual/samples.ts";
+import { sampleExports } from "../../support/docs/samples.ts";
 
 test("the Next.js example creates one store in development, however often its module is evaluated", async () => {
   const createStore = vi.fn(() => memory());

@@ -1,7 +1,7 @@
 /** Runs the consumers of docs/job-queues.md, with stand-ins for the queues, while their work fails. */
 import { describe, expect, test } from "vitest";
-import { sampleBody } from "../../support/manual/samples.ts";
-import { SimulatedApp } from "../../support/manual/simulated-app.ts";
+import { sampleBody } from "../../support/docs/samples.ts";
+import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
 
 /** Each `deliver` hands the consumer one job of the same customer, and returns "done" or "retry". */

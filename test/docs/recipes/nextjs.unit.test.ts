@@ -5,7 +5,7 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, isLockError, type Locks, type Transport } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
-import { sampleExports } from "../../support/manual/samples.ts";
+import { sampleExports } from "../../support/docs/samples.ts";
 
 type Work = (lease: { signal: AbortSignal }) => Promise<unknown>;
 

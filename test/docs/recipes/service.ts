@@ -1,5 +1,5 @@
 /** The other party of a recipe: a service in virtual time that can be slow, hang, or resolve with an error. */
-import type { SimulatedApp } from "../../support/manual/simulated-app.ts";
+import type { SimulatedApp } from "../../support/docs/simulated-app.ts";
 
 export const MINUTE = 60_000;
 

@@ -1,7 +1,7 @@
 /** Runs the recipes of docs/single-flight.md while their service fails, their process is deployed or data changes. */
 import { describe, expect, test } from "vitest";
-import { sampleBody } from "../../support/manual/samples.ts";
-import { SimulatedApp } from "../../support/manual/simulated-app.ts";
+import { sampleBody } from "../../support/docs/samples.ts";
+import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
 
 const PAGE = "docs/single-flight.md";

@@ -1,7 +1,7 @@
 /** Runs the webhook handler of docs/fencing.md while the payment provider fails or other code pays too. */
 import { expect, test } from "vitest";
-import { sampleBody } from "../../support/manual/samples.ts";
-import { SimulatedApp } from "../../support/manual/simulated-app.ts";
+import { sampleBody } from "../../support/docs/samples.ts";
+import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service } from "./service.ts";
 
 const PAID = { value: "receipt" };

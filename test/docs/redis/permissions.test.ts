@@ -5,7 +5,7 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { createLocks, isLockError, type LockEvent, type Transport } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { read, tableUnder } from "../../support/manual/markdown.ts";
+import { read, tableUnder } from "../../support/docs/markdown.ts";
 import { outcome } from "../../support/outcome.ts";
 import { type RespClient, replyText, respClient } from "../../support/redis/resp.ts";
 import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";

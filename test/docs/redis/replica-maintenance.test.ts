@@ -7,7 +7,7 @@ import { describe, type TestContext, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, isLockError, type Lease, type Locks, type Transport } from "../../../src/index.ts";
 import { type Quorum, quorum } from "../../../src/quorum.ts";
-import { inlineCode, read, sectionUnder, tableUnder } from "../../support/manual/markdown.ts";
+import { inlineCode, read, sectionUnder, tableUnder } from "../../support/docs/markdown.ts";
 import { noUnhandledRejections } from "../../support/outcome.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";

@@ -2,8 +2,8 @@ import { Redis } from "ioredis";
 import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
+import { AsyncFunction, findSample } from "../../support/docs/samples.ts";
 import { startDeployment } from "../../support/failover/deployment.ts";
-import { AsyncFunction, findSample } from "../../support/manual/samples.ts";
 
 const PAGE = "docs/redis-failovers.md";
 

@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
 import { transform } from "esbuild";
-import { type Block, root } from "../../support/manual/markdown.ts";
+import { type Block, root } from "../../support/docs/markdown.ts";
 import { NODE_CRON, SOURCES } from "./type-check.ts";
 
 /** An example's page and line, and the URL of its module. */
@@ -28,7 +28,7 @@ async function runnable(code: string): Promise<string> {
   return (
     before +
     plain
-      .replace(/from "(?:ioredis|redis|@vercel\/functions)"/g, from(join(root, "test/support/manual/fake-clients.ts")))
+      .replace(/from "(?:ioredis|redis|@vercel\/functions)"/g, from(join(root, "test/support/docs/fake-clients.ts")))
       .replace(/from "(holdfast[/\w-]*)"/g, (_, name) => from(SOURCES[name] ?? "nowhere"))
       .replace(/from "mongodb"/g, from(join(root, "test/support/drivers/mongodb.ts")))
       // A global `Deno` would make other packages mistake the runtime.

@@ -6,7 +6,7 @@ import { mock } from "node:test";
 import { parentPort, workerData } from "node:worker_threads";
 import { command } from "../../../adapters/command.ts";
 import { createLocks } from "../../../src/index.ts";
-import { objects, REDIS_URL, Redis, type Send, server, servers } from "../../support/manual/fake-clients.ts";
+import { objects, REDIS_URL, Redis, type Send, server, servers } from "../../support/docs/fake-clients.ts";
 import type { Ended, Program } from "./programs.ts";
 
 const { programs, callers } = workerData as { programs: Program[]; callers: number };

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Block, blocksOf, examples, pages, root } from "../../support/manual/markdown.ts";
+import { type Block, blocksOf, examples, pages, root } from "../../support/docs/markdown.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { programOf, runPrograms } from "./programs.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { blocksOf, pages } from "../../support/manual/markdown.ts";
+import { blocksOf, pages } from "../../support/docs/markdown.ts";
 import { programOf, runPrograms } from "./programs.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "holdfast-twenty-"));

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type Block, read, root } from "../../support/manual/markdown.ts";
+import { type Block, read, root } from "../../support/docs/markdown.ts";
 
 /** Maps each subpath of the package to its source file. */
 export const SOURCES: Record<string, string> = Object.fromEntries(
@@ -51,7 +51,7 @@ export function typeCheck(samples: Block[], options: object = {}): string {
         mongodb: [join(root, "test/backends/mongodb/node_modules/mongodb/mongodb.d.ts")],
         "mysql2/promise": [join(root, "test/backends/database/node_modules/mysql2/promise.d.ts")],
         "node-cron": [NODE_CRON.replace(".js", ".d.ts")],
-        "@vercel/functions": [join(root, "test/support/manual/fake-clients.ts")],
+        "@vercel/functions": [join(root, "test/support/docs/fake-clients.ts")],
       },
       ...options,
     };

@@ -1,7 +1,7 @@
 /** Tests the examples that people copy against slow work, killed processes and Redis outages. */
 import { describe, expect, test, vi } from "vitest";
-import { sampleBody } from "../../support/manual/samples.ts";
-import { type Instance, SimulatedApp } from "../../support/manual/simulated-app.ts";
+import { sampleBody } from "../../support/docs/samples.ts";
+import { type Instance, SimulatedApp } from "../../support/docs/simulated-app.ts";
 
 test("the production setup logs an outage while the call is still waiting", async () => {
   const app = new SimulatedApp();

@@ -5,7 +5,7 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { lostError } from "../../../src/core/hold/lost.ts";
 import { createLocks } from "../../../src/index.ts";
-import { read } from "../../support/manual/markdown.ts";
+import { read } from "../../support/docs/markdown.ts";
 import { rejection } from "../../support/outcome.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 

@@ -11,7 +11,7 @@ import {
   sectionUnder,
   tableUnder,
   UPGRADING,
-} from "../../support/manual/markdown.ts";
+} from "../../support/docs/markdown.ts";
 import { virtualQueue } from "../../support/virtual/queue.ts";
 
 const headings = new Map<string, ReturnType<typeof headingsOf>>();

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { oneLock } from "../../../scripts/pictures/one-lock.ts";
 import { lease, minHold, stalledHolder } from "../../../scripts/pictures/timelines.ts";
 import { waits } from "../../../scripts/pictures/waits.ts";
-import { read } from "../../support/manual/markdown.ts";
+import { read } from "../../support/docs/markdown.ts";
 
 test("the images match what `npm run pictures` generates from the current code and figures", async () => {
   expect(read("docs/images/one-lock.svg")).toBe(await oneLock());

@@ -1,7 +1,7 @@
 /** Checks the docstrings, and the files that are generated from them and from docs/index.md. */
 import { expect, test } from "vitest";
 import { parts } from "../../../docs/.vitepress/contents.ts";
-import { pages, root, UPGRADING } from "../../support/manual/markdown.ts";
+import { pages, root, UPGRADING } from "../../support/docs/markdown.ts";
 import { runCommand } from "../../support/processes/command.ts";
 import { publicApi } from "./public-api.ts";
 

@@ -7,8 +7,8 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { exampleFiles } from "../../../docs/.vitepress/examples.ts";
 import { keyOf, SEARCH_WORDS, search } from "../../../docs/.vitepress/search.ts";
+import { blocksOf, generatedPages, headingsOf, pages, read, root } from "../../support/docs/markdown.ts";
 import { chromiumArguments, findChromium } from "../../support/install/chromium.ts";
-import { blocksOf, generatedPages, headingsOf, pages, read, root } from "../../support/manual/markdown.ts";
 import { runCommand } from "../../support/processes/command.ts";
 
 const BASE = "/holdfast/";

@@ -1,7 +1,7 @@
 /** Compares the versions in docs/versions.md with those that the tests install. */
 import { expect, test } from "vitest";
+import { read, sectionUnder, tableUnder } from "../../support/docs/markdown.ts";
 import { SERVERS } from "../../support/install/server-versions.ts";
-import { read, sectionUnder, tableUnder } from "../../support/manual/markdown.ts";
 
 const PAGE = read("docs/versions.md");
 const HEADING = "Supported versions";

@@ -12,7 +12,7 @@ import {
 import { type Quorum, quorum } from "../../../src/quorum.ts";
 import { type SingleFlightOptions, singleFlight } from "../../../src/single-flight.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
-import { read, tableUnder } from "../../support/manual/markdown.ts";
+import { read, tableUnder } from "../../support/docs/markdown.ts";
 import { outcome } from "../../support/outcome.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { type RestServer, startRestServer } from "../../support/upstash/server.ts";

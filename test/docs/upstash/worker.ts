@@ -1,6 +1,6 @@
 import { Response } from "miniflare";
 import { onTestFinished } from "vitest";
-import { type Sample, startSample, walkthroughWorker } from "../../support/manual/worker-samples.ts";
+import { type Sample, startSample, walkthroughWorker } from "../../support/docs/worker-samples.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
 

@@ -4,7 +4,7 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
-import { AsyncFunction, sampleBody, sampleExports } from "../../support/manual/samples.ts";
+import { AsyncFunction, sampleBody, sampleExports } from "../../support/docs/samples.ts";
 
 const cached = (locks: Locks, value: string) => singleFlight(locks, "cached", { keep: "1h" }, () => value);
 

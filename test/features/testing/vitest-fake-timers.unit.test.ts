@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { dateClock, faulty } from "../../../src/testing.ts";
-import { AsyncFunction, sampleBody } from "../../support/manual/samples.ts";
+import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

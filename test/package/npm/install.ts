@@ -2,7 +2,7 @@
 import { readdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { samplesOf } from "../../support/manual/samples.ts";
+import { samplesOf } from "../../support/docs/samples.ts";
 import { node } from "../../support/processes/nodes.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { emptyFolder, run } from "./support/run.ts";

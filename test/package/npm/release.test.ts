@@ -4,7 +4,7 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import configs from "../../../tsup.config.ts";
-import { pages, read } from "../../support/manual/markdown.ts";
+import { pages, read } from "../../support/docs/markdown.ts";
 import { node } from "../../support/processes/nodes.ts";
 import { type Manifest, root } from "./support/project.ts";
 import { emptyFolder, run } from "./support/run.ts";

@@ -1,8 +1,8 @@
 /** Workers and their Durable Objects are deployed separately. These tests hang if a waiter is never notified. */
 import { describe, expect, test } from "vitest";
+import { useClientWorkers } from "../../support/cloudflare/client-workers.ts";
+import type { LockRequest } from "../../support/cloudflare/entries/clients.ts";
 import { until } from "../../support/until.ts";
-import { useClientWorkers } from "../../support/workers/client-workers.ts";
-import type { LockRequest } from "../../support/workers/entries/clients.ts";
 
 const VERSIONS = ["today", "d8d891c"] as const;
 const open = useClientWorkers(...VERSIONS);

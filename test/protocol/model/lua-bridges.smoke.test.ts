@@ -7,7 +7,7 @@ import { fuzz } from "../../support/random/fuzz.ts";
 import { type RespClient, RespError, respClient } from "../../support/redis/resp.ts";
 import { TOKENS } from "./commands.ts";
 import { compare, OF_MEMORY } from "./compare.ts";
-import { allOf, keysOf } from "./ports.ts";
+import { allOf, keysOf } from "./js-scripts.ts";
 
 /** Each field is a Lua expression. */
 interface Bridge {

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { bundleWithDist } from "../../../support/workers/bundle.ts";
+import { bundleWithDist } from "../../../support/cloudflare/bundle.ts";
 
 const resolveDir = fileURLToPath(new URL("../workers", import.meta.url));
 

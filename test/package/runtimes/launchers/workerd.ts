@@ -1,4 +1,4 @@
-import { startWorkerd, workerOf } from "../../../support/workers/workerd.ts";
+import { startWorkerd, workerOf } from "../../../support/cloudflare/workerd.ts";
 import { bundle, nodeModules } from "../compile.ts";
 import type { Result } from "../suite/environment.ts";
 import { nodePaths, place, print, versionOf } from "./main.ts";

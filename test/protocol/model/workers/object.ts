@@ -1,7 +1,7 @@
 import { NamedObject } from "../../../../adapters/durable-object/object.ts";
 import { OPERATIONS } from "../../../../adapters/durable-object/operations.ts";
 import type { LocksNamespace } from "../../../../adapters/durable-object.ts";
-import { type Run, runPorts } from "../ports.ts";
+import { type Run, runPorts } from "../js-scripts.ts";
 
 interface State {
   storage: { kv: { list(): Iterable<[key: string, entry: [value: string, expires: number]]> } };

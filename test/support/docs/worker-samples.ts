@@ -1,8 +1,8 @@
 import { type Request, Response } from "miniflare";
 import { onTestFinished } from "vitest";
+import { bundleWorker } from "../cloudflare/bundle.ts";
+import { QUIET, startWorkerd, workerOf } from "../cloudflare/workerd.ts";
 import { storageFolder } from "../servers/storage-folder.ts";
-import { bundleWorker } from "../workers/bundle.ts";
-import { QUIET, startWorkerd, workerOf } from "../workers/workerd.ts";
 import { root } from "./markdown.ts";
 import { findSample } from "./samples.ts";
 
