@@ -12,9 +12,12 @@ import { ClientClock } from "./world/clock.ts";
 import { randomOf } from "./world/random.ts";
 import { Timeline } from "./world/timeline.ts";
 
-/** Runs one of the simulator's scripts, and returns its exit code and output. */
-async function runScript(script: string, ...args: string[]): Promise<{ code: number | null; output: string }> {
-  const { code, stdout, stderr } = await tryCommand(process.execPath, [`${import.meta.dirname}/${script}`, ...args]);
+const MAIN = `${import.meta.dirname}/main.ts`;
+const WITH_BUG = ["--import", `${import.meta.dirname}/runner/shortening.ts`, MAIN];
+
+/** Runs Node.js, and returns its exit code and output. */
+async function runScript(...args: string[]): Promise<{ code: number | null; output: string }> {
+  const { code, stdout, stderr } = await tryCommand(process.execPath, args);
   return { code, output: `${stdout}${stderr}` };
 }
 
@@ -28,14 +31,20 @@ test("a seed gives the same history regardless of earlier runs, recording or pro
     expect(unwritten.tally, `seed ${seed}`).toEqual(first.tally);
   }
   const { digest, lines } = await simulate(planOf(12), true);
-  const { code, output } = await runScript("main.ts", "--seed", "12");
+  const { code, output } = await runScript(MAIN, "--seed", "12");
   expect(code).toBe(0);
   expect(output).toContain(lines.join("\n"));
   expect(output).toContain(digest.slice(0, 16));
 });
 
+test("a failing batch prints the options that replay its seeds", async () => {
+  const options = "--regime broken --contended";
+  const { output } = await runScript(...WITH_BUG, "--from", "1", "--seeds", "1", ...options.split(" "));
+  expect(output).toContain(`npm run simulate -- ${options} --seed N`);
+});
+
 test("a failing seed shrinks to a smaller plan that reproduces the failure on its own", async () => {
-  const { code, output } = await runScript("runner/shortening.ts", "--seed", "3");
+  const { code, output } = await runScript(...WITH_BUG, "--seed", "3");
   expect(code).toBe(1);
   const [, invariant] = /breaks invariant (\d+)/.exec(output) ?? [];
   const [, before, after] = /shrunk from (\d+) parts to (\d+)/.exec(output) ?? [];
@@ -44,13 +53,13 @@ test("a failing seed shrinks to a smaller plan that reproduces the failure on it
   await using folder = await mkdtempDisposable(join(tmpdir(), "holdfast-plan-"));
   const plan = join(folder.path, "plan.json");
   writeFileSync(plan, output.slice(output.indexOf("{\n"), output.indexOf("\n}\n") + 2));
-  const again = await runScript("runner/shortening.ts", "--plan", plan);
+  const again = await runScript(...WITH_BUG, "--plan", plan);
   expect(again.code).toBe(1);
   expect(again.output).toContain(`breaks invariant ${invariant}`);
 });
 
 test("seeds are split across processes, and the report lists failures and missing coverage", async () => {
-  const { code, output } = await runScript("main.ts", "--seeds", "12");
+  const { code, output } = await runScript(MAIN, "--seeds", "12");
   expect(output).toMatch(/^12 seeds in /m);
   expect(output).toMatch(/^ok {3}kept {4}1 /m);
   // Twelve seeds are too few to cover every fault and branch.
@@ -74,7 +83,7 @@ test.each([
   [["--stores", "1,3"], "cannot combine"],
   [["--seats", "3"], "--seats"],
 ])("rejects the arguments %j", async (args, message) => {
-  const { code, output } = await runScript("main.ts", ...args);
+  const { code, output } = await runScript(MAIN, ...args);
   expect(code).not.toBe(0);
   expect(output).toContain(message);
 });
