@@ -44,10 +44,11 @@ export function withReplicas(plain: Transport, replicas: Replicas, origin: Origi
   OF_CLIENTS.set(origin.client, connection);
 
   const openRequests = new OpenRequests();
-  const confirmed = scripted((args) => connection.send(args, replicas), openRequests);
+  const confirmed = scripted(connection, (args) => connection.send(args, replicas), openRequests);
   // A release uses the same connection, so that it cannot overtake the request that it cleans up.
-  const unconfirmed = scripted((args) => connection.send(args, 0), openRequests);
+  const unconfirmed = scripted(connection, (args) => connection.send(args, 0), openRequests);
   const confirmedIfGranted = scripted(
+    connection,
     (args) => connection.send(args, replicas, (reply) => Number(reply) > 1),
     openRequests,
   );
