@@ -10,6 +10,7 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { upstash } from "../../../adapters/upstash.ts";
+import { createLocks } from "../../../src/index.ts";
 
 // None of these clients connects.
 const REST = { url: "https://x.invalid", token: "token" };
@@ -29,7 +30,7 @@ describe.each<[string, (options: never) => unknown, string[]]>([
 ])("%s()", (name, adapter, ownOptions) => {
   const withOptions = (options: unknown) => () => adapter(options as never);
 
-  test.each(["prefix", "replica"])("rejects %s, which it would ignore", (option) => {
+  test.each(["prefix", "fair", "replica", ...ownOptions.map((option) => `${option}Name`)])("rejects %s, which it would ignore", (option) => {
     expect(withOptions({ [option]: "all" })).toThrow(`${name}() does not accept the option "${option}"`);
   });
 
@@ -42,4 +43,20 @@ describe.each<[string, (options: never) => unknown, string[]]>([
     for (const options of [undefined, {}, { prefix: undefined }, 1, ...wider])
       expect(withOptions(options)).not.toThrow();
   });
+
+  test("accepts another adapter's option, and a wider configuration without any of its own", () => {
+    expect(withOptions({ wakeups: false })).not.toThrow();
+    expect(withOptions({ region: "eu", prefix: "staging:" })).not.toThrow();
+  });
+});
+
+test.each<[string, () => unknown]>([
+  ["a URL and a token", () => ({ ...REST, retry: false })],
+  ["an environment", () => ENV],
+  ["an @upstash/redis client", () => new UpstashRedis(REST)],
+  ["an ioredis client", () => new Redis({ lazyConnect: true })],
+  ["a node-redis client", () => createClient()],
+])("memory() can mock an adapter that is given %s", async (_, argument) => {
+  const locks = createLocks(memory(argument() as never));
+  expect(await locks.request("job", () => "ran")).toBe("ran");
 });
