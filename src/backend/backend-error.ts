@@ -3,7 +3,7 @@ import { LockBackendError } from "../api/errors.ts";
 import type { Transport } from "../api/transport.ts";
 import { classify, type Failure } from "./failures.ts";
 import { truncate } from "./redact.ts";
-import { classifyRedis } from "./redis-errors.ts";
+import { classifyRedis, UNREACHABLE } from "./redis-errors.ts";
 
 /** What a request was sent to: one adapter, or the servers of a quorum. */
 export interface Backend {
@@ -11,7 +11,6 @@ export interface Backend {
   readonly servers?: readonly Backend[];
 }
 
-const UNREACHABLE = "Check that Redis is running and the URL is correct";
 const STUCK = `${UNREACHABLE}. If this persists after a failover, reconnect the client, which ioredis does with "socketTimeout"`;
 
 /** A quorum has the name and advice of its servers, unless they differ. */
