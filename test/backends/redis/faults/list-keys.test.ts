@@ -3,6 +3,7 @@ import { Redis } from "ioredis";
 import { expect, inject, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../../src/index.ts";
+import { namesOf } from "../../../support/lock-names.ts";
 import { startTcpProxy } from "../../../support/network/tcp-proxy.ts";
 import { failsWith } from "../../../support/outcome.ts";
 import { sendOnce } from "../../../support/redis/resp.ts";
@@ -10,8 +11,6 @@ import { CLIENTS, tcpClient } from "../../../support/redis/tcp-clients.ts";
 import { startRedis } from "../../../support/servers/redis.ts";
 
 const SCRIPT_WITHOUT_KEYS = /\r\neval(sha)?\r\n\$\d+\r\n[^\r]*\r\n\$1\r\n0\r\n/i;
-
-const namesOf = (locks: Locks) => Array.fromAsync(locks.list(), ({ name }) => name);
 
 function locksAt(url: string, prefix: string): Locks {
   const client = new Redis(url);
