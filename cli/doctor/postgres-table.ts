@@ -1,3 +1,4 @@
+import { HAS_CITUS, IS_CITUS_WORKER } from "../../adapters/database/postgres/sql.ts";
 import type { PostgresConnection } from "../connect/connection.ts";
 import { DATABASES, type Server } from "../connect/servers.ts";
 import type { Finding } from "./findings.ts";
@@ -10,6 +11,7 @@ interface TableState {
   has_row_security: boolean;
   can_create: boolean;
   is_published: boolean;
+  has_citus: boolean | null;
   lacks_usage: boolean;
   /** The table privileges that the role lacks, separated by commas. */
   lacks: string | null;
@@ -25,6 +27,7 @@ const STATE = `SELECT quote_ident(current_user) AS role,
   row_security_active(class.oid) AS has_row_security,
   coalesce(has_schema_privilege(space.oid, 'CREATE'), has_database_privilege(current_database(), 'CREATE')) AS can_create,
   EXISTS (SELECT FROM pg_publication WHERE puballtables) AS is_published,
+  ${HAS_CITUS} AS has_citus,
   NOT has_schema_privilege(space.oid, 'USAGE') AS lacks_usage,
   (SELECT string_agg(privilege, ', ') FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege
     WHERE NOT has_table_privilege(class.oid, privilege)) AS lacks,
@@ -34,6 +37,13 @@ const STATE = `SELECT quote_ident(current_user) AS role,
 FROM (SELECT) AS one
   LEFT JOIN pg_namespace AS space ON nspname = $1::text
   LEFT JOIN pg_class AS class ON relnamespace = space.oid AND relname = $2::text`;
+
+const CITUS_WORKER: Finding = {
+  check: "table",
+  status: "fail",
+  found: "this is a Citus worker, and each node with its own lock table can grant the same lock",
+  advice: "Connect only to the coordinator",
+};
 
 /** The parts of the table's name, which the adapter has already validated. */
 export function tableOf({
@@ -50,6 +60,11 @@ export async function checkTable({
 }: PostgresConnection): Promise<{ findings: Finding[]; noTrial: string | undefined }> {
   const { name, schema, bare } = tableOf(server);
   const [state] = (await query<TableState>(STATE, schema, bare)) as [TableState];
+  if (state.has_citus) {
+    const [node] = await query<{ is_worker: boolean }>(`SELECT ${IS_CITUS_WORKER} AS is_worker`);
+    if (node?.is_worker) return { findings: [CITUS_WORKER], noTrial: undefined };
+  }
+
   if (!state.exists) return { findings: [missing(state, name)], noTrial: "because that would create the table" };
 
   const noTrial = state.lacks ? "because its row could not be deleted" : undefined;

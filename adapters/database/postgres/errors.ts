@@ -12,6 +12,7 @@ const ADVICE: readonly Advice[] = [
   [/^42501/, `Grant ${PERMISSIONS}`],
   [/^42703/, Hint.otherTable],
   [/^22P05/, "Use only characters from the database's encoding in lock names"],
+  [/^HF005/, "Connect only to the coordinator"],
   [/^54000/, Hint.tooLarge, "too-large"],
   [/after calling end|^CONNECTION_ENDED/, Hint.closed],
   [/^25006/, "Connect to the primary, because a replica cannot grant locks", "transient"],
