@@ -35,6 +35,23 @@ describe("conformance, with hostile client defaults", () =>
 keepsNamesApart(store);
 readsFormat1(store);
 
+// The short form of sharded.long.test.ts.
+test("the first lock works if reads return nothing until a write, as in a new sharded database", async () => {
+  const { db, name } = setUp();
+  let hasDatabase = false;
+  async function command(command: object, options?: object): Promise<unknown> {
+    if (!("aggregate" in command)) hasDatabase = true;
+    return hasDatabase ? db.command(command, options) : { cursor: { firstBatch: [] } };
+  }
+  await using locks = createLocks(mongodb({ command }, { collection: name }), { commandTimeout: "30s" });
+
+  expect((await locks.query("a")).held).toBe(false);
+  expect(hasDatabase).toBe(false);
+
+  await locks.acquire("a");
+  expect((await locks.query("a")).held).toBe(true);
+});
+
 test("names stay apart in a collection whose collation ignores case, accents, spaces and leading zeros", async () => {
   const { db, name, transport } = setUp();
   const collation = { locale: "en", strength: 1, alternate: "shifted", numericOrdering: true };
