@@ -3,12 +3,12 @@ import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { command } from "../../../adapters/command.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
-import { namesOf } from "../../support/lock-names.ts";
 import { CLUSTERS, LISTENERS } from "../../support/redis/clients.ts";
 import { switchToEvalsha } from "../../support/redis/evalsha.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
 import { type RedisCluster, type RedisServer, startOwnCluster } from "../../support/servers/redis.ts";
 import { type Pair, startPair } from "../../support/servers/redis-replica.ts";
+import { namesIn } from "../../support/stores/store.ts";
 import { CLIENTS as REPLICA_CLIENTS } from "./replicas/clients.ts";
 
 let pair: Pair;
@@ -23,7 +23,7 @@ async function sourcesSentBy(newTransport: () => Transport, servers: RedisServer
   for (const { url } of servers) await sendOnce(url, "CONFIG", "RESETSTAT");
 
   const locks = createLocks(newTransport());
-  expect(await locks.request("job", () => namesOf(locks))).toEqual(["job"]);
+  expect(await locks.request("job", () => namesIn(locks))).toEqual(["job"]);
   await locks.close();
 
   const statistics = await Promise.all(servers.map(({ url }) => sendOnce(url, "INFO", "commandstats")));
