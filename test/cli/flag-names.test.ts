@@ -14,8 +14,11 @@ test.concurrent.each([
   expect(code).toBe(2);
 });
 
-test.concurrent("the error for the TTL of lock names its argument", async () => {
-  expect((await holdfast(["lock", "x", "soon", ...HERE])).stderr).toContain("MS must be");
+test.concurrent.each([
+  ["lock", "x", "soon"],
+  ["extend", "x", "tAAAAAAAAAAAAAAAAAAAAAA", "2d"],
+])("the error for the TTL of %s names its argument", async (...words) => {
+  expect((await holdfast([...words, ...HERE])).stderr).toContain("MS must be");
 });
 
 test.concurrent("a held lock is only a reason to increase --wait if the caller waited", async () => {
