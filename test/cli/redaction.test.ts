@@ -1,0 +1,64 @@
+import { expect, test } from "vitest";
+import { serversOf } from "../../cli/connect/redis-address.ts";
+import { scrub } from "../../cli/connect/servers.ts";
+import { serveHttp } from "../support/network/http.ts";
+import { closedLater, ownRedis, runInSharedProcess, startsProcesses } from "./support.ts";
+
+startsProcesses();
+
+const RARE = "x7Qp-2LmZ";
+
+const withPassword = (url: string, password: string) => ({ REDIS_URL: url.replace("//", `//:${password}@`) });
+
+test("a rejected login reads the same if the password is one of its words", async () => {
+  const { url, client } = await ownRedis();
+  await client.send("CONFIG", "SET", "requirepass", "another");
+
+  for (const command of ["status", "doctor"]) {
+    const expected = await runInSharedProcess([command], withPassword(url, RARE));
+    expect(expected.code).toBe(3);
+    for (const password of ["redis", "password", "127"]) {
+      expect(await runInSharedProcess([command], withPassword(url, password))).toEqual(expected);
+    }
+  }
+});
+
+test("the library's errors keep a common word, but not a password that cannot be a coincidence", async () => {
+  const { url, client } = await ownRedis();
+  await client.send("ACL", "SETUSER", "default", ">lock", `>${RARE}`);
+  await client.send("SET", `lock:${RARE}`, "other");
+  const lock = (password: string) => runInSharedProcess(["lock", RARE, "--wait", "0"], withPassword(url, password));
+
+  expect(await lock("lock")).toMatchObject({ code: 1, stderr: expect.stringContaining(`lock "${RARE}"`) });
+  expect(await lock(RARE)).toMatchObject({ code: 1, stderr: expect.stringContaining('lock "<secret>"') });
+});
+
+test.for([["lock", "job", "--wait", "1s"], ["status", "--json"], ["doctor"]])(
+  "%s redacts even a common word if a server repeats it",
+  async (words) => {
+    const token = "tiger";
+    let answersPing = false;
+    const gateway = closedLater(
+      await serveHttp(async (_, command, response) => {
+        const isPing = command.includes("PING");
+        const body = isPing && answersPing ? { result: "PONG" } : { error: `LOADING the data of ${token}` };
+        response.end(JSON.stringify(body));
+      }),
+    );
+
+    for (answersPing of [false, true]) {
+      const env = withPassword(gateway.url, token);
+      const { stdout, stderr } = await runInSharedProcess([...words, "--timeout", "1s"], env);
+      expect(stdout + stderr).toContain("the data of <secret>");
+      expect(stdout + stderr).not.toContain(token);
+    }
+  },
+);
+
+test.for([
+  ["getaddrinfo ENOTFOUND redis", "getaddrinfo ENOTFOUND redis"],
+  ["getaddrinfo ENOTFOUND redis.other", "getaddrinfo ENOTFOUND <secret>.other"],
+  ["WRONGPASS invalid username-password pair: redis", "WRONGPASS invalid username-password pair: <secret>"],
+] as const)("if the password is the hostname, %j is printed as %j", ([text, printed]) => {
+  expect(scrub(text, serversOf(["redis://:redis@redis:6379"], {}))).toBe(printed);
+});
