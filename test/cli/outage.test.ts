@@ -1,5 +1,5 @@
 import { test } from "vitest";
-import { fresh, PREFIX, shared, start, startProxyTo, startsProcesses } from "./support.ts";
+import { fresh, holdfast, ownRedis, PREFIX, shared, start, startProxyTo, startsProcesses } from "./support.ts";
 
 startsProcesses();
 
@@ -41,3 +41,16 @@ test.concurrent.for([
     else expect(JSON.parse(stderr)).toEqual({ event: "retrying", name, message: expect.stringContaining(name) });
   },
 );
+
+test("run warns about a quorum's split votes even with --quiet, but not about a holder", async ({ expect }) => {
+  const servers = await Promise.all([ownRedis(), ownRedis(), ownRedis()]);
+  const flags = [...servers.flatMap(({ url }) => ["--redis", url]), "--max-ttl", "0", "--wait", "0", "--quiet"];
+  for (const { client, port } of servers.slice(1)) {
+    await client.send("SET", "lock:split", `vote ${port}`, "PX", "60000");
+    await client.send("SET", "lock:held", "holder", "PX", "60000");
+  }
+
+  const run = (name: string) => holdfast(["run", name, ...flags, "--", "true"]);
+  expect(await run("split")).toMatchObject({ code: 1, stderr: expect.stringContaining("the votes were split") });
+  expect(await run("held")).toMatchObject({ code: 1, stderr: "" });
+});
