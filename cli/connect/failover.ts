@@ -1,0 +1,92 @@
+import type { Transport } from "holdfast";
+import { connect } from "./connect.ts";
+import type { Connection } from "./connection.ts";
+
+/** What ioredis reports when a primary has become a replica or has gone silent. */
+const MAY_HAVE_MOVED = /READONLY|^Command timed out/;
+
+/**
+ * Replaces a Redis connection whose server may no longer be the primary, because only a new connection finds the new
+ * one. The other backends' clients do this themselves.
+ *
+ * The old connection stays in use until the new one is ready. ioredis's `socketTimeout` and `reconnectOnError` close it
+ * first, which without an offline queue fails the next renewal, and hides READONLY behind a connection error.
+ */
+export function followingFailovers(first: Connection, timeout: number): Connection {
+  if (first.server.kind !== "tcp") return first;
+
+  const follower = new Follower(first, timeout);
+  const transport: Transport = {
+    ...first.transport,
+    set: (...args) => follower.send((current) => current.set(...args)),
+    eval: (...args) => follower.send((current) => current.eval(...args)),
+    deleteIf: (...args) => follower.send((current) => (current as Required<Transport>).deleteIf(...args)),
+  };
+  return { ...first, transport, close: () => follower.close() };
+}
+
+class Follower {
+  readonly #timeout: number;
+  /** For each request that has not settled, a function that sends it over the current connection. */
+  readonly #pending = new Set<() => void>();
+  #current: Connection;
+  #needsReplacement = false;
+  #isReplacing = false;
+  #isClosed = false;
+
+  constructor(first: Connection, timeout: number) {
+    this.#current = first;
+    this.#timeout = timeout;
+  }
+
+  /** Sends a request, and repeats it if the connection is replaced first. The protocol tolerates duplicates. */
+  send<T>(request: (transport: Transport) => Promise<T>): Promise<T> {
+    let sendOnCurrent: () => void;
+    const response = new Promise<T>((resolve, reject) => {
+      sendOnCurrent = () => {
+        const connection = this.#current;
+        request(connection.transport).then(resolve, (error: Error) => {
+          if (connection !== this.#current) return;
+
+          reject(error);
+          if (MAY_HAVE_MOVED.test(error.message)) void this.#replace();
+        });
+      };
+
+      this.#pending.add(sendOnCurrent);
+      sendOnCurrent();
+    });
+    return response.finally(() => this.#pending.delete(sendOnCurrent));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#current.close();
+  }
+
+  /** Opens one connection at a time. If that fails, it only tries again for a request that has failed since. */
+  async #replace(): Promise<void> {
+    this.#needsReplacement = true;
+    if (this.#isReplacing) return;
+
+    this.#isReplacing = true;
+    while (this.#needsReplacement && !this.#isClosed) {
+      this.#needsReplacement = false;
+      const next = await connect(this.#current.server, this.#timeout);
+      await next.ready().then(() => this.#switchTo(next), next.close);
+    }
+    this.#isReplacing = false;
+  }
+
+  #switchTo(next: Connection): void {
+    if (this.#isClosed) {
+      next.close();
+      return;
+    }
+
+    this.#current.close();
+    this.#current = next;
+    this.#needsReplacement = false;
+    for (const sendOnCurrent of this.#pending) sendOnCurrent();
+  }
+}

@@ -1,0 +1,50 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { sendOnce } from "../support/redis/resp.ts";
+import { FAULTS, startEndpoint } from "./failover.ts";
+import { ownRedis, start, startsProcesses } from "./support.ts";
+
+startsProcesses();
+
+const SETTINGS = [
+  { flags: [], seconds: 31 },
+  { flags: ["--ttl", "18s"], seconds: 19 },
+];
+
+test.for(FAULTS.flatMap((fault) => SETTINGS.map((settings) => ({ fault, ...settings }))))(
+  "run keeps its lock for longer than the TTL after a failover from a $fault primary, with $flags",
+  { timeout: 120_000 },
+  async ({ fault, flags, seconds }) => {
+    const { url, replicaUrl, failOver } = await startEndpoint();
+    const running = start(["run", "job", "--redis", url, ...flags, "--", "sh", "-c", `echo up; sleep ${seconds}`]);
+    await running.says("up");
+
+    await failOver(fault);
+    expect(await running.finished).toMatchObject({ code: 0, stderr: "" });
+    expect(await sendOnce(replicaUrl, "EXISTS", "lock:job")).toBe("0");
+  },
+);
+
+test.for(FAULTS)("a waiting lock follows a failover from a %s primary", { timeout: 120_000 }, async (fault) => {
+  const { url, replicaUrl, failOver } = await startEndpoint();
+  await sendOnce(url, "SET", "lock:job", "other", "PX", "60000");
+  const running = start(["lock", "job", "1m", "--redis", url, "--wait", "40s"]);
+  await expect.poll(() => sendOnce(url, "INFO", "commandstats")).toContain("cmdstat_eval");
+
+  await failOver(fault);
+  await sendOnce(replicaUrl, "DEL", "lock:job");
+  const { code, stdout } = await running.finished;
+  expect(code).toBe(0);
+  expect(await sendOnce(replicaUrl, "GET", "lock:job")).toBe(stdout.trim());
+});
+
+test("run keeps its lock when Redis stalls through two renewals", { timeout: 120_000 }, async () => {
+  const redis = await ownRedis();
+  const running = start(["run", "job", "--redis", redis.url, "--", "sh", "-c", "echo up; sleep 31"]);
+  await running.says("up");
+
+  await redis.kill("SIGSTOP");
+  await sleep(21_000);
+  await redis.kill("SIGCONT");
+  expect(await running.finished).toMatchObject({ code: 0, stderr: "" });
+});
