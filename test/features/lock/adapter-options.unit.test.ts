@@ -30,9 +30,12 @@ describe.each<[string, (options: never) => unknown, string[]]>([
 ])("%s()", (name, adapter, ownOptions) => {
   const withOptions = (options: unknown) => () => adapter(options as never);
 
-  test.each(["prefix", "fair", "replica", ...ownOptions.map((option) => `${option}Name`)])("rejects %s, which it would ignore", (option) => {
-    expect(withOptions({ [option]: "all" })).toThrow(`${name}() does not accept the option "${option}"`);
-  });
+  test.each(["prefix", "fair", "replica", ...ownOptions.map((option) => `${option}Name`)])(
+    "rejects %s, which it would ignore",
+    (option) => {
+      expect(withOptions({ [option]: "all" })).toThrow(`${name}() does not accept the option "${option}"`);
+    },
+  );
 
   test("rejects a string without showing it", () => {
     expect(withOptions("redis://:secret@host")).toThrow(/^(?!.*secret).*a string/);
