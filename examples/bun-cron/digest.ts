@@ -1,5 +1,8 @@
 /** The side effect that must not happen twice. */
-export async function sendDigest(visits: number, signal: AbortSignal): Promise<void> {
+export async function sendDigest(
+  visits: number,
+  signal: AbortSignal,
+): Promise<void> {
   const url = Bun.env.CHAT_WEBHOOK_URL;
   if (!url) throw new Error("Set CHAT_WEBHOOK_URL.");
 

@@ -1,4 +1,5 @@
-// Receives webhooks. The sender retries each one until it succeeds, and each delivery may reach a different instance.
+// Receives webhooks. The sender retries each one until it succeeds, and each
+// delivery may reach a different instance.
 import { createLocks, isLockError } from "holdfast";
 import { nodeRedis } from "holdfast/node-redis";
 import { createClient } from "redis";
@@ -7,27 +8,42 @@ import { ship } from "./ship.ts";
 const redisUrl = Deno.env.get("REDIS_URL");
 if (!redisUrl) throw new Error("Set REDIS_URL.");
 
-const redis = await createClient({ url: redisUrl }).on("error", console.error).connect();
+const redis = await createClient({ url: redisUrl })
+  .on("error", console.error)
+  .connect();
 // maxHold aborts a request to the warehouse that hangs.
-const locks = createLocks(nodeRedis(redis), { ttl: "30s", maxHold: "1m", wait: "8s", owner: Deno.hostname() });
+const locks = createLocks(nodeRedis(redis), {
+  ttl: "30s",
+  maxHold: "1m",
+  wait: "8s",
+  owner: Deno.hostname(),
+});
 
 async function receive(request: Request): Promise<Response> {
-  if (request.method !== "POST") return new Response("POST an event\n", { status: 405 });
+  if (request.method !== "POST")
+    return new Response("POST an event\n", { status: 405 });
   const { id, order } = await request.json();
   if (!id) return new Response("the event needs an id\n", { status: 400 });
 
   return await locks.request(`webhook:${id}`, async (lease) => {
-    if ((await redis.exists(`shipped:${id}`)) === 1) return new Response("already shipped\n");
+    if ((await redis.exists(`shipped:${id}`)) === 1)
+      return new Response("already shipped\n");
     await ship(order, lease);
-    await redis.set(`shipped:${id}`, String(lease.fence), { expiration: { type: "EX", value: 7 * 24 * 3600 } });
+    await redis.set(`shipped:${id}`, String(lease.fence), {
+      expiration: { type: "EX", value: 7 * 24 * 3600 },
+    });
     return new Response("shipped\n");
   });
 }
 
 function unavailable(error: unknown): Response {
-  // After a timeout, a lost lock or an outage, respond with an error so that the sender retries.
+  // After a timeout, a lost lock or an outage, respond with an error so that
+  // the sender retries.
   console.error(isLockError(error) ? `${error.code}: ${error.message}` : error);
-  return new Response("come again\n", { status: 503, headers: { "retry-after": "5" } });
+  return new Response("come again\n", {
+    status: 503,
+    headers: { "retry-after": "5" },
+  });
 }
 
 const port = Number(Deno.env.get("PORT") ?? 8000);

@@ -2,11 +2,20 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Lease } from "holdfast";
 
 const BATCHES = 10;
-/** In milliseconds. Without it, a request that hangs would keep the lock until maxHold. */
+/**
+ * In milliseconds. Without it, a request that hangs would keep the lock until
+ * maxHold.
+ */
 const BATCH_TIMEOUT = 30_000;
 
-/** A long job in small batches, so that it can stop between them if the lock is lost. */
-export async function exportCustomer(customer: string, lease: Lease): Promise<number> {
+/**
+ * A long job in small batches, so that it can stop between them if the lock is
+ * lost.
+ */
+export async function exportCustomer(
+  customer: string,
+  lease: Lease,
+): Promise<number> {
   let rows = 0;
   for (let batch = 0; batch < BATCHES; batch++) {
     lease.signal.throwIfAborted();
@@ -15,8 +24,14 @@ export async function exportCustomer(customer: string, lease: Lease): Promise<nu
   return rows;
 }
 
-/** Sends a batch to the warehouse and returns its number of rows. Without a warehouse, it only pretends to. */
-async function sendBatch(path: string, { fence, signal }: Lease): Promise<number> {
+/**
+ * Sends a batch to the warehouse and returns its number of rows. Without a
+ * warehouse, it only pretends to.
+ */
+async function sendBatch(
+  path: string,
+  { fence, signal }: Lease,
+): Promise<number> {
   const warehouse = process.env.WAREHOUSE_URL;
   if (!warehouse) return sleep(300, 100, { signal });
 
@@ -25,6 +40,7 @@ async function sendBatch(path: string, { fence, signal }: Lease): Promise<number
     headers: { "x-fence": String(fence) },
     signal: AbortSignal.any([signal, AbortSignal.timeout(BATCH_TIMEOUT)]),
   });
-  if (!response.ok) throw new Error(`The warehouse responded with ${response.status}.`);
+  if (!response.ok)
+    throw new Error(`The warehouse responded with ${response.status}.`);
   return Number(await response.text());
 }

@@ -1,4 +1,5 @@
-// A provider for trying the example. Each refresh token works once, starting with "refresh-0".
+// A provider for trying the example. Each refresh token works once, starting
+// with "refresh-0".
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 
@@ -6,15 +7,25 @@ let refreshes = 0;
 
 const server = createServer(async (request, response) => {
   if (request.url === "/me") {
-    const isValid = request.headers.authorization === `Bearer access-${refreshes}`;
-    return response.writeHead(isValid ? 200 : 401).end(isValid ? `Hello. Refreshes so far: ${refreshes}\n` : "");
+    const isValid =
+      request.headers.authorization === `Bearer access-${refreshes}`;
+    return response
+      .writeHead(isValid ? 200 : 401)
+      .end(isValid ? `Hello. Refreshes so far: ${refreshes}\n` : "");
   }
 
   const token = new URLSearchParams(await text(request)).get("refresh_token");
-  if (token !== `refresh-${refreshes}`) return response.writeHead(400).end('{"error":"invalid_grant"}');
+  if (token !== `refresh-${refreshes}`)
+    return response.writeHead(400).end('{"error":"invalid_grant"}');
 
   refreshes++;
-  const issued = { access_token: `access-${refreshes}`, refresh_token: `refresh-${refreshes}`, expires_in: 3600 };
+  const issued = {
+    access_token: `access-${refreshes}`,
+    refresh_token: `refresh-${refreshes}`,
+    expires_in: 3600,
+  };
   return response.end(JSON.stringify(issued));
 });
-server.listen(Number(process.env.PORT ?? 4000), "127.0.0.1", () => console.log("listening", server.address()));
+server.listen(Number(process.env.PORT ?? 4000), "127.0.0.1", () =>
+  console.log("listening", server.address()),
+);

@@ -3,14 +3,24 @@ import { type Access, getAccess, type Services } from "./tokens.ts";
 /** A real application takes the account from the user's session. */
 const ACCOUNT = "demo";
 
-/** Calls the provider's API. Both the Worker and the Node.js server respond with this. */
-export async function profile(services: Services, apiUrl: string): Promise<Response> {
+/**
+ * Calls the provider's API. Both the Worker and the Node.js server respond with
+ * this.
+ */
+export async function profile(
+  services: Services,
+  apiUrl: string,
+): Promise<Response> {
   async function callApi({ token, error }: Access): Promise<Response> {
     const mustSignIn = error === "invalid_grant" || error === "not_connected";
-    if (error) return new Response(`${error}\n`, { status: mustSignIn ? 403 : 503 });
+    if (error)
+      return new Response(`${error}\n`, { status: mustSignIn ? 403 : 503 });
 
     const headers = { authorization: `Bearer ${token}` };
-    const response = await fetch(apiUrl, { headers, signal: AbortSignal.timeout(10_000) });
+    const response = await fetch(apiUrl, {
+      headers,
+      signal: AbortSignal.timeout(10_000),
+    });
     return new Response(await response.text(), { status: response.status });
   }
 
@@ -19,7 +29,8 @@ export async function profile(services: Services, apiUrl: string): Promise<Respo
     const response = await callApi(access);
     if (response.status !== 401) return response;
 
-    // The provider revoked the access token early. However many requests notice that, only one refreshes it.
+    // The provider revoked the access token early. However many requests notice
+    // that, only one refreshes it.
     return await callApi(await getAccess(services, ACCOUNT, access.token));
   } catch (error) {
     console.error(error);

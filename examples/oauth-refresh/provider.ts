@@ -6,7 +6,10 @@ export interface ProviderSettings {
   CLIENT_SECRET?: string | undefined;
 }
 
-/** Refreshes a token as in RFC 6749, section 6. A failure becomes an `error`, so that every waiter learns its cause. */
+/**
+ * Refreshes a token as in RFC 6749, section 6. A failure becomes an `error`, so
+ * that every waiter learns its cause.
+ */
 export function providerAt({
   TOKEN_URL,
   CLIENT_ID = "",
@@ -27,11 +30,15 @@ export function providerAt({
         body,
         signal,
       });
-      const parsed: TokenResponse = Object(await response.json().catch(() => null));
+      const parsed: TokenResponse = Object(
+        await response.json().catch(() => null),
+      );
       return { error: `http_${response.status}`, ...parsed };
     } catch (error) {
       console.error(error);
-      return { error: signal.aborted ? "provider_timeout" : "provider_unreachable" };
+      return {
+        error: signal.aborted ? "provider_timeout" : "provider_unreachable",
+      };
     }
   };
 }

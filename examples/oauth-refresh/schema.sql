@@ -1,1 +1,4 @@
-CREATE TABLE IF NOT EXISTS grants (account TEXT PRIMARY KEY, refresh_token TEXT NOT NULL);
+CREATE TABLE IF NOT EXISTS grants (
+  account TEXT PRIMARY KEY,
+  refresh_token TEXT NOT NULL
+);

@@ -27,10 +27,16 @@ export interface Services {
 }
 
 /** An access token and its lifetime, or the reason why there is none. */
-export type Access = { token: string; seconds: number; error?: undefined } | { token?: undefined; error: string };
+export type Access =
+  | { token: string; seconds: number; error?: undefined }
+  | { token?: undefined; error: string };
 
 /** If the API rejects a token, pass it as `rejected` to get another. */
-export async function getAccess(services: Services, account: string, rejected?: string): Promise<Access> {
+export async function getAccess(
+  services: Services,
+  account: string,
+  rejected?: string,
+): Promise<Access> {
   const { locks, encrypt, decrypt } = services;
   const access = await singleFlight<Promise<Access>, Access | null>(
     locks,
@@ -62,7 +68,11 @@ export function forgetAccess({ locks }: Services, account: string) {
   return deleteResult(locks, `oauth:${account}`);
 }
 
-async function refresh({ grants, askProvider }: Services, account: string, lease: Lease): Promise<Access> {
+async function refresh(
+  { grants, askProvider }: Services,
+  account: string,
+  lease: Lease,
+): Promise<Access> {
   const old = await grants.read(account);
   if (!old) return { error: "not_connected" };
 

@@ -1,10 +1,19 @@
 import type { Lease, Locks } from "holdfast";
 
-/** With `fair`, callers queue in order even without pub/sub. Every caller of the lock needs it. */
+/**
+ * With `fair`, callers queue in order even without pub/sub. Every caller of the
+ * lock needs it.
+ */
 const OPTIONS = { fair: true, wait: "1m" };
 
-/** Returns a signal that aborts when someone is queued for the lock, or when the lock is lost. */
-export async function interruptSignal(locks: Locks, lease: Lease): Promise<AbortSignal> {
+/**
+ * Returns a signal that aborts when someone is queued for the lock, or when the
+ * lock is lost.
+ */
+export async function interruptSignal(
+  locks: Locks,
+  lease: Lease,
+): Promise<AbortSignal> {
   const interrupt = new AbortController();
 
   async function poll(): Promise<void> {
@@ -19,8 +28,9 @@ export async function interruptSignal(locks: Locks, lease: Lease): Promise<Abort
 }
 
 /**
- * Runs `work` until it finishes or another caller queues for the lock. The lock is held until `work` returns, so it can
- * still save its progress, without passing the aborted signal. Rejects if that save fails or the lock is lost.
+ * Runs `work` until it finishes or another caller queues for the lock. The lock
+ * is held until `work` returns, so it can still save its progress, without
+ * passing the aborted signal. Rejects if that save fails or the lock is lost.
  */
 export async function runUntilInterrupted(
   locks: Locks,
@@ -39,7 +49,10 @@ export async function runUntilInterrupted(
   });
 }
 
-/** Works in any process, and resolves once the holder has released. Times out if its work ignores the signal. */
+/**
+ * Works in any process, and resolves once the holder has released. Times out if
+ * its work ignores the signal.
+ */
 export async function stopHolder(locks: Locks, name: string): Promise<void> {
   await locks.request(name, OPTIONS, () => {});
 }

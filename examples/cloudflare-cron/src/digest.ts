@@ -1,5 +1,9 @@
 /** The side effect that must not happen twice. */
-export async function sendDigest(env: Env, tick: string, signal: AbortSignal): Promise<void> {
+export async function sendDigest(
+  env: Env,
+  tick: string,
+  signal: AbortSignal,
+): Promise<void> {
   const response = await fetch(env.CHAT_WEBHOOK_URL, {
     method: "POST",
     headers: { "content-type": "application/json" },

@@ -1,4 +1,7 @@
-/** The Workers types that this example uses. `npx wrangler types` generates the full set. */
+/**
+ * The Workers types that this example uses. `npx wrangler types` generates the
+ * full set.
+ */
 interface ScheduledController {
   readonly scheduledTime: number;
   readonly cron: string;

@@ -1,6 +1,11 @@
-const [stage, lock, seconds, newest, news, stop] = ["stage", "lock", "seconds", "newest", "news", "stop"].map((id) =>
-  document.getElementById(id),
-);
+const [stage, lock, seconds, newest, news, stop] = [
+  "stage",
+  "lock",
+  "seconds",
+  "newest",
+  "news",
+  "stop",
+].map((id) => document.getElementById(id));
 const RULE = news.textContent;
 const STOPPED = "Stopped: no request waits.";
 const LABELS = {
@@ -12,20 +17,28 @@ const LABELS = {
 };
 const settings = new URLSearchParams(location.search);
 // Pages with the same name compete for one lock.
-if (!settings.has("name")) settings.set("name", Math.random().toString(36).slice(2));
+if (!settings.has("name"))
+  settings.set("name", Math.random().toString(36).slice(2));
 
 /** The number of concurrent requests. */
 const REQUESTS = 5;
-/** How many requests start before the user has to press a button, so that a forgotten page does not run forever. */
+/**
+ * How many requests start before the user has to press a button, so that a
+ * forgotten page does not run forever.
+ */
 const BUDGET = 60;
 let budget = BUDGET;
 let requests = [];
 const fences = [];
 const buttons = ["dead", "offline"].map((id) => document.getElementById(id));
-/** The ID of the button that the user pressed, until a holder has been disconnected. */
+/**
+ * The ID of the button that the user pressed, until a holder has been
+ * disconnected.
+ */
 let fate;
 
-const those = (...states) => requests.filter(({ state }) => states.includes(state));
+const those = (...states) =>
+  requests.filter(({ state }) => states.includes(state));
 
 function join() {
   const request = {
@@ -58,7 +71,9 @@ const on = {
     for (const earlier of those("dead", "offline")) {
       news.textContent = `The lock expired, and ${request.number} got it.`;
       if (earlier.state === "dead") remove(earlier);
-      else Object.assign(earlier, { state: "late" }).shape.dataset.label = "offline";
+      else
+        Object.assign(earlier, { state: "late" }).shape.dataset.label =
+          "offline";
     }
     if (fate) request.socket.send("offline");
   },
@@ -69,7 +84,8 @@ const on = {
       socket.close();
       shape.textContent = "✕";
     }
-    news.textContent = `${number} is ${fate}. The others wait until its lock expires.`;
+    const effect = "The others wait until its lock expires.";
+    news.textContent = `${number} is ${fate}. ${effect}`;
     fate = undefined;
     lock.style.setProperty("--left", `${until - at}ms`);
     countDown(performance.now() + until - at);
@@ -78,12 +94,15 @@ const on = {
     request.state = "done";
     newest.textContent = request.number;
     setTimeout(remove, 1000, request);
-    for (const { socket } of those("late")) setTimeout(() => socket.send("online"), 700);
+    for (const { socket } of those("late"))
+      setTimeout(() => socket.send("online"), 700);
   },
   refused(request) {
     request.state = "refused";
     request.shape.dataset.label = "refused";
-    news.textContent = `${request.number} wrote too late: the database refused, as ${newest.textContent} had written.`;
+    news.textContent =
+      `${request.number} wrote too late: ` +
+      `the database refused, as ${newest.textContent} had written.`;
     setTimeout(remove, 6000, request);
   },
 };
@@ -97,15 +116,18 @@ function remove(request) {
 function draw() {
   for (const { shape, state } of requests) shape.dataset.state = state;
   const waiting = those("waiting");
-  for (const [place, { shape }] of waiting.entries()) shape.style.setProperty("--place", place);
+  for (const [place, { shape }] of waiting.entries())
+    shape.style.setProperty("--place", place);
   const [holder] = those("holding", "dead", "offline");
-  // During a handover there is briefly no holder. Keep showing the lock as held, unless none or all of the requests
-  // wait.
+  // During a handover there is briefly no holder. Keep showing the lock as
+  // held, unless none or all of the requests wait.
   const empty = { 0: "free", [REQUESTS]: "taken" }[waiting.length] ?? "holding";
   lock.className = holder?.state ?? empty;
   lock.dataset.label = LABELS[lock.className];
-  stage.ariaLabel = `${holder?.number ?? ""} ${lock.dataset.label}, ${waiting.length} waiting`;
-  for (const button of buttons) button.ariaDisabled = buttons.some(({ id }) => id === lock.className);
+  const status = `${holder?.number ?? ""} ${lock.dataset.label}`;
+  stage.ariaLabel = `${status}, ${waiting.length} waiting`;
+  for (const button of buttons)
+    button.ariaDisabled = buttons.some(({ id }) => id === lock.className);
   stop.textContent = budget > 0 ? "Stop" : "Start";
 }
 
@@ -116,7 +138,10 @@ function countDown(until) {
   else if (those("waiting").length === 0) those("dead").forEach(remove);
 }
 
-/** Stops starting requests, closes the waiting ones, and reconnects those that are offline. */
+/**
+ * Stops starting requests, closes the waiting ones, and reconnects those that
+ * are offline.
+ */
 function end(reason) {
   news.textContent = reason;
   budget = 0;
@@ -146,7 +171,12 @@ stop.addEventListener("click", () => {
 
 join();
 setInterval(() => {
-  if (budget === 0 || document.hidden || those("waiting", "holding", "dead", "offline").length >= REQUESTS) return;
+  if (
+    budget === 0 ||
+    document.hidden ||
+    those("waiting", "holding", "dead", "offline").length >= REQUESTS
+  )
+    return;
   if (--budget > 0) join();
   else end(STOPPED);
 }, 350);

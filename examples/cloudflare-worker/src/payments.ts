@@ -1,16 +1,25 @@
 /**
- * Charges the order through the provider at PAYMENTS_URL. The idempotency key covers a case that no lock can: a holder
- * that crashes after the charge but before storing the receipt.
+ * Charges the order through the provider at PAYMENTS_URL. The idempotency key
+ * covers a case that no lock can: a holder that crashes after the charge but
+ * before storing the receipt.
  */
-export async function pay(env: Env, order: string, signal: AbortSignal): Promise<string> {
+export async function pay(
+  env: Env,
+  order: string,
+  signal: AbortSignal,
+): Promise<string> {
   if (!env.PAYMENTS_URL) return `pretended-${crypto.randomUUID()}`;
   const response = await fetch(env.PAYMENTS_URL, {
     method: "POST",
-    headers: { "content-type": "application/json", "idempotency-key": `order-${order}` },
+    headers: {
+      "content-type": "application/json",
+      "idempotency-key": `order-${order}`,
+    },
     body: JSON.stringify({ order }),
     signal,
   });
-  if (!response.ok) throw new Error(`the payment provider answered ${response.status}`);
+  if (!response.ok)
+    throw new Error(`the payment provider answered ${response.status}`);
   const { receipt } = (await response.json()) as { receipt: string };
   return receipt;
 }

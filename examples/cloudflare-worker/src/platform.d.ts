@@ -1,4 +1,5 @@
-// The Workers types that this example uses. `npx wrangler types` generates the full set.
+// The Workers types that this example uses. `npx wrangler types` generates the
+// full set.
 interface ExecutionContext {
   waitUntil(promise: Promise<unknown>): void;
 }

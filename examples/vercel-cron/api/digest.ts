@@ -2,14 +2,24 @@ import { createLocks } from "holdfast";
 import { upstash } from "holdfast/upstash";
 import { sendDigest } from "./_digest.ts";
 
-const locks = createLocks(upstash.fromEnv(process.env), { commandTimeout: "2s", owner: "api/digest" });
+const locks = createLocks(upstash.fromEnv(process.env), {
+  commandTimeout: "2s",
+  owner: "api/digest",
+});
 
-/** Vercel Cron calls this for each scheduled run, sometimes twice. Anyone who has the secret can call it too. */
+/**
+ * Vercel Cron calls this for each scheduled run, sometimes twice. Anyone who
+ * has the secret can call it too.
+ */
 export async function GET(request: Request): Promise<Response> {
   const { CRON_SECRET } = process.env;
-  if (!CRON_SECRET || request.headers.get("authorization") !== `Bearer ${CRON_SECRET}`)
+  if (
+    !CRON_SECRET ||
+    request.headers.get("authorization") !== `Bearer ${CRON_SECRET}`
+  )
     return new Response("Unauthorized\n", { status: 401 });
-  // minHold is longer than the gap between duplicate deliveries, and shorter than the interval between runs.
+  // minHold is longer than the gap between duplicate deliveries, and shorter
+  // than the interval between runs.
   const options = { skipIfHeld: true, minHold: "12h", maxHold: "1m" };
   const outcome = await locks.request("cron:digest", options, async (lease) => {
     await sendDigest(lease.signal);

@@ -3,7 +3,8 @@ import { Redis } from "@upstash/redis";
 import { createLocks, type Locks } from "holdfast";
 import { upstash } from "holdfast/upstash";
 
-// Created on the first request, because `next build` also imports this file and may lack the environment variables.
+// Created on the first request, because `next build` also imports this file and
+// may lack the environment variables.
 let clients: { redis: Redis; locks: Locks } | undefined;
 export function connect() {
   clients ??= {
