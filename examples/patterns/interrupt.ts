@@ -8,7 +8,7 @@ const OPTIONS = { fair: true, wait: "1m" };
 
 /**
  * Returns a signal that aborts when someone is queued for the lock, or when the
- * lock is lost.
+ * lock is lost. Needs `AbortSignal.any`, which Next.js's Edge runtime lacks.
  */
 export async function interruptSignal(
   locks: Locks,
