@@ -1,7 +1,7 @@
-import { readdir, readFile, stat } from "node:fs/promises";
+import { cp, mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { homedir, tmpdir } from "node:os";
-import { join, sep } from "node:path";
+import { basename, dirname, join, posix, sep } from "node:path";
 import { build } from "esbuild";
 import { expect, test } from "vitest";
 import { nodes } from "../../support/processes/nodes.ts";
@@ -10,6 +10,7 @@ import { inNode } from "./javascript.ts";
 import { compilers } from "./support/compilers.ts";
 import { alone, project } from "./support/installed.ts";
 import { root, specifiers } from "./support/project.ts";
+import { emptyFolder, run } from "./support/run.ts";
 import { byOlderResolution, byTypeScript } from "./typescript.ts";
 
 // The contents of each file that npm would publish, by path.
@@ -75,10 +76,12 @@ const SHARED = /^dist\/(chunk-[A-Z0-9]{8}\.c?js|[\w-]+-[\w-]{8}\.d\.c?ts)$/;
 /** The CLI, its lazily loaded chunks and the licenses of its bundled dependencies. */
 const COMMAND = /^dist\/cli\/((main|watchdog|chunk-[A-Z0-9]{8}|[a-z]+-[A-Z0-9]{8})\.js|THIRD-PARTY\.txt)$/;
 
+const IMAGE_OR_EXAMPLE = /^(docs\/images|examples)\//;
+
 /** The files that ship even if nothing links to them. */
 const UNLINKED = ["README.md", "docs/index.md", "docs/internals/upgrading.md", "llms.txt", "package.json"];
 
-test("the package contains only its exports, shared chunks, the CLI and the pages that the README or llms.txt links to", () => {
+test("the package contains only its exports, shared chunks, the CLI, the examples and the pages that the README or llms.txt links to", () => {
   const named = specifiers(project).flatMap((specifier) =>
     ["js", "cjs", "d.ts", "d.cts"].map((extension) => `dist/${specifier.split("/")[1] ?? "index"}.${extension}`),
   );
@@ -87,10 +90,10 @@ test("the package contains only its exports, shared chunks, the CLI and the page
   const indexes = `${files.get("README.md")}${files.get("llms.txt")}`;
   const links = [...indexes.matchAll(/\]\((?!https?:|#)([^)#]+)|(?:src|srcset)="([^"]+)"/g)];
   const linked = links.map(([, page, picture]) => page ?? picture ?? "");
-  const pages = others.filter((file) => !SHARED.test(file) && !file.startsWith("docs/images/"));
+  const pages = others.filter((file) => !SHARED.test(file) && !IMAGE_OR_EXAMPLE.test(file));
   expect(linked.filter((page) => !files.has(page))).toEqual([]);
   expect(pages.sort()).toEqual(
-    [...new Set([...linked.filter((page) => !page.includes("images/")), ...UNLINKED])].sort(),
+    [...new Set([...linked.filter((page) => !IMAGE_OR_EXAMPLE.test(page)), ...UNLINKED])].sort(),
   );
   for (const file of others.filter((name) => SHARED.test(name))) {
     // A declaration file is imported with the extension of its module.
@@ -102,13 +105,68 @@ test("the package contains only its exports, shared chunks, the CLI and the page
   }
 });
 
+test("every relative link on a page for users leads to a file or folder in the package", () => {
+  const forContributors = /^(CONTRIBUTING\.md|docs\/internals\/)/;
+  const pages = [...files].filter(([file]) => /\.md$|^llms\.txt$/.test(file) && !forContributors.test(file));
+  const links = pages.flatMap(([page, text]) =>
+    [...text.matchAll(/\]\((?!\w+:|#)([^)#]+)/g)].map(([, link = ""]) => ({
+      page,
+      target: posix.join(posix.dirname(page), link),
+    })),
+  );
+
+  expect(links.map(({ target }) => target)).toContain("examples/patterns/reentrant.ts");
+  expect(links.filter(({ target }) => !files.has(target) && !files.has(`${target}/README.md`))).toEqual([]);
+});
+
+test("no file is named like a test, which a consumer's test runner could pick up", () => {
+  expect([...files.keys()].filter((file) => /(\b(test|spec)\.\w+$|__tests__)/.test(file))).toEqual([]);
+});
+
+/** What installing, running and deploying an example can leave in its folder. */
+const LEFTOVERS = [
+  ".env",
+  ".env.local",
+  ".dev.vars",
+  "credentials.json",
+  "holdfast-0.1.0.tgz",
+  "package-lock.json",
+  "deno.lock",
+  "next-env.d.ts",
+  "tsconfig.tsbuildinfo",
+  "node_modules/next/index.js",
+  "dist/index.js",
+  ".next/server/page.js",
+  ".vercel/output/index.js",
+  ".wrangler/tmp/index.js",
+];
+
+test("the package has the sources of the examples, and nothing that using them leaves behind", async () => {
+  const folder = await emptyFolder();
+  const isSource = (path: string) => !LEFTOVERS.some((leftover) => leftover.split("/")[0] === basename(path));
+  await cp(join(root, "package.json"), join(folder, "package.json"));
+  await cp(join(root, "examples"), join(folder, "examples"), { recursive: true, filter: isSource });
+  const sources = (await readdir(folder, { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile() && !entry.name.startsWith("."))
+    .map((entry) => posix.relative(folder, join(entry.parentPath, entry.name)));
+
+  for (const example of ["vercel-edge-next", "oauth-refresh"]) {
+    for (const path of LEFTOVERS.map((leftover) => join(folder, "examples", example, leftover))) {
+      await mkdir(dirname(path), { recursive: true });
+      await writeFile(path, "");
+    }
+  }
+
+  const [packed] = JSON.parse(await run(folder, "npm", ["pack", "--ignore-scripts", "--dry-run", "--json"]));
+  expect(packed.files.map(({ path }: { path: string }) => path).sort()).toEqual(sources.sort());
+});
+
 test("no file contains a path from the build machine or refers to a missing file", () => {
   const places = [root, root.replace(/\/$/, ""), homedir(), tmpdir()].filter((place) => place.length > 1);
   for (const [file, text] of files) {
     for (const place of places) expect(text.includes(`${place}/`), `${file} contains ${place}`).toBe(false);
     expect(text, file).not.toMatch(/sourceMappingURL|sourcesContent|file:\/\/\/|_authToken/);
-    // The examples on a page may import one another.
-    if (!file.endsWith(".md")) expect(text, file).not.toMatch(/from ['"]\.\.\//);
+    if (file.startsWith("dist/")) expect(text, file).not.toMatch(/from ['"]\.\.\//);
   }
 });
 
