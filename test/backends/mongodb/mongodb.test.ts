@@ -107,7 +107,9 @@ test("expired documents are removed, even if the first attempt to create the ind
 
 describe.each(["aggregate", "findAndModify"])("when an election interrupts %s", (command) => {
   test.each([91, 134, 189, 10107, 11600, 11602, 13435, 13436])("tryAcquire survives error %i", async (errorCode) => {
-    const { locks } = setUp();
+    // After these errors the driver waits for news from the server. A real election sends that immediately, but a fail
+    // point does not, so the driver would wait 10 seconds for its next heartbeat.
+    const { locks } = setUp({ heartbeatFrequencyMS: 500 });
     await failOnce(command, { errorCode });
     const lease = await locks.tryAcquire("a", { commandTimeout: "30s" });
     expect(await lease?.release()).toBe(true);
