@@ -24,8 +24,10 @@ interface Fault {
 const POOL_SIZE = 2;
 /** More than a default pool of pg, postgres.js or mysql2 has. */
 const CROWD = 12;
+/** The most calls that this pool is given at once. Any more would queue, and rightly fail after 4 s on a busy machine. */
+const MAX_CONCURRENT_CALLS = 8 * POOL_SIZE;
 /** A lone call meets every dead connection itself, while concurrent calls race with the resends of the others. */
-const CALLS_AFTER_RESET = [1, POOL_SIZE, 20];
+const CALLS_AFTER_RESET = [1, POOL_SIZE, MAX_CONCURRENT_CALLS];
 /** More than a holder has time to try in turn. */
 const IDLE_HTTP_CONNECTIONS = 40;
 const STALLED_CALLS = 3;
