@@ -1,5 +1,6 @@
 import { AdapterError, detailsOf } from "../../src/backend/adapter-error.ts";
 import { Resender } from "../support/resend.ts";
+import { DEFAULT_TIMEOUT } from "../support/timers.ts";
 import { attempt } from "./attempt.ts";
 import { backoff, MAX_TRIES, pause } from "./backoff.ts";
 import { HeldRows } from "./held-rows.ts";
@@ -37,6 +38,8 @@ interface Job {
   step: Step;
   priority: Priority;
   began: number;
+  /** How long its caller waits for the reply, in milliseconds. */
+  timeout: number;
   conflicts: number;
   resolve(reply: unknown): void;
   reject(error: unknown): void;
@@ -78,10 +81,10 @@ export class Scheduler {
   }
 
   /** Resolves to the reply of the step's script. */
-  run(lock: string, step: Step): Promise<unknown> {
+  run(lock: string, step: Step, timeout: number = DEFAULT_TIMEOUT): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const priority = this.#prioritize(step);
-      const job: Job = { step, priority, began: performance.now(), conflicts: 0, resolve, reject };
+      const job: Job = { step, priority, began: performance.now(), timeout, conflicts: 0, resolve, reject };
 
       const batch = this.#batches?.get(lock);
       // A renewal that shared an attempt would lose its fast path, and wait for the round trips of the other steps.
@@ -165,7 +168,7 @@ export class Scheduler {
     try {
       const steps = jobs.map((job) => job.step);
       const send = () => attempt(this.#store, this.#held, lock, steps, reservationFor(jobs));
-      const results = await this.#resender.send(send);
+      const results = await this.#resender.send(send, resendTimeoutFor(jobs));
       const retries = settle(jobs, results);
       batch.jobs = retries.concat(batch.jobs);
     } catch (error) {
@@ -210,6 +213,12 @@ function backOff(batch: Batch, conflicts: number, took: number): Promise<void> {
     const timer = setTimeout(resolve, backoff(conflicts, took));
     batch.resume = () => resolve(clearTimeout(timer));
   });
+}
+
+/** A short timeout does not end the resends early, because a call that waits still uses a late response. */
+function resendTimeoutFor(jobs: Job[]): number {
+  const now = performance.now();
+  return jobs.reduce((longest, { began, timeout }) => Math.max(longest, began + timeout - now), DEFAULT_TIMEOUT);
 }
 
 function reservationFor(jobs: Job[]): Reservation | undefined {

@@ -18,9 +18,9 @@ export function transportOver(
     redisErrors: false,
     connection: capacity.isBinding ? undefined : "pool",
     sharesProcess: !!capacity.sharesProcess,
-    set: (key, value, { px }) => scheduler.run(key, setStep(key, value, px)),
-    async eval(script, keys, args) {
-      if (script !== SCAN) return scheduler.run(keys[0] as string, stepOf(script, keys, args));
+    set: (key, value, { px }, timeout) => scheduler.run(key, setStep(key, value, px), timeout),
+    async eval(script, keys, args, timeout) {
+      if (script !== SCAN) return scheduler.run(keys[0] as string, stepOf(script, keys, args), timeout);
       const locks = await store.list(prefixOf(readArguments("scan", args).pattern));
       return ["0", ...locks].map((text) => `=${text}`);
     },
