@@ -7,7 +7,13 @@ import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import type { Plugin } from "esbuild";
 
-const modulesIn = (folder: string) => readdirSync(folder).map((file) => `${folder}/${file}`);
+/** Leaves out what editors and file managers add, such as `.DS_Store`, `.#keys.ts` and `keys copy.ts`. */
+const MODULE_NAME = /^[\w-]+\.ts$/;
+
+const modulesIn = (folder: string) =>
+  readdirSync(folder)
+    .filter((file) => MODULE_NAME.test(file))
+    .map((file) => `${folder}/${file}`);
 
 const REDIS_ADAPTERS = /[\\/](ioredis|node-redis|command)\.ts$/;
 

@@ -1,5 +1,5 @@
 // Reads the catalog of mutants, and matches each entry against the source.
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -14,11 +14,7 @@ export interface Mutant {
 
 export const ROOT: string = fileURLToPath(new URL("../../..", import.meta.url));
 
-const sources = ["src", "adapters"].flatMap((folder) =>
-  readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
-    .filter((path) => path.endsWith(".ts") && !path.startsWith("conformance"))
-    .map((path) => join(folder, path)),
-);
+const sources = globSync("{src,adapters}/**/*.ts", { cwd: ROOT, exclude: ["src/conformance/**"] });
 
 /** Returns the lines of an entry that start with `sign`, without the sign. */
 const behind = (sign: string, entry: string) =>

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { anchorOf } from "../../../docs/.vitepress/contents.ts";
 
@@ -29,8 +29,8 @@ export function read(path: string): string {
 }
 
 function pagesIn(folder: string): Page[] {
-  return readdirSync(join(root, folder))
-    .filter((file) => file.endsWith(".md"))
+  return globSync("*.md", { cwd: join(root, folder) })
+    .sort()
     .map((file) => ({ path: folder + file, text: read(folder + file) }));
 }
 
@@ -59,8 +59,7 @@ export function blocksOf({ path, text }: Page): Block[] {
 /** The examples in the docstrings of the published sources. */
 export function examples(): Block[] {
   return ["src", "adapters"].flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
-      .filter((file) => file.endsWith(".ts"))
+    globSync("**/*.ts", { cwd: join(root, folder) })
       // Strip the comment margin without changing the line numbers.
       .map((file) => ({ path: `${folder}/${file}`, text: read(`${folder}/${file}`).replace(/^ *\*(?: |$)/gm, "") }))
       .flatMap(blocksOf)
