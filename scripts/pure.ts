@@ -23,8 +23,8 @@ export function withPureConstants(module: string): string {
     if (!initializer || !computes(initializer)) continue;
 
     const [variable, value] = [name.getText(file), initializer.getText(file)];
-    // A class takes its name from the variable that it is assigned to.
-    const body = ts.isClassLike(initializer) ? `{ const ${variable} = ${value}; return ${variable}; }` : `(${value})`;
+    // A class takes its name from the property. A second variable would work too, but a bundler would rename it.
+    const body = ts.isClassLike(initializer) ? `({ ${variable}: ${value} }).${variable}` : `(${value})`;
     text = `${text.slice(0, initializer.pos)} /* @__PURE__ */ (() => ${body})()${text.slice(initializer.end)}`;
   }
   return text;

@@ -206,6 +206,17 @@ test("the classes keep their names, which stack traces and logs show", async () 
   expect(LockError.name).toBe("LockError");
 });
 
+test("the classes also keep their names in a bundle that is not minified", async () => {
+  const contents = ["", "/single-flight"].map((subpath) => `export * from "holdfast${subpath}";`).join("\n");
+  const stdin = { contents, resolveDir: project.folder };
+  const { outputFiles } = await build({ stdin, bundle: true, write: false, globalName: "bundle" });
+  const exported: Record<string, { name: string }> = new Function(`${outputFiles[0]?.text}return bundle;`)();
+
+  const classNames = Object.keys(exported).filter((name) => name.endsWith("Error") && /^[A-Z]/.test(name));
+  expect(classNames).toEqual(expect.arrayContaining(["LockError", "SingleFlightError"]));
+  expect(classNames.map((name) => exported[name]?.name)).toEqual(classNames);
+});
+
 test("typesVersions lists every subpath, for compilers that ignore `exports`", () => {
   const subpaths = specifiers(project).flatMap((specifier) => specifier.split("/")[1] ?? []);
   const types = Object.fromEntries(subpaths.map((subpath) => [subpath, [`./dist/${subpath}.d.ts`]]));
