@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
 import { metrics } from "@opentelemetry/api";
 import { expect, test, vi } from "vitest";
 import type * as adapter from "../../../adapters/memory.ts";
@@ -25,7 +26,7 @@ async function built(extension: string): Promise<Built> {
   const load = async (entry: string) => {
     const file = new URL(`../../../dist/${entry}.${extension}`, import.meta.url);
     if (!existsSync(file)) throw new Error("There is no dist: run npm run build, or npm test, which does.");
-    return extension === "cjs" ? require(file.pathname) : import(file.href);
+    return extension === "cjs" ? require(fileURLToPath(file)) : import(file.href);
   };
   const names = ["index", "memory", "otel", "diagnostics", "testing"];
   return Object.fromEntries(await Promise.all(names.map(async (name) => [name, await load(name)])));

@@ -8,7 +8,8 @@ declare const locks: Locks;
 
 /** Returns the hover documentation that an editor shows for the last word of each incomplete snippet. */
 function shownOf(pieces: string[]): string[] {
-  const file = fileURLToPath(new URL("typed.ts", import.meta.url));
+  // TypeScript asks for files with forward slashes, also on Windows.
+  const file = fileURLToPath(new URL("typed.ts", import.meta.url)).replaceAll("\\", "/");
   let text = HEAD;
   const ends = pieces.map((piece) => {
     text += `${piece};\n`;
