@@ -2,7 +2,7 @@
 // It builds `dist`, which is not in the repository, because otherwise a broken package would install silently. It is
 // plain JavaScript without dependencies, because it runs on whichever Node.js runs npm.
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -20,7 +20,8 @@ function isOwnInstallation() {
 
 /** The latest modification time under `path`. A folder's own time reflects added and removed files. */
 function changed(path) {
-  const found = statSync(path);
+  // An editor's lock file may be a link that leads nowhere.
+  const found = lstatSync(path);
   if (!found.isDirectory()) return found.mtimeMs;
   return Math.max(found.mtimeMs, ...readdirSync(path).map((name) => changed(join(path, name))));
 }
@@ -30,6 +31,12 @@ function isBuilt() {
   if (!built.every((file) => existsSync(file))) return false;
   const sources = Math.max(...SOURCES.map((path) => changed(join(root, path))));
   return Math.min(...built.map((file) => statSync(file).mtimeMs)) >= sources;
+}
+
+/** tsup requires ES modules, so an older Node.js needs the package `node`, which npm puts first on PATH. */
+function canBuild() {
+  const needed = process.features.require_module ? ["tsup"] : ["tsup", "node"];
+  return needed.every((name) => existsSync(join(root, "node_modules", name)));
 }
 
 function run(file, ...words) {
@@ -48,6 +55,6 @@ if (!isOwnInstallation() && !isBuilt()) {
   // The outer npm command's options apply to its own project, not to this one.
   for (const name of ["global", "location", "dry_run", "package_lock_only", "omit", "workspace", "workspaces"])
     delete process.env[`npm_config_${name}`];
-  if (!existsSync(join(root, "node_modules/tsup"))) run("scripts/setup.mjs", "--build");
+  if (!canBuild()) run("scripts/setup.mjs", "--build");
   run("node_modules/tsup/dist/cli-default.js", "--silent");
 }

@@ -13,6 +13,9 @@ const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const windows = process.platform === "win32";
 const wantedNode = `v${read(root, "package.json").devDependencies.node}`;
 const BUILD_PACKAGES = ["@opentelemetry/api", "@types/node", "commander", "esbuild", "ioredis", "tsup", "typescript"];
+const { npm_execpath: npmCli, npm_node_execpath: npmNodePath = "" } = process.env;
+/** The Node.js that runs npm, if it is known. This one may be in the node_modules that npm is about to delete. */
+const npmNode = npmCli?.endsWith("npm-cli.js") && existsSync(npmNodePath) ? npmNodePath : undefined;
 
 function read(folder, file) {
   return JSON.parse(readFileSync(join(folder, file), "utf8"));
@@ -31,9 +34,17 @@ function fingerprint(folder) {
     .digest("hex");
 }
 
-function installedNode() {
-  const command = join(root, "node_modules", ".bin", windows ? "node.cmd" : "node");
-  return spawnSync(command, ["--version"], { encoding: "utf8", shell: windows }).stdout?.trim() ?? "";
+function nodeIn(folder) {
+  return join(folder, "node_modules/node/bin", windows ? "node.exe" : "node");
+}
+
+function installedNode(folder) {
+  return spawnSync(nodeIn(folder), ["--version"], { encoding: "utf8" }).stdout?.trim() ?? "";
+}
+
+/** tsup and Vitest need this, which Node.js has since 20.19 and 22.12. */
+function canRequireEsm(node) {
+  return spawnSync(node, ["--eval", "process.exit(process.features.require_module ? 0 : 1)"]).status === 0;
 }
 
 function stampOf(folder) {
@@ -45,20 +56,15 @@ function reasonToInstall(folder) {
   if (!existsSync(join(folder, "node_modules"))) return "node_modules is missing";
   if (!existsSync(stamp)) return "node_modules was not installed by this script";
   if (readFileSync(stamp, "utf8") !== fingerprint(folder)) return "package-lock.json or package.json has changed";
-  if (folder === root && installedNode() !== wantedNode) return `node_modules has no Node ${wantedNode}`;
+  if (folder === root && installedNode(root) !== wantedNode) return `node_modules has no Node ${wantedNode}`;
   return undefined;
 }
 
-async function npm(folder, ...args) {
+async function npm(folder, node, args) {
   // Tells scripts/prepare.mjs not to build. The caller builds later if it needs to.
   const env = { ...process.env, HOLDFAST_SETUP: "1" };
   const options = { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"] };
-  // Use the Node.js that runs npm, because this one may be in the node_modules that npm is about to delete.
-  const { npm_execpath: cli, npm_node_execpath: node } = process.env;
-  const child =
-    cli?.endsWith("npm-cli.js") && node && existsSync(node)
-      ? spawn(node, [cli, ...args], options)
-      : spawn("npm", args, { ...options, shell: windows });
+  const child = node ? spawn(node, [npmCli, ...args], options) : spawn("npm", args, { ...options, shell: windows });
   let output = "";
   const collect = (chunk) => {
     output += chunk;
@@ -75,28 +81,64 @@ function fail(message, output = "") {
   process.exit(1);
 }
 
-async function cleanInstall(folder) {
+/** `needsScripts` overrides the user's `ignore-scripts`, without which the package `node` has no binary. */
+async function cleanInstall(folder, { node = npmNode, needsScripts }) {
   // npm omits dev dependencies when NODE_ENV is production, unless they are requested.
-  const ci = (...flags) => npm(folder, "ci", "--include=dev", ...flags);
+  const args = ["ci", "--include=dev", ...(needsScripts ? ["--ignore-scripts=false"] : [])];
   // The lock files have no URLs, so npm reads each package's metadata. A cached copy is faster, but may lack a version.
-  const cached = await ci("--prefer-offline");
-  return cached.ok ? cached : await ci();
+  const cached = await npm(folder, node, [...args, "--prefer-offline"]);
+  return cached.ok ? cached : await npm(folder, node, args);
 }
+
+/**
+ * npm cannot install part of a project, so this gives it a shorter package.json with the same lock file. Resolves to a
+ * folder that lasts until this process exits.
+ */
+async function installInStaging(names) {
+  const { devDependencies: versions, allowScripts } = read(root, "package.json");
+  const devDependencies = Object.fromEntries(names.map((name) => [name, versions[name]]));
+  const staging = mkdtempSync(join(root, ".run-"));
+  process.once("exit", () => rmSync(staging, { recursive: true }));
+  writeFileSync(join(staging, "package.json"), JSON.stringify({ devDependencies, allowScripts }));
+  cpSync(join(root, "package-lock.json"), join(staging, "package-lock.json"));
+
+  const result = await cleanInstall(staging, { needsScripts: names.includes("node") });
+  if (!result.ok) fail(`\`npm ci\` failed for ${names.join(", ")}, see above`, result.output);
+  if (names.includes("node")) checkNode(staging, result.output);
+  return staging;
+}
+
+function checkNode(folder, output) {
+  const found = installedNode(folder);
+  if (found === wantedNode) return;
+
+  fail(
+    `the package \`node\` should provide Node.js ${wantedNode}, but ${found ? `has ${found}` : "does not run"}. ` +
+      "It needs glibc on Linux, so on Alpine use a Debian-based image instead. Elsewhere, check that npm may run " +
+      "its install script: see `allowScripts` in package.json.",
+    output,
+  );
+}
+
+/** On an older Node.js, npm silently leaves out the native packages of Vitest, because their `engines` do not match. */
+async function findNodeForInstalls() {
+  if (!npmNode || canRequireEsm(npmNode)) return npmNode;
+  return nodeIn(await installInStaging(["node"]));
+}
+
+let nodeForInstalls;
 
 async function install(folder, reason) {
   const started = Date.now();
   const what = relative(root, folder).replaceAll("\\", "/") || "dependencies";
   console.log(`setup: installing ${what} (${reason})`);
-  const result = await cleanInstall(folder);
+
+  // The demo runs on any Node.js, and without install scripts.
+  if (includesRoot) nodeForInstalls ??= findNodeForInstalls();
+  const result = await cleanInstall(folder, { node: await nodeForInstalls, needsScripts: includesRoot });
   if (!result.ok) fail(`\`npm ci\` failed for ${what}, see above`, result.output);
-  const found = installedNode();
-  if (folder === root && found !== wantedNode) {
-    fail(
-      `node_modules/.bin/node is ${found || "missing"}, not ${wantedNode}. npm did not run the install script of the ` +
-        "package `node`: see `allowScripts` in package.json and `npm config get ignore-scripts`.",
-      result.output,
-    );
-  }
+  if (folder === root) checkNode(root, result.output);
+
   writeFileSync(stampOf(folder), fingerprint(folder));
   console.log(`setup: installed ${what} in ${Math.round((Date.now() - started) / 1000)} s`);
 }
@@ -106,32 +148,28 @@ async function installIfNeeded(folder) {
   if (reason !== undefined) await install(folder, reason);
 }
 
-/**
- * npm cannot install part of a project, so this gives it a shorter package.json with the same lock file, and moves the
- * result. It writes no stamp, so `npm test` still installs the rest.
- */
+/** Writes no stamp, so `npm test` still installs the rest. */
 async function installBuildPackages() {
   console.log("setup: installing the packages that the build needs");
-  const { devDependencies: versions, allowScripts } = read(root, "package.json");
-  const devDependencies = Object.fromEntries(BUILD_PACKAGES.map((name) => [name, versions[name]]));
-  const staging = mkdtempSync(join(root, ".run-"));
-  writeFileSync(join(staging, "package.json"), JSON.stringify({ devDependencies, allowScripts }));
-  cpSync(join(root, "package-lock.json"), join(staging, "package-lock.json"));
+  const staging = await installInStaging(
+    canRequireEsm(process.execPath) ? BUILD_PACKAGES : [...BUILD_PACKAGES, "node"],
+  );
 
-  const result = await cleanInstall(staging);
-  if (result.ok) {
-    rmSync(join(root, "node_modules"), { recursive: true, force: true });
-    renameSync(join(staging, "node_modules"), join(root, "node_modules"));
-  }
+  rmSync(join(root, "node_modules"), { recursive: true, force: true });
+  renameSync(join(staging, "node_modules"), join(root, "node_modules"));
+}
 
-  rmSync(staging, { recursive: true });
-  if (!result.ok) fail("`npm ci` failed for the build's packages, see above", result.output);
+/** This npm came with Node.js 20.0 and 20.1. It does not recognize glibc, and silently leaves out native packages. */
+function checkNpm() {
+  if (!/^npm\/9\.6\.4 .* linux /.test(process.env.npm_config_user_agent ?? "")) return;
+  fail("npm 9.6.4 cannot install the native packages of the build. Run `npm install --global npm@10` and try again.");
 }
 
 const folders = process.argv.slice(2).filter((argument) => !argument.startsWith("--"));
 const isForBuild = process.argv.includes("--build");
 const includesRoot = !isForBuild && !process.argv.includes("--only");
 
+if (isForBuild || includesRoot) checkNpm();
 if (isForBuild) await installBuildPackages();
 if (includesRoot) await installIfNeeded(root);
 await Promise.all(folders.map((folder) => installIfNeeded(join(root, folder))));

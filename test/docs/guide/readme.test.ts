@@ -23,7 +23,8 @@ beforeAll(() => {
   symlinkSync(join(root, "node_modules/ioredis"), join(folder, "node_modules/ioredis"));
 });
 
-const [, , bug = "", runBug = "", chargedTwice, fix = "", runFix = "", chargedOnce] = samplesOf(PAGE);
+const walkthrough = samplesOf(PAGE).filter((sample) => !sample.includes("npm install"));
+const [bug = "", runBug = "", chargedTwice, fix = "", runFix = "", chargedOnce] = walkthrough;
 
 /** Runs the script, with a payment that lasts until `condition` holds, so that the processes always overlap. */
 async function outputOf(script: string, command: string, condition: string): Promise<string[]> {

@@ -2,10 +2,10 @@
 import { readdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { samplesOf } from "../../support/docs/samples.ts";
+import { findSample } from "../../support/docs/samples.ts";
 import { node } from "../../support/processes/nodes.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { emptyFolder, run } from "./support/run.ts";
+import { AWKWARD_NAME, emptyFolder, run } from "./support/run.ts";
 import { repository } from "./support/sources.ts";
 
 export const NPM_12 = "npm@12.2.3";
@@ -13,16 +13,41 @@ export const INSTALL_TIMEOUT: number = 10 * 60_000;
 
 export type Shell = (folder: string, script: string, env?: Record<string, string>) => Promise<string>;
 
-/** A shell with a package manager and a major version of Node.js first on PATH, and a clone for the placeholder URL. */
-export async function shellWith(manager: string, major: string): Promise<Shell> {
-  const tools = await emptyFolder();
-  await writeFile(join(tools, "package.json"), '{ "allowScripts": { "bun": true, "pnpm": true } }');
-  const sources = join(await emptyFolder(), "holdfast");
-  await Promise.all([repository(sources), run(tools, "npm", ["install", manager])]);
+/** The URL in the manual, whoever owns the repository. */
+const REPOSITORY_URL = /https:\/\/github\.com\/[\w-]+\/holdfast\.git/;
 
-  const PATH = [join(tools, "node_modules/.bin"), dirname(node(major)), process.env.PATH].join(delimiter);
+/** Replaces an install from the registry, which does not have the version under test. */
+const INSTALL_FROM_CLONE = `git clone https://github.com/OWNER/holdfast.git
+mkdir shop && cd shop && npm init -y
+npm pack --ignore-scripts=false ../holdfast
+npm install ./holdfast-*.tgz`;
+
+/** The commands with which a page installs holdfast in a project called `shop`, before and after it is published. */
+export function installCommandsOf(page: string): string {
+  return findSample(page, "npm install").replace(/.*npm install holdfast\b/s, INSTALL_FROM_CLONE);
+}
+
+/** Installs package managers or Node.js in a folder's `node_modules/.bin`. */
+export async function installTools(folder: string, packages: string[]): Promise<void> {
+  await writeFile(join(folder, "package.json"), '{ "allowScripts": { "bun": true, "node": true, "pnpm": true } }');
+  await run(folder, "npm", ["install", ...packages]);
+}
+
+/**
+ * A shell with a package manager and Node.js first on PATH, and a clone for the repository's URL. `version` is a major
+ * version that the tests have, or an exact one to install.
+ */
+export async function shellWith(manager: string, version: string): Promise<Shell> {
+  const tools = await emptyFolder();
+  const sources = join(await emptyFolder(), "holdfast");
+  const isExact = version.includes(".");
+  const packages = isExact ? [manager, `node@${version}`] : [manager];
+  await Promise.all([repository(sources), installTools(tools, packages)]);
+
+  const nodeFolders = isExact ? [] : [dirname(node(version))];
+  const PATH = [join(tools, "node_modules/.bin"), ...nodeFolders, process.env.PATH].join(delimiter);
   return (folder, script, env) => {
-    const local = script.replace("https://github.com/OWNER/holdfast.git", `file://${sources}`);
+    const local = script.replace(REPOSITORY_URL, `file://${sources}`);
     return run(folder, "/bin/sh", ["-ec", local], { ...env, PATH }, INSTALL_TIMEOUT);
   };
 }
@@ -30,24 +55,37 @@ export async function shellWith(manager: string, major: string): Promise<Shell> 
 export interface Manager {
   /** Its npm package. */
   manager: string;
-  major: string;
+  /** The version of Node.js. */
+  version: string;
+  /** Whether that version is too old to run the build. */
+  needsNode?: boolean;
   /** What replaces `npm install`. */
   add?: string;
   /** The command that runs a file in the project. */
   start?: string;
 }
 
-/** Installs holdfast as the README says, and runs its first example in two processes. */
-export async function followReadme({ manager, major, add = "npm install", start = "node" }: Manager): Promise<void> {
-  const [install = "", example = ""] = samplesOf("README.md");
-  const [shell, folder, redis] = await Promise.all([shellWith(manager, major), emptyFolder(), startRedis()]);
+/**
+ * Installs holdfast as the README says, and runs its Node.js example in two processes. The folder has an awkward name,
+ * the clone has stray files, and the user has turned off npm's scripts.
+ */
+export async function followReadme(setup: Manager): Promise<void> {
+  const { manager, version, needsNode = false, add = "npm install", start = "node" } = setup;
+  const install = installCommandsOf("README.md");
+  const example = findSample("README.md", "holdfast/ioredis");
+  const [shell, folder, redis] = await Promise.all([
+    shellWith(manager, version),
+    emptyFolder(AWKWARD_NAME),
+    startRedis(),
+  ]);
   onTestFinished(() => redis.stop());
 
   // In CI, Yarn would otherwise refuse to write a lock file.
-  await shell(folder, install.replace("npm install", add), { CI: "" });
+  await shell(folder, install.replace("npm install", add), { CI: "", npm_config_ignore_scripts: "true" });
   const installedForBuild = await readdir(join(folder, "holdfast/node_modules"));
   expect(installedForBuild).toContain("tsup");
-  for (const name of ["node", "workerd", "@biomejs", "vitest"]) expect(installedForBuild).not.toContain(name);
+  expect(installedForBuild.includes("node")).toBe(needsNode);
+  for (const name of ["workerd", "@biomejs", "vitest"]) expect(installedForBuild).not.toContain(name);
 
   const project = join(folder, "shop");
   await writeFile(join(project, "example.mjs"), example);

@@ -7,7 +7,7 @@ import { root } from "./support/project.ts";
 import { emptyFolder, run } from "./support/run.ts";
 
 test("the README's commands work with npm 12", { timeout: INSTALL_TIMEOUT }, async () => {
-  await followReadme({ manager: NPM_12, major: "24" });
+  await followReadme({ manager: NPM_12, version: "24" });
 });
 
 test("an install from source fails with instructions if the build fails", async () => {
@@ -21,4 +21,9 @@ test("an install from source fails with instructions if the build fails", async 
   // `npm ci` in the repository itself builds nothing.
   const own = { npm_command: "ci", npm_config_local_prefix: folder };
   expect(await run(folder, node("20"), ["scripts/prepare.mjs"], own)).toBe("");
+});
+
+test("the setup says to upgrade the one npm that would leave out native packages", async () => {
+  const env = { npm_config_user_agent: "npm/9.6.4 node/v20.0.0 linux x64 workspaces/false" };
+  await expect(run(root, node("20"), ["scripts/setup.mjs"], env)).rejects.toThrow("npm install --global npm@10");
 });

@@ -31,9 +31,12 @@ export async function run(
   return stdout;
 }
 
+/** The start of a folder's name with a space and a letter outside ASCII. */
+export const AWKWARD_NAME = "holdfast café ";
+
 /** Creates a temporary folder outside the repository, so that nothing resolves to the repository's files. */
-export async function emptyFolder(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "holdfast-consumer-"));
+export async function emptyFolder(name = "holdfast-consumer-"): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), name));
   folders.push(folder);
   return folder;
 }
