@@ -151,7 +151,7 @@ function reportEnd({ output }: Session, name: string, { code, signal, lost, late
 
 function whyLost(reason: string, { backend }: Session): string {
   if (reason !== "expired" && reason !== "unreachable") return WHY[reason] ?? reason;
-  return `it was not renewed in time, because ${backend} did not respond or this machine was overloaded or asleep`;
+  return `it was not renewed in time, because ${backend} did not respond or returned an error, or this machine was overloaded or asleep`;
 }
 
 const WHY: Readonly<Record<string, string>> = {
