@@ -23,6 +23,8 @@ export async function repository(folder: string): Promise<string> {
   const git = (...words: string[]) => run(folder, "git", [...identity, ...words]);
   await git("init", "--quiet");
   await git("add", "--all");
+  // Git ignores the stray files, but a clone should have them too.
+  await git("add", "--force", "src/protocol");
   await git("commit", "--quiet", "--message", "sources");
   return folder;
 }
