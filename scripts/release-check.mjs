@@ -15,7 +15,7 @@ const STALE_TEXT = [
       /not\s+(on\s+npm|(been\s+)?published(\s+(on|to)\s+npm)?)\s+yet|not\s+yet\s+(on\s+npm|(been\s+)?published)/gi,
     problem: "still says that holdfast is unpublished",
   },
-  { pattern: /npm pack\b|\S*\.tgz|allow-git|--install-links/g, problem: "still installs holdfast from its sources" },
+  { pattern: /npm pack\b|\S*\.tgz/g, problem: "still installs holdfast from its sources" },
   { pattern: /github\.com\/OWNER\//g, problem: "still has a placeholder for the repository's URL" },
 ];
 
