@@ -4,11 +4,11 @@ import { simulateFlights, type Tamper } from "./simulate.ts";
 const SEEDS = 300;
 
 /** Runs the first `count` seeds, and returns their violations and event counts. */
-async function worlds(count: number, tamper?: Tamper): Promise<{ failed: string[]; tally: Map<string, number> }> {
+async function worlds(count: number): Promise<{ failed: string[]; tally: Map<string, number> }> {
   const failed: string[] = [];
   const tally = new Map<string, number>();
   for (let seed = 1; seed <= count; seed++) {
-    const { violations, tally: one } = await simulateFlights(seed, tamper);
+    const { violations, tally: one } = await simulateFlights(seed);
     for (const [what, times] of one) tally.set(what, (tally.get(what) ?? 0) + times);
     if (violations[0]) failed.push(`seed ${seed}: ${violations[0]}`);
   }
@@ -45,5 +45,10 @@ test.each<[string, Tamper, RegExp]>([
     /fresh: got version/,
   ],
 ])("the simulation detects a caller that %s", async (_, tamper, broken) => {
-  expect((await worlds(30, tamper)).failed.join()).toMatch(broken);
+  // Stop at the first seed that shows it, because a broken caller can spin for seconds in later ones.
+  let violation = "";
+  for (let seed = 1; seed <= 30 && !broken.test(violation); seed++) {
+    [violation = ""] = (await simulateFlights(seed, tamper)).violations;
+  }
+  expect(violation).toMatch(broken);
 });
