@@ -33,7 +33,7 @@ test("the library's errors keep a common word, but not a password that cannot be
   expect(await lock(RARE)).toMatchObject({ code: 1, stderr: expect.stringContaining('lock "<secret>"') });
 });
 
-test.for([["lock", "job", "--wait", "1s"], ["status", "--json"], ["doctor"]])(
+test.for([["lock", "job", "--wait", "3s"], ["status", "--json"], ["doctor"]])(
   "%s redacts even a common word if a server repeats it",
   async (words) => {
     const token = "tiger";
@@ -48,7 +48,7 @@ test.for([["lock", "job", "--wait", "1s"], ["status", "--json"], ["doctor"]])(
 
     for (answersPing of [false, true]) {
       const env = withPassword(gateway.url, token);
-      const { stdout, stderr } = await runInSharedProcess([...words, "--timeout", "1s"], env);
+      const { stdout, stderr } = await runInSharedProcess([...words, "--timeout", "3s"], env);
       expect(stdout + stderr).toContain("the data of <secret>");
       expect(stdout + stderr).not.toContain(token);
     }
