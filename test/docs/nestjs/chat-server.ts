@@ -14,6 +14,7 @@ export interface Turn {
   /** Overrides the route's options. */
   options?: Pick<RespondOptions, "drain" | "wait">;
   isBackendDown?: boolean;
+  isModelDown?: boolean;
 }
 
 export interface Chat {
@@ -73,7 +74,7 @@ export async function handle(load: Load, request: Request, waitUntil?: RespondOp
     return new Response(null);
   }
 
-  const { pauseIn, options, isBackendDown }: Turn = JSON.parse(url.searchParams.get("turn") ?? "{}");
+  const { pauseIn, options, isBackendDown, isModelDown }: Turn = JSON.parse(url.searchParams.get("turn") ?? "{}");
   let lease: Lease;
   // Polled, because a Worker must not resolve the promises of another request.
   async function isPaused(stage: Stage): Promise<boolean> {
@@ -91,7 +92,7 @@ export async function handle(load: Load, request: Request, waitUntil?: RespondOp
   const { set, eval: run } = isBackendDown ? { set: refuse, eval: refuse } : store;
   const { POST } = load(modules, {
     locks: createLocks({ set, eval: run }, { waitUntil }),
-    model: mockModel(chat, () => isPaused("reply")),
+    model: isModelDown ? new MockLanguageModelV4({ doStream: refuse }) : mockModel(chat, () => isPaused("reply")),
     console: { error() {} },
     findChat: async () => ({ id }),
     async loadChat() {
