@@ -4,14 +4,15 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type Browser, chromium, type Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { exampleFiles } from "../../../docs/.vitepress/examples.ts";
 import { keyOf, SEARCH_WORDS, search } from "../../../docs/.vitepress/search.ts";
-import { blocksOf, generatedPages, headingsOf, pages, read, root } from "../../support/docs/markdown.ts";
+import { blocksOf, generatedPages, headingsOf, pages, read, root, UPGRADING } from "../../support/docs/markdown.ts";
 import { chromiumArguments, findChromium } from "../../support/install/chromium.ts";
 import { runCommand } from "../../support/processes/command.ts";
 
 const BASE = "/holdfast/";
+const PHONE = { width: 360, height: 800 };
 const site = mkdtempSync(join(tmpdir(), "holdfast-site-"));
 const manual = [...pages(), ...generatedPages()].filter(({ path }) => path.startsWith("docs/"));
 const built = (path: string) => readFileSync(join(site, path.replace(/^docs\/(.*)\.md$/, "$1.html")), "utf8");
@@ -104,6 +105,10 @@ describe("the search index", () => {
     ["memory usage", "redis.md"],
     ["heroku", "cli.md"],
     ["HOLDFAST_FENCE", "cli.md"],
+    // Pages that are generated, or that are not in the sidebar.
+    ["oauth", "examples/oauth-refresh.md"],
+    ["examples", "examples/index.md"],
+    ["upgrade", "internals/upgrading.md"],
     // The table's phrases with this word must not displace its own page.
     ["redis", "redis.md"],
     // A prefix, and a typo.
@@ -117,8 +122,13 @@ describe("the search index", () => {
     expect(Object.keys(SEARCH_WORDS).filter((key) => !indexed.includes(key))).toEqual([]);
   });
 
-  test("leaves out the internals", () => {
-    expect(indexed.filter((key) => key.startsWith("internals/"))).toEqual([]);
+  test("has every example", () => {
+    expect(indexed).toEqual(expect.arrayContaining([...exampleFiles().keys()].map((name) => `examples/${name}.md`)));
+  });
+
+  test("leaves out the internals, apart from the upgrade steps", () => {
+    const internals = indexed.filter((key) => key.startsWith("internals/"));
+    expect(internals.filter((key) => !`docs/${key}`.startsWith(UPGRADING))).toEqual([]);
   });
 });
 
@@ -132,7 +142,7 @@ describe("in a browser", { timeout: 600_000 }, () => {
     // No host name resolves. The pages are served from disk by the route below.
     const args = [...chromiumArguments(), "--host-resolver-rules=MAP * ~NOTFOUND", "--no-proxy-server"];
     browser = await chromium.launch({ executablePath: await findChromium(), args });
-    page = await browser.newPage({ viewport: { width: 360, height: 800 } });
+    page = await browser.newPage({ viewport: PHONE });
     page.setDefaultTimeout(60_000);
     page.on("pageerror", (error) => errors.push(error.message));
     await page.route("**", (route) => {
@@ -174,6 +184,23 @@ describe("in a browser", { timeout: 600_000 }, () => {
       expect(shown).toEqual(files.map((file) => read(`examples/${name}/${file}`).trimEnd()));
       await page.goBack();
     }
+  });
+
+  test("no file of an example is cut off on a laptop", async () => {
+    await page.setViewportSize({ width: 1360, height: 800 });
+    onTestFinished(() => page.setViewportSize(PHONE));
+
+    const cutOff: string[] = [];
+    for (const [name, files] of exampleFiles()) {
+      await open(`docs/examples/${name}.md`);
+      const scrolls = await page.locator("main h2#files ~ div pre").evaluateAll(async (blocks) => {
+        await document.fonts.ready;
+        return blocks.map((block) => block.scrollWidth > block.clientWidth);
+      });
+      expect(scrolls).toHaveLength(files.length);
+      cutOff.push(...files.filter((_, index) => scrolls[index]).map((file) => `${name}/${file}`));
+    }
+    expect(cutOff).toEqual([]);
   });
 
   test("tabs show one code block at a time", async () => {
