@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import {
   figuresIn,
@@ -47,11 +47,11 @@ test("no line of code is wider than 80 columns, unless it is a single token such
   expect(wide).toEqual([]);
 });
 
-test("the README links to every page except the internals, and the internals link to the upgrade steps", () => {
+test("the README links to every page except the internals, and Supported versions links to the upgrade steps", () => {
   const readme = read("README.md");
   const lost = pages().filter(({ path }) => path !== "README.md" && !readme.includes(`](${path}`));
   expect(lost.map(({ path }) => path).filter((path) => !path.startsWith("docs/internals/"))).toEqual([]);
-  expect(read("docs/internals/runtimes.md")).toContain(`](${basename(UPGRADING)})`);
+  expect(read("docs/versions.md")).toContain(`](${UPGRADING.replace("docs/", "")})`);
 });
 
 test("the README's comparison with redlock matches the benchmarks", () => {

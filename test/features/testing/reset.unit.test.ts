@@ -36,6 +36,15 @@ test("resetLocks removes locks and results, and rejects waiters and what was der
   await locks.close();
 });
 
+test("the mock has the closeLocks of locks.ts", async () => {
+  const modules = { holdfast: { createLocks }, "holdfast/memory": { memory } };
+  const mock = sampleExports<{ locks: Locks; closeLocks(): Promise<void> }>("docs/testing.md", "resetLocks", modules);
+
+  await mock.closeLocks();
+
+  await expect(mock.locks.acquire("job")).rejects.toMatchObject({ code: "CLOSED" });
+});
+
 test("resetLocks does not wait for the test's clock after a simulated outage", async () => {
   const clock = virtualClock();
   const network = faulty(memory({ clock }));
