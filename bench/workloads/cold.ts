@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runCommand } from "../../test/support/processes/command.ts";
@@ -10,21 +10,18 @@ import { median } from "../support/statistics.ts";
 import { type Section, type Stage, type Suite, turnsOf } from "../support/suite.ts";
 import { number } from "../support/table.ts";
 import { COLD_PROGRAMS, type ColdProgram, type Format, sourceOf } from "./cold-programs.ts";
+import { copyPackage, installHoldfast } from "./cold-project.ts";
 import { withRedis } from "./redis.ts";
 
 const FORMATS: readonly Format[] = ["ESM", "CommonJS"];
 const PEERS = ["redis-semaphore", "redlock", "@upstash/lock"];
 const CLIENTS = ["ioredis", "@upstash/redis"];
 
-/** A project in which every library is imported by its name. */
-function createProject({ peers }: Stage): string {
-  const folder = mkdtempSync(join(tmpdir(), "holdfast-cold-"));
-  mkdirSync(join(folder, "node_modules/@upstash"), { recursive: true });
-  symlinkSync(ROOT, join(folder, "node_modules/holdfast"));
+async function install({ peers }: Stage, folder: string): Promise<void> {
+  await installHoldfast(folder);
 
-  const installed = join(ROOT, peers ? "bench" : "", "node_modules");
-  for (const name of [...CLIENTS, ...PEERS]) symlinkSync(join(installed, name), join(folder, "node_modules", name));
-  return folder;
+  const nodeModules = join(ROOT, peers ? "bench" : "", "node_modules");
+  for (const name of peers ? [...CLIENTS, ...PEERS] : CLIENTS) copyPackage(name, nodeModules, folder);
 }
 
 async function runOnce(folder: string, program: ColdProgram, format: Format, place: Place): Promise<Measures> {
@@ -80,8 +77,9 @@ export const coldSuite: Suite = {
   run(stage) {
     return withRedis(async function* ({ url, port }) {
       const rest = await startRestServer({ redisUrl: url });
-      const folder = createProject(stage);
+      const folder = mkdtempSync(join(tmpdir(), "holdfast-cold-"));
       try {
+        await install(stage, folder);
         const place = { port, url: rest.url, token: rest.token };
         for (const over of ["TCP", "REST"] as const) yield await measure(stage, over, folder, place);
       } finally {
