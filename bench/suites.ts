@@ -1,12 +1,12 @@
 import { databaseSuite } from "./database/suite.ts";
 import { failoverSuite } from "./failover/suite.ts";
+import { isolateSuite } from "./isolate/suite.ts";
 import { overloadSuite } from "./overload/suite.ts";
 import { quorumSuite } from "./quorum/suite.ts";
 import type { Suite } from "./support/suite.ts";
 import { billedSuite } from "./workloads/billed.ts";
 import { coldSuite } from "./workloads/cold.ts";
 import { flightSuite } from "./workloads/flight.ts";
-import { isolateSuite } from "./workloads/isolate.ts";
 import { manyRestSuite } from "./workloads/many-rest.ts";
 import { namesSuite } from "./workloads/names.ts";
 import { processesSuite } from "./workloads/processes.ts";

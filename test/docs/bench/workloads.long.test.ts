@@ -13,7 +13,7 @@ describe("every workload runs", () => {
         for await (const section of suite.run(stage)) shown.set(suite.name, section);
       }),
     );
-  }, 60_000);
+  }, 120_000);
 
   const column = (suite: string, title: string): Record<string, number> => {
     const { head, rows } = shown.get(suite)!;
@@ -41,6 +41,18 @@ describe("every workload runs", () => {
   test("waiters: measures the requests and the server CPU time per handover", () => {
     expect(column("waiters", "requests a hand-over, 4")["holdfast, request"]).toBeGreaterThanOrEqual(1);
     expect(column("waiters", "Redis CPU µs, 4")["holdfast, request"]).toBeGreaterThan(0);
+  });
+
+  test("isolate: counts the bytes of a lock, which grow with its scripts", () => {
+    const bytes = column("isolate", "bytes: lock");
+    expect(bytes["holdfast, request, fence: false"]).toBeGreaterThan(0);
+    expect(bytes["holdfast, request"]).toBeGreaterThan(bytes["holdfast, request, fence: false"]!);
+    expect(bytes["holdfast, request, fair: true"]).toBeGreaterThan(bytes["holdfast, request"]!);
+  });
+
+  test("isolate: reports the CPU time of workerd on Linux", () => {
+    const cpu = column("isolate", "CPU: first request")["holdfast, request"];
+    expect(Number.isFinite(cpu)).toBe(process.platform === "linux");
   });
 
   test("billed: counts commands the way Upstash bills them", () => {

@@ -1,0 +1,89 @@
+// The Workers that the benchmark compares. Each creates its client per request, as the manual does.
+import { join } from "node:path";
+import { build } from "esbuild";
+import { REQUEST, UNFENCED_REQUEST } from "../contenders/holdfast.ts";
+import { UPSTASH_LOCK } from "../contenders/peers.ts";
+import { ROOT } from "../support/built.ts";
+
+export const EMPTY = "an empty Worker";
+
+/**
+ * - `load` does nothing, so it only costs the import.
+ * - `lock` acquires and releases a free lock.
+ * - `hold` acquires another lock and keeps it.
+ * - `wait` waits for that lock until it gives up.
+ */
+export type Action = "load" | "lock" | "hold" | "wait";
+
+/** Source code. Each action is the body of a function that has `env`, and returns true if it went as planned. */
+type Program = Record<"imports" | Exclude<Action, "load">, string>;
+
+/** Longer than all the waits together, in milliseconds. */
+const HOLD = 600_000;
+/** The default of @upstash/lock, in milliseconds. */
+const PEER_RETRY_DELAY = 100;
+
+function ours(options: string, heldName: string, wait: number): Program {
+  const locks = `createLocks(upstash.fromEnv(env), ${options})`;
+  return {
+    imports: 'import { createLocks } from "holdfast"; import { upstash } from "holdfast/upstash";',
+    lock: `return ${locks}.request("isolate", () => true);`,
+    hold: `await ${locks}.acquire("${heldName}", { ttl: ${HOLD} }); return true;`,
+    wait: `return ${locks}.request("${heldName}", { wait: ${wait} }, () => false)
+      .catch((error) => error.code === "TIMEOUT");`,
+  };
+}
+
+function theirs(wait: number): Program {
+  const lockOf = (id: string) => `new Lock({ redis: Redis.fromEnv(env), id: "${id}" })`;
+  const retry = `{ attempts: ${wait / PEER_RETRY_DELAY}, delay: ${PEER_RETRY_DELAY} }`;
+  return {
+    imports: 'import { Lock } from "@upstash/lock"; import { Redis } from "@upstash/redis/cloudflare";',
+    lock: `const lock = ${lockOf("isolate")}; await lock.acquire(); return lock.release();`,
+    hold: `return ${lockOf("held")}.acquire({ lease: ${HOLD} });`,
+    wait: `return !(await ${lockOf("held")}.acquire({ retry: ${retry} }));`,
+  };
+}
+
+/** The programs by name. `wait` is in milliseconds. */
+export function programsOf(wait: number): Record<string, Program> {
+  const succeed = "return true;";
+  return {
+    [EMPTY]: { imports: "", lock: succeed, hold: succeed, wait: `await scheduler.wait(${wait}); ${succeed}` },
+    [REQUEST]: ours("{}", "held-1", wait),
+    [UNFENCED_REQUEST]: ours("{ fence: false }", "held-2", wait),
+    [`${REQUEST}, retry: { min: 2000 }`]: ours("{ retry: { min: 2000 } }", "held-3", wait),
+    [`${REQUEST}, fair: true`]: ours("{ fair: true }", "held-4", wait),
+    [UPSTASH_LOCK]: theirs(wait),
+  };
+}
+
+/** Bundles a Worker as it would be deployed. */
+export async function bundle({ imports, lock, hold, wait }: Program): Promise<string> {
+  const contents = `${imports}
+    const actions = {
+      load: () => true,
+      async lock(env) { ${lock} },
+      async hold(env) { ${hold} },
+      async wait(env) { ${wait} },
+    };
+    export default { async fetch(request, env) {
+      const action = actions[new URL(request.url).pathname.slice(1)];
+      return new Response(String(await action(env)));
+    } };`;
+
+  const { outputFiles } = await build({
+    stdin: { contents, resolveDir: import.meta.dirname },
+    alias: { holdfast: join(ROOT, "dist/index.js"), "holdfast/upstash": join(ROOT, "dist/upstash.js") },
+    bundle: true,
+    minify: true,
+    write: false,
+    format: "esm",
+    platform: "neutral",
+    target: "es2022",
+    mainFields: ["module", "main"],
+    conditions: ["workerd", "worker", "browser"],
+    logLevel: "silent",
+  });
+  return outputFiles[0]?.text ?? "";
+}

@@ -1,0 +1,102 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { type RestServer, startRestServer } from "../../test/support/upstash/server.ts";
+import { REQUEST, UNFENCED_REQUEST } from "../contenders/holdfast.ts";
+import { UPSTASH_LOCK } from "../contenders/peers.ts";
+import { series } from "../support/interleave.ts";
+import { differences, median } from "../support/statistics.ts";
+import { type Section, type Stage, type Suite, turnsOf } from "../support/suite.ts";
+import { number } from "../support/table.ts";
+import { withRedis } from "../workloads/redis.ts";
+import { HAS_CPU_TIME } from "./cpu.ts";
+import { measureFirst, measureWaits, measureWarm, type Results, ROUNDS, WARM_REQUESTS } from "./measure.ts";
+import { bundle, EMPTY, programsOf } from "./programs.ts";
+
+const HAS_PEER = existsSync(join(import.meta.dirname, "../node_modules/@upstash/lock"));
+
+/** In milliseconds. */
+const waitOf = ({ quick }: Stage): number => (quick ? 300 : 10_000);
+
+async function bundleAll(stage: Stage): Promise<Record<string, string>> {
+  const programs: Record<string, string> = {};
+  for (const [name, program] of Object.entries(programsOf(waitOf(stage)))) {
+    if (name !== UPSTASH_LOCK || (stage.peers && HAS_PEER)) programs[name] = await bundle(program);
+  }
+  return programs;
+}
+
+/** A Worker's median cost beyond that of the empty Worker in the same round. */
+function beyondEmpty(results: Results, measure: string): (name: string) => number {
+  return (name) => median(differences(series(results.get(name), measure), series(results.get(EMPTY), measure)));
+}
+
+function failuresOf(results: Results): string[] {
+  return [...results].flatMap(([name, { failures, firstFailure }]) =>
+    failures ? [`${name} failed ${failures} times: ${firstFailure}`] : [],
+  );
+}
+
+function notesOf(stage: Stage): string[] {
+  const rounds = (kind: keyof typeof ROUNDS) => turnsOf(stage, ROUNDS[kind]);
+  return [
+    `Each request creates its client and uses a REST server on this machine. All figures are beyond ${EMPTY}.`,
+    "CPU is the milliseconds of CPU time of the whole workerd process, and bytes are those sent, with HTTP headers.",
+    `Medians of ${rounds("first")} new isolates, ${rounds("warm")} rounds of ${WARM_REQUESTS} warm requests, and ${rounds("wait")} waits.`,
+    `A wait gives up after ${waitOf(stage)} ms. The Workers wait at the same time, each in its own workerd process.`,
+    "Programs are bundled and minified by esbuild; the size is that, gzipped.",
+    ...(HAS_CPU_TIME ? [] : ["CPU time: not supported: it needs /proc/PID/task/*/schedstat, which only Linux has"]),
+    ...(stage.peers && !HAS_PEER ? [`${UPSTASH_LOCK}: not supported: it is not installed`] : []),
+  ];
+}
+
+async function measure(stage: Stage, rest: RestServer): Promise<Section> {
+  const programs = await bundleAll(stage);
+  const first = await measureFirst({ stage, programs, rest });
+  const warm = await measureWarm({ stage, programs, rest });
+  const waits = await measureWaits({ stage, programs, rest });
+
+  const columns = {
+    "CPU: import": beyondEmpty(first, "importCpu"),
+    "CPU: first request": beyondEmpty(first, "cpu"),
+    "CPU: warm request": beyondEmpty(warm, "cpu"),
+    "CPU: wait": beyondEmpty(waits, "cpu"),
+    "bytes: lock": beyondEmpty(warm, "bytes"),
+    "bytes: wait": beyondEmpty(waits, "bytes"),
+    "ms for import and first request": beyondEmpty(first, "elapsed"),
+    "size, B": (name: string) => gzipSync(programs[name] as string, { level: 9 }).length,
+  };
+  const targetOf = (name: string, column: keyof typeof columns) => ({
+    what: `${name}: ${column}, against ${UPSTASH_LOCK}`,
+    limit: columns[column](UPSTASH_LOCK),
+    measured: columns[column](name),
+  });
+
+  return {
+    title: "A Worker with Upstash, in workerd",
+    notes: [...notesOf(stage), ...[first, warm, waits].flatMap(failuresOf)],
+    head: ["Worker", ...Object.keys(columns)],
+    rows: Object.keys(programs)
+      .filter((name) => name !== EMPTY)
+      .map((name) => [name, ...Object.values(columns).map((figureOf) => number(figureOf(name)))]),
+    targets: [
+      targetOf(REQUEST, "CPU: warm request"),
+      ...[UNFENCED_REQUEST, REQUEST].map((name) => targetOf(name, "ms for import and first request")),
+    ],
+  };
+}
+
+export const isolateSuite: Suite = {
+  name: "isolate",
+  summary: "CPU time and bytes of a Worker's first request, a warm request and a wait, in workerd",
+  packages: ["@upstash/lock", "@upstash/redis", "miniflare", "esbuild"],
+  run: (stage) =>
+    withRedis(async function* (redis) {
+      const server = await startRestServer({ redisUrl: redis.url });
+      try {
+        yield await measure(stage, server);
+      } finally {
+        await server.close();
+      }
+    }),
+};
