@@ -168,9 +168,6 @@ const WAYS: Record<string, Way> = {
     (locks, name) => Promise.all([1, 2].map(() => locks.acquire(name, { limit: 2 }))),
   ),
   "`request` for two keys": counted((locks, name) => locks.request([name, `${name}, too`], done)),
-  // The table has a range, because a store whose counter happens to be ahead of the majority's needs one write fewer.
-  "`request` on a quorum of three, with `maxTtl: 0`": overQuorum({}, 6),
-  "`request` on that quorum, with `fence: false`": overQuorum({ fence: false }, 3),
 };
 
 const count = (number: number) => number.toLocaleString("en-US");
@@ -184,11 +181,7 @@ test("each method costs what docs/upstash.md says", { timeout: 120_000 }, async 
     const { requests, commands: billed } = await way(rest, what);
     // The cost for clients that have no compare-and-delete command.
     const byScript = await way({ set: rest.set, eval: rest.eval }, `${what}, by script`);
-    for (const [column, measured] of [requests, billed, byScript.commands].entries()) {
-      const [min = Number.NaN, max = min] = table.get(what)?.[column]?.split(" to ").map(Number) ?? [];
-      expect.soft(measured, what).toBeGreaterThanOrEqual(min);
-      expect.soft(measured, what).toBeLessThanOrEqual(max);
-    }
+    expect.soft([requests, billed, byScript.commands].map(String), what).toEqual(table.get(what));
     commands[what] = billed;
   }
 
@@ -211,6 +204,14 @@ test("each method costs what docs/upstash.md says", { timeout: 120_000 }, async 
   ];
   const dollars = (all: number) => `$${((all * 0.2) / 100_000).toFixed(2)}`;
   expect(tableUnder(page, "Cost")).toEqual(month.map(([what, all]) => [what, count(all), dollars(all)]));
+});
+
+test("a lock on a quorum of three takes three rounds, or two without a fencing token", async () => {
+  const rest = upstash({ url: server.url, token: server.token });
+
+  // A store whose counter happens to be ahead of the majority's needs one write fewer.
+  expect(await overQuorum({}, 6)(rest, "fenced")).toEqual({ requests: 9, commands: expect.toBeOneOf([46, 47]) });
+  expect(await overQuorum({ fence: false }, 3)(rest, "unfenced")).toEqual({ requests: 6, commands: 18 });
 });
 
 /** The request counts of waits that time out, one per seed. `hears` selects pub/sub instead of polling. */

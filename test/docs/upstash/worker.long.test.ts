@@ -19,9 +19,9 @@ test("the Upstash Worker serves the next request after the holder was killed", a
   expect(await fetchText("/")).toBe("200 Synced\n");
 });
 
-test("the Upstash Worker responds with a 503 while Upstash is down", async () => {
+test("the Upstash Worker fails without doing its work while Upstash is down", async () => {
   const work = vi.fn();
   const { fetchText } = await startWorker(work, () => true);
-  expect(await fetchText("/")).toBe("503 Try again later\n");
+  expect(await fetchText("/")).toMatch(/^500 .*LockBackendError/s);
   expect(work).not.toHaveBeenCalled();
 });

@@ -1,18 +1,26 @@
 import { Response } from "miniflare";
 import { onTestFinished } from "vitest";
-import { type Sample, startSample, walkthroughWorker } from "../../support/docs/worker-samples.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { type Sample, startSample } from "../../support/docs/worker-samples.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
 
-/** Runs the Worker from docs/workers.md on Upstash, in workerd, until the test ends. */
-export async function startWorker(work: () => unknown, isDown = () => false): Promise<Sample> {
+export const PAGE = "docs/upstash.md";
+export const WORKER: string = findSample(PAGE, "ExecutionContext");
+
+/** Starts an emulator of Upstash until the test ends. `variables` are the Worker's secrets. */
+export async function startUpstash(): Promise<{ url: string; token: string; variables: Record<string, string> }> {
   const redis = await startRedis();
   const { url, token, close } = await startRestServer({ redisUrl: redis.url });
   onTestFinished(() => close().then(() => redis.stop()));
+  return { url, token, variables: { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token } };
+}
+
+/** Runs the Worker on Upstash until the test ends, with `work` in place of its timer. */
+export async function startWorker(work: () => unknown, isDown = () => false): Promise<Sample> {
+  const { url, token, variables } = await startUpstash();
   return startSample(
-    walkthroughWorker()
-      .replace(/^export \{ LocksObject.*/m, 'import { upstash } from "holdfast/upstash";')
-      .replace("durableObject(env.LOCKS)", "upstash.fromEnv(env)"),
+    WORKER.replace(/new Promise\(.*\)/, "syncInventory()"),
     async (request) => {
       if (!request.url.startsWith(url)) return work();
       if (isDown()) return new Response("Service Unavailable", { status: 503 });
@@ -23,6 +31,6 @@ export async function startWorker(work: () => unknown, isDown = () => false): Pr
       });
       return new Response(await reply.text(), { status: reply.status });
     },
-    { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token },
+    variables,
   );
 }
