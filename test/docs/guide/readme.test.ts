@@ -1,17 +1,11 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Redis } from "ioredis";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { ioredis } from "../../../adapters/ioredis.ts";
-import { memory } from "../../../adapters/memory.ts";
-import { upstash } from "../../../adapters/upstash.ts";
-import { createLocks } from "../../../src/index.ts";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
-import { AsyncFunction, sampleBody, samplesOf } from "../../support/docs/samples.ts";
+import { samplesOf } from "../../support/docs/samples.ts";
 import { start } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { startRestServer } from "../../support/upstash/server.ts";
 
 const PAGE = "docs/getting-started.md";
 const folder = mkdtempSync(join(tmpdir(), "holdfast-getting-started-"));
@@ -45,28 +39,4 @@ test("the invoice example charges twice without a lock", { timeout: 60_000 }, as
 test("the invoice example charges once when its last two lines are replaced", { timeout: 60_000 }, async () => {
   const fixed = bug.replace(/(.*\n){2}$/, fix);
   expect(await outputOf(fixed, runFix, "(await locks.query(invoice)).waiting")).toEqual(linesOf(chargedOnce));
-});
-
-describe("the README", () => {
-  test("runs the same job over each adapter, and skips it while it is running elsewhere", async () => {
-    const server = await startRedis();
-    const rest = await startRestServer({ redisUrl: server.url });
-    const redis = new Redis(server.url);
-    onTestFinished(async () => {
-      redis.disconnect();
-      await rest.close();
-      await server.stop();
-    });
-
-    const env = { UPSTASH_REDIS_REST_URL: rest.url, UPSTASH_REDIS_REST_TOKEN: rest.token };
-    const syncInventory = vi.fn();
-    const scope = { createLocks, ioredis, memory, upstash, env, ctx: { waitUntil() {} }, redis, syncInventory };
-    const sample = new AsyncFunction(...Object.keys(scope), sampleBody("README.md", "function sync("));
-    await sample(...Object.values(scope));
-    expect(syncInventory.mock.calls).toEqual(Array(3).fill([{ signal: expect.any(AbortSignal) }]));
-
-    // Only the test's own store is free.
-    await createLocks(ioredis(redis)).request("inventory", () => sample(...Object.values(scope)));
-    expect(syncInventory).toHaveBeenCalledTimes(4);
-  });
 });

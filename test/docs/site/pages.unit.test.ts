@@ -61,6 +61,26 @@ test("the README's comparison with redlock matches the benchmarks", () => {
   expect(figuresIn(sectionUnder(read("README.md"), "Performance"))).toContain(ratio);
 });
 
+test("the README's results match the benchmarks", () => {
+  const benchmarks = read("docs/benchmarks.md");
+  const cell = (heading: string, library: string, column: number) =>
+    tableUnder(benchmarks, heading)
+      .find(([first]) => first?.startsWith(library))
+      ?.[column]?.split(" ")[0];
+  const row = (heading: string, column: number) =>
+    ["holdfast", "redlock", "redis-semaphore"].map((library) => cell(heading, library, column));
+  const [withReplicas, ...peerOverlaps] = row("Failover", 1);
+  const withoutReplicas = tableUnder(benchmarks, "Failover").find(([first]) => first === "holdfast")?.[1];
+
+  const readme = read("README.md");
+  expect(tableUnder(readme, "Performance").map(([, ...cells]) => cells)).toEqual([
+    row("Heavy contention", 1),
+    row("Many waiters", 3),
+    [`${withReplicas} with \`replicas: 1\`, ${withoutReplicas} without`, ...peerOverlaps],
+  ]);
+  expect(figuresIn(sectionUnder(readme, "Performance"))).toEqual(expect.arrayContaining(row("Heavy contention", 2)));
+});
+
 test.each(["a free lock", "a lock acquired from the wait queue"])(
   "%s survives a blocked event loop for almost two thirds of the TTL",
   async (lock) => {
