@@ -8,12 +8,13 @@ import {
   QUEUE_TTL,
   SUBSCRIBER_FRACTION,
 } from "../../src/protocol/formats.ts";
-import { readArguments } from "../../src/protocol/signatures.ts";
+import type { Arguments } from "../../src/protocol/signatures.ts";
 import { belongsTo, idOf, isKeptValue, isReservedValue, isTaggedValue, RESERVED } from "../../src/protocol/token.ts";
 import { type Keyspace, readSorted, writeSorted } from "./keyspace.ts";
-import { grant, notifyFlight, release, reply, type ScriptPort } from "./lock-scripts.ts";
+import { grant, notifyFlight, release } from "./lock-scripts.ts";
+import { type Port, type PortKeys, type PortReply, type ReplyOf, reply, withWaiters } from "./port.ts";
 import { type LockRecord, readRecord, recordGrant } from "./record.ts";
-import type { SortedSet } from "./sorted-set.ts";
+import { membersIn, type SortedSet } from "./sorted-set.ts";
 
 /** An unchanged queue is rewritten once its remaining TTL falls below this many milliseconds. */
 const REFRESH_BELOW = 45_000;
@@ -81,14 +82,34 @@ export class Queue {
   }
 }
 
-interface Waiter {
-  entry: string;
+interface QueueEntry {
   address: string;
   token: string;
   id: string;
+}
+
+/** Splits a member of a queue. Returns `undefined` for an address. */
+function readEntry(member: string): QueueEntry | undefined {
+  const [, address, token] = /^(\S+) (.*)$/s.exec(member) ?? [];
+  return address && token ? { address, token, id: idOf(token) } : undefined;
+}
+
+/** Yields the entries of a queue that is stored as JSON, including expired ones. */
+export function* entriesIn(json: string | undefined): Generator<QueueEntry> {
+  for (const member of membersIn(json)) {
+    const entry = readEntry(member);
+    if (entry) yield entry;
+  }
+}
+
+interface Waiter extends QueueEntry {
+  entry: string;
   /** Milliseconds until its queue entry expires. */
   left: number;
 }
+
+/** The arguments that every queue script has. */
+export type QueueArguments = Pick<Arguments<"queue-acquire">, "token" | "recordTtl" | "address">;
 
 /** The helpers that all queue scripts share, mirroring those in Lua. */
 export class QueueScript {
@@ -100,12 +121,10 @@ export class QueueScript {
   readonly record: LockRecord;
   readonly mark: string | undefined;
   readonly #data: Keyspace;
-  readonly #keys: Parameters<ScriptPort>[1];
+  readonly #keys: PortKeys;
   readonly #recordTtl: string;
 
-  constructor(data: Keyspace, keys: Parameters<ScriptPort>[1], args: string[]) {
-    // Every queue script has these three arguments in the same positions.
-    const { token, recordTtl, address } = readArguments("queue-acquire", args);
+  constructor(data: Keyspace, keys: PortKeys, { token, recordTtl, address }: QueueArguments) {
     this.#data = data;
     this.#keys = keys;
     this.#recordTtl = recordTtl;
@@ -134,10 +153,10 @@ export class QueueScript {
     let first: Waiter | undefined;
     for (let rank = 0; rank < MAX_SKIPPED && !first; rank++) {
       const [entry = ""] = this.queue.members.at(rank) ?? [];
-      const [, address, token] = /^(\S+) (.*)$/s.exec(entry) ?? [];
-      if (!address || !token) break;
+      const parts = readEntry(entry);
+      if (!parts) break;
 
-      const id = idOf(token);
+      const { address, token, id } = parts;
       const left = Math.floor((this.queue.score(address) ?? 0) - this.now);
       const isLive = left > 0 && left < IMPOSSIBLE_ENTRY_TTL && !gone.includes(address);
       if (isLive && !this.record.markOf(id)) first = { entry, address, token, id, left };
@@ -169,8 +188,12 @@ export class QueueScript {
   }
 
   /** Adds or refreshes the queue entry of a caller that has to wait. */
-  enqueue(held: string, left: number, args: string[]): unknown[] {
-    const { address, entryTtl, waited } = readArguments("queue-acquire", args);
+  enqueue(
+    held: string,
+    left: number,
+    args: Arguments<"queue-acquire">,
+  ): PortReply<"busy" | "waiting" | "watch" | "handed"> {
+    const { address, entryTtl, waited } = args;
     if (!entryTtl) return reply("busy", left, "", held);
 
     const { queue, entry, now } = this;
@@ -186,7 +209,7 @@ export class QueueScript {
     const ahead = queue.members.rank(entry);
     if (isReservedValue(held)) return ["handed", left, "", `=${held}`, ahead];
     const maySleep = ahead > 0 || isKeptValue(held) || isTaggedValue(held);
-    return [...reply(maySleep ? "waiting" : "watch", left, "", held), ahead];
+    return withWaiters(reply(maySleep ? "waiting" : "watch", left, "", held), ahead);
   }
 
   /** Removes expired addresses, and adds the caller at the back or, if its entry was lost, at the time its call began. */
@@ -200,9 +223,9 @@ export class QueueScript {
   }
 }
 
-export const queueAcquire: ScriptPort = (data, keys, args) => {
+export const queueAcquire: Port<"queue-acquire"> = (data, keys, args) => {
   const [lock] = keys;
-  const { token, ttl, waited, fair } = readArguments("queue-acquire", args);
+  const { token, ttl, waited, fair } = args;
   let held = data.get(lock);
   const mayOvertake = !waited && !fair;
   if (held === undefined && mayOvertake) return grant(data, keys, held, args);
@@ -224,22 +247,30 @@ export const queueAcquire: ScriptPort = (data, keys, args) => {
   return reply("granted", Number(ttl), fence);
 };
 
-export const queueRelease: ScriptPort = (data, keys, args) => {
+/** A number is short for a grant. */
+type QueueReleaseReply = ReplyOf<"queue-release"> | number;
+
+/** `result` is the single-flight result that the same request has stored, if any. */
+export function queueRelease(
+  data: Keyspace,
+  keys: PortKeys,
+  args: Arguments<"queue-release">,
+  result?: string,
+): QueueReleaseReply {
   const [lock] = keys;
-  const [token = ""] = args;
   const held = data.get(lock);
 
   const response = releaseOrHandOver(data, keys, args);
-  if (belongsTo(held, token)) notifyFlight(data, keys, args, held, data.get(lock));
+  if (belongsTo(held, args.token)) notifyFlight(data, lock, held, data.get(lock), result);
   return response;
-};
+}
 
-const releaseOrHandOver: ScriptPort = (data, keys, args) => {
+const releaseOrHandOver: Port<"queue-release", QueueReleaseReply> = (data, keys, args) => {
   const [lock, , queueKey = ""] = keys;
   const hasQueue = data.pttl(queueKey) !== -2;
   if (!hasQueue) return release(data, keys, args);
 
-  const { token, keepFor, address, nextToken, nextTtl } = readArguments("queue-release", args);
+  const { token, keepFor, address, nextToken, nextTtl } = args;
   const holds = belongsTo(data.get(lock), token);
   const script = new QueueScript(data, keys, args);
   const [firstEntry] = script.queue.members.at(0) ?? [];

@@ -1,23 +1,22 @@
 import { FORCED_OUT, LAST_GRANT, RELEASED, SPENT } from "../../src/protocol/formats.ts";
-import { readArguments } from "../../src/protocol/signatures.ts";
-import { acquire, extend, release, reply, type ScriptPort } from "./lock-scripts.ts";
+import { acquire, extend, release } from "./lock-scripts.ts";
+import { type Port, reply } from "./port.ts";
 import { readRecord } from "./record.ts";
 
-export const quorumAcquire: ScriptPort = (data, keys, args) => {
-  const response = acquire(data, keys, args) as unknown[];
-  const [outcome, left] = response;
-  if (outcome === "granted" || outcome === "spent") return response;
+export const quorumAcquire: Port<"quorum-acquire"> = (data, keys, args) => {
+  const [outcome, left, fence, text] = acquire(data, keys, args);
+  if (outcome === "granted" || outcome === "spent") return [outcome, left, fence, text];
   return ["busy", left, "", `=${data.get(keys[0])}`];
 };
 
-export const quorumExtend: ScriptPort = (data, keys, args) => {
-  const response = extend(data, keys, args) as unknown[];
+export const quorumExtend: Port<"quorum-extend"> = (data, keys, args) => {
+  const response = extend(data, keys, args);
   if (response[0] === "gone") response[2] = String(data.time());
   return response;
 };
 
-export const quorumRepair: ScriptPort = (data, [lock, recordKey], args) => {
-  const { token, ttl, recordTtl, fence: agreed, deadline } = readArguments("quorum-repair", args);
+export const quorumRepair: Port<"quorum-repair"> = (data, [lock, recordKey], args) => {
+  const { token, ttl, recordTtl, fence: agreed, deadline } = args;
   const record = readRecord(recordTtl ? data.get(recordKey) : "");
   const mark = record.markOf(token);
   const now = data.time();
@@ -38,9 +37,9 @@ export const quorumRepair: ScriptPort = (data, [lock, recordKey], args) => {
   return reply("held", data.pttl(lock), String(fence));
 };
 
-export const quorumRelease: ScriptPort = (data, keys, args) => {
+export const quorumRelease: Port<"quorum-release"> = (data, keys, args) => {
   const [, recordKey] = keys;
-  const { token, recordTtl } = readArguments("quorum-release", args);
+  const { token, recordTtl } = args;
   const response = release(data, keys, args);
   if (!recordTtl) return response;
 
@@ -52,7 +51,7 @@ export const quorumRelease: ScriptPort = (data, keys, args) => {
   return response;
 };
 
-export const quorumQuery: ScriptPort = (data, [lock, recordKey]) => {
+export const quorumQuery: Port<"quorum-query"> = (data, [lock, recordKey]) => {
   const value = data.get(lock);
   if (value === undefined) return reply("free");
   const fence = readRecord(data.get(recordKey)).fenceOf(value);

@@ -76,3 +76,11 @@ export class SortedSet {
     return low;
   }
 }
+
+/** The member of a serialized pair, as a JSON string. */
+const SERIALIZED_MEMBER = /\[("[^"\\]*(?:\\.[^"\\]*)*")/g;
+
+/** Yields the members of a serialized set one at a time, so that finding the first does not parse a long queue. */
+export function* membersIn(json = "[]"): Generator<string> {
+  for (const [, member = ""] of json.matchAll(SERIALIZED_MEMBER)) yield JSON.parse(member);
+}

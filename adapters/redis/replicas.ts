@@ -2,6 +2,7 @@
 import type { Transport } from "../../src/api/transport.ts";
 import { NAMES } from "../../src/protocol/all.ts";
 import { DELETE_IF } from "../../src/protocol/delete-if.ts";
+import { isShortGrant } from "../../src/protocol/short-replies.ts";
 import { readArguments, type ScriptOfKind } from "../../src/protocol/signatures.ts";
 import { ConfirmingConnection, type Origin, type Replicas } from "./confirming-connection.ts";
 import { OpenRequests } from "./open-requests.ts";
@@ -49,7 +50,7 @@ export function withReplicas(plain: Transport, replicas: Replicas, origin: Origi
   const unconfirmed = scripted(connection, (args) => connection.send(args, 0), openRequests);
   const confirmedIfGranted = scripted(
     connection,
-    (args) => connection.send(args, replicas, (reply) => Number(reply) > 1),
+    (args) => connection.send(args, replicas, (reply) => isShortGrant(Number(reply))),
     openRequests,
   );
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { PORTS } from "../../../adapters/js-scripts/all.ts";
-import type { ScriptPort } from "../../../adapters/js-scripts/lock-scripts.ts";
+import type { ScriptPort } from "../../../adapters/js-scripts/port.ts";
 import { MemoryData } from "../../../adapters/memory/data.ts";
 import { ENOUGH } from "./small-scope/explore.ts";
 

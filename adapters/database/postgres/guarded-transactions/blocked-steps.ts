@@ -25,6 +25,8 @@ const SIGHTINGS = "stalled:";
 /** How long a free lock appears to be held, in milliseconds. */
 const BLOCKED_TTL = 100;
 
+const NO_CALLER = { token: "", recordTtl: "", address: "" };
+
 /** Completes the steps without granting the lock. */
 export async function attemptBlocked(
   table: SqlStore,
@@ -66,7 +68,7 @@ function runBlocked(draft: Draft, lock: string, script: Script): StepResult {
 
   if (wasHeld && !draft.isHeld) {
     // Nothing announces the end of a guarded transaction, so the first waiter has to start polling.
-    const queue = new QueueScript(draft, [lock, RECORD + lock, QUEUE + lock], []);
+    const queue = new QueueScript(draft, [lock, RECORD + lock, QUEUE + lock], NO_CALLER);
     queue.wake(queue.first());
   }
   return blocked ?? { error: blockedError() };

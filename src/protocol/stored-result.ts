@@ -1,0 +1,34 @@
+// The value of a single-flight result's key. It starts with the fencing token of its computation:
+//
+//   <fencing token> =<text>    a result
+//   <fencing token> !          a failure
+//   <fencing token>            followed by only the space: neither, which replaces an older result
+
+export const RESULT_KIND = "=";
+export const FAILURE_KIND = "!";
+
+export const resultValueOf = (fence: number, text: string): string => `${fence} ${RESULT_KIND}${text}`;
+export const failureValueOf = (fence: number): string => `${fence} ${FAILURE_KIND}`;
+export const emptyValueOf = (fence: number): string => `${fence} `;
+
+export interface StoredResult {
+  fence: string;
+  kind: string;
+  /** Empty for a failure. */
+  text: string;
+}
+
+// Each function below is followed by its Lua equivalent, a string method. Neither reads past the kind, because a result
+// may have megabytes.
+
+/** Returns a result or a failure, and nothing for any other value. Lua returns only the fencing token and the kind. */
+export function readStoredResult(value = ""): StoredResult | undefined {
+  const [header, fence = "", kind = ""] = /^([1-9]\d*) ([=!])/.exec(value) ?? [];
+  if (!header) return undefined;
+  return { fence, kind, text: kind === RESULT_KIND ? value.slice(header.length) : "" };
+}
+export const FENCE_AND_KIND = "match('^([1-9]%d*) ([=!])')";
+
+/** Returns the fencing token of any of the three values, or 0. Lua returns its digits, or nothing. */
+export const storedFenceOf = (value = ""): number => Number.parseInt(value, 10) || 0;
+export const STORED_FENCE = "match('^%d+')";
