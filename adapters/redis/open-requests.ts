@@ -1,4 +1,4 @@
-import { AdapterError } from "../../src/backend/adapter-error.ts";
+import { AdapterError, RETRY_WITHOUT_DELAY } from "../../src/backend/adapter-error.ts";
 import { NAMES } from "../../src/protocol/all.ts";
 import { DELETE_IF } from "../../src/protocol/delete-if.ts";
 import { SIGNATURES } from "../../src/protocol/signatures.ts";
@@ -71,7 +71,7 @@ export function overtaken(): Error {
   return new AdapterError("the request was not sent because its lock was released", {
     kind: "overtaken",
     definitive: true,
-    retryAfter: 1,
+    retryAfter: RETRY_WITHOUT_DELAY,
   });
 }
 

@@ -1,7 +1,7 @@
 /** The value of `after` that accepts any result, because every fencing token is larger. */
 export const ANY_RESULT = 0;
 
-interface FlightOptions extends Pick<Flight, "failing" | "longestPause" | "joins" | "after"> {
+interface FlightOptions extends Pick<Flight, "sharesFailures" | "longestPause" | "joins" | "after"> {
   /** Returns how many calls have started in this process. The response to a request sent now is valid for all of them. */
   calls(): number;
 }
@@ -9,7 +9,7 @@ interface FlightOptions extends Pick<Flight, "failing" | "longestPause" | "joins
 /** Determines which results and failures end one caller's wait. Fencing tokens show which result is newer. */
 export class Flight {
   /** Whether another caller's failure ends the wait, once this caller has waited. */
-  readonly failing: boolean;
+  readonly sharesFailures: boolean;
   /** The maximum delay between attempts, in milliseconds, so that a result cannot expire while the caller sleeps. */
   readonly longestPause: number;
   /** Whether the wait ends once the last fencing token is known, so that the caller can join others in its process. */
@@ -19,13 +19,13 @@ export class Flight {
   /** Only a failure with a larger fencing token counts. `undefined` until this caller has waited. */
   failuresAfter: number | undefined;
   /** How many calls had started when this caller sent its last request. */
-  readFor: number | undefined;
+  callsAtLastRead: number | undefined;
   /** How many calls had started when this caller sent its last request that found the lock held. */
-  waitedFor: number | undefined;
+  callsAtLastBusy: number | undefined;
   readonly #calls: () => number;
 
-  constructor({ failing, longestPause, joins, after, calls }: FlightOptions) {
-    this.failing = failing;
+  constructor({ sharesFailures, longestPause, joins, after, calls }: FlightOptions) {
+    this.sharesFailures = sharesFailures;
     this.longestPause = longestPause;
     this.joins = joins;
     this.after = after;
@@ -34,11 +34,11 @@ export class Flight {
   }
 
   onRequest(): void {
-    this.readFor = this.#calls();
+    this.callsAtLastRead = this.#calls();
   }
 
   onBusy(): void {
-    this.waitedFor = this.readFor;
+    this.callsAtLastBusy = this.callsAtLastRead;
   }
 
   /** The first fencing token that the backend reports marks the caller's arrival. Later ones change nothing. */

@@ -68,7 +68,7 @@ export interface FlightSettings<Value, Result> {
   readonly fresh: boolean;
   readonly share: boolean | undefined;
   /** Whether another caller's failure ends the wait. */
-  readonly failing: boolean;
+  readonly sharesFailures: boolean;
   /** The maximum delay between a waiter's requests, in milliseconds. */
   readonly pause: number;
 }
@@ -115,12 +115,12 @@ export function readFlight<Value, Result>(options: SingleFlightOptions<Value, Re
     );
   }
 
-  const failing = onFailure === "fail";
+  const sharesFailures = onFailure === "fail";
   const fixedTtl = typeof keep === "function" ? undefined : readKeep(keep);
   // A waiter must wake up before the stored result expires.
-  const pause = Math.min(fixedTtl === undefined ? PAUSE : (fixedTtl || MONTH) / 2, failing ? PAUSE : MONTH);
+  const pause = Math.min(fixedTtl === undefined ? PAUSE : (fixedTtl || MONTH) / 2, sharesFailures ? PAUSE : MONTH);
   const ttlOf = (value: Value) => fixedTtl ?? readResultTtl((keep as (value: Value) => Duration)(value));
-  return { encode, decode, accept, fresh, share, failing, ttlOf, pause };
+  return { encode, decode, accept, fresh, share, sharesFailures, ttlOf, pause };
 }
 
 /** Lenient on purpose, because the value is already computed and may be irreplaceable, such as a single-use token. */

@@ -91,7 +91,7 @@ export class FlightWaiter implements Wait {
   async #readOrAcquire(send: SendRequest): Promise<Attempt> {
     const caller = this.#caller;
     const { keys, settings, token, wantsTimeLeft, waits } = caller;
-    const { failing, after, failuresAfter } = this.#flight;
+    const { sharesFailures, after, failuresAfter } = this.#flight;
 
     // Listen before sending, because a message may arrive before the response.
     if (waits && this.tag && settings.fair !== false) {
@@ -106,7 +106,7 @@ export class FlightWaiter implements Wait {
       recordTtl: settings.recordTtl,
       wantsTimeLeft,
       resultsAfter: after,
-      failuresAfter: failing ? failuresAfter : undefined,
+      failuresAfter: sharesFailures ? failuresAfter : undefined,
     });
     const { outcome, fence } = answer;
 
