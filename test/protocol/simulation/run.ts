@@ -36,18 +36,19 @@ export async function simulate(plan: Plan, recorded = false): Promise<Outcome> {
       open.add(program);
       runProgram(world, client, tasks).then(
         () => open.delete(program),
-        (thrown) => witness.fail(10, `${program} ended with ${(thrown as Error)?.stack ?? thrown}`),
+        (thrown) => witness.fail("accurateOutcome", `${program} ended with ${(thrown as Error)?.stack ?? thrown}`),
       );
     }
   }
   try {
     await timeline.run(HORIZON);
   } catch (thrown) {
-    witness.fail(8, `${(thrown as Error).message}; open: ${[...world.calls].map(({ what }) => what)}`);
+    witness.fail("callsEnd", `${(thrown as Error).message}; open: ${[...world.calls].map(({ what }) => what)}`);
   }
   process.off("unhandledRejection", noticed);
   checkEnd(world);
-  for (const thrown of unhandled) witness.fail(10, `unhandled rejection: ${(thrown as Error)?.stack ?? thrown}`);
+  for (const thrown of unhandled)
+    witness.fail("accurateOutcome", `unhandled rejection: ${(thrown as Error)?.stack ?? thrown}`);
   return { violations: witness.violations, tally: witness.tally, lines: history.lines, digest: history.digest() };
 }
 

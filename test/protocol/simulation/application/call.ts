@@ -31,15 +31,16 @@ export async function call<T>(
     world.history.add(() => `c${client.id} finishes ${what}`);
     // Lateness can add up: one late timer ends a sleep, and another times out the command that follows.
     const allowed = limit * 1.001 + SLACK + 3 * client.clock.lateness;
-    if (took > allowed) world.witness.fail(11, `${what} took ${took.toFixed(1)} ms, its limit is ${limit.toFixed(1)}`);
+    if (took > allowed)
+      world.witness.fail("timeLimits", `${what} took ${took.toFixed(1)} ms, its limit is ${limit.toFixed(1)}`);
   }
 }
 
-/** Returns the error's code if it is in `allowed`, or "known" if it is `known`. Anything else violates invariant 10. */
+/** Returns the error's code if it is in `allowed`, or "known" if it is `known`. Anything else violates `accurateOutcome`. */
 export function codeOf(world: World, what: string, thrown: unknown, allowed: string, known?: unknown): string {
   if (known !== undefined && thrown === known) return "known";
   const code = isLockError(thrown) ? thrown.code : undefined;
   if (code && allowed.split(" ").includes(code)) return code;
-  world.witness.fail(10, `${what} ended with ${(thrown as Error)?.stack ?? thrown}`);
+  world.witness.fail("accurateOutcome", `${what} ended with ${(thrown as Error)?.stack ?? thrown}`);
   return "";
 }

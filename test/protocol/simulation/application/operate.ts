@@ -21,7 +21,7 @@ export async function operate(world: World, client: Client, task: Operate | Clos
       else if (task.do === "query") await locks.query(name);
       else
         for await (const snapshot of locks.list())
-          if (!snapshot.remaining) world.witness.fail(10, "list() shows a free lock");
+          if (!snapshot.remaining) world.witness.fail("accurateOutcome", "list() shows a free lock");
     });
     world.witness.count(`${task.do}: answered`);
   } catch (thrown) {
@@ -45,10 +45,11 @@ async function close(world: World, client: Client, grace: number): Promise<void>
   for (let hop = 0; hop < 16; hop++) await undefined;
   const open = [...world.calls].filter((each) => each.client === client);
   for (const { what } of open)
-    if (/^(acquire|try|request|ifAvailable) /.test(what)) witness.fail(11, `${what} continues after close()`);
+    if (/^(acquire|try|request|ifAvailable) /.test(what)) witness.fail("timeLimits", `${what} continues after close()`);
   const { pending } = client.clock;
   // A release after the first `close` may leave a timer that retries an unresponsive quorum server.
   if (!open.length && pending && !(again && witness.election))
-    witness.fail(9, `${pending} timers are left after close() of c${client.id}`);
-  for (const { lease, token } of mine) if (lease.held) witness.fail(9, `${token.label} is held after close()`);
+    witness.fail("nothingLeft", `${pending} timers are left after close() of c${client.id}`);
+  for (const { lease, token } of mine)
+    if (lease.held) witness.fail("nothingLeft", `${token.label} is held after close()`);
 }

@@ -66,7 +66,8 @@ export class Session {
   checkLoss(reason: LostReason): void {
     const { token, ended, client } = this.holding;
     const taken = isTaken(this.witness, this.holding);
-    const fail = () => this.witness.failIfKept(10, `${token.label} was lost as ${reason}, without cause`);
+    const fail = () =>
+      this.witness.failIfKept("accurateOutcome", `${token.label} was lost as ${reason}, without cause`);
     const given = ended === "released" || ended === "handed over";
     const cause = taken || token.shared || given || this.world.forgets;
     if ((reason === "deleted" || reason === "taken") && !cause) fail();
@@ -85,9 +86,9 @@ export class Session {
     // If fencing tokens went backward, two holders can have the same one, and the resource cannot tell them apart.
     if (this.witness.givenTwice.has(`lock:${name}`)) return;
     if (other !== undefined && other !== token.id)
-      this.witness.fail(4, `two tokens wrote with fencing token ${lease.fence}`);
+      this.witness.fail("fencedResource", `two tokens wrote with fencing token ${lease.fence}`);
     if (resource.lost && !this.world.shared)
-      this.witness.fail(4, `the fenced resource lost an update, by ${token.label}`);
+      this.witness.fail("fencedResource", `the fenced resource lost an update, by ${token.label}`);
   }
 
   async release(how: "release" | "dispose"): Promise<void> {
@@ -102,17 +103,19 @@ export class Session {
       try {
         const [first, second] = await Promise.all([lease.release(), lease.release()]);
         witness.count(`release: ${first}`);
-        if (first !== second) witness.fail(10, `release of ${token.label} returns ${first}, then ${second}`);
+        if (first !== second)
+          witness.fail("accurateOutcome", `release of ${token.label} returns ${first}, then ${second}`);
         const executed = witness.election?.isReleased(token) ?? token.releasedAt !== undefined;
-        if (first && !executed) witness.fail(10, `release of ${token.label} returns true, but none was executed`);
+        if (first && !executed)
+          witness.fail("accurateOutcome", `release of ${token.label} returns true, but none was executed`);
         if (first && witness.companies?.taken.has(token.id))
-          witness.failIfKept(10, `release of ${token.label} returns true, but it was force-released`);
+          witness.failIfKept("accurateOutcome", `release of ${token.label} returns true, but it was force-released`);
         if (first && !ours && !token.shared && holding.ended === "handed over")
-          witness.fail(10, `${token.label} is released after it was handed over`);
+          witness.fail("accurateOutcome", `${token.label} is released after it was handed over`);
       } catch (thrown) {
         witness.count(`release: ${codeOf(world, `release ${token.label}`, thrown, "BACKEND CLOSED")}`);
       }
     });
-    if (lease.held) witness.fail(6, `${token.label} is held after its release`);
+    if (lease.held) witness.fail("lostStaysLost", `${token.label} is held after its release`);
   }
 }

@@ -64,8 +64,10 @@ async function take(world: World, client: Client, task: Take): Promise<void> {
     const asks = Math.max(...world.servers.map((_, store) => witness.requests.asks.get(`${label} ${store}`) ?? 0));
     // After NOPERM on a queue command, the caller polls once within the same attempt.
     const budget = (task.maxAttempts ?? Number.POSITIVE_INFINITY) + (witness.requests.rightsRefused.get(label) ?? 0);
-    if (asks > budget && !task.and) witness.fail(11, `${what} sent ${asks} requests, its budget is ${budget}`);
-    if (abort && getEventListeners(abort.signal, "abort").length) witness.fail(9, `${what} left a listener`);
+    if (asks > budget && !task.and)
+      witness.fail("timeLimits", `${what} sent ${asks} requests, its budget is ${budget}`);
+    if (abort && getEventListeners(abort.signal, "abort").length)
+      witness.fail("nothingLeft", `${what} left a listener`);
   };
   try {
     if (task.do === "request" || task.do === "ifAvailable") {
@@ -92,7 +94,8 @@ function granted(world: World, client: Client, task: Take, label: string, lease:
   const { witness } = world;
   if (!lease) {
     witness.count("call: busy");
-    if (!witness.busy.has(label)) witness.fail(10, `${label} reports a held lock, but Redis never responded with busy`);
+    if (!witness.busy.has(label))
+      witness.fail("accurateOutcome", `${label} reports a held lock, but Redis never responded with busy`);
     return undefined;
   }
   witness.count("call: granted");
@@ -103,9 +106,10 @@ function granted(world: World, client: Client, task: Take, label: string, lease:
     renewsFor: task.renew ? task.maxHold : 0,
   });
   const { token } = holding;
-  if (token.grantedAt === undefined) witness.fail(10, `${label} has a lease that no server granted`);
-  if (token.releaseSent) witness.fail(7, `${label} has a lease although the release of its token was already sent`);
-  if (!witness.look(holding)) witness.fail(10, `${label} has a lease that is not held`);
+  if (token.grantedAt === undefined) witness.fail("accurateOutcome", `${label} has a lease that no server granted`);
+  if (token.releaseSent)
+    witness.fail("lateRequests", `${label} has a lease although the release of its token was already sent`);
+  if (!witness.look(holding)) witness.fail("accurateOutcome", `${label} has a lease that is not held`);
   void lease.signal;
   witness.beliefs();
   return new Session(world, client, holding, task);
@@ -117,8 +121,9 @@ function refused(world: World, client: Client, what: string, label: string, thro
   witness.count(`call: ${code === "known" ? "aborted" : code}`);
   if (code === "BACKEND" && world.away) witness.count("more servers down than tolerated: no lock");
   if (code === "TIMEOUT" && !witness.busy.has(label))
-    witness.fail(10, `${what} timed out, but Redis never responded with busy`);
-  if (code === "CLOSED" && !client.closed) witness.fail(10, `${what} unexpectedly reports that the locks were closed`);
+    witness.fail("accurateOutcome", `${what} timed out, but Redis never responded with busy`);
+  if (code === "CLOSED" && !client.closed)
+    witness.fail("accurateOutcome", `${what} unexpectedly reports that the locks were closed`);
 }
 
 interface Asked {
@@ -173,14 +178,14 @@ async function request(world: World, client: Client, task: Take, asked: Asked): 
     witness.count(`request: ${result}`);
     const handed = session?.holding.ended === "handed over";
     if (session && !heldInTheEnd && !handed)
-      witness.fail(10, `${what} resolves, but the lease was lost before it ended`);
+      witness.fail("accurateOutcome", `${what} resolves, but the lease was lost before it ended`);
   } catch (thrown) {
     if (!session) throw thrown;
     const code = codeOf(world, what, thrown, "LOST", own);
     if (code === "known") witness.count("request: threw its own error");
     if (!isLockError(thrown, "LOST")) return;
     witness.count("request: LOST with its result");
-    if (thrown.result !== "done") witness.fail(10, `${what} loses what its callback returned`);
+    if (thrown.result !== "done") witness.fail("accurateOutcome", `${what} loses what its callback returned`);
     const { token, lease } = session.holding;
     // If the lock was found gone after the deadline, a clock that can stall cannot tell whether the callback ended in
     // time.
@@ -188,7 +193,7 @@ async function request(world: World, client: Client, task: Take, asked: Asked): 
     // An earlier duplicate of the release also looks like a deletion if the server has forgotten it.
     const forgotten = thrown.reason === "deleted" && witness.companies?.deleted.has(token.lock);
     if (heldInTheEnd && !isTaken(witness, session.holding) && !token.shared && !late && !forgotten && !world.forgets)
-      witness.failIfKept(10, `${what} is lost as ${thrown.reason}, but it was held until the end`);
+      witness.failIfKept("accurateOutcome", `${what} is lost as ${thrown.reason}, but it was held until the end`);
     session.checkLoss(thrown.reason);
   } finally {
     finished();
@@ -214,7 +219,7 @@ async function restore(world: World, client: Client, task: Restore): Promise<voi
   try {
     const lease = client.locks.restore(serialized, { renew: task.renew, fence: fenced, maxHold });
     witness.count("lease: restored");
-    if (lease.held) witness.fail(10, `${token.label} is held before it was verified`);
+    if (lease.held) witness.fail("accurateOutcome", `${token.label} is held before it was verified`);
     void lease.signal;
     const ttl = serialized.ttl ?? world.longest;
     const session = new Session(world, client, hold(witness, client, lease, { ttl, minHold: 0, fence: fenced }), {

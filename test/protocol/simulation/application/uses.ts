@@ -83,7 +83,7 @@ async function extend(session: Session, ttl: number | null): Promise<void> {
     try {
       await (ttl === null ? lease.extend() : lease.extend(`${ttl}ms`));
       witness.count("extend: the lease was extended");
-      if (!session.look()) witness.fail(10, `extend of ${token.label} resolved, but it is not held`);
+      if (!session.look()) witness.fail("accurateOutcome", `extend of ${token.label} resolved, but it is not held`);
       witness.beliefs();
     } catch (thrown) {
       const code = codeOf(world, `extend ${token.label}`, thrown, "LOST BACKEND CLOSED");
@@ -100,7 +100,8 @@ async function verify(session: Session): Promise<boolean> {
     try {
       const held = await lease.verify();
       witness.count(`verify: ${held}`);
-      if (held && !session.look()) witness.fail(10, `verify of ${token.label} returns true, but it is not held`);
+      if (held && !session.look())
+        witness.fail("accurateOutcome", `verify of ${token.label} returns true, but it is not held`);
       witness.beliefs();
       return held;
     } catch (thrown) {

@@ -36,7 +36,7 @@ function overlap(witness: Witness, one: Holding, other: Holding): void {
   const text = `${one.token.label} and ${other.token.label} both hold ${one.token.lock}`;
   if (evicted) witness.count(`exclusion fails: ${evicted}`);
   else if (stale) witness.count("exclusion fails: a clock that does not advance, without verify()");
-  else if (witness.world.plan.regime === "kept") witness.fail(1, text);
+  else if (witness.world.plan.regime === "kept") witness.fail("mutualExclusion", text);
   else witness.count(`exclusion fails: ${witness.world.broken.join(" and ")}`);
   witness.world.history.add(() => `two holders: ${text}`);
 }
@@ -52,16 +52,22 @@ export function checkGrant(witness: Witness, fresh: TokenFacts, byForce: boolean
     if (token.lock !== fresh.lock || token === fresh || token.evicted || share(token, fresh)) continue;
     checkTaken(witness, fresh, holding);
     if (believes(holding) && !client.clock.stale) {
-      witness.fail(1, `${fresh.label} is granted while ${token.label} believes that it holds ${token.lock}`);
+      witness.fail(
+        "mutualExclusion",
+        `${fresh.label} is granted while ${token.label} believes that it holds ${token.lock}`,
+      );
     }
     const inTime = client.clock.lateness <= promised(ttl) && holding.suspensions === client.suspensions;
     const awake = !client.dead && !client.clock.paused;
     if (!holding.ended && holding.wasHeld && inTime && awake) {
-      witness.fail(2, `${fresh.label} is granted while the signal of ${token.label} has not aborted`);
+      witness.fail(
+        "signalBeforeExpiry",
+        `${fresh.label} is granted while the signal of ${token.label} has not aborted`,
+      );
     }
     const keptUntil = (token.grantedAt ?? 0) + token.minHold * 0.985 - 3;
     if (token.grantedAt !== undefined && timeline.now < keptUntil) {
-      witness.fail(5, `${fresh.label} is granted within the minHold of ${token.label}`);
+      witness.fail("keyOwnership", `${fresh.label} is granted within the minHold of ${token.label}`);
     }
   }
 }

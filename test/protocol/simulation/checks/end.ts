@@ -3,17 +3,19 @@ import type { World } from "../world/world.ts";
 /** Invariants 8 and 9: at the end of a run, no call is still waiting and nothing has leaked. */
 export function checkEnd(world: World): void {
   const { witness, clients, calls, timeline } = world;
-  for (const { client, what } of calls) if (!client.dead) witness.fail(8, `${what} never ended`);
+  for (const { client, what } of calls) if (!client.dead) witness.fail("callsEnd", `${what} never ended`);
   for (const client of clients) {
     if (client.dead) continue;
-    if (client.clock.pending) witness.fail(9, `${client.clock.pending} timers of c${client.id} are left`);
+    if (client.clock.pending) witness.fail("nothingLeft", `${client.clock.pending} timers of c${client.id} are left`);
     const { channels } = world;
-    if (channels.left(client)) witness.fail(9, `${channels.left(client)} subscriptions of c${client.id} are left`);
-    if (client.background.size) witness.fail(9, `${client.background.size} cleanups of c${client.id} are left`);
+    if (channels.left(client))
+      witness.fail("nothingLeft", `${channels.left(client)} subscriptions of c${client.id} are left`);
+    if (client.background.size)
+      witness.fail("nothingLeft", `${client.background.size} cleanups of c${client.id} are left`);
   }
   for (const holding of witness.holdings) {
     if (!holding.client.dead && holding.lease.held && holding.wasHeld)
-      witness.fail(9, `${holding.token.label} is still held at the end`);
+      witness.fail("nothingLeft", `${holding.token.label} is still held at the end`);
   }
   if (witness.election) witness.election.checkEnd();
   else checkGivenBack(world);
@@ -31,7 +33,7 @@ export function checkEnd(world: World): void {
 
 function left({ servers, witness }: World, known: RegExp): void {
   for (const server of servers)
-    for (const key of server.keys()) if (!known.test(key)) witness.fail(9, `the key ${key} is left`);
+    for (const key of server.keys()) if (!known.test(key)) witness.fail("nothingLeft", `the key ${key} is left`);
 }
 
 /** A lock that was granted to a call that never returned it must be released. */
@@ -61,7 +63,7 @@ function checkGivenBack({ witness }: World): void {
       else if (byForce && client.closed) witness.count("force: a response after close leaves an orphaned lock");
       else
         witness.fail(
-          9,
+          "nothingLeft",
           `${label} (${id.slice(0, 5)}…) was granted to a call that did not get it, and it was never released`,
         );
     }

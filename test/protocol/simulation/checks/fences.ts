@@ -22,7 +22,7 @@ export function checkFences(witness: Witness, execution: Execution, facts: Token
       const lost = (Number.parseInt(recordBefore ?? "", 10) || 0) < last;
       const behind = Math.floor(clock) * 1000 <= last;
       if (lost && behind) witness.count("fencing token decreased: a server lost the record and its clock is behind");
-      else witness.fail(3, `${facts.label} gets fencing token ${fence} after ${last}`);
+      else witness.fail("fencingOrder", `${facts.label} gets fencing token ${fence} after ${last}`);
     }
     witness.fences.set(lock, Number(fence));
     const minted = `${lock} ${fence}`;
@@ -35,7 +35,10 @@ export function checkFences(witness: Witness, execution: Execution, facts: Token
     const forgot = server.losses > facts.lossesAtFence || facts.releasedAt !== undefined;
     const known = recordBefore?.includes(facts.id) && !facts.fences.has(fence);
     if (known || !forgot)
-      witness.fail(3, `${facts.label} receives fencing token ${fence}, but earlier received ${facts.fence}`);
+      witness.fail(
+        "fencingOrder",
+        `${facts.label} receives fencing token ${fence}, but earlier received ${facts.fence}`,
+      );
   }
   facts.fence = fence;
   facts.fences.add(facts.fence);
@@ -49,7 +52,7 @@ function joinFences(witness: Witness, { message, server, reply }: Execution, fac
   if (!Array.isArray(reply) || reply[0] !== "held") return;
   const last = Number.parseInt(server.peek(record)?.value ?? "", 10);
   if (last < Number(fence))
-    witness.fail(3, `${facts.label} has fencing token ${fence}, but the record of ${lock} has ${last}`);
+    witness.fail("fencingOrder", `${facts.label} has fencing token ${fence}, but the record of ${lock} has ${last}`);
   witness.fences.set(lock, Math.max(last, witness.fences.get(lock) ?? 0));
   facts.fence = fence;
   facts.fences.add(fence);

@@ -19,7 +19,7 @@ export function checkKeys(witness: Witness, execution: Execution, { label }: Tok
   const wrong = wrongOf(message, before, after);
   // After the clock was set back, a lock has more time left than was requested, so a join may shorten it.
   if (message.kind === "join" && (server.jumps || server.losses) && after?.value === message.token) return;
-  if (wrong) witness.fail(5, `${message.kind} of ${label} ${wrong}`);
+  if (wrong) witness.fail("keyOwnership", `${message.kind} of ${label} ${wrong}`);
 }
 
 function wrongOf(
@@ -72,7 +72,7 @@ export function checkLateCopies(
   const known = [...marks].some((mark) => recordBefore?.includes(mark + facts.id));
   const lost = server.losses > lossesThen;
   if (known || !(since >= remembered || lost)) {
-    witness.fail(7, `${facts.label} is granted after its own release, ${since} entries later`);
+    witness.fail("lateRequests", `${facts.label} is granted after its own release, ${since} entries later`);
   } else {
     witness.count("late duplicate: a forgotten token leaves an orphaned lock");
   }

@@ -45,7 +45,7 @@ export function checkWholeTtl(witness: Witness, { token, client, ttl }: Holding)
   const [, end = 0] = [...places].find(([each]) => each.startsWith(token.id)) ?? [];
   const left = end - server.clock();
   if (left < lessDrift(ttl) - spentOnTheWay(token, client, world))
-    witness.fail(16, `${token.label} begins with ${Math.max(0, left).toFixed(0)} of ${ttl} ms`);
+    witness.fail("fullTtl", `${token.label} begins with ${Math.max(0, left).toFixed(0)} of ${ttl} ms`);
 }
 
 /**
@@ -75,11 +75,14 @@ export function hasNoCause(witness: Witness, holding: Holding, alone: boolean): 
 /** Called when the client reports a lost lock. */
 export function checkLost(witness: Witness, holding: Holding, reason: string): void {
   if (reason !== "max-hold" && reason !== "closed" && hasNoCause(witness, holding, true))
-    witness.fail(17, `${holding.token.label} reports a lost lock (${reason}), but still holds it`);
+    witness.fail("holderKeepsLock", `${holding.token.label} reports a lost lock (${reason}), but still holds it`);
 }
 
 /** Called when a server grants the lock to another token. */
 export function checkTaken(witness: Witness, fresh: TokenFacts, holding: Holding): void {
   if (hasNoCause(witness, holding, false))
-    witness.fail(17, `${fresh.label} is granted the lock of ${holding.token.label}, which is still renewing it`);
+    witness.fail(
+      "holderKeepsLock",
+      `${fresh.label} is granted the lock of ${holding.token.label}, which is still renewing it`,
+    );
 }

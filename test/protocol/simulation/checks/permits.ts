@@ -18,12 +18,12 @@ export function checkOthers(
     // Setting the server's clock back revives a released token, and a late duplicate of its release ends it again.
     if (other === `.${token}` && (server.losses || server.jumps)) continue;
     if (other !== token) {
-      if (now !== end) witness.fail(5, `${kind} of ${label} changed the permit of ${labelOf(other)}`);
+      if (now !== end) witness.fail("keyOwnership", `${kind} of ${label} changed the permit of ${labelOf(other)}`);
     } else if (before.value?.[0] === "?") continue;
     else if (
       now === undefined ? !/^(release|queue-release|shared-release|delete-if)$/.test(kind) : now < end && end % 1 === 0
     )
-      witness.fail(5, `${kind} of ${label} shortened its TTL`);
+      witness.fail("keyOwnership", `${kind} of ${label} shortened its TTL`);
   }
 }
 
@@ -33,11 +33,14 @@ export function checkLife(witness: Witness, { message, server }: Execution, { fe
   if (!fence || server.losses || server.jumps) return;
   const last = Math.ceil(Math.max(...places.values()));
   if (places.size && Math.abs(last - expires) > 1)
-    witness.fail(5, `after ${kind} the lock outlasts its last holder by ${(expires - last).toFixed(0)} ms`);
+    witness.fail(
+      "keyOwnership",
+      `after ${kind} the lock outlasts its last holder by ${(expires - last).toFixed(0)} ms`,
+    );
   const end = places.get(token) ?? 0;
   const left = end - server.clock();
   // An unconfirmed holder expires with its queue entry, so skip it. A late duplicate can admit its own token this way.
   const confirmed = end % 1 === 0 && (kind === "shared-acquire" || kind === "shared-extend");
   if (confirmed && more[0] && left > witness.world.longest + 1)
-    witness.fail(5, `${kind} gives ${labelOf(token)} ${left.toFixed(0)} ms`);
+    witness.fail("keyOwnership", `${kind} gives ${labelOf(token)} ${left.toFixed(0)} ms`);
 }

@@ -26,7 +26,7 @@ export function checkQueue(witness: Witness, execution: Execution): void {
     const now = after.queue.find(({ token, address }) => token === place.token && address === place.address);
     if (now?.since !== place.since || (now.lapses !== place.lapses && place.address !== message.more[2]))
       witness.fail(
-        12,
+        "queueOrder",
         `${message.kind} of ${labelOf(message.token)} changed the queue entry of ${labelOf(place.token)}`,
       );
   }
@@ -52,7 +52,8 @@ function checkTurn(witness: Witness, execution: Execution, token: string, first:
   const place = before.queue.find((each) => each.token === token);
   if (after.handed.has(token)) {
     const longer = Math.floor(after.places.get(token) as number) - (place?.lapses ?? 0);
-    if (longer) witness.fail(14, `the lock is handed to ${label} for ${longer} ms longer than its queue entry lasts`);
+    if (longer)
+      witness.fail("deadWaiter", `the lock is handed to ${label} for ${longer} ms longer than its queue entry lasts`);
     if (witness.tokens.get(idOf(token))?.client.dead) witness.count("queue: handed to a waiter that had crashed");
   }
   if (!first || (place && before.queue.indexOf(place) < before.queue.indexOf(first))) return;
@@ -62,7 +63,7 @@ function checkTurn(witness: Witness, execution: Execution, token: string, first:
     const [, , , , waited] = message.more;
     if (before.value === undefined && !waited && !witness.waits.get(label)?.fair) return;
   }
-  witness.fail(12, `${label} is granted before ${labelOf(first.token)}, which was ahead of it in the queue`);
+  witness.fail("queueOrder", `${label} is granted before ${labelOf(first.token)}, which was ahead of it in the queue`);
 }
 
 /** Invariant 13: a release hands the lock over atomically. Invariant 14: a waiter that gives up delays no other. */
@@ -70,12 +71,12 @@ function checkRelease(witness: Witness, execution: Execution, first: Place | und
   const { message, companyBefore: before, companyAfter: after } = execution;
   const label = labelOf(message.token);
   if (first && before.places.has(message.token) && hasRoom(after, first.token))
-    witness.fail(13, `the release of ${label} does not hand the lock over to ${labelOf(first.token)}`);
+    witness.fail("handover", `the release of ${label} does not hand the lock over to ${labelOf(first.token)}`);
   // An entry under another address is harmless once Redis knows that its token is spent.
   const isSpent =
     after.listed.has(message.token) || execution.server.peek(message.record)?.value.includes(idOf(message.token));
   if (after.queue.some(({ token, address }) => token === message.token && (!isSpent || address === message.more[2])))
-    witness.fail(14, `${label} has left the queue but still has an entry`);
+    witness.fail("deadWaiter", `${label} has left the queue but still has an entry`);
 }
 
 /** Invariant 12: a new waiter goes last, and a lost entry is restored to its position. Invariant 14: entries expire. */
@@ -86,11 +87,11 @@ function checkPlace(witness: Witness, { message, companyBefore, companyAfter, cl
   const place = companyAfter.queue.find(isOwn);
   const life = place ? place.lapses - Math.floor(clock) : 0;
   if (life < PLACE_TTL || life > (address === idOf(message.token) ? LONGEST_PLACE_TTL : PLACE_TTL))
-    witness.fail(14, `${label} has a queue entry with a TTL of ${life} ms`);
+    witness.fail("deadWaiter", `${label} has a queue entry with a TTL of ${life} ms`);
   if (!place) return;
   const old = companyBefore.queue.find(isOwn);
   if (old?.since === place.since) return;
   if (waited) witness.count("queue entry: restored");
   if (waited ? place.since !== Math.floor(clock) - Number(waited) : place !== companyAfter.queue.at(-1))
-    witness.fail(12, `${label} gets the wrong position in the queue`);
+    witness.fail("queueOrder", `${label} gets the wrong position in the queue`);
 }

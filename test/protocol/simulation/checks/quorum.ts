@@ -122,16 +122,17 @@ export class Election {
       if (fence <= last) {
         if (forgot && Math.floor(clock) * 1000 <= last)
           witness.count("a server's counter decreased: it lost the record");
-        else witness.fail(3, `${facts.label} gets fencing token ${fence} from server ${store} after ${last}`);
+        else
+          witness.fail("fencingOrder", `${facts.label} gets fencing token ${fence} from server ${store} after ${last}`);
       }
       ballot.knew = knew;
     } else if (voted && fence !== ballot.fence && server.losses === ballot.lossesAtFence) {
       witness.fail(
-        3,
+        "fencingOrder",
         `${facts.label} receives fencing token ${fence} by server ${store}, but earlier received ${ballot.fence}`,
       );
     } else if (raised && fence < last && !forgot) {
-      witness.fail(3, `the counter of server ${store} goes from ${last} to ${fence}`);
+      witness.fail("fencingOrder", `the counter of server ${store} goes from ${last} to ${fence}`);
     }
     ballot.counters.add(fence);
     this.#counters.set(place, fence);
@@ -150,14 +151,14 @@ export class Election {
     // A repair that is in flight when the lease is released will be released too.
     if (plan.regime !== "kept" || others.length >= majority || facts.releaseSent) return;
     const mine = [...witness.holdings].filter(({ token }) => token === facts);
-    if (!mine.length) witness.fail(6, `a repair of ${facts.label}, which no caller acquired`);
+    if (!mine.length) witness.fail("lostStaysLost", `a repair of ${facts.label}, which no caller acquired`);
     const over = mine.every(({ lease, client, ended }) => {
       const { clock } = client;
       if (clock.dead || clock.stale || client.suspensions || ended === "released" || ended === "handed over")
         return false;
       return lease.expiresAt <= clock.now();
     });
-    if (mine.length && over) witness.fail(6, `a repair of ${facts.label}, which has expired`);
+    if (mine.length && over) witness.fail("lostStaysLost", `a repair of ${facts.label}, which has expired`);
   }
 
   /** A grant that is already gone when its call ends does not need a release. */
@@ -185,7 +186,7 @@ export class Election {
     facts.leasedAt = world.timeline.now;
     const { ballots, lock, label } = facts;
     const voters = ballots.filter(({ granted }) => granted).length;
-    if (voters < world.majority) witness.fail(10, `${label} has a lease that ${voters} servers granted`);
+    if (voters < world.majority) witness.fail("accurateOutcome", `${label} has a lease that ${voters} servers granted`);
     witness.count(voters === world.servers.length ? "quorum: granted by all" : "quorum: granted by a part");
     if (voters === world.majority) witness.count("quorum: granted by a bare majority");
     if (!ballots.some(({ fence }) => fence)) return;
@@ -197,7 +198,7 @@ export class Election {
     this.#given.set(lock, [...earlier, { facts, fence }]);
     const agreed = ballots.filter(({ counters }) => counters.has(fence)).length;
     if (agreed < world.majority)
-      witness.fail(3, `${label} is given fencing token ${fence}, which ${agreed} servers have stored`);
+      witness.fail("fencingOrder", `${label} is given fencing token ${fence}, which ${agreed} servers have stored`);
   }
 
   /** Invariant 3: successive leases have increasing fencing tokens. */
@@ -224,7 +225,7 @@ export class Election {
     if (shared.length && forgot) {
       witness.count("fencing token decreased: servers lost the record and their clocks are behind");
       if (same) witness.givenTwice.add(other.facts.lock);
-    } else witness.fail(3, text);
+    } else witness.fail("fencingOrder", text);
   }
 
   /** Whether enough servers executed the release for `release()` to return true. */
@@ -247,7 +248,7 @@ export class Election {
           witness.count("close: too many pending releases leave an orphaned lock");
         else
           witness.fail(
-            9,
+            "nothingLeft",
             `server ${store} granted ${label} (${id.slice(0, 5)}…) to a call that did not get it, and it was never released`,
           );
       }

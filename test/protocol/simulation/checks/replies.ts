@@ -21,7 +21,7 @@ export function checkReply(witness: Witness, message: Message, value: unknown): 
     if (took > Math.min(client.plan.commandTimeout, holding.ttl / 3) / 1.01 - 1) continue;
     timeline.after(0, () => {
       if (!holding.ended && holding.wasHeld && !holding.token.releaseSent)
-        witness.fail(2, `${holding.token.label} continues after the response ${value[0]}`);
+        witness.fail("signalBeforeExpiry", `${holding.token.label} continues after the response ${value[0]}`);
     });
   }
 }
@@ -49,7 +49,7 @@ function checkLateRenewal(witness: Witness, message: Message, value: unknown): v
       // `expiresAt` is rounded to milliseconds.
       const isExtended = timeLeft() > before + 1;
       if (isExtended && ended === "lost")
-        witness.fail(6, `a late renewal extends the lost lease of ${holding.token.label}`);
+        witness.fail("lostStaysLost", `a late renewal extends the lost lease of ${holding.token.label}`);
       else if (isExtended) witness.count("late renewal: extended a lease");
       else if (ended === "lost") witness.count("late renewal: arrived after the lease was lost");
     });

@@ -69,6 +69,6 @@ export class Requests {
     const commands = this.#witness.election ? 3 : 2;
     const longest = commands * plan.commandTimeout + Math.max(plan.retry.min, plan.retry.max) + 3 * clock.lateness + 15;
     if (slept > (longest + overtime) * 1.001)
-      this.#witness.fail(8, `${label} sent no request for ${slept.toFixed(1)} ms while it waited`);
+      this.#witness.fail("callsEnd", `${label} sent no request for ${slept.toFixed(1)} ms while it waited`);
   }
 }

@@ -102,7 +102,10 @@ export class Companies {
     const limits = fresh.map(limitOf).sort((one, other) => one - other);
     const others = after.places.size - fresh.length;
     if (limits.some((limit, at) => others + at >= limit))
-      witness.fail(1, `${fresh.map(labelOf)} hold ${lock} with ${others} others, the limits are ${limits}`);
+      witness.fail(
+        "mutualExclusion",
+        `${fresh.map(labelOf)} hold ${lock} with ${others} others, the limits are ${limits}`,
+      );
     this.#checkFence(execution, after, fresh, joins);
   }
 
@@ -115,7 +118,10 @@ export class Companies {
     // After data loss, an old queue may still contain this token, so the lock goes to a caller that has left.
     const lost = server.losses > 0 || server.jumps > 0 || this.deleted.has(facts.lock);
     if (!plain && !lost && (recordBefore.includes(facts.id) || remembered))
-      this.#witness.fail(7, `${facts.label} is granted ${facts.releasedAt ? "after its own release" : "again"}`);
+      this.#witness.fail(
+        "lateRequests",
+        `${facts.label} is granted ${facts.releasedAt ? "after its own release" : "again"}`,
+      );
     else this.#witness.count("late duplicate: a forgotten token leaves an orphaned lock");
   }
 
@@ -131,7 +137,7 @@ export class Companies {
     const forgot = server.losses > 0 || server.jumps > 0;
     const joins = entered || after.places.size > fresh.length;
     if ((joins ? Number(fence) !== highest : Number(fence) <= highest) && !forgot)
-      witness.fail(3, `${fresh.map(labelOf)} get fencing token ${fence}, but the last was ${highest}`);
+      witness.fail("fencingOrder", `${fresh.map(labelOf)} get fencing token ${fence}, but the last was ${highest}`);
     // If fencing tokens went backward, two holders that are not concurrent can get the same one.
     if (!joins && Number(fence) <= highest) witness.givenTwice.add(lock);
     this.#fences.set(lock, Math.max(highest, Number(fence)));
@@ -153,7 +159,10 @@ export class Companies {
       const tokens = new Set(here.map(({ token }) => token));
       const most = Math.max(...[...tokens].map(({ limit }) => limit));
       if (tokens.size && tokens.size > most)
-        witness.failIfKept(1, `${[...tokens].map(({ label }) => label)} hold ${lock}, the limit is ${most}`);
+        witness.failIfKept(
+          "mutualExclusion",
+          `${[...tokens].map(({ label }) => label)} hold ${lock}, the limit is ${most}`,
+        );
     }
   }
 }

@@ -125,7 +125,7 @@ export class Waits {
     wait.pause = Math.min(HEARTBEAT + longer, RAREST);
     const truly = client.clock.face.monotonic() - wait.began;
     if (waited ? !wait.hasQueued || Math.abs(Number(waited) - truly) > 1 : wait.knows)
-      this.#witness.fail(12, `${label} reports a wait of "${waited}" ms, after ${truly.toFixed(0)} ms`);
+      this.#witness.fail("queueOrder", `${label} reports a wait of "${waited}" ms, after ${truly.toFixed(0)} ms`);
   }
 
   /** A repeat is the same command as its original, so only the original has to be sent while polling is allowed. */
@@ -138,7 +138,7 @@ export class Waits {
 
     wait.poll = { sentAt: now, hasEnded: false };
     if ((wait.mustQueue || wait.knows) && now > client.pollsUntil)
-      this.#witness.fail(15, `${label} polls instead of joining the queue`);
+      this.#witness.fail("queueEntry", `${label} polls instead of joining the queue`);
   }
 
   /** Observes the reply to the request that was just passed to `asks`, after which the next poll is a new one. */
@@ -212,11 +212,11 @@ export class Waits {
     const exceeds = (from: number, to: number, ms: number) =>
       to - Math.max(from, settled) > ms / client.plan.clock.rate + this.#slack(client);
     if (exceeds(turnAt, now, pause))
-      witness.failIfKept(13, `the lock waits for ${label} for ${(now - turnAt).toFixed(0)} ms`);
+      witness.failIfKept("handover", `the lock waits for ${label} for ${(now - turnAt).toFixed(0)} ms`);
     if (lapses <= now && exceeds(0, lapses, pause))
-      witness.failIfKept(13, `the queue entry of ${label} expires although the waiter is alive`);
+      witness.failIfKept("handover", `the queue entry of ${label} expires although the waiter is alive`);
     if (exceeds(lostAt, now, RAREST))
-      witness.fail(15, `${label} has had no queue entry for ${(now - lostAt).toFixed(0)} ms`);
+      witness.fail("queueEntry", `${label} has had no queue entry for ${(now - lostAt).toFixed(0)} ms`);
   }
 
   /** When the waiter must be back on schedule after it last kept waiting for an overdue reply. */

@@ -6,7 +6,7 @@ import { checkBeliefs } from "./beliefs.ts";
 import { checkExecution } from "./execution.ts";
 import type { Holding, TokenFacts } from "./facts.ts";
 import { newToken } from "./facts.ts";
-import type { Violation } from "./invariants.ts";
+import { INVARIANTS, type InvariantName, type Violation } from "./invariants.ts";
 import { checkLost } from "./leases.ts";
 import { checkQueue } from "./queue.ts";
 import { Election } from "./quorum.ts";
@@ -52,15 +52,16 @@ export class Witness {
     this.tally.set(what, (this.tally.get(what) ?? 0) + 1);
   }
 
-  fail(invariant: number, text: string): void {
+  fail(name: InvariantName, text: string): void {
+    const invariant = INVARIANTS[name].number;
     const at = Math.round(this.world.timeline.now * 100) / 100;
     this.violations.push({ invariant, at, text });
     this.world.history.add(() => `!!! invariant ${invariant}: ${text}`);
   }
 
   /** For invariants that hold only in runs that keep the assumptions of the guarantees. */
-  failIfKept(invariant: number, text: string): void {
-    if (this.world.plan.regime === "kept") this.fail(invariant, text);
+  failIfKept(name: InvariantName, text: string): void {
+    if (this.world.plan.regime === "kept") this.fail(name, text);
   }
 
   factsOf(token: string, client: Client, lock: string): TokenFacts {
@@ -124,11 +125,11 @@ export class Witness {
   look(holding: Holding): boolean {
     const { lease, token } = holding;
     const { held } = lease;
-    if (held && holding.wasOver) this.fail(6, `${token.label} is held again after it ended`);
+    if (held && holding.wasOver) this.fail("lostStaysLost", `${token.label} is held again after it ended`);
     holding.wasHeld ||= held;
     holding.wasOver ||= holding.wasHeld && !held;
     if (held && holding.fence && `${lease.fence}` !== holding.fence) {
-      this.fail(3, `${token.label} reports a different fencing token than it was granted`);
+      this.fail("fencingOrder", `${token.label} reports a different fencing token than it was granted`);
     }
     return held;
   }

@@ -21,7 +21,7 @@ export function checksOf(
   const regimes = regime ? [regime] : (["kept", "broken"] as const);
   const checks: Check[] = [];
   for (const each of regimes) {
-    for (const { number, text, always } of INVARIANTS) {
+    for (const { number, text, always } of Object.values(INVARIANTS)) {
       if (each === "broken" && !always) continue;
       const seeds = failed.filter((one) => one.invariant === number && one.regime === each);
       const count = seeds.length ? `: fails in ${seeds.length} seeds` : "";
