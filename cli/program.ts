@@ -44,7 +44,7 @@ const NO_FENCE = "do not generate a fencing token";
 const TOKEN = "the token printed by lock (default: HOLDFAST_TOKEN)";
 
 /** Defines the CLI. Each subcommand calls `end` with how the process should exit. */
-export function createProgram(args: readonly string[], end: (exit: Exit) => void): Command {
+function createProgram(args: readonly string[], end: (exit: Exit) => void): Command {
   const program = new Command("holdfast")
     .description("Distributed locks on Redis, PostgreSQL, MySQL or MongoDB, from the shell.")
     .version(versionOf(), "-V, --version", "print the version")

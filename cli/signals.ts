@@ -13,7 +13,7 @@ export const TERMINATING: readonly NodeJS.Signals[] = [
  * Every signal that a process can handle, except those about its own faults, children, writes (PIPE) and profiler
  * (PROF).
  */
-export const ALL: readonly NodeJS.Signals[] = [
+const ALL: readonly NodeJS.Signals[] = [
   ...TERMINATING,
   ..."SIGCONT SIGTSTP SIGTTIN SIGTTOU SIGURG SIGXCPU SIGXFSZ SIGVTALRM SIGWINCH SIGIO SIGPWR SIGSYS".split(" "),
   ..."SIGABRT SIGTRAP SIGSTKFLT".split(" "),

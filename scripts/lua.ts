@@ -9,7 +9,7 @@ interface Build {
 }
 
 /** Minifies the template literals of a module, all of which must be Lua. */
-export function dense(module: string): string {
+function dense(module: string): string {
   return module.replace(/`[^`]*`/g, (lua) => lua.replace(/^\s*--.*\n/gm, "").replace(/^[ ]+|\n(?=\n)/gm, ""));
 }
 

@@ -1,5 +1,5 @@
 /** CRC16 (XMODEM), as Redis Cluster uses it. */
-export function crc16(bytes: Uint8Array): number {
+function crc16(bytes: Uint8Array): number {
   let crc = 0;
   for (const byte of bytes) {
     crc ^= byte << 8;

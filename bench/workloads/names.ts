@@ -37,7 +37,7 @@ export const namesSuite: Suite = {
     return withRedis(async function* (server) {
       yield await compare(stage, {
         title: "64 names in parallel",
-        notes: ["One process, one connection; each name is taken and given back again and again, all names at once."],
+        notes: ["One process, one connection; each name is acquired and released repeatedly, all names at once."],
         contenders: contenders("TCP", [RAW, RAW_AGAIN, UNFENCED, PLAIN, ...TCP_PEERS]),
         reference: RAW,
         rounds: 120,

@@ -26,7 +26,7 @@ export const uncontendedSuite: Suite = {
       yield await compare(stage, {
         title: "An uncontended cycle",
         notes: [
-          "One lock over one local Redis, taken and given back; by ioredis, simple-redis-mutex by node-redis.",
+          "One lock over one local Redis, acquired and released; by ioredis, simple-redis-mutex by node-redis.",
           "The reference takes part twice: what the two differ by is noise.",
         ],
         contenders: contenders("TCP", [RAW, RAW_AGAIN, UNFENCED, PLAIN, UNFENCED_REQUEST, REQUEST, ...TCP_PEERS]),

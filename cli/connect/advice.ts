@@ -1,7 +1,7 @@
 import { type Database, isDatabase, type Server } from "./servers.ts";
 import { FROM_DEFAULT } from "./sources.ts";
 
-export const DENIED: RegExp = /NOAUTH|WRONGPASS|Unauthorized/i;
+const DENIED: RegExp = /NOAUTH|WRONGPASS|Unauthorized/i;
 const DATABASE = /'select'|SELECT|DB index/;
 export const RUNNING = "Check that the server is running and the URL is correct (--redis, REDIS_URL)";
 

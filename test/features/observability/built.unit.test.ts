@@ -32,8 +32,7 @@ async function built(extension: string): Promise<Built> {
   return Object.fromEntries(await Promise.all(names.map(async (name) => [name, await load(name)])));
 }
 
-// The build mangles property names, consistently across the entry points of a format. This test passes objects between
-// entry points to check that.
+// Passes objects between entry points, which only works if the build has given them the same chunks.
 test.each(["js", "cjs"])("faults, spans, metrics and channels work in the published %s build", async (extension) => {
   const { index, memory, otel, diagnostics, testing } = await built(extension);
   const all = watching();
