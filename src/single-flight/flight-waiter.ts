@@ -1,15 +1,16 @@
 import type { Reply } from "../backend/reply.ts";
 import { malformed } from "../backend/reply.ts";
-import { Runner } from "../backend/runner.ts";
+import type { Runner } from "../backend/runner.ts";
 import type { Attempt, Caller, SendRequest, Wait } from "../backend/store.ts";
-import { SCRIPTS } from "../protocol/all.ts";
+import type { FlightScript } from "../protocol/all.ts";
 import { FLIGHT_ENDED } from "../protocol/formats.ts";
 import { channelOf, flightKeysOf } from "../protocol/keys.ts";
-import type { OutcomeOf, ScriptName } from "../protocol/signatures.ts";
+import type { OutcomeOf } from "../protocol/signatures.ts";
 import type { Tag } from "../protocol/token.ts";
 import type { BackendStore } from "../queue/backend-store.ts";
 import type { Channel } from "../queue/channel.ts";
 import type { Flight } from "./flight.ts";
+import { flightRunner } from "./flight-runner.ts";
 
 type FlightReply = Reply<OutcomeOf<"flight-acquire">>;
 
@@ -33,7 +34,7 @@ const QUEUE_AFTER_MESSAGES = 2;
  */
 export class FlightWaiter implements Wait {
   readonly #store: BackendStore;
-  readonly #runner: Runner<ScriptName>;
+  readonly #runner: Runner<FlightScript>;
   readonly #flight: Flight;
   readonly #caller: Caller;
   #channel: Channel | undefined;
@@ -49,7 +50,7 @@ export class FlightWaiter implements Wait {
   constructor(caller: Caller, store: BackendStore, flight: Flight) {
     this.#caller = caller;
     this.#store = store;
-    this.#runner = new Runner(store.transport, store.runner.clock, SCRIPTS);
+    this.#runner = flightRunner(store.runner);
     this.#flight = flight;
   }
 
