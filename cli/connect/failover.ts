@@ -2,8 +2,12 @@ import type { Transport } from "holdfast";
 import { connect } from "./connect.ts";
 import type { Connection } from "./connection.ts";
 
-/** What ioredis reports when a primary has become a replica or has gone silent. */
-const MAY_HAVE_MOVED = /READONLY|^Command timed out/;
+export interface FailoverOptions {
+  /** In milliseconds. */
+  timeout: number;
+  /** Whether a silent connection may be replaced now, although Redis may still execute its requests later. */
+  mayAbandonRequests(): boolean;
+}
 
 /**
  * Replaces a Redis connection whose server may no longer be the primary, because only a new connection finds the new
@@ -12,10 +16,10 @@ const MAY_HAVE_MOVED = /READONLY|^Command timed out/;
  * The old connection stays in use until the new one is ready. ioredis's `socketTimeout` and `reconnectOnError` close it
  * first, which without an offline queue fails the next renewal, and hides READONLY behind a connection error.
  */
-export function followingFailovers(first: Connection, timeout: number): Connection {
+export function followingFailovers(first: Connection, options: FailoverOptions): Connection {
   if (first.server.kind !== "tcp") return first;
 
-  const follower = new Follower(first, timeout);
+  const follower = new Follower(first, options);
   const transport: Transport = {
     ...first.transport,
     set: (...args) => follower.send((current) => current.set(...args)),
@@ -26,7 +30,7 @@ export function followingFailovers(first: Connection, timeout: number): Connecti
 }
 
 class Follower {
-  readonly #timeout: number;
+  readonly #options: FailoverOptions;
   /** For each request that has not settled, a function that sends it over the current connection. */
   readonly #pending = new Set<() => void>();
   #current: Connection;
@@ -34,9 +38,9 @@ class Follower {
   #isReplacing = false;
   #isClosed = false;
 
-  constructor(first: Connection, timeout: number) {
+  constructor(first: Connection, options: FailoverOptions) {
     this.#current = first;
-    this.#timeout = timeout;
+    this.#options = options;
   }
 
   /** Sends a request, and repeats it if the connection is replaced first. The protocol tolerates duplicates. */
@@ -49,7 +53,7 @@ class Follower {
           if (connection !== this.#current) return;
 
           reject(error);
-          if (MAY_HAVE_MOVED.test(error.message)) void this.#replace();
+          if (this.#callsForReplacement(error)) void this.#replace();
         });
       };
 
@@ -64,6 +68,12 @@ class Follower {
     this.#current.close();
   }
 
+  /** These are what ioredis reports when a primary has become a replica or has gone silent. */
+  #callsForReplacement({ message }: Error): boolean {
+    if (message.includes("READONLY")) return true;
+    return message.startsWith("Command timed out") && this.#options.mayAbandonRequests();
+  }
+
   /** Opens one connection at a time. If that fails, it only tries again for a request that has failed since. */
   async #replace(): Promise<void> {
     this.#needsReplacement = true;
@@ -72,7 +82,7 @@ class Follower {
     this.#isReplacing = true;
     while (this.#needsReplacement && !this.#isClosed) {
       this.#needsReplacement = false;
-      const next = await connect(this.#current.server, this.#timeout);
+      const next = await connect(this.#current.server, this.#options.timeout);
       await next.ready().then(() => this.#switchTo(next), next.close);
     }
     this.#isReplacing = false;
