@@ -7,7 +7,8 @@ function computes(node: ts.Node): boolean {
   if (ts.isFunctionLike(node)) return false;
   if (ts.isClassLike(node)) return node.members.some(({ name }) => name && ts.isComputedPropertyName(name));
   if (ts.isTemplateExpression(node) || ts.isBinaryExpression(node)) return true;
-  if (ts.isCallExpression(node) || ts.isNewExpression(node) || ts.isPropertyAccessExpression(node)) return true;
+  if (ts.isCallExpression(node) || ts.isNewExpression(node)) return true;
+  if (ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node)) return true;
   if (ts.isSpreadElement(node) || ts.isSpreadAssignment(node) || ts.isComputedPropertyName(node)) return true;
   return ts.forEachChild(node, computes) ?? false;
 }
