@@ -120,7 +120,7 @@ async function outage(cell: Cell): Promise<void> {
   const ended = await traffic("early", phases[0]);
   await traffic("late", phases[1]);
   // Turso's drivers send one statement at a time, so on a busy machine the earlier ones may not have failed yet.
-  if (cell.server.isHttp) await failsWith("BACKEND", locks.tryAcquire("last", { ttl: "30s", commandTimeout: "30s" }));
+  if (cell.server.isHttp) await until(async () => !ended.some(fixture.isPending), "ended calls did not fail", 90_000);
 
   const recorded = fixture.record();
   await proxy.listen();

@@ -1,5 +1,5 @@
 import { EventEmitter, once } from "node:events";
-import { createLocks, type Lease, type Locks, type LocksOptions } from "../../../src/index.ts";
+import { createLocks, type Lease, type Locks, type LocksOptions, type Transport } from "../../../src/index.ts";
 import { startTcpProxy, type TcpProxy } from "../../support/network/tcp-proxy.ts";
 import { outcome } from "../../support/outcome.ts";
 import type { Client, ClientOptions } from "./entries.ts";
@@ -13,12 +13,27 @@ export interface Fixture extends AsyncDisposable {
   warm(calls: number): Promise<void>;
   /** Resolves at the next successful renewal, or rejects with the reason why the lease ended. */
   renewal(lease: Lease): Promise<void>;
+  /** Whether the adapter has yet to settle a script for this lock. */
+  isPending(name: string): boolean;
   /** Returns a function that returns all bytes that have reached the server since this call, as Latin-1. */
   record(): () => string;
 }
 
 export const times = <T>(length: number, work: (index: number) => Promise<T>): Promise<T[]> =>
   Promise.all(Array.from({ length }, (_, index) => work(index)));
+
+/** Makes the transport keep track of the scripts that it has not settled, with their lock key. */
+function trackScripts(transport: Transport): Map<Promise<unknown>, string | undefined> {
+  const pending = new Map<Promise<unknown>, string | undefined>();
+  const send = transport.eval.bind(transport);
+  transport.eval = (script, keys, ...rest) => {
+    const response = send(script, keys, ...rest);
+    pending.set(response, keys[0]);
+    void outcome(response).then(() => pending.delete(response));
+    return response;
+  };
+  return pending;
+}
 
 /** `options.url` is the address of the server itself. */
 export async function openFixture(client: Client, options: ClientOptions, defaults: LocksOptions): Promise<Fixture> {
@@ -35,6 +50,7 @@ export async function openFixture(client: Client, options: ClientOptions, defaul
   const closeClient = async () => connection.close();
   stack.defer(async () => void (await outcome(closeClient())));
 
+  const pendingScripts = trackScripts(connection.transport);
   const events = new EventEmitter();
   const prefix = `${crypto.randomUUID()}:`;
   const locks = createLocks(connection.transport, { ...defaults, prefix, onEvent: ({ type }) => events.emit(type) });
@@ -59,6 +75,7 @@ export async function openFixture(client: Client, options: ClientOptions, defaul
       await outcome(once(events, "renewed", { signal }));
       signal.throwIfAborted();
     },
+    isPending: (name) => [...pendingScripts.values()].includes(prefix + name),
     record() {
       const chunks: Buffer[] = [];
       recorded = chunks;
