@@ -14,6 +14,8 @@ const windows = process.platform === "win32";
 const wantedNode = `v${read(root, "package.json").devDependencies.node}`;
 const BUILD_PACKAGES = ["@opentelemetry/api", "@types/node", "commander", "esbuild", "ioredis", "tsup", "typescript"];
 const { npm_execpath: npmCli, npm_node_execpath: npmNodePath = "" } = process.env;
+/** npm passes `--ignore-scripts=false` on as an empty string, which a nested npm disregards in favor of .npmrc. */
+const { npm_config_ignore_scripts: ignoreScripts } = process.env;
 /** The Node.js that runs npm, if it is known. This one may be in the node_modules that npm is about to delete. */
 const npmNode = npmCli?.endsWith("npm-cli.js") && existsSync(npmNodePath) ? npmNodePath : undefined;
 
@@ -81,10 +83,15 @@ function fail(message, output = "") {
   process.exit(1);
 }
 
-/** `needsScripts` overrides the user's `ignore-scripts`, without which the package `node` has no binary. */
-async function cleanInstall(folder, { node = npmNode, needsScripts }) {
+/** Without their install scripts, the packages `node`, `deno` and `bun` have no binary. */
+function checkScripts() {
+  if (ignoreScripts !== "true") return;
+  fail("npm must run install scripts, but `ignore-scripts` is set. Add `--ignore-scripts=false`, before any `--`.");
+}
+
+async function cleanInstall(folder, node = npmNode) {
   // npm omits dev dependencies when NODE_ENV is production, unless they are requested.
-  const args = ["ci", "--include=dev", ...(needsScripts ? ["--ignore-scripts=false"] : [])];
+  const args = ["ci", "--include=dev", ...(ignoreScripts === "" ? ["--ignore-scripts=false"] : [])];
   // The lock files have no URLs, so npm reads each package's metadata. A cached copy is faster, but may lack a version.
   const cached = await npm(folder, node, [...args, "--prefer-offline"]);
   return cached.ok ? cached : await npm(folder, node, args);
@@ -95,6 +102,8 @@ async function cleanInstall(folder, { node = npmNode, needsScripts }) {
  * folder that lasts until this process exits.
  */
 async function installInStaging(names) {
+  if (names.includes("node")) checkScripts();
+
   const { devDependencies: versions, allowScripts } = read(root, "package.json");
   const devDependencies = Object.fromEntries(names.map((name) => [name, versions[name]]));
   const staging = mkdtempSync(join(root, ".run-"));
@@ -102,7 +111,7 @@ async function installInStaging(names) {
   writeFileSync(join(staging, "package.json"), JSON.stringify({ devDependencies, allowScripts }));
   cpSync(join(root, "package-lock.json"), join(staging, "package-lock.json"));
 
-  const result = await cleanInstall(staging, { needsScripts: names.includes("node") });
+  const result = await cleanInstall(staging);
   if (!result.ok) fail(`\`npm ci\` failed for ${names.join(", ")}, see above`, result.output);
   if (names.includes("node")) checkNode(staging, result.output);
   return staging;
@@ -134,8 +143,12 @@ async function install(folder, reason) {
   console.log(`setup: installing ${what} (${reason})`);
 
   // The demo runs on any Node.js, and without install scripts.
-  if (includesRoot) nodeForInstalls ??= findNodeForInstalls();
-  const result = await cleanInstall(folder, { node: await nodeForInstalls, needsScripts: includesRoot });
+  if (includesRoot) {
+    checkScripts();
+    nodeForInstalls ??= findNodeForInstalls();
+  }
+
+  const result = await cleanInstall(folder, await nodeForInstalls);
   if (!result.ok) fail(`\`npm ci\` failed for ${what}, see above`, result.output);
   if (folder === root) checkNode(root, result.output);
 

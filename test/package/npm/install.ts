@@ -80,8 +80,8 @@ export async function followReadme(setup: Manager): Promise<void> {
   ]);
   onTestFinished(() => redis.stop());
 
-  // In CI, Yarn would otherwise refuse to write a lock file.
-  await shell(folder, install.replace("npm install", add), { CI: "", npm_config_ignore_scripts: "true" });
+  // In CI, Yarn would otherwise refuse to write a lock file. Like .npmrc, an uppercase variable reaches a nested npm.
+  await shell(folder, install.replace("npm install", add), { CI: "", NPM_CONFIG_IGNORE_SCRIPTS: "true" });
   const installedForBuild = await readdir(join(folder, "holdfast/node_modules"));
   expect(installedForBuild).toContain("tsup");
   expect(installedForBuild.includes("node")).toBe(needsNode);

@@ -1,4 +1,4 @@
-import { cp, mkdir, writeFile } from "node:fs/promises";
+import { cp, mkdir, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { node } from "../../support/processes/nodes.ts";
@@ -26,4 +26,14 @@ test("an install from source fails with instructions if the build fails", async 
 test("the setup says to upgrade the one npm that would leave out native packages", async () => {
   const env = { npm_config_user_agent: "npm/9.6.4 node/v20.0.0 linux x64 workspaces/false" };
   await expect(run(root, node("20"), ["scripts/setup.mjs"], env)).rejects.toThrow("npm install --global npm@10");
+});
+
+test("the setup does not override a user's ignore-scripts, but says which flag does", async () => {
+  const folder = await emptyFolder();
+  const files = ["package-lock.json", "package.json", "scripts"];
+  for (const name of files) await cp(join(root, name), join(folder, name), { recursive: true });
+
+  const setup = run(folder, node("24"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
+  await expect(setup).rejects.toThrow("Add `--ignore-scripts=false`");
+  expect((await readdir(folder)).sort()).toEqual(files);
 });
