@@ -103,14 +103,25 @@ async function stall(cell: Cell): Promise<void> {
   expect(lease.held).toBe(true);
 }
 
+/**
+ * Starts calls at even intervals. Each interval begins with the previous call, because separate timers would all fire
+ * together after a pause, before the client has noticed that its connection is gone.
+ */
+function spreadOver<T>(duration: number, calls: number, call: (index: number) => Promise<T>): Promise<T[]> {
+  let due = Promise.resolve();
+  return times(calls, (index) => {
+    if (index > 0) due = due.then(() => sleep(duration / calls));
+    return due.then(() => call(index));
+  });
+}
+
 async function outage(cell: Cell): Promise<void> {
   const { wait, outage } = cell.scale;
   const { phases, callsPerPhase, ttl } = outage;
   await using fixture = await openTimed(cell);
   const { locks, proxy } = fixture;
   const traffic = (phase: string, duration: number) =>
-    times(callsPerPhase, async (index) => {
-      await sleep((duration * index) / callsPerPhase);
+    spreadOver(duration, callsPerPhase, async (index) => {
       const name = `${phase}:${index}.`;
       await failsWith("BACKEND", locks.acquire(name, { wait, ttl }));
       return name;
