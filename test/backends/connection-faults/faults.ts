@@ -197,7 +197,6 @@ async function closedClient(cell: Cell): Promise<void> {
   await endsWait(fixture, cell.server, "closedClient");
 }
 
-/** The slowest come first, so that the others run in the meantime. */
 export const FAULTS: Record<FaultName, Fault> = {
   silent: { title: "a holder keeps its lock when the open connections go silent", run: silent },
   outage: { title: "calls that fail during an outage are not replayed, and locks work again", run: outage },

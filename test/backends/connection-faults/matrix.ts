@@ -20,8 +20,8 @@ export function testFaults<ServerName extends string>(
 
   for (const fault of Object.keys(FAULTS) as FaultName[]) {
     const { title, run } = FAULTS[fault];
-    // Real timeouts leave a holder little time to spare, so one fault does not compete with the next for the CPU.
-    describe(title, scale.isLong ? { timeout: 240_000 } : { concurrent: true }, () => {
+    // The faults run in turn, because a holder has little time to spare and all clients share this process.
+    describe(title, { timeout: 240_000 }, () => {
       for (const client of clients) {
         if (client.exempt?.[fault] || (client.isLongOnly && !scale.isLong)) continue;
         const cell = () => run({ client, server: servers[client.server], scale });
