@@ -83,6 +83,10 @@ function fail(message, output = "") {
   process.exit(1);
 }
 
+function hasInstallScripts(folder) {
+  return Object.values(read(folder, "package-lock.json").packages).some(({ hasInstallScript }) => hasInstallScript);
+}
+
 /** Without their install scripts, the packages `node`, `deno` and `bun` have no binary. */
 function checkScripts() {
   if (ignoreScripts !== "true") return;
@@ -144,7 +148,7 @@ async function install(folder, reason) {
 
   // The demo runs on any Node.js, and without install scripts.
   if (includesRoot) {
-    checkScripts();
+    if (hasInstallScripts(folder)) checkScripts();
     nodeForInstalls ??= findNodeForInstalls();
   }
 

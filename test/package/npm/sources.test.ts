@@ -1,5 +1,5 @@
 import { cp, mkdir, readdir, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { node } from "../../support/processes/nodes.ts";
 import { followReadme, INSTALL_TIMEOUT, NPM_12 } from "./install.ts";
@@ -36,4 +36,15 @@ test("the setup does not override a user's ignore-scripts, but says which flag d
   const setup = run(folder, node("24"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
   await expect(setup).rejects.toThrow("Add `--ignore-scripts=false`");
   expect((await readdir(folder)).sort()).toEqual(files);
+});
+
+test("with ignore-scripts, the setup still installs a folder whose packages have no install scripts", async () => {
+  const folder = await emptyFolder();
+  await writeFile(join(folder, "package.json"), '{ "dependencies": { "local": "file:local" } }');
+  await mkdir(join(folder, "local"));
+  await writeFile(join(folder, "local/package.json"), '{ "version": "1.0.0" }');
+  await run(folder, "npm", ["install", "--package-lock-only", "--offline"]);
+
+  await run(root, node("24"), ["scripts/setup.mjs", relative(root, folder)], { npm_config_ignore_scripts: "true" });
+  expect(await readdir(join(folder, "node_modules"))).toContain("local");
 });
