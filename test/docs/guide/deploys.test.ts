@@ -32,7 +32,7 @@ test("the shutdown example in docs/production.md finishes twenty pending request
   const came = Promise.all(Array.from({ length: 20 }, fetchStatus));
   await expect.poll(async () => (await locks.query("report")).waiting, { interval: 5 }).toBe(19);
   const closeLocks = await sampleFunction("docs/production.md", "closeLocks", { locks, redis: { disconnect() {} } });
-  const surroundings = { closeLocks, once, server, sleep };
+  const surroundings = { closeLocks, once, server, sleep, isStopping: false };
   const shutDown = await sampleFunction<() => Promise<void>>("docs/production.md", "shutDown", surroundings);
   const down = shutDown();
   await expect(fetchStatus()).rejects.toThrow("ECONNREFUSED");
