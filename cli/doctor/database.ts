@@ -1,5 +1,5 @@
 import { adviceFor } from "../connect/advice.ts";
-import type { Server } from "../connect/servers.ts";
+import { type Server, scrub } from "../connect/servers.ts";
 import { errorText } from "../session.ts";
 import { type Examination, type Finding, unreachable } from "./findings.ts";
 
@@ -24,11 +24,12 @@ export async function examineDatabase(
       findings.push(...(await run(findings)));
     } catch (error) {
       const reason = errorText(error as Error);
+      const quoted = scrub(reason, [server]);
       if (!isServerError(error)) {
-        const found = `the server stopped responding during the checks: ${reason}`;
+        const found = `the server stopped responding during the checks: ${quoted}`;
         return unreachable(found, adviceFor(reason, server), findings);
       }
-      findings.push({ check, status, found: `could not be checked: ${reason}` });
+      findings.push({ check, status, found: `could not be checked: ${quoted}` });
     }
   }
   return { reachable: true, findings };

@@ -55,6 +55,35 @@ test.for([["lock", "job", "--wait", "3s"], ["status", "--json"], ["doctor"]])(
   },
 );
 
+test("doctor does not reveal a password by redacting it from its own findings or advice", async () => {
+  const { url, client } = await ownRedis();
+  // Words from a check that passes, a warning, and its advice.
+  const passwords = ["test", "lock", "noeviction"];
+  await client.send("CONFIG", "SET", "maxmemory", "1gb", "maxmemory-policy", "allkeys-lru");
+  await client.send("ACL", "SETUSER", "default", ...passwords.map((password) => `>${password}`));
+
+  for (const password of passwords) {
+    const { stdout } = await runInSharedProcess(["doctor"], withPassword(url, password));
+    expect(stdout).toContain(password);
+    expect(stdout).not.toContain("<secret>");
+  }
+});
+
+test.for([RARE, "tiger"])("doctor redacts the token %s from the second sentence of an error", async (token) => {
+  const gateway = closedLater(
+    await serveHttp(async (_, command, response) => {
+      if (command.includes("PING")) response.end('{"result":"PONG"}');
+      else response.writeHead(403).end(JSON.stringify({ error: `Not allowed. The token ${token} is read-only` }));
+    }),
+  );
+
+  for (const flags of [[], ["--json"]]) {
+    const { stdout, stderr } = await runInSharedProcess(["doctor", ...flags], withPassword(gateway.url, token));
+    expect(stdout).toContain("The token <secret> is read-only");
+    expect(stdout + stderr).not.toContain(token);
+  }
+});
+
 test.for([
   ["getaddrinfo ENOTFOUND redis", "getaddrinfo ENOTFOUND redis"],
   ["getaddrinfo ENOTFOUND redis.other", "getaddrinfo ENOTFOUND <secret>.other"],
