@@ -7,7 +7,8 @@
 
 /**
  * Anything that can run a Redis script: a holdfast transport such as
- * `ioredis(client)`, or an `@upstash/redis` client.
+ * `ioredis(client)`, or an `@upstash/redis` client. Use your application's
+ * client, because the locks need their own.
  */
 export interface Scripts {
   eval(script: string, keys: string[], args: string[]): Promise<unknown>;

@@ -40,10 +40,16 @@ function connected(url = "redis://127.0.0.1:6379"): Send {
 
 /** A fake for the `ioredis` package. */
 export class Redis {
+  readonly #url: string | undefined;
   readonly #send: Send;
 
   constructor(url?: string) {
+    this.#url = url;
     this.#send = connected(url);
+  }
+
+  duplicate(): Redis {
+    return new Redis(this.#url);
   }
 
   async call(name: string, ...args: string[]): Promise<unknown> {
