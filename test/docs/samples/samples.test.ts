@@ -25,7 +25,9 @@ afterAll(async () => {
 
 test("every example type-checks", { timeout: 120_000 }, () => {
   const nest = ({ code }: Block) => code.includes("@nestjs/");
-  expect(typeCheck(samples.filter((sample) => !nest(sample)))).toBe("");
+  // test/docs/wrangler checks these against the types that Wrangler generates.
+  const needsPlugin = ({ page, code }: Block) => page === "docs/testing.md" && code.includes("cloudflare");
+  expect(typeCheck(samples.filter((sample) => !nest(sample) && !needsPlugin(sample)))).toBe("");
   // The compiler options of a Nest project.
   const options = { experimentalDecorators: true, emitDecoratorMetadata: true, erasableSyntaxOnly: false };
   expect(typeCheck(samples.filter(nest), options)).toBe("");
@@ -45,7 +47,7 @@ test("every example runs in memory, and none keeps the process alive", { timeout
     "mysql.md": 1,
     "redis-failovers.md": 1,
     "streaming.md": 4,
-    "testing.md": 1,
+    "testing.md": 3,
     "internals/writing-an-adapter.md": 1,
   });
   const run = samples.filter(({ runnable, code }) => runnable && !code.includes('from "holdfast/conformance"'));

@@ -39,8 +39,9 @@ async function startIsolates(count: number, bindings: Record<string, string>) {
   return { log, request };
 }
 
-test("the README has the same Worker and the same development variable", () => {
+test("the README has the same Worker, configuration and development variable", () => {
   expect(findSample("README.md", "export default")).toBe(WORKER);
+  expect(findSample("README.md", "compatibility_date")).toBe(findSample(PAGE, "compatibility_date"));
   expect(developmentVariablesOf("README.md")).toEqual(developmentVariablesOf(PAGE));
 });
 

@@ -1,0 +1,41 @@
+// A user's Worker project, with the real Wrangler, Vitest plugin and compiler.
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { onTestFinished } from "vitest";
+import { root } from "../../support/docs/markdown.ts";
+import { start } from "../../support/processes/start.ts";
+
+const PACKAGES = join(import.meta.dirname, "node_modules");
+
+/** Keeps Wrangler and Miniflare from contacting other hosts. The banner checks for updates. */
+const OFFLINE = {
+  WRANGLER_SEND_METRICS: "false",
+  WRANGLER_HIDE_BANNER: "true",
+  CLOUDFLARE_CF_FETCH_ENABLED: "false",
+};
+
+export interface Project {
+  save(file: string, text: string): void;
+  /** Runs a shell command, and resolves to its output. Rejects unless it succeeds. */
+  run(command: string): Promise<string>;
+}
+
+/** Creates a project with these files, which lasts until the test ends. */
+export function createProject(files: Record<string, string>): Project {
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-wrangler-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+
+  const modules = join(folder, "node_modules");
+  mkdirSync(modules);
+  for (const name of readdirSync(PACKAGES)) symlinkSync(join(PACKAGES, name), join(modules, name));
+  for (const name of ["package.json", "dist"]) {
+    cpSync(join(root, name), join(modules, "holdfast", name), { recursive: true });
+  }
+
+  const save = (file: string, text: string) => writeFileSync(join(folder, file), text);
+  for (const [file, text] of Object.entries(files)) save(file, text);
+
+  const env = { ...OFFLINE, XDG_CONFIG_HOME: folder, PATH: `${modules}/.bin:${process.env.PATH}` };
+  return { save, run: (command) => start(folder, ["/bin/sh", "-ec", command], env).succeeds() };
+}
