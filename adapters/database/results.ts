@@ -66,9 +66,14 @@ export function parseRow(row: unknown): Row & { isApplied: boolean } {
   };
 }
 
+/** The `outcome` column of a write. */
+export type WriteOutcome = "written" | "guarded" | "conflict";
+
 /** SQLite reports a conflict by returning no row. */
 export function parseOutcome(row: unknown): Outcome {
-  const [outcome] = row === undefined ? ["conflict"] : parseColumns(row, "outcome");
+  if (row === undefined) return "conflict";
+
+  const [outcome] = parseColumns(row, "outcome") as WriteOutcome[];
   if (outcome === "guarded") return "blocked";
   if (outcome === "written" || outcome === "conflict") return outcome;
   throw unreadable("the outcome of a write");
