@@ -8,15 +8,12 @@ export interface Passage {
   acquisitions: number;
   /** The time from the first request to the end of the last hold, divided by the total hold time. */
   stretch: number;
-  hold: number;
   /** The mean time between a release and the next grant, during which the lock was idle despite waiters. */
   gap: number;
   median: number;
   longest: number;
   /** The most grants during a single wait. It is below the number of waiters if none is overtaken. */
   passed: number;
-  /** How often two callers held the lock together. Anything but 0 means that the lock is broken. */
-  overlaps: number;
 }
 
 /** A time in milliseconds that is comparable across all processes on this machine. */
@@ -25,27 +22,31 @@ export function machineTime(): number {
 }
 
 export function passageOf(takes: readonly Take[]): Passage {
-  const inOrder = [...takes].sort(([, a], [, b]) => a - b);
   const waits = takes.map(([asked, granted]) => granted - asked);
   const holds = takes.map(([, granted, over]) => over - granted);
   const held = sum(holds);
-  const gaps = gapsOf(inOrder);
+  const gaps = gapsOf(takes);
   const first = Math.min(...takes.map(([asked]) => asked));
   const last = Math.max(...takes.map(([, , over]) => over));
   return {
     acquisitions: takes.length,
     stretch: (last - first) / held,
-    hold: held / takes.length,
     gap: sum(gaps) / gaps.length,
     median: median(waits),
     longest: quantile(waits, 1),
     passed: Math.max(...takes.map(([asked, granted]) => grantsWithin(takes, asked, granted))),
-    overlaps: gaps.filter((gap) => gap < 0).length,
   };
 }
 
+/** @throws if two callers held the lock at the same time. */
+export function assertExclusive(contender: string, takes: readonly Take[]): void {
+  const overlaps = gapsOf(takes).filter((gap) => gap < 0).length;
+  if (overlaps > 0) throw new Error(`${contender} had ${overlaps} overlapping holders`);
+}
+
 /** The time between the end of all earlier holds and each grant. It is negative if two holds overlapped. */
-function gapsOf(inOrder: readonly Take[]): number[] {
+function gapsOf(takes: readonly Take[]): number[] {
+  const inOrder = [...takes].sort(([, a], [, b]) => a - b);
   let free = inOrder[0]?.[2] ?? Number.NaN;
   return inOrder.slice(1).map(([, granted, over]) => {
     const gap = granted - free;

@@ -39,28 +39,24 @@ export async function measureWarm({ stage, programs, rest }: Setup): Promise<Res
 
 /** All Workers wait at the same time. Each has its own workerd process, so that its CPU time is separate. */
 export async function measureWaits({ stage, programs, rest }: Setup): Promise<Results> {
-  async function measure(program: string): Promise<[string, Played]> {
+  async function measure(program: string): Promise<Results> {
     const host = await startHost(programs, rest);
     const call = { program, isolateId: "waiting" };
     try {
       await host.costOf({ ...call, action: "hold" });
 
-      const rounds: Measures[] = [];
-      const total = stage.quick ? 1 : 1 + turnsOf(stage, ROUNDS.wait);
-      while (rounds.length < total) {
-        stage.progress("waits", rounds.length / total);
-        rounds.push(await host.costOf({ ...call, action: "wait" }));
-      }
-      // The first wait is the warm-up.
-      return [program, { rounds: rounds.slice(-turnsOf(stage, ROUNDS.wait)), failures: 0 }];
-    } catch (error) {
-      return [program, { rounds: [], failures: 1, firstFailure: (error as Error).message }];
+      return await interleave([{ name: program, turn: () => host.costOf({ ...call, action: "wait" }) }], {
+        rounds: turnsOf(stage, ROUNDS.wait),
+        warmUp: stage.quick ? 0 : 1,
+        progress: (done, of) => stage.progress("waits", done / of),
+      });
     } finally {
       await host.close();
     }
   }
 
-  return new Map(await Promise.all(Object.keys(programs).map(measure)));
+  const byProgram = await Promise.all(Object.keys(programs).map(measure));
+  return new Map(byProgram.flatMap((each) => [...each]));
 }
 
 function takeTurns(

@@ -21,9 +21,9 @@ describe("every workload runs", () => {
   };
 
   test.for(WORKLOADS.map(({ name }) => name))("%s: no failures and no overlapping holders", (name) => {
-    const { rows, notes } = shown.get(name)!;
+    const { rows, failures } = shown.get(name)!;
     expect(rows.some(([first]) => first?.startsWith("holdfast"))).toBe(true);
-    expect(notes.filter((note) => /failed|AT ONCE/.test(note))).toEqual([]);
+    expect(failures).toEqual([]);
   });
 
   test.for(["uncontended", "names"])("%s: a cycle takes two requests, like the raw commands", (name) => {
