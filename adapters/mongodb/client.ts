@@ -1,6 +1,6 @@
 // Everything is sent with `db.command()`, which inherits no read concern, write concern or session from the application.
 import { AdapterError } from "../../src/backend/adapter-error.ts";
-import { within } from "../support/timers.ts";
+import { withTimeLimit } from "../support/timers.ts";
 import { explained } from "./errors.ts";
 
 /** The part of the official driver's `Db` that the adapter uses. */
@@ -51,7 +51,9 @@ export class Client {
 
   /** Resolves to the command's response. */
   async send<Response>(command: object): Promise<Response> {
-    const response = await within(this.#run(command), TIMEOUT).catch((error) => Promise.reject(explained(error)));
+    const response = await withTimeLimit(this.#run(command), TIMEOUT).catch((error) =>
+      Promise.reject(explained(error)),
+    );
 
     // A standalone server sends no time. It can be converted to a replica set, and back.
     const hasTime = !!Object(response).operationTime;

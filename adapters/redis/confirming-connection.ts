@@ -1,4 +1,4 @@
-import { unreferenced, within } from "../support/timers.ts";
+import { unreferenced, withTimeLimit } from "../support/timers.ts";
 import { closed } from "./errors.ts";
 import { confirmAll, type Tally } from "./replica-count.ts";
 import { checkServer, confirm, type SendOnConnection, tooFewReplicas } from "./wait-command.ts";
@@ -82,7 +82,7 @@ export class ConfirmingConnection {
       const batch = this.#requests.splice(0);
       try {
         if (this.#origin.isClosed()) throw closed();
-        const isUsable = await within(this.#sendBatch(this.#connection ?? (await this.#open()), batch));
+        const isUsable = await withTimeLimit(this.#sendBatch(this.#connection ?? (await this.#open()), batch));
         if (!isUsable) this.#close();
       } catch (error) {
         // There may be a new primary by now, which a new connection will find.
@@ -137,11 +137,11 @@ export class ConfirmingConnection {
     (this.#origin.client as Emitter).on?.("end", this.#close);
 
     // The error event has the reason. `connect()` may only report that the connection was closed.
-    await within(connection.opened).catch((error) => Promise.reject(failure ?? error));
+    await withTimeLimit(connection.opened).catch((error) => Promise.reject(failure ?? error));
 
-    this.#database ??= await within(selectedDatabase(this.#origin));
-    if (this.#database) await within(connection.send(["SELECT", this.#database]));
-    this.#id = await within(checkServer(connection.send));
+    this.#database ??= await withTimeLimit(selectedDatabase(this.#origin));
+    if (this.#database) await withTimeLimit(connection.send(["SELECT", this.#database]));
+    this.#id = await withTimeLimit(checkServer(connection.send));
     return connection;
   }
 

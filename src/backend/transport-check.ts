@@ -2,7 +2,12 @@ import { LockOptionsError } from "../api/errors.ts";
 import type { Transport } from "../api/transport.ts";
 
 /** Methods that only raw clients have, and the adapter for each. */
-const RAW = { defineCommand: "ioredis", sendCommand: "node-redis", customCommand: "command", send: "command" };
+const OTHER_CLIENTS_METHODS = {
+  defineCommand: "ioredis",
+  sendCommand: "node-redis",
+  customCommand: "command",
+  send: "command",
+};
 
 /**
  * Throws unless this is an adapter. Raw clients look like one, but node-redis ignores the `nx` in our `set` call and
@@ -16,7 +21,7 @@ export function assertTransport(candidate: unknown): Transport {
   }
 
   const has = (method: string) => typeof Object(candidate)[method] === "function";
-  const raw = Object.entries(RAW).find(([method]) => has(method));
+  const raw = Object.entries(OTHER_CLIENTS_METHODS).find(([method]) => has(method));
   if (raw) {
     throw new LockOptionsError(
       `Expected an adapter but got a raw client. Wrap it in the adapter from "holdfast/${raw[1]}".`,

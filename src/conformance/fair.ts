@@ -1,7 +1,7 @@
 import type { Lease, Transport } from "../index.ts";
 import { equal, fails, ok, rejection } from "./assert.ts";
 import type { Fixture, Scenario, TimedScenario } from "./fixture.ts";
-import { within } from "./pace.ts";
+import { unlessSlowerThan } from "./pace.ts";
 import { replyLost, tap, twice } from "./tap.ts";
 import { sleep, stopwatch, until } from "./time.ts";
 
@@ -69,7 +69,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
     const { holder, served, waits } = await queueWaiters(fixture, 6);
     await holder.release();
     await Promise.all(waits);
-    await within(ENTRY_TTL - elapsed(), () => equal(served.join(), "0,1,2,3,4,5", "the acquisition order"));
+    await unlessSlowerThan(ENTRY_TTL - elapsed(), () => equal(served.join(), "0,1,2,3,4,5", "the acquisition order"));
   });
 
   scenario("an uncontended lock takes one request to acquire and one to release", async ({ transport, open }) => {
@@ -91,7 +91,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
     await holder.release();
     const lease = await others.tryAcquire("a", FAIR);
     if (lease) {
-      await within(ENTRY_TTL - elapsed(), () =>
+      await unlessSlowerThan(ENTRY_TTL - elapsed(), () =>
         equal(served.length, 1, "waiters served before tryAcquire() succeeded"),
       );
       await lease.release();
@@ -156,7 +156,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
         others.query("a"),
         others.tryAcquire("a", { fair: false }),
       ]);
-      await within(MAX_ENTRY_TTL - elapsed(), async () => {
+      await unlessSlowerThan(MAX_ENTRY_TTL - elapsed(), async () => {
         equal(held, true, "held");
         equal(holders[0]?.owner, "deaf", "the owner from query()");
         ok(holders[0]?.fence && holders[0].fence > holder.fence, "query() did not report a larger fencing token");
@@ -217,7 +217,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
       await holder.release();
       await Promise.all(waits);
       equal(fences.join(), [...fences].sort((a, b) => a - b).join(), "fencing tokens in acquisition order");
-      await within(ENTRY_TTL - elapsed(), () => equal(served.join(), "0,1,2,3", "the acquisition order"));
+      await unlessSlowerThan(ENTRY_TTL - elapsed(), () => equal(served.join(), "0,1,2,3", "the acquisition order"));
     });
   }
 }

@@ -2,7 +2,7 @@ import type { Wakeups } from "../index.ts";
 import { createLocks } from "../index.ts";
 import { equal } from "./assert.ts";
 import type { Fixture, TimedScenario } from "./fixture.ts";
-import { within } from "./pace.ts";
+import { unlessSlowerThan } from "./pace.ts";
 import { tap } from "./tap.ts";
 import { until } from "./time.ts";
 
@@ -40,7 +40,7 @@ function spyOn(wakeups: Wakeups): Spy {
       messages.push(message);
       onMessage(message);
     };
-    const subscription = within(SUBSCRIBE_TIMEOUT, () =>
+    const subscription = unlessSlowerThan(SUBSCRIBE_TIMEOUT, () =>
       wakeups.listen(channel, record, key).catch((cause) => {
         throw new Error(`listen() must subscribe, but rejected with ${cause}`, { cause });
       }),

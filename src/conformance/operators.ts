@@ -1,6 +1,6 @@
 import { atLeast, atMost, equal, fails, ok, refusedByQuorum } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
-import { beforeExpiry, within } from "./pace.ts";
+import { beforeExpiry, unlessSlowerThan } from "./pace.ts";
 import { sleep } from "./time.ts";
 
 const WRONG = `t${"0123456789-_abcdefghij"}`;
@@ -47,7 +47,7 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
 
   timed("a restored lease can be renewed", async ({ locks, others, isTaken }, ms) => {
     // The lease counts the remaining TTL from before `verify` was sent, so a slow request uses it up twice as fast.
-    const restored = await within(ms(900), async () => {
+    const restored = await unlessSlowerThan(ms(900), async () => {
       const lease = others.restore((await locks.acquire("a", { ttl: ms(2000) })).handOver(), { renew: true });
       equal(await lease.verify(), true, "verify()");
       return lease;

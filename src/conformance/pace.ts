@@ -28,7 +28,7 @@ export function inTime(condition: unknown, message: string): asserts condition {
 }
 
 /** Runs steps that can only be expected to succeed for the next `limit` ms. A failure before then is final. */
-export function within<T>(limit: number, steps: () => T | Promise<T>): Promise<T> {
+export function unlessSlowerThan<T>(limit: number, steps: () => T | Promise<T>): Promise<T> {
   const elapsed = stopwatch();
   // Timers can fire slightly early, and a backend rounds times to milliseconds.
   return unless(() => elapsed() >= limit - 5, steps);
@@ -49,7 +49,7 @@ export function unlessExpired<T>(request: Promise<T>): Promise<T> {
 
 /** Releases a lease with a short `ttl`. That is also its command timeout, which a quorum shortens further. */
 export function releaseInTime(lease: Lease, ttl: number): Promise<boolean> {
-  return within(ttl / 2, () => lease.release());
+  return unlessSlowerThan(ttl / 2, () => lease.release());
 }
 
 async function unless<T>(wasTooSlow: (error: unknown) => boolean, steps: () => T | Promise<T>): Promise<T> {

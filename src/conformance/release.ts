@@ -1,6 +1,6 @@
 import { atMost, equal, fails, ok } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
-import { within } from "./pace.ts";
+import { unlessSlowerThan } from "./pace.ts";
 import { requestLost, tap } from "./tap.ts";
 import { sleep, stopwatch, until } from "./time.ts";
 
@@ -83,7 +83,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
       const kept = await others.query("a");
       equal(kept.held, false, "held");
       atMost(kept.remaining, ms(2500), "milliseconds left");
-      await within(ms(2500) - elapsed(), async () => {
+      await unlessSlowerThan(ms(2500) - elapsed(), async () => {
         equal(kept.kept, true, "kept");
         await isTaken("a", "within minHold");
         equal(await locks.tryAcquire("a"), null, "tryAcquire() of the same caller");
@@ -122,7 +122,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
 
     tapped.pass = refused;
     await sleep(300);
-    await within(ms(2000) - elapsed(), () => isTaken("a", "within minHold"));
+    await unlessSlowerThan(ms(2000) - elapsed(), () => isTaken("a", "within minHold"));
     atMost((await locks.query("a")).remaining, ms(2000), "milliseconds left");
     await until(async () => !(await locks.query("a")).held, "the lock did not expire");
   });

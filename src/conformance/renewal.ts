@@ -1,7 +1,7 @@
 import type { Lease, LockEvent } from "../index.ts";
 import { atLeast, atMost, equal, ok, rejection } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
-import { beforeExpiry, releaseInTime, unlessExpired, within } from "./pace.ts";
+import { beforeExpiry, releaseInTime, unlessExpired, unlessSlowerThan } from "./pace.ts";
 import { tap } from "./tap.ts";
 import { aborted, sleep, stopwatch, until } from "./time.ts";
 
@@ -84,7 +84,7 @@ export function keeping(scenario: Scenario, timed: TimedScenario): void {
     const tapped = tap(transport);
     const options = { ttl: `${ms(100)}ms`, renew: true, wait: ms(2000) } as const;
     // A response that takes longer than the TTL is discarded, so a slow backend may use up the wait.
-    const lease = await within(ms(1000), () => open(tapped.transport).acquire("a", options));
+    const lease = await unlessSlowerThan(ms(1000), () => open(tapped.transport).acquire("a", options));
 
     const before = tapped.requests.length;
     const elapsed = stopwatch();

@@ -1,7 +1,7 @@
 // The rules that make a statement safe on MySQL, whichever driver sends it. The conformance suite passes without them.
 import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { unusable } from "../../support/errors.ts";
-import { within } from "../../support/timers.ts";
+import { withTimeLimit } from "../../support/timers.ts";
 import { hexOf } from "../dialect.ts";
 import { codeOf } from "../errors.ts";
 import { atMost, type Client, type Query } from "../query.ts";
@@ -82,7 +82,7 @@ function inline(text: string, [...values]: string[]): string {
 }
 
 function send(session: Session, sql: string): Promise<Result> {
-  return within(session.send(sql), QUERY_TIMEOUT).catch((error) => {
+  return withTimeLimit(session.send(sql), QUERY_TIMEOUT).catch((error) => {
     const { message, code, sqlState } = error;
     // Leave out the tokens: the driver's error has the statement, and the message of a syntax error quotes part of it.
     throw Object.assign(new Error(message.replace(/ near '.*/s, "")), { code, sqlState });

@@ -1,6 +1,6 @@
 import type { Wakeups } from "../../../src/api/transport.ts";
 import { type CreateSubscriber, subscriptionsOf } from "../../support/subscriptions.ts";
-import { within } from "../../support/timers.ts";
+import { withTimeLimit } from "../../support/timers.ts";
 
 /** A pg pool, which has what is needed to open a dedicated connection. */
 export interface Notifying {
@@ -111,7 +111,7 @@ function withEcho(client: object, send: SendQuery, connect: CreateSubscriber): W
       await subscriber.subscribe(ECHO);
       // Sent over another connection, because even behind a pooler this one may receive its own notifications.
       await send(`NOTIFY "${ECHO}", 'echo'`, []);
-      await within(echoed, ECHO_LIMIT).catch(() => {
+      await withTimeLimit(echoed, ECHO_LIMIT).catch(() => {
         pollUntil = Date.now() + POLL_FOR;
         throw new Error(NO_ECHO);
       });
