@@ -24,9 +24,10 @@ export interface HttpServer {
   close(): Promise<void>;
 }
 
-/** Starts an HTTP server on a free local port, with CORS enabled. */
+/** Starts an HTTP server on a local port, by default a free one, with CORS enabled. */
 export async function serveHttp(
   answer: (message: IncomingMessage, body: string, response: ServerResponse) => Promise<unknown>,
+  port = 0,
 ): Promise<HttpServer> {
   const server = createServer({ keepAliveTimeout: 60_000 }, async (message, response) => {
     response.on("error", () => {});
@@ -38,7 +39,7 @@ export async function serveHttp(
       response.destroy();
     }
   });
-  await once(server.listen(0, "127.0.0.1"), "listening");
+  await once(server.listen(port, "127.0.0.1"), "listening");
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     async close() {

@@ -1,6 +1,17 @@
-// The REST server as a process of its own, for clients whose leases are too short to survive a pause of the test.
+// `npm run emulator` serves Upstash's REST API until it is stopped, in front of the Redis at REDIS_URL or a private one.
+// Tests use it for clients whose leases are too short to survive a pause of the test's own process.
+import { parseArgs } from "node:util";
+import { shareRedis } from "../servers/redis.ts";
 import { startRestServer } from "./server.ts";
 
-const [redisUrl = "", token] = process.argv.slice(2);
-const { url } = await startRestServer({ redisUrl, token });
+const { values } = parseArgs({
+  options: { port: { type: "string", default: "0" }, token: { type: "string" } },
+});
+if (!values.token) {
+  console.error("Choose a token, as in: npm run emulator -- --port 8079 --token local");
+  process.exit(2);
+}
+
+const redis = await shareRedis();
+const { url } = await startRestServer({ redisUrl: redis.url, token: values.token, port: Number(values.port) });
 console.log(url);
