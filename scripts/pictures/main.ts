@@ -1,6 +1,7 @@
 // `npm run pictures` regenerates the images in docs/images.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { oneLock } from "./one-lock.ts";
+import { requestPath } from "./request-path.ts";
 import { lease, minHold, stalledHolder } from "./timelines.ts";
 import { waits } from "./waits.ts";
 
@@ -11,3 +12,4 @@ writeFileSync(new URL("images/waits.svg", docs), waits(readFileSync(new URL("ben
 writeFileSync(new URL("images/lease.svg", docs), lease());
 writeFileSync(new URL("images/stalled-holder.svg", docs), stalledHolder());
 writeFileSync(new URL("images/min-hold.svg", docs), minHold());
+writeFileSync(new URL("images/request-path.svg", docs), requestPath());
