@@ -16,7 +16,7 @@ export async function requestsPerJob({ count, limit, work, wait }: Workload): Pr
   let requests = 0;
   network.treat = () => {
     requests++;
-    return { arrives: 5, answers: 5 };
+    return { requestDelay: 5, responseDelay: 5 };
   };
   const locks = createLocks({ set: network.set, eval: network.eval }, { clock, wait });
   const jobs = Array.from({ length: count }, () => locks.request("jobs", { limit }, () => sleep(clock, work)));

@@ -18,7 +18,7 @@ async function simulate(seed: number, fault: Treatment | undefined): Promise<boo
     for (const [index, wire] of wires.entries()) {
       const latency = random.between(0, longestLatency);
       const oneWay = () => latency * random.between(0.8, 1.2);
-      wire.treat = () => (index < faultyCount ? fault : { arrives: oneWay(), answers: oneWay() });
+      wire.treat = () => (index < faultyCount ? fault : { requestDelay: oneWay(), responseDelay: oneWay() });
     }
   }
 
@@ -38,7 +38,7 @@ export function testSplitVotes(seeds: number): void {
     ["is healthy too", undefined],
     ["refuses connections", DOWN],
     ["hangs", BLACK_HOLE],
-    ["is slow", { arrives: 200, answers: 200 }],
+    ["is slow", { requestDelay: 200, responseDelay: 200 }],
   ])("one of several single attempts gets a free lock on a healthy majority, while the rest %s", async (_, fault) => {
     let splitRuns = 0;
     for (let seed = 1; seed <= seeds; seed++) splitRuns += Number(await simulate(seed, fault));
