@@ -1,13 +1,13 @@
 import { Redis } from "ioredis";
-import type { Place } from "./contender.ts";
+import type { Address } from "./contender.ts";
 
-export async function openIoredis({ port }: Place): Promise<{ client: Redis; close(): Promise<void> }> {
+export async function openIoredis({ port }: Address): Promise<{ client: Redis; close(): Promise<void> }> {
   const client = new Redis(port, "127.0.0.1");
   await client.ping();
   return { client, close: async () => client.disconnect() };
 }
 
-export async function openNodeRedis({ port }: Place): Promise<{ client: unknown; close(): Promise<void> }> {
+export async function openNodeRedis({ port }: Address): Promise<{ client: unknown; close(): Promise<void> }> {
   const { createClient } = await import("redis");
   const client = createClient({ socket: { host: "127.0.0.1", port } });
   client.on("error", () => {});

@@ -4,9 +4,9 @@ import type * as upstashSubscribe from "../../adapters/upstash-subscribe.ts";
 import type * as holdfast from "../../src/index.ts";
 import { built } from "../support/built.ts";
 import { openIoredis } from "./clients.ts";
-import { type Contender, type Opened, type Place, TTL } from "./contender.ts";
+import { type Address, type Contender, type LockClient, TTL } from "./contender.ts";
 
-interface Way {
+interface Variant {
   name: string;
   options?: holdfast.LocksOptions;
   /** Whether waiters over REST are notified by server-sent events. */
@@ -14,21 +14,25 @@ interface Way {
   /** Whether requests over REST go through an `@upstash/redis` client. */
   hasClient?: boolean;
   /** Whether a cycle uses `request`. */
-  requests?: boolean;
+  usesRequest?: boolean;
   /** How many replicas must confirm an acquisition. */
   replicas?: number | "all";
 }
 
-async function open(transport: holdfast.Transport, { options, requests }: Way, done: () => unknown): Promise<Opened> {
+async function open(
+  transport: holdfast.Transport,
+  { options, usesRequest }: Variant,
+  done: () => unknown,
+): Promise<LockClient> {
   const { createLocks } = await built<typeof holdfast>("index");
-  // `request` renews its lease by default, so `take` does the same for these contenders.
-  const locks = createLocks(transport, { ttl: TTL, wait: Number.POSITIVE_INFINITY, renew: requests, ...options });
+  // `request` renews its lease by default, so `acquire` does the same for these contenders.
+  const locks = createLocks(transport, { ttl: TTL, wait: Number.POSITIVE_INFINITY, renew: usesRequest, ...options });
   return {
-    async take(name) {
+    async acquire(name) {
       const lease = await locks.acquire(name);
       return () => lease.release();
     },
-    ...(requests && { cycle: (name: string) => locks.request(name, () => undefined) }),
+    ...(usesRequest && { cycle: (name: string) => locks.request(name, () => undefined) }),
     async close() {
       await locks.close();
       await done();
@@ -36,28 +40,28 @@ async function open(transport: holdfast.Transport, { options, requests }: Way, d
   };
 }
 
-function overTcp(way: Way): Contender {
+function overTcp(variant: Variant): Contender {
   return {
-    name: way.name,
-    over: "TCP",
-    async open(place) {
+    name: variant.name,
+    protocol: "TCP",
+    async open(address) {
       const { ioredis } = await built<typeof ioredisAdapter>("ioredis");
-      const { client, close } = await openIoredis(place);
-      return open(ioredis(client as never, { replicas: way.replicas }), way, close);
+      const { client, close } = await openIoredis(address);
+      return open(ioredis(client as never, { replicas: variant.replicas }), variant, close);
     },
   };
 }
 
-function overRest(way: Way): Contender {
+function overRest(variant: Variant): Contender {
   return {
-    name: way.name,
-    over: "REST",
-    async open({ url, token }: Place) {
+    name: variant.name,
+    protocol: "REST",
+    async open({ url, token }: Address) {
       const { upstash } = await built<typeof upstashAdapter>("upstash");
       const { subscribe } = await built<typeof upstashSubscribe>("upstash-subscribe");
-      const options = { url: url as string, token: token as string, ...(way.events && { subscribe }) };
+      const options = { url: url as string, token: token as string, ...(variant.events && { subscribe }) };
       const { Redis } = await import("@upstash/redis");
-      return open(upstash(way.hasClient ? new Redis(options) : options), way, () => {});
+      return open(upstash(variant.hasClient ? new Redis(options) : options), variant, () => {});
     },
   };
 }
@@ -71,16 +75,16 @@ export const ALL_REPLICAS = 'holdfast, replicas: "all"';
 export const THROUGH_CLIENT = "holdfast, request, upstash(client)";
 export const EVENTS = "holdfast, request, server-sent events";
 
-const plain: Way = { name: PLAIN };
-const unfenced: Way = { name: UNFENCED, options: { fence: false } };
-const request: Way = { name: REQUEST, requests: true };
-const unfencedRequest: Way = { name: UNFENCED_REQUEST, options: { fence: false }, requests: true };
-const replicated: Way = { name: REPLICATED, replicas: 1 };
-const allReplicas: Way = { name: ALL_REPLICAS, replicas: "all" };
-const throughClient: Way = { name: THROUGH_CLIENT, requests: true, hasClient: true };
-const events: Way = { name: EVENTS, requests: true, events: true };
+const plain: Variant = { name: PLAIN };
+const unfenced: Variant = { name: UNFENCED, options: { fence: false } };
+const request: Variant = { name: REQUEST, usesRequest: true };
+const unfencedRequest: Variant = { name: UNFENCED_REQUEST, options: { fence: false }, usesRequest: true };
+const replicated: Variant = { name: REPLICATED, replicas: 1 };
+const allReplicas: Variant = { name: ALL_REPLICAS, replicas: "all" };
+const throughClient: Variant = { name: THROUGH_CLIENT, usesRequest: true, hasClient: true };
+const events: Variant = { name: EVENTS, usesRequest: true, events: true };
 
-export const OURS: readonly Contender[] = [
+export const HOLDFAST_VARIANTS: readonly Contender[] = [
   ...[plain, unfenced, request, unfencedRequest, replicated, allReplicas].map(overTcp),
   ...[request, throughClient, events].map(overRest),
 ];

@@ -1,9 +1,9 @@
 import { parseArgs } from "node:util";
 import type { Suite } from "./suite.ts";
 
-export interface Choice {
+export interface CliOptions {
   suites: string[];
-  /** The fraction of a full run's turns. */
+  /** The fraction of a full run's rounds. */
   scale: number;
   only: string;
   quick: boolean;
@@ -27,7 +27,7 @@ Options:
 }
 
 /** @throws if the arguments are invalid. */
-export function readArguments(args: string[], suites: readonly string[]): Choice {
+export function readArguments(args: string[], suites: readonly string[]): CliOptions {
   const flag = { type: "boolean", default: false } as const;
   const { values, positionals } = parseArgs({
     args,

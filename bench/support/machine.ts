@@ -19,8 +19,8 @@ function versionOf(name: string): string {
 
 function redisVersion(): string {
   try {
-    const said = execFileSync("redis-server", ["--version"], { encoding: "utf8" });
-    return /v=(\S+)/.exec(said)?.[1] ?? said.trim();
+    const output = execFileSync("redis-server", ["--version"], { encoding: "utf8" });
+    return /v=(\S+)/.exec(output)?.[1] ?? output.trim();
   } catch {
     return "in a container";
   }

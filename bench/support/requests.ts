@@ -35,11 +35,11 @@ async function open(port: number): Promise<Socket> {
 }
 
 async function monitor(port: number): Promise<{ count: Requests; settle(): Promise<void>; close(): void }> {
-  const [listening, asking] = [await open(port), await open(port)];
+  const [monitorSocket, markerSocket] = [await open(port), await open(port)];
   const count: Requests = { sent: 0, executed: 0 };
-  const lines = createInterface(listening);
+  const lines = createInterface(monitorSocket);
   let settled = () => {};
-  listening.write("MONITOR\r\n");
+  monitorSocket.write("MONITOR\r\n");
   await once(lines, "line");
   lines.on("line", (line) => {
     const [, source, command = ""] = /^\+[\d.]+ \[\d+ (\S+)\] "([^"]*)"/.exec(line) ?? [];
@@ -55,10 +55,10 @@ async function monitor(port: number): Promise<{ count: Requests; settle(): Promi
     settle: () =>
       new Promise((resolve) => {
         settled = resolve;
-        asking.write("echo .\r\n");
+        markerSocket.write("echo .\r\n");
       }),
     close() {
-      for (const socket of [listening, asking]) socket.destroy();
+      for (const socket of [monitorSocket, markerSocket]) socket.destroy();
     },
   };
 }

@@ -4,7 +4,7 @@ export type Format = "ESM" | "CommonJS";
 
 export interface ColdProgram {
   name: string;
-  over: "TCP" | "REST";
+  protocol: "TCP" | "REST";
   /** The modules to import, by the name of their variable. */
   modules: Record<string, string>;
   /** Acquires and releases a lock. It has `redis` over TCP, and `url` and `token` over REST. */
@@ -16,37 +16,37 @@ const holdfastWith = (adapter: string) => `await core.createLocks(${adapter}).re
 export const COLD_PROGRAMS: readonly ColdProgram[] = [
   {
     name: "holdfast",
-    over: "TCP",
+    protocol: "TCP",
     modules: { core: "holdfast", adapter: "holdfast/ioredis" },
     firstLock: holdfastWith("adapter.ioredis(redis)"),
   },
   {
     name: "redis-semaphore",
-    over: "TCP",
+    protocol: "TCP",
     modules: { peer: "redis-semaphore" },
     firstLock: 'const mutex = new peer.Mutex(redis, "cold"); await mutex.acquire(); await mutex.release();',
   },
   {
     name: "redlock",
-    over: "TCP",
+    protocol: "TCP",
     modules: { peer: "redlock" },
     firstLock: 'await (await new peer.default([redis]).acquire(["cold"], 10000)).release();',
   },
   {
     name: "holdfast",
-    over: "REST",
+    protocol: "REST",
     modules: { core: "holdfast", adapter: "holdfast/upstash" },
     firstLock: holdfastWith("adapter.upstash({ url, token })"),
   },
   {
     name: "holdfast, upstash(client)",
-    over: "REST",
+    protocol: "REST",
     modules: { core: "holdfast", adapter: "holdfast/upstash", client: "@upstash/redis" },
     firstLock: holdfastWith("adapter.upstash(new client.Redis({ url, token }))"),
   },
   {
     name: "@upstash/lock",
-    over: "REST",
+    protocol: "REST",
     modules: { peer: "@upstash/lock", client: "@upstash/redis" },
     firstLock: `const lock = new peer.Lock({ redis: new client.Redis({ url, token }), id: "cold" });
       await lock.acquire(); await lock.release();`,
@@ -54,14 +54,14 @@ export const COLD_PROGRAMS: readonly ColdProgram[] = [
 ];
 
 /** The program prints the milliseconds of CPU time for its imports, and for those and the first lock. */
-export function sourceOf({ over, modules, firstLock }: ColdProgram, format: Format): string {
+export function sourceOf({ protocol, modules, firstLock }: ColdProgram, format: Format): string {
   const load = (name: string) => (format === "ESM" ? `await import("${name}")` : `require("${name}")`);
   // Every library needs this client, so it is not counted.
   const connect = `const redis = new (${load("ioredis")}).Redis(port, "127.0.0.1"); await redis.ping();`;
 
   return `(async () => {
     const { port, url, token } = JSON.parse(process.argv[2]);
-    ${over === "TCP" ? connect : ""}
+    ${protocol === "TCP" ? connect : ""}
     const start = process.cpuUsage();
     const elapsed = () => { const { user, system } = process.cpuUsage(start); return (user + system) / 1000; };
 

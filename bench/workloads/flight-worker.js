@@ -9,9 +9,9 @@ const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 export default {
   async fetch(request, { LOCKS }, ctx) {
-    const { name, takes, roundTrip, options } = await request.json();
+    const { name, computeTime, roundTrip, options } = await request.json();
     const oneWay = () => sleep(roundTrip / 2);
-    const far = durableObject({
+    const remote = durableObject({
       idFromName: (key) => LOCKS.idFromName(key),
       get: (id) => ({
         async fetch(url, init) {
@@ -21,9 +21,9 @@ export default {
       }),
     });
     const listen = (channel, onMessage, key) =>
-      far.wakeups.listen(channel, (message) => oneWay().then(() => onMessage(message)), key);
-    const locks = createLocks({ ...far, wakeups: { ...far.wakeups, listen } }, { waitUntil: ctx });
-    const computed = await singleFlight(locks, name, options, () => sleep(takes).then(Date.now));
+      remote.wakeups.listen(channel, (message) => oneWay().then(() => onMessage(message)), key);
+    const locks = createLocks({ ...remote, wakeups: { ...remote.wakeups, listen } }, { waitUntil: ctx });
+    const computed = await singleFlight(locks, name, options, () => sleep(computeTime).then(Date.now));
     return Response.json(Date.now() - computed);
   },
 };

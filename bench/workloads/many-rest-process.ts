@@ -1,10 +1,10 @@
 // Runs one contender of many-rest.ts in its own process, so that the CPU time is neither the server's nor another
-// library's. It responds to each message with the measurements of one turn, and exits when its parent does.
+// library's. It responds to each message with the measurements of one round, and exits when its parent does.
 import { setTimeout as sleep } from "node:timers/promises";
 import { contenders } from "../contenders/all.ts";
-import { randomOf } from "../support/interleave.ts";
+import { seededRandom } from "../support/interleave.ts";
 
-export interface Turn {
+export interface Workload {
   callers: number;
   /** How many locks each caller acquires, one after another. */
   cycles: number;
@@ -12,26 +12,26 @@ export interface Turn {
   longestPause: number;
 }
 
-const [name = "", place = ""] = process.argv.slice(2);
+const [name = "", address = ""] = process.argv.slice(2);
 const [contender] = contenders("REST", [name]);
-const opened = await contender!.open(JSON.parse(place));
-const random = randomOf(1);
+const client = await contender!.open(JSON.parse(address));
+const random = seededRandom(1);
 
-async function call(lock: string, { cycles, longestPause }: Turn): Promise<void> {
+async function call(lock: string, { cycles, longestPause }: Workload): Promise<void> {
   for (let cycle = 0; cycle < cycles; cycle++) {
     if (longestPause > 0) await sleep(random() * longestPause);
 
-    if (opened.cycle) await opened.cycle(lock);
-    else await (await opened.take(lock))();
+    if (client.cycle) await client.cycle(lock);
+    else await (await client.acquire(lock))();
   }
 }
 
-process.on("message", async (turn: Turn) => {
+process.on("message", async (workload: Workload) => {
   const start = process.cpuUsage();
-  await Promise.all(Array.from({ length: turn.callers }, (_, caller) => call(`${name} ${caller}`, turn)));
+  await Promise.all(Array.from({ length: workload.callers }, (_, caller) => call(`${name} ${caller}`, workload)));
 
   const { user, system } = process.cpuUsage(start);
-  process.send?.({ cpu: (user + system) / turn.callers / turn.cycles });
+  process.send?.({ cpu: (user + system) / workload.callers / workload.cycles });
 });
 process.once("disconnect", () => process.exit());
 process.send?.("ready");

@@ -10,24 +10,24 @@ const rowOf = (report: string, name: string) => report.split("\n").find((line) =
 /** A contender without a server. `shouldFail` gets the number of each acquisition, starting at 1. */
 function fakeContender(name: string, shouldFail: (call: number) => boolean): Contender {
   let calls = 0;
-  async function take() {
+  async function acquire() {
     calls++;
     if (shouldFail(calls)) throw new Error("connection reset");
     return async () => {};
   }
-  return { name, over: "TCP", open: async () => ({ take, close: async () => {} }) };
+  return { name, protocol: "TCP", open: async () => ({ acquire, close: async () => {} }) };
 }
 
 async function reportWith(flaky: Contender): Promise<string> {
-  const stage = { progress() {}, scale: 1, only: "", quick: false, peers: false };
-  const section = await compare(stage, {
+  const context = { progress() {}, scale: 1, only: "", quick: false, peers: false };
+  const section = await compare(context, {
     title: "Uncontended",
     notes: [],
     contenders: [fakeContender("reliable", () => false), flaky],
-    reference: "reliable",
+    baseline: "reliable",
     rounds: 90,
     cycles: 1,
-    place: { port: 0 },
+    address: { port: 0 },
     batch: uncontendedBatch,
     count: (work) => work().then(() => 2),
   });
@@ -48,11 +48,11 @@ test("a failure before the first round ends the comparison", async () => {
 });
 
 test("a row that combines several tasks is marked if one fails, even without an error message", async () => {
-  const contestants = [
-    { name: "library, ESM", row: "library", turn: async () => ({ ms: 1 }) },
-    { name: "library, CommonJS", row: "library", turn: () => Promise.reject(new Error()) },
+  const tasks = [
+    { name: "library, ESM", row: "library", runRound: async () => ({ ms: 1 }) },
+    { name: "library, CommonJS", row: "library", runRound: () => Promise.reject(new Error()) },
   ];
-  const failures = failuresOf(await interleave(contestants, { rounds: 1, warmUp: 0 }));
+  const failures = failuresOf(await interleave(tasks, { rounds: 1, warmUp: 0 }));
 
   const report = drawSection({ title: "Cold start", notes: [], head: ["contender"], rows: [["library"]], failures });
   expect(rowOf(report, "library")).toContain("FAILED");

@@ -1,16 +1,16 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { WORKLOADS } from "../../../bench/suites.ts";
-import type { Section, Stage } from "../../../bench/support/suite.ts";
+import type { RunContext, Section } from "../../../bench/support/suite.ts";
 
 /** The smallest run that shows that the benchmarks work, without other libraries. Tests check counts, not times. */
-const stage: Stage = { progress() {}, scale: 1, only: "", quick: true, peers: false };
+const context: RunContext = { progress() {}, scale: 1, only: "", quick: true, peers: false };
 
 describe("every workload runs", () => {
   const shown = new Map<string, Section>();
   beforeAll(async () => {
     await Promise.all(
       WORKLOADS.map(async (suite) => {
-        for await (const section of suite.run(stage)) shown.set(suite.name, section);
+        for await (const section of suite.run(context)) shown.set(suite.name, section);
       }),
     );
   }, 120_000);
@@ -27,7 +27,7 @@ describe("every workload runs", () => {
   });
 
   test.for(["uncontended", "names"])("%s: a cycle takes two requests, like the raw commands", (name) => {
-    expect(column(name, "requests a cycle")).toMatchObject({
+    expect(column(name, "requests per cycle")).toMatchObject({
       "raw SET NX PX, EVALSHA": 2,
       holdfast: 2,
       "holdfast, fence: false": 2,
@@ -39,7 +39,7 @@ describe("every workload runs", () => {
   });
 
   test("waiters: measures the requests and the server CPU time per handover", () => {
-    expect(column("waiters", "requests a hand-over, 4")["holdfast, request"]).toBeGreaterThanOrEqual(1);
+    expect(column("waiters", "requests per handover, 4")["holdfast, request"]).toBeGreaterThanOrEqual(1);
     expect(column("waiters", "Redis CPU µs, 4")["holdfast, request"]).toBeGreaterThan(0);
   });
 

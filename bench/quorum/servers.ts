@@ -1,6 +1,6 @@
 import { Redis } from "ioredis";
 import { type RedisServer, startRedis } from "../../test/support/servers/redis.ts";
-import { startLinks } from "../support/links.ts";
+import { startLatencyProxies } from "../support/latency-proxies.ts";
 import { median } from "../support/statistics.ts";
 import type { Scenario } from "./scenario.ts";
 
@@ -9,15 +9,15 @@ export interface NodeRedis {
   ping(): Promise<unknown>;
 }
 
-/** One contestant's connections to all servers of a scenario. */
+/** One task's connections to all servers of a scenario. */
 export interface Connections<Client> {
   clients: Client[];
   /** Waits until the healthy servers have replied to everything sent on these connections. */
   settle(): Promise<void>;
 }
 
-/** The servers of a scenario, which each contestant connects to. */
-export interface Stores {
+/** The servers of a scenario, which each task connects to. */
+export interface ServerGroup {
   ports: number[];
   /** The median PING time to each server, in milliseconds. */
   measure(): Promise<number[]>;
@@ -25,7 +25,7 @@ export interface Stores {
   nodeRedis(hanging: boolean): Promise<Connections<NodeRedis>>;
   /** Pauses the last server of the `hanging` connections, so that it accepts requests but never replies. */
   hang(): Promise<void>;
-  wake(): Promise<void>;
+  resume(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -35,32 +35,32 @@ export async function startServers(count: number): Promise<RedisServer[]> {
 }
 
 /** The last of `servers` is the one that hangs. */
-export async function connectTo(servers: readonly RedisServer[], scenario: Scenario): Promise<Stores> {
+export async function connectTo(servers: readonly RedisServer[], scenario: Scenario): Promise<ServerGroup> {
   const stopped = servers.at(-1) as RedisServer;
   const used = [...servers.slice(0, scenario.servers), stopped].map(({ port }) => port);
   const trips = scenario.roundTrips;
-  const links = trips
-    ? await startLinks(used.map((port, index) => ({ port, roundTrip: trips[index] ?? trips.at(-1) ?? 0 })))
+  const proxies = trips
+    ? await startLatencyProxies(used.map((port, index) => ({ port, roundTrip: trips[index] ?? trips.at(-1) ?? 0 })))
     : { ports: used, close: async () => {} };
-  const ends: (() => unknown)[] = [];
+  const cleanups: (() => unknown)[] = [];
 
   async function connect<Client extends { ping(): Promise<unknown> }>(
     hanging: boolean,
     open: (port: number) => Promise<Client>,
   ): Promise<Connections<Client>> {
-    const good = links.ports.slice(0, scenario.servers - (hanging ? 1 : 0));
-    const clients = await Promise.all([...good, ...(hanging ? links.ports.slice(-1) : [])].map(open));
+    const healthy = proxies.ports.slice(0, scenario.servers - (hanging ? 1 : 0));
+    const clients = await Promise.all([...healthy, ...(hanging ? proxies.ports.slice(-1) : [])].map(open));
     return {
       clients,
       async settle() {
-        await Promise.all(clients.slice(0, good.length).map((client) => client.ping()));
+        await Promise.all(clients.slice(0, healthy.length).map((client) => client.ping()));
       },
     };
   }
 
   async function openIoredis(port: number): Promise<Redis> {
     const client = new Redis(port, "127.0.0.1");
-    ends.push(() => client.disconnect());
+    cleanups.push(() => client.disconnect());
     await client.ping();
     return client;
   }
@@ -69,7 +69,7 @@ export async function connectTo(servers: readonly RedisServer[], scenario: Scena
     const { createClient } = await import("redis");
     const client = createClient({ socket: { host: "127.0.0.1", port } });
     client.on("error", () => {});
-    ends.push(() => client.destroy());
+    cleanups.push(() => client.destroy());
     await client.connect();
     return client;
   }
@@ -77,7 +77,7 @@ export async function connectTo(servers: readonly RedisServer[], scenario: Scena
   return {
     ports: used.slice(0, scenario.servers),
     async measure() {
-      const clients = await Promise.all(links.ports.slice(0, scenario.servers).map(openIoredis));
+      const clients = await Promise.all(proxies.ports.slice(0, scenario.servers).map(openIoredis));
       const trips: number[] = [];
       for (const client of clients) trips.push(await pingTime(client));
       return trips;
@@ -85,17 +85,17 @@ export async function connectTo(servers: readonly RedisServer[], scenario: Scena
     ioredis: (hanging) => connect(hanging, openIoredis),
     nodeRedis: (hanging) => connect(hanging, openNodeRedis),
     hang: () => stopped.kill("SIGSTOP"),
-    wake: () => stopped.kill("SIGCONT"),
+    resume: () => stopped.kill("SIGCONT"),
     async close() {
-      for (const end of ends) end();
-      await links.close();
+      for (const end of cleanups) end();
+      await proxies.close();
     },
   };
 }
 
 async function pingTime(client: Redis): Promise<number> {
   const times: number[] = [];
-  for (let turn = 0; turn < 40; turn++) {
+  for (let sample = 0; sample < 40; sample++) {
     const sent = performance.now();
     await client.ping();
     times.push(performance.now() - sent);

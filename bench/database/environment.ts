@@ -6,13 +6,13 @@ import { startMongo } from "../../test/support/servers/mongodb.ts";
 import { startMysql } from "../../test/support/servers/mysql.ts";
 import { startPostgres } from "../../test/support/servers/postgres.ts";
 import { startRedis } from "../../test/support/servers/redis.ts";
-import { startLinks } from "../support/links.ts";
+import { startLatencyProxies } from "../support/latency-proxies.ts";
 import { median } from "../support/statistics.ts";
 import { number } from "../support/table.ts";
 
 /** The servers, at a given network latency from their callers. */
-export interface Site {
-  distance: string;
+export interface Environment {
+  latency: string;
   postgresUrl: string;
   /** These two are missing if the server is not available on this machine. */
   mysqlUrl?: string | undefined;
@@ -21,7 +21,7 @@ export interface Site {
   /** Only set when the servers are local. */
   sqliteFile?: string;
   /** Why servers are missing. */
-  absences: string[];
+  missingServers: string[];
 }
 
 /** Registers a cleanup function. */
@@ -40,7 +40,7 @@ export function cleanup(): { defer: Defer; close(): Promise<void> } {
   return { defer: (each) => deferred.push(each), close };
 }
 
-type Addresses = Pick<Site, "postgresUrl" | "mysqlUrl" | "mongoUrl" | "redisPort">;
+type Addresses = Pick<Environment, "postgresUrl" | "mysqlUrl" | "mongoUrl" | "redisPort">;
 
 export function portsOf({ redisPort, postgresUrl, mysqlUrl, mongoUrl }: Addresses): number[] {
   return [redisPort, ...[postgresUrl, mysqlUrl, mongoUrl].flatMap((url) => (url ? Number(new URL(url).port) : []))];
@@ -60,9 +60,10 @@ export function withPorts(
   };
 }
 
-export async function startSites(defer: Defer): Promise<Site[]> {
-  const absences: string[] = [];
-  const leaveOut = (name: string) => (error: Error) => void absences.push(`${name} is left out: ${error.message}`);
+export async function startEnvironments(defer: Defer): Promise<Environment[]> {
+  const missingServers: string[] = [];
+  const leaveOut = (name: string) => (error: Error) =>
+    void missingServers.push(`${name} is left out: ${error.message}`);
   const postgres = await startPostgres("fsync=on");
   defer(() => postgres.stop());
   const mysql = await startMysql("MySQL").catch(leaveOut("MySQL"));
@@ -77,27 +78,27 @@ export async function startSites(defer: Defer): Promise<Site[]> {
     mysqlUrl: mysql?.url,
     mongoUrl: mongo?.url,
   };
-  const links = await startLinks(portsOf(local).map((port) => ({ port, roundTrip: 2 })));
-  defer(() => links.close());
+  const proxies = await startLatencyProxies(portsOf(local).map((port) => ({ port, roundTrip: 2 })));
+  defer(() => proxies.close());
   const folder = mkdtempSync(join(tmpdir(), "holdfast-bench-"));
   defer(() => rmSync(folder, { recursive: true, force: true }));
   return [
-    { distance: "same machine", absences, ...local, sqliteFile: join(folder, "locks.db") },
-    { distance: "1 ms each way", absences, ...withPorts(local, links.ports) },
+    { latency: "same machine", missingServers, ...local, sqliteFile: join(folder, "locks.db") },
+    { latency: "1 ms each way", missingServers, ...withPorts(local, proxies.ports) },
   ];
 }
 
 /** Measures network and disk latency, which all the results depend on. */
-export async function describeSite({ postgresUrl }: Site): Promise<string> {
+export async function describeEnvironment({ postgresUrl }: Environment): Promise<string> {
   const client = new Client(postgresUrl);
   await client.connect();
   const setting = async (name: string) => (await client.query(`SHOW ${name}`)).rows[0][name];
   async function time(statement: string): Promise<string> {
     const times: number[] = [];
     while (times.length < 50) {
-      const began = performance.now();
+      const startedAt = performance.now();
       await client.query(statement);
-      times.push(performance.now() - began);
+      times.push(performance.now() - startedAt);
     }
     return `${number(median(times))} ms`;
   }

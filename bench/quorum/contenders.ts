@@ -3,42 +3,46 @@ import type * as holdfast from "../../src/index.ts";
 import type * as holdfastQuorum from "../../src/quorum.ts";
 import { built } from "../support/built.ts";
 import { FENCED, UNFENCED } from "./names.ts";
-import type { Stores } from "./stores.ts";
+import type { ServerGroup } from "./servers.ts";
 
 /** Longer than any operation here, including redlock-universal's timeout of 5 s per request. */
 export const TTL = 10_000;
 
 /** Acquires a lock and returns a function that releases it. */
-export type Take = () => Promise<() => Promise<unknown>>;
+export type Acquire = () => Promise<() => Promise<unknown>>;
 
-export interface Opened {
-  take: Take;
+export interface QuorumClient {
+  acquire: Acquire;
   settle(): Promise<void>;
   close?(): Promise<void>;
 }
 
 /** A lock library that runs on the servers of a scenario. */
-export interface Locker {
+export interface QuorumContender {
   name: string;
-  open(stores: Stores, hanging: boolean): Promise<Opened>;
-  /** Limits the number of turns with a hanging server, for libraries that are slow in that case. */
-  turnsWhenHanging?: number;
+  open(group: ServerGroup, hanging: boolean): Promise<QuorumClient>;
+  /** Limits the number of rounds with a hanging server, for libraries that are slow in that case. */
+  maxRoundsWhenHanging?: number;
 }
 
-function ours(name: string, options: holdfast.LocksOptions, quorumOptions?: holdfastQuorum.QuorumOptions): Locker {
+function holdfastWith(
+  name: string,
+  options: holdfast.LocksOptions,
+  quorumOptions?: holdfastQuorum.QuorumOptions,
+): QuorumContender {
   return {
     name,
-    async open(stores, hanging) {
+    async open(group, hanging) {
       const { createLocks } = await built<typeof holdfast>("index");
       const { quorum } = await built<typeof holdfastQuorum>("quorum");
       const { ioredis } = await built<typeof holdfastIoredis>("ioredis");
-      const { clients, settle } = await stores.ioredis(hanging);
+      const { clients, settle } = await group.ioredis(hanging);
       const transports = clients.map((client) => ioredis(client));
       const locks = createLocks(quorum(transports, quorumOptions), { ttl: TTL, ...options });
       return {
         settle,
         close: () => locks.close(),
-        async take() {
+        async acquire() {
           const lease = await locks.acquire(name);
           return () => lease.release();
         },
@@ -47,15 +51,15 @@ function ours(name: string, options: holdfast.LocksOptions, quorumOptions?: hold
   };
 }
 
-const redlock: Locker = {
+const redlock: QuorumContender = {
   name: "redlock",
-  async open(stores, hanging) {
+  async open(group, hanging) {
     const { default: Redlock } = await import("redlock");
-    const { clients, settle } = await stores.ioredis(hanging);
+    const { clients, settle } = await group.ioredis(hanging);
     const locks = new Redlock(clients);
     return {
       settle,
-      async take() {
+      async acquire() {
         const lock = await locks.acquire(["redlock"], TTL);
         return () => lock.release();
       },
@@ -63,20 +67,20 @@ const redlock: Locker = {
   },
 };
 
-function universal(over: "ioredis" | "node-redis"): Locker {
-  const name = `redlock-universal, ${over}`;
+function universal(driver: "ioredis" | "node-redis"): QuorumContender {
+  const name = `redlock-universal, ${driver}`;
   return {
     name,
-    turnsWhenHanging: 1,
-    async open(stores, hanging) {
+    maxRoundsWhenHanging: 1,
+    async open(group, hanging) {
       const { createRedlock, IoredisAdapter, NodeRedisAdapter } = await import("redlock-universal");
-      const { clients, settle } = await (over === "ioredis" ? stores.ioredis(hanging) : stores.nodeRedis(hanging));
-      const Adapter = over === "ioredis" ? IoredisAdapter : NodeRedisAdapter;
+      const { clients, settle } = await (driver === "ioredis" ? group.ioredis(hanging) : group.nodeRedis(hanging));
+      const Adapter = driver === "ioredis" ? IoredisAdapter : NodeRedisAdapter;
       const adapters = (clients as unknown[]).map((client) => new Adapter(client));
       const lock = createRedlock({ adapters, key: name, ttl: TTL });
       return {
         settle,
-        async take() {
+        async acquire() {
           const handle = await lock.acquire();
           return () => lock.release(handle);
         },
@@ -85,10 +89,10 @@ function universal(over: "ioredis" | "node-redis"): Locker {
   };
 }
 
-export const LOCKERS: readonly Locker[] = [
-  ours(UNFENCED, { fence: false }),
-  ours(`${UNFENCED}, maxTtl: 0`, { fence: false }, { maxTtl: 0 }),
-  ours(FENCED, {}),
+export const CONTENDERS: readonly QuorumContender[] = [
+  holdfastWith(UNFENCED, { fence: false }),
+  holdfastWith(`${UNFENCED}, maxTtl: 0`, { fence: false }, { maxTtl: 0 }),
+  holdfastWith(FENCED, {}),
   redlock,
   universal("ioredis"),
   universal("node-redis"),

@@ -7,22 +7,22 @@ import type * as holdfast from "../../src/index.ts";
 import { MongoClient } from "../../test/support/drivers/mongodb.ts";
 import { createPool } from "../../test/support/drivers/mysql.ts";
 import { openIoredis } from "../contenders/clients.ts";
-import { type Opened, TTL } from "../contenders/contender.ts";
+import { type LockClient, TTL } from "../contenders/contender.ts";
 import { built } from "../support/built.ts";
-import type { Stage } from "../support/suite.ts";
-import type { Defer, Site } from "./site.ts";
+import type { RunContext } from "../support/suite.ts";
+import type { Defer, Environment } from "./environment.ts";
 
-export type Take = Opened["take"];
+export type Acquire = LockClient["acquire"];
 
 /** Opens one lock implementation with its own connections. */
-export type Locker = (site: Site, defer: Defer) => Promise<Take>;
+export type OpenContender = (environment: Environment, defer: Defer) => Promise<Acquire>;
 
 export const OVER_PG = "holdfast, pg";
 export const OVER_POSTGRES_JS = "holdfast, postgres.js";
 export const VERROU = "verrou, PostgreSQL";
 export const VERROU_ON_MYSQL = "verrou, MySQL";
 
-export function openPool({ postgresUrl }: Site, defer: Defer): Pool {
+export function openPool({ postgresUrl }: Environment, defer: Defer): Pool {
   // `end` resolves before the connections have closed, so stopping the server may still drop them.
   const pool = new Pool({ connectionString: postgresUrl, max: 2, idleTimeoutMillis: 0 }).on("error", () => {});
   defer(() => pool.end());
@@ -40,9 +40,9 @@ export async function openLocks(transport: holdfast.Transport, defer: Defer): Pr
   return locks;
 }
 
-function over(connect: (site: Site, defer: Defer) => Promise<holdfast.Transport>): Locker {
-  return async (site, defer) => {
-    const locks = await openLocks(await connect(site, defer), defer);
+function holdfastOver(connect: (environment: Environment, defer: Defer) => Promise<holdfast.Transport>): OpenContender {
+  return async (environment, defer) => {
+    const locks = await openLocks(await connect(environment, defer), defer);
     return async (name) => {
       const lease = await locks.acquire(name);
       return () => lease.release();
@@ -50,15 +50,15 @@ function over(connect: (site: Site, defer: Defer) => Promise<holdfast.Transport>
   };
 }
 
-export const overPg: Locker = over((site, defer) => openStore(openPool(site, defer)));
+export const overPg: OpenContender = holdfastOver((environment, defer) => openStore(openPool(environment, defer)));
 
-const overPostgresJs = over(({ postgresUrl }, defer) => {
+const overPostgresJs = holdfastOver(({ postgresUrl }, defer) => {
   const sql = postgres(postgresUrl, { max: 2 });
   defer(() => sql.end());
   return openStore(sql);
 });
 
-const overSqlite = over(async ({ sqliteFile }, defer) => {
+const overSqlite = holdfastOver(async ({ sqliteFile }, defer) => {
   const { DatabaseSync } = await import("node:sqlite");
   const file = new DatabaseSync(sqliteFile as string);
   defer(() => file.close());
@@ -66,25 +66,25 @@ const overSqlite = over(async ({ sqliteFile }, defer) => {
   return openStore(file);
 });
 
-const overMysql = over(({ mysqlUrl }, defer) => {
+const overMysql = holdfastOver(({ mysqlUrl }, defer) => {
   const pool = createPool({ uri: mysqlUrl as string, connectionLimit: 2 });
   defer(() => pool.end());
   return openStore(pool);
 });
 
-const overMongo = over(async ({ mongoUrl }, defer) => {
+const overMongo = holdfastOver(async ({ mongoUrl }, defer) => {
   const client = new MongoClient(mongoUrl as string);
   defer(() => client.close());
   return (await built<typeof mongodbAdapter>("mongodb")).mongodb(client.db());
 });
 
-const overRedis = over(async ({ redisPort }, defer) => {
+const overRedis = holdfastOver(async ({ redisPort }, defer) => {
   const { client, close } = await openIoredis({ port: redisPort });
   defer(close);
   return (await built<typeof ioredisAdapter>("ioredis")).ioredis(client as never);
 });
 
-const advisory: Locker = async ({ postgresUrl }, defer) => {
+const advisory: OpenContender = async ({ postgresUrl }, defer) => {
   const client = new Client(postgresUrl);
   await client.connect();
   defer(() => client.end());
@@ -96,13 +96,13 @@ const advisory: Locker = async ({ postgresUrl }, defer) => {
   };
 };
 
-function verrou(client: string, address: "postgresUrl" | "mysqlUrl"): Locker {
-  return async (site, defer) => {
+function verrou(client: string, address: "postgresUrl" | "mysqlUrl"): OpenContender {
+  return async (environment, defer) => {
     // Import through variables, so that type checking does not need bench/node_modules.
     const [{ LockFactory }, { knexStore }, { default: knex }] = await Promise.all(
       ["@verrou/core", "@verrou/core/drivers/knex", "knex"].map((name) => import(name)),
     );
-    const connection = knex({ client, connection: site[address], pool: { max: 2 } });
+    const connection = knex({ client, connection: environment[address], pool: { max: 2 } });
     defer(() => connection.destroy());
     const locks = new LockFactory(knexStore({ connection }).factory());
     return async (name) => {
@@ -114,7 +114,10 @@ function verrou(client: string, address: "postgresUrl" | "mysqlUrl"): Locker {
 }
 
 /** The lock implementations by name, in table order. */
-export function lockersAt({ sqliteFile, mysqlUrl, mongoUrl }: Site, { peers }: Stage): [string, Locker][] {
+export function contendersFor(
+  { sqliteFile, mysqlUrl, mongoUrl }: Environment,
+  { peers }: RunContext,
+): [string, OpenContender][] {
   return Object.entries({
     [OVER_PG]: overPg,
     [OVER_POSTGRES_JS]: overPostgresJs,

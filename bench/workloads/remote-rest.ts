@@ -1,11 +1,11 @@
 import { type RestServer, startRestServer } from "../../test/support/upstash/server.ts";
-import { startLinks } from "../support/links.ts";
+import { startLatencyProxies } from "../support/latency-proxies.ts";
 import { median } from "../support/statistics.ts";
 import { withRedis } from "./redis.ts";
 
 /** A REST server with added latency. */
-export interface FarRest {
-  place: { port: number; url: string; token: string };
+export interface RemoteRest {
+  address: { port: number; url: string; token: string };
   /** The measured median time of a request, in milliseconds. */
   roundTrip: number;
   /** Counts the HTTP requests that arrive during `work`. */
@@ -14,19 +14,19 @@ export interface FarRest {
 }
 
 /** The added round-trip time in milliseconds. Timers and the servers bring it to about 20. */
-const TRIP = 18;
+const ROUND_TRIP = 18;
 
-export function withFarRest<Result>(
-  work: (rest: FarRest) => AsyncGenerator<Result, void>,
+export function withRemoteRest<Result>(
+  work: (rest: RemoteRest) => AsyncGenerator<Result, void>,
 ): AsyncGenerator<Result, void> {
   return withRedis(async function* (redis) {
     const server = await startRestServer({ redisUrl: redis.url });
-    const links = await startLinks([{ port: Number(new URL(server.url).port), roundTrip: TRIP }]);
+    const proxies = await startLatencyProxies([{ port: Number(new URL(server.url).port), roundTrip: ROUND_TRIP }]);
     try {
-      const place = { port: redis.port, url: `http://127.0.0.1:${links.ports[0]}`, token: server.token };
-      const roundTrip = await tripTo(place);
+      const address = { port: redis.port, url: `http://127.0.0.1:${proxies.ports[0]}`, token: server.token };
+      const roundTrip = await measureRoundTrip(address);
       yield* work({
-        place,
+        address,
         roundTrip,
         server,
         async count(work) {
@@ -36,15 +36,15 @@ export function withFarRest<Result>(
         },
       });
     } finally {
-      await links.close();
+      await proxies.close();
       await server.close();
     }
   });
 }
 
-async function tripTo({ url, token }: FarRest["place"]): Promise<number> {
+async function measureRoundTrip({ url, token }: RemoteRest["address"]): Promise<number> {
   const times: number[] = [];
-  for (let turn = 0; turn < 20; turn++) {
+  for (let sample = 0; sample < 20; sample++) {
     const sent = performance.now();
     const headers = { authorization: `Bearer ${token}` };
     await (await fetch(url, { method: "POST", headers, body: '["PING"]' })).text();
