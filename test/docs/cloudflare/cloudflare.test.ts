@@ -1,4 +1,4 @@
-// Checks the D1, Hyperdrive and request.signal sections of docs/cloudflare.md in workerd.
+// Checks the D1, Hyperdrive and request.signal sections of the manual in workerd.
 import { builtinModules } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
 import { build } from "esbuild";
@@ -90,7 +90,7 @@ test("a lock on D1 takes the documented number of queries", async () => {
 test("the Hyperdrive example serves concurrent and later requests one at a time", async () => {
   const server = await startPostgres();
   onTestFinished(() => server.stop());
-  const example = findSample("docs/cloudflare.md", "env.HYPERDRIVE");
+  const example = findSample("docs/d1-and-hyperdrive.md", "env.HYPERDRIVE");
   const { outputFiles } = await build({
     stdin: {
       contents: `${example}const sendReport = () => fetch("https://work.example/");`,

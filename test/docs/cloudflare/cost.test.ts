@@ -17,7 +17,7 @@ async function held(name: string) {
   return (await fixture.sendOrder({ do: "acquire", name, options })).value;
 }
 
-/** The scenarios in docs/cloudflare.md, in the order of its table. */
+/** The scenarios in docs/durable-objects-costs.md, in the order of its table. */
 const WAYS: Record<string, () => Promise<Answer>> = {
   "Acquire and release": async () => fixture.sendOrder({ do: "request", name: await used("cycle"), options }),
   "Acquire and release, `fence: false`": async () =>
@@ -50,17 +50,17 @@ const WAYS: Record<string, () => Promise<Answer>> = {
   },
 };
 
-test("each call on Durable Objects costs what docs/cloudflare.md says", async () => {
+test("each call on Durable Objects costs what docs/durable-objects-costs.md says", async () => {
   const counted: string[][] = [];
   for (const [what, way] of Object.entries(WAYS)) {
     const { asked, written } = await way();
     counted.push([what, `${asked.length}`, `${written}`]);
   }
-  expect(tableUnder(read("docs/cloudflare.md"), "Requests and rows")).toEqual(counted);
+  expect(tableUnder(read("docs/durable-objects-costs.md"), "Requests and rows")).toEqual(counted);
 });
 
-test("a lock that is used once costs what docs/cloudflare.md says, up to the point where its object is empty", async () => {
-  const page = read("docs/cloudflare.md");
+test("a lock that is used once costs what docs/durable-objects-costs.md says, up to the point where its object is empty", async () => {
+  const page = read("docs/durable-objects-costs.md");
   const orders: Record<string, Omit<Order, "name">> = {
     "`request`": { do: "request" },
     "`request`, `fence: false`": { do: "request", options: { fence: false } },
@@ -82,8 +82,8 @@ test("a lock that is used once costs what docs/cloudflare.md says, up to the poi
   expect(tableUnder(page, "Single-use lock names")).toEqual(counted);
 });
 
-test("a month costs what docs/cloudflare.md says", () => {
-  const page = read("docs/cloudflare.md");
+test("a month costs what docs/durable-objects-costs.md says", () => {
+  const page = read("docs/durable-objects-costs.md");
   const costs = new Map(tableUnder(page, "Requests and rows").map(([what, ...cells]) => [what, cells.map(Number)]));
   const month = (what: string, times: number) => {
     const [requests = 0, rows = 0] = costs.get(what) ?? [];

@@ -15,7 +15,11 @@ const MIGRATE = `async function migrate(db) {
   await db.query("SELECT pg_sleep(0.3); CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
   console.log("migrated");
 }`;
-const [SETUP = "", SQLITE = "", GUARDED = "", GUARDED_SQLITE = ""] = samplesOf("docs/database.md", "ts");
+const [SETUP = ""] = samplesOf("docs/postgresql.md", "ts");
+const [GUARDED = ""] = samplesOf("docs/guarded-transactions.md", "ts");
+const [SQLITE = "", SQLITE_WRITE = ""] = samplesOf("docs/sqlite.md", "ts");
+const GUARDED_SQLITE = SQLITE.replace(/^await locks.*/ms, SQLITE_WRITE.replace(/^import .*/, ""));
+const WORK = /sleep\(3000.*/;
 const [WITH_PG = "", DRIZZLE = "", UNGUARDED = ""] = samplesOf("docs/database-migrations.md", "ts");
 const WITH_DRIZZLE = WITH_PG.replace(/^await locks.*/ms, DRIZZLE);
 const EXIT = "process.exit();";
@@ -28,7 +32,7 @@ function createProject(parts: string[]): string {
   symlinkSync(root, join(folder, "node_modules/holdfast"));
   symlinkSync(join(root, "node_modules/pg"), join(folder, "node_modules/pg"));
   symlinkSync(join(root, "test/backends/database/node_modules/drizzle-orm"), join(folder, "node_modules/drizzle-orm"));
-  writeFileSync(join(folder, "main.mjs"), parts.join("\n").replace("/var/lib/app", folder));
+  writeFileSync(join(folder, "main.mjs"), parts.join("\n").replaceAll("/var/lib/app", folder));
   return folder;
 }
 
@@ -53,22 +57,22 @@ async function runReplicas({ url, folder }: { url: string; folder: string }): Pr
 }
 
 test("three replicas run the setup example and the guarded transaction, and the invoice is paid", async () => {
-  const work = 'function rebuildCache() { console.log("rebuilt"); }';
-  const project = await setUp([SETUP, GUARDED.replace(/^import .*/, ""), work, EXIT]);
+  const guarded = `${GUARDED.replace(/^import .*/, "")}await db.end();\n$&`;
+  const project = await setUp([SETUP.replace(WORK, "sleep(10);").replace("await pool.end()", guarded)]);
   const db = await connect(project.url);
   await db.query("CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
-  expect(await runReplicas(project)).toEqual(Array(3).fill("rebuilt\n"));
+  expect(await runReplicas(project)).toEqual(Array(3).fill("Working\nDone\n"));
   expect((await db.query("SELECT paid FROM invoices")).rows).toEqual([{ paid: true }]);
 });
 
 test.skipIf(!isBuiltin("node:sqlite"))("three processes take turns in a new SQLite file, and exit", async () => {
   const work = `import { appendFileSync } from "node:fs";
-    async function rebuildCache() {
+    async function takeTurn() {
       appendFileSync("turns", "(");
       await new Promise((resolve) => setTimeout(resolve, 200));
       appendFileSync("turns", ")");
     }`;
-  const folder = createProject([SQLITE, work]);
+  const folder = createProject([SQLITE.replace(WORK, "takeTurn();"), work]);
   const enableWal = 'new (require("node:sqlite").DatabaseSync)("app.db").exec("PRAGMA journal_mode = WAL")';
   await start(folder, [process.execPath, "-e", enableWal], {}).succeeds();
   await Promise.all([1, 2, 3].map(() => start(folder, [process.execPath, "main.mjs"], {}).succeeds()));

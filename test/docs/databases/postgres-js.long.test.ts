@@ -7,7 +7,7 @@ import { read, tableUnder } from "../../support/docs/markdown.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 
-const rows = tableUnder(read("docs/database.md"), "Client settings");
+const rows = tableUnder(read("docs/postgresql.md"), "Client settings");
 const [, settings = ""] = rows.find(([client]) => client === "postgres.js 4") ?? [];
 const connect = new Function("postgres", "url", `return postgres(url, { ${settings.replaceAll("`", "")} })`);
 

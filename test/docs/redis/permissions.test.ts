@@ -11,7 +11,7 @@ import { type RespClient, replyText, respClient } from "../../support/redis/resp
 import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 
-const page = read("docs/redis.md");
+const page = read("docs/redis-operations.md");
 /** The ACL rules that follow the user name. */
 const RULES = (/^ACL SETUSER [^`]*/m.exec(page)?.[0] ?? "").replace("PASSWORD", "secret").trim().split(/\s+/).slice(3);
 const permissions = RULES.filter((each) => /^[+~&]/.test(each));

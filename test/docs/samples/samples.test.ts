@@ -37,9 +37,11 @@ test("every example runs in memory, and none keeps the process alive", { timeout
   // Each of these needs a real database, framework or runtime, and has a test of its own.
   const notRun = samples.filter((sample) => !sample.runnable).map(({ page }) => page.replace("docs/", ""));
   expect(Object.fromEntries(notRun.map((page) => [page, notRun.filter((each) => each === page).length]))).toEqual({
-    "cloudflare.md": 2,
+    "d1-and-hyperdrive.md": 2,
     "common-mistakes.md": 7,
-    "database.md": 4,
+    "guarded-transactions.md": 1,
+    "postgresql.md": 1,
+    "sqlite.md": 2,
     "frameworks.md": 4,
     "database-migrations.md": 3,
     "job-queues.md": 1,

@@ -14,7 +14,6 @@ const ONCE: Record<string, RegExp> = {
   "docs/fencing.md": /\breceipts\.get\(/,
   "docs/single-flight.md": /\b(?:fetchRates|sendMail)\(/,
   "docs/cron-jobs.md": /\bcontroller\.scheduledTime\b/,
-  "docs/upstash.md": /\bfetchRates\(/,
 };
 
 async function byTwenty(page: string, work: RegExp) {

@@ -100,19 +100,24 @@ describe("the search index", () => {
     // A word and a phrase from the table of search words.
     ["mutex", "getting-started.md"],
     ["what if Redis is down?", "runbook.md"],
+    ["workers", "upstash.md"],
+    ["cloudflare workers", "upstash.md"],
+    ["vercel", "upstash.md"],
+    ["durable objects", "durable-objects.md"],
+    ["reservation", "patterns.md"],
     ["tested", "guarantees.md"],
     ["bundle size", "benchmarks.md"],
-    ["memory usage", "redis.md"],
+    ["memory usage", "redis-operations.md"],
     ["heroku", "cli.md"],
     ["HOLDFAST_FENCE", "cli.md"],
-    // Pages that are generated, or that are not in the sidebar.
+    // Pages that are generated, or that are among the internals.
     ["oauth", "examples/oauth-refresh.md"],
     ["examples", "examples/index.md"],
     ["upgrade", "internals/upgrading.md"],
     // The table's phrases with this word must not displace its own page.
     ["redis", "redis.md"],
     // A prefix, and a typo.
-    ["postgres", "database.md"],
+    ["postgres", "postgresql.md"],
     ["idempotancy", "fencing.md"],
   ])('the first result for "%s" is in %s', (query, page) => {
     expect(find(query)[0]?.split("#")[0]).toBe(page);

@@ -17,7 +17,7 @@ import { outcome } from "../../support/outcome.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { type RestServer, startRestServer } from "../../support/upstash/server.ts";
 
-const page = read("docs/upstash.md");
+const page = read("docs/upstash-costs.md");
 
 let redis: RedisServer;
 let server: RestServer;
@@ -172,7 +172,7 @@ const WAYS: Record<string, Way> = {
 
 const count = (number: number) => number.toLocaleString("en-US");
 
-test("each method costs what docs/upstash.md says", { timeout: 120_000 }, async () => {
+test("each method costs what docs/upstash-costs.md says", { timeout: 120_000 }, async () => {
   const rest = upstash({ url: server.url, token: server.token });
   const table = new Map(tableUnder(page, "Commands per call").map(([what, ...cells]) => [what, cells]));
   expect([...table.keys()]).toEqual(Object.keys(WAYS));
@@ -203,7 +203,7 @@ test("each method costs what docs/upstash.md says", { timeout: 120_000 }, async 
     ],
   ];
   const dollars = (all: number) => `$${((all * 0.2) / 100_000).toFixed(2)}`;
-  expect(tableUnder(page, "Cost")).toEqual(month.map(([what, all]) => [what, count(all), dollars(all)]));
+  expect(tableUnder(page, "Upstash costs")).toEqual(month.map(([what, all]) => [what, count(all), dollars(all)]));
 });
 
 test("a lock on a quorum of three takes three rounds, or two without a fencing token", async () => {
@@ -231,7 +231,7 @@ async function requests(hears: boolean, options: LocksOptions, seeds: number): P
 const mean = (numbers: number[]) =>
   Number(Math.round(numbers.reduce((sum, each) => sum + each) / numbers.length).toPrecision(2));
 
-test("waits send as many requests as docs/upstash.md says", async () => {
+test("waits send as many requests as docs/upstash-costs.md says", async () => {
   const ways: [string, LocksOptions, number][] = [
     ["10 seconds (the default)", {}, 100],
     ["10 seconds, `retry: { min: 2000 }`", { retry: { min: 2000 } }, 100],

@@ -26,7 +26,7 @@ export default {
   },
 };`;
 
-const table = tableUnder(read("docs/upstash.md"), "Share locks with Node.js");
+const table = tableUnder(read("docs/upstash-costs.md"), "The cost of a wait queue");
 const cells = SETUPS.flatMap((setup, row) =>
   LIMITS.map((limit, column) => ({ ...setup, limit, fits: Number(table[row]?.[column + 1]) <= FREE_PLAN_SUBREQUESTS })),
 );

@@ -47,5 +47,5 @@ test("a Worker behind a service's callers sends as many requests as the manual s
     rows.push(row);
   }
 
-  expect(tableUnder(read("docs/upstash.md"), "Share locks with Node.js")).toEqual(rows);
+  expect(tableUnder(read("docs/upstash-costs.md"), "The cost of a wait queue")).toEqual(rows);
 });

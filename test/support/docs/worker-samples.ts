@@ -39,7 +39,7 @@ interface Handlers {
 
 /** The Worker from the walkthrough, with a request to the test in place of its timer. */
 export function walkthroughWorker(): string {
-  return findSample("docs/workers.md", "createLocks(").replace(/new Promise\(.*\)/, "syncInventory()");
+  return findSample("docs/durable-objects.md", "createLocks(").replace(/new Promise\(.*\)/, "syncInventory()");
 }
 
 /** Runs an example in workerd until the test ends. */
@@ -96,7 +96,7 @@ export async function startSample(
 
 /** Runs the D1 example on a database that has its table. */
 export async function startD1Sample(work: OutboundHandler, edit = (code: string): string => code): Promise<Sample> {
-  const sample = await startSample(edit(findSample("docs/cloudflare.md", "database(env.DB)")), work);
+  const sample = await startSample(edit(findSample("docs/d1-and-hyperdrive.md", "database(env.DB)")), work);
   await sample.sql("CREATE TABLE rates AS SELECT 'null' AS json");
   return sample;
 }
