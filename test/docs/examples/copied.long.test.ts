@@ -29,7 +29,7 @@ const BUILDS: Record<string, string> = {
   "cloudflare-worker": `${TYPES} && ${WRANGLER}`,
   "deno-server": "deno task check",
   "oauth-refresh": `${TYPES} && npm test && ${WRANGLER}`,
-  "vercel-edge-next": "npm run build",
+  "vercel-next": "npm run build",
 };
 
 function emptyFolder(): string {

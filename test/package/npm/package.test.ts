@@ -150,7 +150,7 @@ test("the package has the sources of the examples, and nothing that using them l
     .filter((entry) => entry.isFile() && !entry.name.startsWith("."))
     .map((entry) => posix.relative(folder, join(entry.parentPath, entry.name)));
 
-  for (const example of ["vercel-edge-next", "oauth-refresh"]) {
+  for (const example of ["vercel-next", "oauth-refresh"]) {
     for (const path of LEFTOVERS.map((leftover) => join(folder, "examples", example, leftover))) {
       await mkdir(dirname(path), { recursive: true });
       await writeFile(path, "");
