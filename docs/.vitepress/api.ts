@@ -34,6 +34,39 @@ const OPTIONS = new Map([
 /** What people look up most. It comes first on its page, followed by functions and then by everything else. */
 const FIRST = ["createLocks", "Locks", "Lease", "SharedLease"];
 
+/** The main entry point continues with its errors, the types of everyday calls, and then its events. */
+const NEXT = [
+  "isLockError",
+  "LockError",
+  "LockTimeoutError",
+  "LockLostError",
+  "LockBackendError",
+  "LockOptionsError",
+  "LockClosedError",
+  "LockErrorCode",
+  "LostReason",
+  "LockErrorByCode",
+  "Duration",
+  "LockSnapshot",
+  "LockHolder",
+  "HolderCondition",
+  "WrapOptions",
+  "SerializedLease",
+  "LockEvent",
+];
+
+/** What only the authors of an adapter or a clock need. It comes last on its page. */
+const LAST = ["Transport", "Wakeups", "Clock", "Timer"];
+
+/** Where an export goes on its page. Those of the same rank keep the order of the source. */
+function rank(target: Reflection): number {
+  const order: string[] = [...FIRST, ...NEXT, "other values", "other types", ...LAST];
+  if (order.includes(target.name)) return order.indexOf(target.name);
+
+  const isValue = target.kindOf(ReflectionKind.Function | ReflectionKind.Variable);
+  return order.indexOf(isValue ? "other values" : "other types");
+}
+
 const app = await Application.bootstrap(
   {
     entryPoints: entryPoints().map(({ source }) => source.replaceAll("\\", "/")),
@@ -69,10 +102,6 @@ if (!project || app.logger.hasErrors()) throw new Error("TypeDoc could not read 
 const modules = entryPoints().map(({ title, path }) => {
   const module = project.children?.find(({ name }) => name === title);
   if (!module) throw new Error(`No entry point has "@module ${title}" in its first docstring.`);
-  const rank = (each: Reflection) =>
-    FIRST.includes(each.name)
-      ? FIRST.indexOf(each.name)
-      : FIRST.length + Number(!each.kindOf(ReflectionKind.Function | ReflectionKind.Variable));
   return {
     module,
     file: posix.basename(path),
@@ -244,9 +273,33 @@ function signatureSection(name: string, signature: SignatureReflection): string 
   );
 }
 
-function signaturesOf({ name, flags, signatures = [] }: DeclarationReflection, prefix = name): string[] {
-  const shown = prefix.replace("[", "[Symbol.");
-  return signatures.map((each) => signatureSection(shown + (flags.isOptional ? "?" : ""), each));
+/** Whether an overload only narrows the lease's type for a semaphore or a shared lock. */
+function isSharedOverload(signature: SignatureReflection): boolean {
+  const parameters = syntax.get(signature)?.parameters ?? [];
+  return parameters.some(({ type }) => typeText(type)?.includes("SharedLockOptions"));
+}
+
+function signaturesOf({ name, signatures = [] }: DeclarationReflection, prefix = name): string[] {
+  return signatures.map((each) => signatureSection(prefix, each));
+}
+
+/** The compiler needs the shared overloads first, but few readers do, so they follow the last method. */
+function methodSections(owner: DeclarationReflection): string[] {
+  const sections: string[] = [];
+  const sharedSections: string[] = [];
+
+  for (const method of methodsOf(owner)) {
+    const name = method.name.replace("[", "[Symbol.") + (method.flags.isOptional ? "?" : "");
+    sections.push(`### ${headingOf(method)}`);
+
+    for (const signature of method.signatures ?? []) {
+      const destination = isSharedOverload(signature) ? sharedSections : sections;
+      destination.push(signatureSection(name, signature));
+    }
+  }
+
+  if (sharedSections.length === 0) return sections;
+  return [...sections, "### Overloads for shared leases", ...sharedSections];
 }
 
 function exportSection(target: DeclarationReflection): string {
@@ -271,7 +324,7 @@ function exportSection(target: DeclarationReflection): string {
     ...examplesOf(comment),
     ...signaturesOf(target, ""),
     properties.length > 0 && propertyTable(properties),
-    ...methodsOf(target).map((method) => paragraphs(`### ${headingOf(method)}`, ...signaturesOf(method))),
+    ...methodSections(target),
   );
 }
 

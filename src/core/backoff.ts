@@ -5,7 +5,12 @@ export const DEFAULT_RETRY: Required<RetryOptions> = { min: 100, max: 1000, fact
 /** The minimum delay between polls, in milliseconds, so that a `retry` of 0 cannot cause a busy loop. */
 const SHORTEST_DELAY = 5;
 
-/** Returns the delay before attempt `attempt + 1`, in milliseconds. `random` is between 0 and 1. */
+/**
+ * Returns the delay before attempt `attempt + 1`, in milliseconds. `random` is between 0 and 1.
+ *
+ * This is based on "Exponential Backoff And Jitter" (AWS Architecture Blog, 2015), except that jitter preserves the
+ * average delay. Halving the average would double the number of requests per wait.
+ */
 export function backoff(attempt: number, random: number, retry: Required<RetryOptions>): number {
   const mean = Math.min(retry.max, retry.min * retry.factor ** (attempt - 1));
   return atLeastShortestDelay(Math.min(retry.max, mean * (1 + retry.jitter * (2 * random - 1))));
