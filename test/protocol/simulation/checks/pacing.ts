@@ -1,3 +1,8 @@
+// One run in five has periods in which every request to a server, or every response from it, takes one to ten times a
+// client's command timeout. The clients of those runs have different values of `Transport.connection`.
+//
+// A waiter sends nothing while it waits for an overdue response, so invariants 8, 13 and 15 allow for that time. The
+// allowance ends when the response arrives or a repeat is due. See docs/internals/protocol.md#slow-responses.
 import type { Client } from "../application/client.ts";
 
 /** The documented command timeouts between repeats. They are not imported, so that a change to the library fails. */

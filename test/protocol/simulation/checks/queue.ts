@@ -1,3 +1,6 @@
+// Invariants 12 to 15 cover queue order, for both exclusive and shared locks. waits.ts checks the waiters, and this
+// file checks the server: each entry's position and expiry, and which waiter gets the lock. A forced release and
+// `steal` may jump the queue, and so may a newcomer that is not `fair` and finds the lock free.
 import { limitOf } from "../../../../src/protocol/token.ts";
 import { labelOf } from "../world/command.ts";
 import type { Execution } from "../world/network.ts";

@@ -1,3 +1,7 @@
+// Checks the waiters. Each one must join the queue, report its waiting time accurately, keep its entry or restore it
+// within 5 seconds, and take its turn within a second or at its next poll. These times count from the end of the last
+// fault that delayed the waiter's requests. A lost notification does not count as such a fault, apart from one limit of
+// shared locks. See docs/internals/protocol.md#known-limits.
 import { limitOf } from "../../../../src/protocol/token.ts";
 import type { Client } from "../application/client.ts";
 import { labelOf } from "../world/command.ts";

@@ -1,5 +1,8 @@
 // Simulates `singleFlight` with the unmodified library. The source data keeps changing, and callers either ask for a
 // fresh result or reject a stale one, while the network, the clocks and the processes misbehave.
+//
+// No caller may get a result that is based on older data than it asked for or that was deleted before its call, and no
+// finished call may still hold the lock. This simulation is part of `npm test -- --all`.
 import { type MemoryTransport, memory } from "../../../../adapters/memory.ts";
 import type { Lease, Locks, Transport } from "../../../../src/index.ts";
 import { createLocks, isLockError } from "../../../../src/index.ts";

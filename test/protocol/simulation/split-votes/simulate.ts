@@ -1,4 +1,5 @@
-// Progress on a quorum: single attempts that start together, over networks with random latencies.
+// Progress on a quorum: single attempts that start together, over networks with random latencies. When up to 30 of them
+// meet a free lock on a healthy majority, one must get it.
 import { expect, test } from "vitest";
 import { DOWN } from "../../../support/virtual/faults-and-timing.ts";
 import { holdersOf, virtualQuorum } from "../../../support/virtual/quorum.ts";
