@@ -117,6 +117,26 @@ describe("sending an email once", () => {
 describe("running once more after the last trigger", () => {
   const sync = (...replies: Reply[]) => setUp(sampleBody(PAGE, "syncShop("), "syncShop", ...replies);
 
+  test("is not a debounce: it drops the newest payload, but reads the newest data", async () => {
+    const app = new SimulatedApp();
+    const runs: { payload: number; currentVersion: number }[] = [];
+    let currentVersion = 0;
+
+    for (const payload of [1, 2, 3, 4, 5]) {
+      currentVersion = payload;
+      async function syncShop(): Promise<void> {
+        runs.push({ payload, currentVersion });
+        await app.sleep(10_000);
+      }
+      await app.run(sampleBody(PAGE, "syncShop("), { syncShop });
+    }
+    await app.clock.advance(MINUTE);
+
+    expect(app.states).toEqual(Array(5).fill("ended"));
+    expect(runs.map((run) => run.currentVersion)).toEqual([1, 5]);
+    expect(runs.map((run) => run.payload)).not.toContain(5);
+  });
+
   test("aborts a run that hangs, and then runs for the next trigger", async () => {
     const { call, other } = sync(HANGS, {});
     await call();
