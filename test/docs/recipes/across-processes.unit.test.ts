@@ -6,32 +6,56 @@ import { MINUTE } from "./service.ts";
 
 const PAGE = "docs/patterns.md";
 
-const isHeld = async (app: SimulatedApp, name: string) =>
-  (await app.run(`return (await locks.query("${name}")).held;`)).value;
-
-/** Splits an example before the line that contains `part`. */
-function halvesOf(sample: string, part: string): [string, string] {
-  const at = sample.lastIndexOf("\n", sample.indexOf(part));
-  return [sample.slice(0, at), sample.slice(at)];
+async function ownersOfSeats(app: SimulatedApp): Promise<unknown[]> {
+  const ownerOf = async (seat: string) =>
+    (await app.run(`return (await locks.query("${seat}")).holders[0]?.owner;`)).value;
+  return [await ownerOf("seat:14C"), await ownerOf("seat:14D")];
 }
 
 describe("releasing by ID", () => {
-  const [placeOrder, cancel] = halvesOf(sampleBody(PAGE, "seat:14C"), "locks.forceRelease(");
+  const placeOrder = sampleBody(PAGE, "handOver()");
+  const cancel = sampleBody(PAGE, "locks.forceRelease(");
 
   test("the reservation survives a deploy, and another process can cancel it", async () => {
     const app = new SimulatedApp();
     (await app.run(placeOrder)).close();
     await app.clock.advance(14 * MINUTE);
-    expect(await isHeld(app, "seat:14C")).toBe(true);
+    expect(await ownersOfSeats(app)).toEqual(["order-81", "order-81"]);
     await app.run(cancel);
-    expect(await isHeld(app, "seat:14C")).toBe(false);
+    expect(await ownersOfSeats(app)).toEqual([undefined, undefined]);
   });
 
   test("a cancellation by another process is not reported as a lost lock", async () => {
     const app = new SimulatedApp();
     await app.run(placeOrder);
     await app.run(cancel, {}, 20 * MINUTE);
-    expect(app.events).toEqual(["acquired"]);
+    expect(app.events).toEqual(["acquired", "acquired"]);
+  });
+
+  test.each(["TIMEOUT", "CLOSED"])("an order whose second seat fails with %s releases the first", async (code) => {
+    const app = new SimulatedApp();
+    await app.run('await locks.acquire("seat:14D", { owner: "other", ttl: "15m" });');
+    const order = await app.run(placeOrder);
+    if (code === "CLOSED") order.close();
+
+    await app.clock.advance(MINUTE);
+    expect(order.state).toMatchObject({ code });
+    expect(await ownersOfSeats(app)).toEqual([undefined, "other"]);
+  });
+
+  test("a repeated order fails without canceling its reservation", async () => {
+    const app = new SimulatedApp();
+    await app.run(placeOrder);
+    expect((await app.run(placeOrder, {}, MINUTE)).state).toMatchObject({ code: "TIMEOUT" });
+    expect(await ownersOfSeats(app)).toEqual(["order-81", "order-81"]);
+  });
+
+  test("of two orders that list the seats in opposite order, one gets both without waiting", async () => {
+    const app = new SimulatedApp();
+    const reversed = placeOrder.replace('"seat:14C", "seat:14D"', '"seat:14D", "seat:14C"');
+    app.start(1, placeOrder, () => ({}));
+    await app.run(reversed.replace("order-81", "order-82"));
+    expect(await ownersOfSeats(app)).toEqual(["order-81", "order-81"]);
   });
 
   test("a late cancellation leaves another order's reservation alone", async () => {
@@ -39,6 +63,6 @@ describe("releasing by ID", () => {
     await app.run(placeOrder, {}, 16 * MINUTE);
     await app.run(placeOrder.replace("order-81", "order-82"));
     await app.run(cancel);
-    expect(await isHeld(app, "seat:14C")).toBe(true);
+    expect(await ownersOfSeats(app)).toEqual(["order-82", "order-82"]);
   });
 });

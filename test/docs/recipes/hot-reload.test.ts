@@ -1,7 +1,8 @@
 import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
-import { sampleExports } from "../../support/docs/samples.ts";
+import { lockManager } from "../../../src/web-locks.ts";
+import { AsyncFunction, sampleBody, sampleExports } from "../../support/docs/samples.ts";
 
 test("the Next.js example creates one store in development, however often its module is evaluated", async () => {
   const createStore = vi.fn(() => memory());
@@ -15,4 +16,15 @@ test("the Next.js example creates one store in development, however often its mo
   await using first = load().getLocks();
   expect(load().getLocks()).toBe(first);
   expect(createStore).toHaveBeenCalledTimes(1);
+});
+
+test("the Web Locks example can be evaluated again", async () => {
+  await using locks = createLocks(memory());
+  const charge = vi.fn();
+  const scope = { globalThis: {}, navigator: {}, lockManager, locks, charge };
+  const evaluate = new AsyncFunction(...Object.keys(scope), sampleBody("docs/patterns.md", "lockManager"));
+
+  await evaluate(...Object.values(scope));
+  await evaluate(...Object.values(scope));
+  expect(charge).toHaveBeenCalledTimes(2);
 });
