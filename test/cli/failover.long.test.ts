@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { sendOnce } from "../support/redis/resp.ts";
+import { startReplica, untilReplicating } from "../support/servers/redis-replica.ts";
 import { FAULTS, startEndpoint } from "./failover.ts";
-import { ownRedis, start, startsProcesses } from "./support.ts";
+import { ownRedis, start, startProxyTo, startsProcesses } from "./support.ts";
 
 startsProcesses();
 
@@ -48,3 +49,27 @@ test("run keeps its lock when Redis stalls through two renewals", { timeout: 120
   await redis.kill("SIGCONT");
   expect(await running.finished).toMatchObject({ code: 0, stderr: "" });
 });
+
+// With the shorter TTL, a renewal has 4.6 seconds before the command is terminated.
+test.for([
+  { flags: [], seconds: 11, code: 0 },
+  { flags: ["--replicas", "1"], seconds: 11, code: 114 },
+  { flags: ["--replicas", "1"], seconds: 18, code: 0 },
+])(
+  "on a silent connection, run with a short --timeout, $flags and a TTL of $seconds seconds exits with $code",
+  { timeout: 120_000 },
+  async ({ flags, seconds, code }) => {
+    const primary = await ownRedis("--repl-diskless-sync-delay", "0");
+    const replica = await startReplica(primary);
+    onTestFinished(() => replica.stop());
+    await untilReplicating(primary);
+
+    const proxy = await startProxyTo(primary.url);
+    const options = ["--redis", proxy.url, "--ttl", `${seconds}s`, "--timeout", "2s", ...flags];
+    const running = start(["run", "job", ...options, "--", "sh", "-c", `echo up; sleep ${seconds}`]);
+    await running.says("up");
+
+    proxy.forget();
+    expect(await running.finished).toMatchObject({ code });
+  },
+);
