@@ -1,0 +1,103 @@
+// Runs the runbook's remedies for a silent connection against a gateway that offers HTTP/2.
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { createSecureServer } from "node:http2";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { expect, onTestFinished, test } from "vitest";
+import { root } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { installWithApt, onPath } from "../../support/install/apt.ts";
+import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
+import { runCommand } from "../../support/processes/command.ts";
+import { DENO } from "../../support/processes/executables.ts";
+import { node } from "../../support/processes/nodes.ts";
+import { startUpstash } from "./worker.ts";
+
+const PAGE = "docs/runbook.md";
+const WITH_TIMEOUT = "const backend = upstash.fromEnv(process.env, { timeout: 3000 });";
+/** Wrangler depends on undici. */
+const FOLDER_WITH_UNDICI = join(root, "test/docs/wrangler");
+
+const RUNTIMES = [
+  {
+    name: "Node.js 26",
+    command: [node("26"), "--input-type=module", "--eval"],
+    remedy: `${findSample(PAGE, "allowH2")} const backend = upstash.fromEnv(process.env);`,
+  },
+  { name: "Deno", command: [DENO, "eval", "--no-config"], remedy: findSample(PAGE, "createHttpClient") },
+];
+
+async function createCertificate(): Promise<{ key: Buffer; cert: Buffer; file: string }> {
+  if (!onPath("openssl")) await installWithApt("openssl");
+
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-http2-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+
+  const request = "req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout key -out cert";
+  // Deno rejects a server whose certificate is a CA.
+  const extensions = "-addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=critical,CA:FALSE";
+  await runCommand("openssl", `${request} ${extensions}`.split(" "), { cwd: folder });
+
+  const file = join(folder, "cert");
+  return { key: readFileSync(join(folder, "key")), cert: readFileSync(file), file };
+}
+
+/** Uses a lock, silences the open connections, and reports the outcome of the next call. */
+async function callAfterSilence(
+  [executable = "", ...args]: string[],
+  setup: string,
+): Promise<{ outcome: string | undefined; versions: string[] }> {
+  const { url, token } = await startUpstash();
+  const { file, ...credentials } = await createCertificate();
+  const versions = new Set<string>();
+  const gateway = createSecureServer({ ...credentials, allowHTTP1: true }, async (request, response) => {
+    versions.add(request.httpVersion);
+    const headers = { authorization: `Bearer ${token}` };
+    const reply = await fetch(url + request.url, { method: "POST", headers, body: await text(request) });
+    response.writeHead(reply.status).end(await reply.text());
+  });
+  await once(gateway.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void gateway.close());
+
+  const proxy = await startTcpProxy((gateway.address() as AddressInfo).port);
+  onTestFinished(() => proxy.close());
+
+  const program = `
+    import { once } from "node:events";
+    import { createLocks } from "${new URL("../../../dist/index.js", import.meta.url)}";
+    import { upstash } from "${new URL("../../../dist/upstash.js", import.meta.url)}";
+    ${setup}
+    const locks = createLocks(backend, { wait: "15s" });
+    await locks.query("job");
+    console.log("connected");
+    await once(process.stdin, "data");
+    console.log(await locks.request("job", () => "acquired").catch(({ code }) => code));
+    process.exit();`;
+  const env = {
+    PATH: process.env.PATH,
+    UPSTASH_REDIS_REST_URL: `https://127.0.0.1:${proxy.port}`,
+    UPSTASH_REDIS_REST_TOKEN: token,
+    NODE_EXTRA_CA_CERTS: file,
+    DENO_CERT: file,
+    DENO_NO_UPDATE_CHECK: "1",
+  };
+  const running = runCommand(executable, [...args, program], { cwd: FOLDER_WITH_UNDICI, env, timeout: 60_000 });
+  running.child.stdout?.once("data", () => {
+    proxy.forget();
+    running.child.stdin?.end("continue");
+  });
+
+  const { stdout } = await running;
+  return { outcome: stdout.trim().split("\n").at(-1), versions: [...versions] };
+}
+
+test.for(RUNTIMES)("$name keeps a silent HTTP/2 connection despite a timeout", { timeout: 90_000 }, async (runtime) => {
+  expect(await callAfterSilence(runtime.command, WITH_TIMEOUT)).toEqual({ outcome: "BACKEND", versions: ["2.0"] });
+});
+
+test.for(RUNTIMES)("$name replaces a silent connection without HTTP/2", { timeout: 90_000 }, async (runtime) => {
+  expect(await callAfterSilence(runtime.command, runtime.remedy)).toEqual({ outcome: "acquired", versions: ["1.1"] });
+});
