@@ -4,7 +4,12 @@ import { close, compare, OF_AN_OBJECT, OF_MEMORY } from "./compare.ts";
 
 afterAll(close);
 
-test.each(OF_MEMORY)("random runs %s", (_, runPorts, runs) => fuzz(500, runs, (run) => compare(runPorts, run)));
+// On a busy machine, these take longer than the mutation runner allows by default.
+const SLOW = { timeout: 120_000 };
+
+test.each(OF_MEMORY)("random runs %s", SLOW, (_, runPorts, runs) => fuzz(500, runs, (run) => compare(runPorts, run)));
 
 // Fewer runs, because a Durable Object executes the same ports as the memory adapter and only its storage differs.
-test.each(OF_AN_OBJECT)("random runs %s", (_, runPorts, runs) => fuzz(100, runs, (run) => compare(runPorts, run)));
+test.each(OF_AN_OBJECT)("random runs %s", SLOW, (_, runPorts, runs) =>
+  fuzz(100, runs, (run) => compare(runPorts, run)),
+);
