@@ -1,1 +1,5 @@
-export default { cacheComponents: true };
+export default {
+  cacheComponents: true,
+  // Keeps Next.js from checking online for upgrades.
+  experimental: { agentUpgrade: false },
+};

@@ -104,7 +104,7 @@ test("100 singleFlight waiters stay out of the wait queue, and each needs one mo
 
 test("a result that is too large causes a `failed` event, and a waiter computes again", async () => {
   const page = open({ call: "singleFlight", name: "large" });
-  const large = page.sendRequest("large", { length: 5_000_000 });
+  const large = page.sendRequest("large", { length: 9_000_000 });
   await page.reached("began", "large");
   const waiter = page.sendRequest("waiter");
   await page.waiting("waiter");

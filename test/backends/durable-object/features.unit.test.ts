@@ -9,12 +9,12 @@ test("concurrent callers share one computation, and all get its result", async (
 });
 
 test("a result that is too large to store is not retried, and its caller still gets it", async () => {
-  // A character outside Latin-1 takes two bytes.
-  const { value, asked } = await fixture.sendOrder({ do: "fly", name: "large", length: 1_100_000 });
-  expect(value).toEqual({ computed: 1, lengths: [1_100_000] });
+  // workerd stores up to 8 MiB, and a character outside Latin-1 takes two bytes.
+  const { value, asked } = await fixture.sendOrder({ do: "fly", name: "large", length: 4_300_000 });
+  expect(value).toEqual({ computed: 1, lengths: [4_300_000] });
   expect(asked).toEqual(["flight-acquire/1", "line-release-leaving/1", "line-release/1"]);
-  expect((await fixture.sendOrder({ do: "fly", name: "large", length: 900_000 })).value.lengths).toEqual([900_000]);
-  expect((await fixture.sendOrder({ do: "fly", name: "large" })).value).toEqual({ computed: 0, lengths: [900_000] });
+  expect((await fixture.sendOrder({ do: "fly", name: "large", length: 4_000_000 })).value.lengths).toEqual([4_000_000]);
+  expect((await fixture.sendOrder({ do: "fly", name: "large" })).value).toEqual({ computed: 0, lengths: [4_000_000] });
 });
 
 test("the Web Locks API works on Durable Objects", async () => {

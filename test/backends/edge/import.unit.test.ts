@@ -68,6 +68,6 @@ test("imports and factories touch nothing that Workers forbid at import or that 
 test("workerd starts with all imports and factories at global scope, but not with a forbidden call there", async () => {
   const program = await bundle(`${ALL}export default { fetch: () => Response.json(found) };`);
   expect(await answerOf({ "index.mjs": program })).toHaveLength(4);
-  const refused = 'new AbortController();\nexport default { fetch: () => Response.json("") };';
+  const refused = 'crypto.randomUUID();\nexport default { fetch: () => Response.json("") };';
   await expect(answerOf({ "index.mjs": refused })).rejects.toThrow("failed to start");
 });

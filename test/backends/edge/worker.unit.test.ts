@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { LATEST_DATE, MANUAL_DATE, WITHOUT_NODE } from "../../support/cloudflare/workerd.ts";
 import { bundle } from "./support/bundle.ts";
 import { answerOf } from "./support/isolate.ts";
 
@@ -56,7 +57,7 @@ export default {
 };`;
 
 test.each([
-  ["without Node's API", [], 0],
+  ["without Node's API", WITHOUT_NODE, 0],
   ["with nodejs_compat", ["nodejs_compat"], 1],
 ])("in a Worker %s, locks are traced and publish to channels if available", async (_, flags, published) => {
   const seen = await answerOf({ "index.mjs": await bundle(WATCHED) }, flags);
@@ -88,7 +89,7 @@ export default {
   },
 };`;
 
-test.each(["2024-09-01", "2026-07-30"])(
+test.each(["2024-09-01", MANUAL_DATE, LATEST_DATE])(
   "a loss that aborts I/O in a Worker of %s rejects with the real LockLostError, unless the callback replaces it",
   async (date) => {
     const seen = await answerOf({ "index.mjs": await bundle(LOSING) }, [], date);

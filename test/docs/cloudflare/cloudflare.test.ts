@@ -2,7 +2,7 @@
 import { builtinModules } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
 import { build } from "esbuild";
-import { type Miniflare, type MiniflareOptions, Response } from "miniflare";
+import { type Miniflare, Response, type V4MiniflareOptions } from "miniflare";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { DIRECT_SOCKET, startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
 import { root } from "../../support/docs/markdown.ts";
@@ -23,8 +23,8 @@ function exclusiveWork() {
   return { state, work };
 }
 
-function startWorker(contents: string, options: Partial<MiniflareOptions>): Miniflare {
-  const miniflare = startWorkerd({ ...workerOf(contents), ...options } as MiniflareOptions);
+function startWorker(contents: string, options: Partial<V4MiniflareOptions>): Miniflare {
+  const miniflare = startWorkerd({ ...workerOf(contents), ...options } as V4MiniflareOptions);
   onTestFinished(() => miniflare.dispose());
   return miniflare;
 }
@@ -134,10 +134,10 @@ export default {
   },
 };`;
 
-// The flag is the default from 2026-11-17, a later date than the pinned workerd supports.
 test.each([
-  { date: "2026-07-30", flags: [], aborted: false },
-  { date: "2026-07-30", flags: ["enable_request_signal"], aborted: true },
+  { date: "2026-11-16", flags: [], aborted: false },
+  { date: "2026-11-16", flags: ["enable_request_signal"], aborted: true },
+  { date: "2026-11-17", flags: [], aborted: true },
 ])("a disconnect aborts request.signal at $date with the flags $flags: $aborted", async ({ date, flags, aborted }) => {
   const miniflare = startWorker(WATCHES_SIGNAL, {
     compatibilityDate: date,

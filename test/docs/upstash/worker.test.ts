@@ -1,6 +1,4 @@
 // Runs the Worker from the Upstash page in workerd, exactly as it is written.
-import { createInterface } from "node:readline";
-import type { Readable } from "node:stream";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { bundleWithDist } from "../../support/cloudflare/bundle.ts";
 import { startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
@@ -25,10 +23,7 @@ async function startIsolates(count: number, bindings: Record<string, string>) {
 
   const miniflare = startWorkerd({
     workers: names.map((name) => ({ ...workerOf(contents, date), name, bindings, routes: [`${name}/*`] })),
-    handleRuntimeStdio(stdout: Readable, stderr: Readable) {
-      createInterface(stdout).on("line", (line) => log.push(line));
-      stderr.resume();
-    },
+    handleStructuredLogs: ({ message }) => log.push(message),
   });
   onTestFinished(() => miniflare.dispose());
 

@@ -45,7 +45,7 @@ describe.each(MIXES)(
 
     test.concurrent.each<[string, Partial<LockRequest>]>([
       ["a single-flight call that fails", { fails: true }],
-      ["a result that is too large", { length: 3_000_000 }],
+      ["a result that is too large", { length: 9_000_000 }],
       ["a plain lock", { call: "request" }],
     ])("after %s, one waiter computes the result for all", async (_, held) => {
       const { results, worked } = await behind(held, "singleFlight");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Fragments that are special to Lua, Redis, glob patterns, Redis Cluster, JSON, JavaScript or this library. */
 const FRAGMENTS = [

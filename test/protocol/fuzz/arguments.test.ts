@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import Redis from "ioredis";
 import { afterAll, expect, inject, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";

@@ -1,5 +1,5 @@
 // The readers of the two stored values that are not parsed whole.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { membersIn, SortedSet } from "../../../adapters/js-scripts/sorted-set.ts";
 import {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, test } from "vitest";
 import { close, compare, OF_AN_OBJECT, OF_MEMORY } from "./compare.ts";
 

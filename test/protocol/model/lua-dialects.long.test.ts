@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createLocks } from "holdfast";
 import { conformance } from "holdfast/conformance";
 import { ioredis } from "holdfast/ioredis";

@@ -83,7 +83,7 @@ export function useClientWorkers(
     }));
     miniflare = startWorkerd({
       workers: await Promise.all(workers),
-      durableObjectsPersist: storage.path,
+      resourcePersistencePath: storage.path,
       ...QUIET,
     });
     for (const version of versions) urls.set(version, await miniflare.unsafeGetDirectURL(version));

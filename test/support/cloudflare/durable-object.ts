@@ -31,7 +31,7 @@ export async function startWorker(entry: URL, { storage, durableObject }: Option
     name: "worker",
     ...workerOf(contents),
     durableObjects: { LOCKS: durableObject ?? { className: "LocksObject", useSQLite: true } },
-    durableObjectsPersist: storage,
+    resourcePersistencePath: storage,
     // Where `wrangler dev` looks for other Workers.
     ...(durableObject?.scriptName && { unsafeDevRegistryPath: `${storage}/registry` }),
     ...QUIET,

@@ -61,7 +61,7 @@ export async function startSample(
       bindings,
       durableObjects: code.includes("LocksObject") ? { LOCKS: { className: "LocksObject", useSQLite: true } } : {},
       d1Databases: code.includes("env.DB") ? ["DB"] : [],
-      defaultPersistRoot: storage.path,
+      resourcePersistencePath: storage.path,
       async outboundService(request: Request) {
         const reply = await world(request);
         return reply instanceof Response ? reply : Response.json(reply ?? null);

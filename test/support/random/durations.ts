@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const SPELLINGS = {
   1: ["", "ms", "msec", "msecs", "millisecond", "milliseconds"],

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** `FUZZ_SEED=random` picks a new seed for each run and prints it. `FUZZ_SEED=123` reproduces a run. */
 const SEED =

@@ -34,6 +34,7 @@ const all: Record<string, Locks> = {
 const { wakeups } = upstash({ ...REST, subscribe });
 /** Leases that outlive their request, so that tests can misuse them from another request. */
 const left = new Map<string, Lease>();
+let mayEnd = false;
 
 addEventListener("unhandledrejection", (event) => {
   log.push(`unhandled ${(event as PromiseRejectionEvent).reason}`);
@@ -117,12 +118,16 @@ const ROUTES: Record<string, (order: Order, locks: Locks) => unknown> = {
   verifyLeft: (order) => leaseLeft(order).verify(),
   releaseLeft: (order) => leaseLeft(order).release(),
   heldLeft: (order) => leaseLeft(order).held,
-  /** Starts a verify() without awaiting it, so the request ends first. */
-  verifyLeftAndEnd: (order) => {
+  /** Starts a verify() without awaiting it, and ends once `allowEnd` is called. Ending sooner could cancel the fetch. */
+  verifyLeftAndEnd: async (order) => {
     leaseLeft(order)
       .verify()
       .catch(() => {});
+    while (!mayEnd) await pause(5);
     return true;
+  },
+  allowEnd: () => {
+    mayEnd = true;
   },
 
   close: (_, locks) => locks.close().then(() => "closed"),

@@ -115,5 +115,5 @@ export async function GET(): Promise<Response> {
 
 /** Turns `cacheComponents` off, and adds a route in which Next.js caches every `fetch`. */
 export function addCachedRoute(folder: string): void {
-  addFiles(folder, ["// next.config.mjs\nexport default {};", CACHED]);
+  addFiles(folder, ["// next.config.mjs\nexport default { experimental: { agentUpgrade: false } };", CACHED]);
 }

@@ -4,13 +4,14 @@ import type { Result } from "../suite/environment.ts";
 import { nodePaths, place, print, versionOf } from "./main.ts";
 
 /** Runs the whole suite in one request to a Worker, with or without Node.js modules. */
-const [, , compatibilityDate = "2026-07-30", ...compatibilityFlags] = process.argv;
-const entry = compatibilityFlags.length > 0 ? "entries/worker-node.ts" : "entries/worker.ts";
+const [, , compatibilityDate, ...compatibilityFlags] = process.argv;
+const hasNodeModules = compatibilityFlags.includes("nodejs_compat");
+const entry = hasNodeModules ? "entries/worker-node.ts" : "entries/worker.ts";
 const contents = await bundle({
   entryPoints: [entry],
   nodePaths,
   format: "esm",
-  plugins: compatibilityFlags.length > 0 ? [nodeModules] : [],
+  plugins: hasNodeModules ? [nodeModules] : [],
 });
 const miniflare = startWorkerd({
   ...workerOf(contents, compatibilityDate),
