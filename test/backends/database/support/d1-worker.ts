@@ -97,7 +97,7 @@ const TASKS: Record<Order["task"], (db: D1, order: Order) => Promise<unknown>> =
       commandTimeout: "30s",
       onEvent: ({ error, retrying }) => error && !retrying && errors.push(error.message),
     });
-    const { length } = await singleFlight(locks, "page", { keep: "10m" }, () => "x".repeat(3_000_000));
+    const { length } = await singleFlight(locks, "page", { keep: "10m" }, () => "x".repeat(9_000_000));
     return { length, errors, next: await singleFlight(locks, "page", { keep: "10m" }, () => "small") };
   },
 };
