@@ -33,7 +33,8 @@ const cells = SETUPS.flatMap((setup, row) =>
 // If all callers of a semaphore poll, the Worker can be lucky and get a permit early.
 const predictableCells = cells.filter(({ servicePolls, limit }) => !servicePolls || limit === 1);
 
-test.concurrent.for(predictableCells)(
+// One at a time, because a Worker that is starved of CPU time sends fewer requests.
+test.for(predictableCells)(
   "$label, limit $limit: fits the free plan is $fits",
   async (cell, { expect, onTestFinished }) => {
     const { limit, workerOptions, workerSubscribes = false, servicePolls } = cell;
