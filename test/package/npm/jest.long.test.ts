@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { expect, inject, test } from "vitest";
 import { node } from "../../support/processes/nodes.ts";
 import { installedPackage } from "./support/project.ts";
-import { run } from "./support/run.ts";
+import { run, setUpConsumerTests } from "./support/run.ts";
+
+setUpConsumerTests();
 
 const TEST = `
 const { createLocks } = require("holdfast");

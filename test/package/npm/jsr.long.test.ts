@@ -3,7 +3,9 @@ import { basename, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { expect, test } from "vitest";
 import { root } from "./support/project.ts";
-import { emptyFolder, run } from "./support/run.ts";
+import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
+
+setUpConsumerTests();
 
 const read = async (file: string) => JSON.parse(await readFile(join(root, file), "utf8"));
 const jsr = await read("jsr.json");

@@ -5,8 +5,10 @@ import { bundledBy } from "./bundles.ts";
 import { inNode } from "./javascript.ts";
 import { compilers } from "./support/compilers.ts";
 import { project } from "./support/installed.ts";
-import { run } from "./support/run.ts";
+import { run, setUpConsumerTests } from "./support/run.ts";
 import { byOlderResolution, byTypeScript } from "./typescript.ts";
+
+setUpConsumerTests();
 
 inNode(nodes);
 byTypeScript(compilers);

@@ -10,8 +10,10 @@ import { inNode } from "./javascript.ts";
 import { compilers } from "./support/compilers.ts";
 import { alone, project } from "./support/installed.ts";
 import { root, specifiers } from "./support/project.ts";
-import { emptyFolder, run } from "./support/run.ts";
+import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
 import { byOlderResolution, byTypeScript } from "./typescript.ts";
+
+setUpConsumerTests();
 
 // The contents of each file that npm would publish, by path.
 const files = new Map<string, string>();

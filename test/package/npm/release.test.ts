@@ -7,7 +7,9 @@ import configs from "../../../tsup.config.ts";
 import { pages, read } from "../../support/docs/markdown.ts";
 import { node } from "../../support/processes/nodes.ts";
 import { type Manifest, root } from "./support/project.ts";
-import { emptyFolder, run } from "./support/run.ts";
+import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
+
+setUpConsumerTests();
 
 test("jsr.json matches package.json and exports the sources of the npm build", async () => {
   const json = async (file: string) => JSON.parse(await readFile(join(root, file), "utf8"));

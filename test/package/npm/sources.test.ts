@@ -4,7 +4,9 @@ import { expect, test } from "vitest";
 import { node } from "../../support/processes/nodes.ts";
 import { followReadme, INSTALL_TIMEOUT, NPM_12 } from "./install.ts";
 import { root } from "./support/project.ts";
-import { emptyFolder, run } from "./support/run.ts";
+import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
+
+setUpConsumerTests();
 
 test("the README's commands work with npm 12", { timeout: INSTALL_TIMEOUT }, async () => {
   await followReadme({ manager: NPM_12, version: "24" });

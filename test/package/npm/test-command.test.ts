@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { AREAS } from "../../areas.ts";
 import { root } from "./support/project.ts";
-import { emptyFolder, run } from "./support/run.ts";
+import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
+
+setUpConsumerTests();
 
 test.each([
   ["--all", / install redis.* openssl\n0 passed, 1 failed\n/],

@@ -1,4 +1,4 @@
-import { mkdtemp, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { findPrivateRedis } from "../install/redis.ts";
@@ -14,5 +14,13 @@ export async function startSentinel({ host, port }: Pick<RedisServer, "host" | "
   await writeFile(config, `sentinel monitor it ${host} ${port} 1\n`);
   // Sentinel requires a config file as its first argument.
   await writeFile(binary, `#!/bin/sh\nexec '${source.path}' '${config}' --sentinel "$@"\n`, { mode: 0o755 });
-  return spawnRedis(binary, { dir });
+
+  const sentinel = await spawnRedis(binary, { dir });
+  return {
+    ...sentinel,
+    async stop() {
+      await sentinel.stop();
+      await rm(dir, { recursive: true, force: true });
+    },
+  };
 }

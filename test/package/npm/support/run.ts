@@ -4,12 +4,16 @@ import { join } from "node:path";
 import { afterAll, vi } from "vitest";
 import { runCommand } from "../../../support/processes/command.ts";
 
-// Compilers, bundlers and npm take seconds, and much longer on a busy machine.
-vi.setConfig({ hookTimeout: 240_000, testTimeout: 240_000 });
-
 const folders: string[] = [];
-// Registered here instead of in `emptyFolder`, because a hook that is registered inside another hook never runs.
-afterAll(() => Promise.all(folders.map((folder) => rm(folder, { recursive: true, force: true }))));
+
+/** Raises the calling test file's timeouts, and removes its temporary folders when it ends. */
+export function setUpConsumerTests(): void {
+  // Compilers, bundlers and npm take seconds, and much longer on a busy machine.
+  vi.setConfig({ hookTimeout: 240_000, testTimeout: 240_000 });
+
+  // Registered here instead of in `emptyFolder`, because a hook that is registered inside another hook never runs.
+  afterAll(() => Promise.all(folders.splice(0).map((folder) => rm(folder, { recursive: true, force: true }))));
+}
 
 /** Omits the variables that npm and vitest set for their children, which would affect the consumer's behavior. */
 const environment: NodeJS.ProcessEnv = Object.fromEntries(
