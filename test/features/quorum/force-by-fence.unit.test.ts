@@ -1,6 +1,6 @@
 // The interleavings under "Other quorum operations" in docs/internals/protocol.md.
 import { describe, expect, test } from "vitest";
-import type { HolderCondition } from "../../../src/index.ts";
+import type { HolderCondition, LocksOptions } from "../../../src/index.ts";
 import { rejection } from "../../support/outcome.ts";
 import { DOWN } from "../../support/virtual/faults-and-timing.ts";
 import { fenceCounters, onlyForCommand, setTreatments, virtualQuorum } from "../../support/virtual/quorum.ts";
@@ -14,8 +14,8 @@ const OUTAGES = [
 ] as const;
 
 describe.each([3, 5, 31])("forceRelease on %i servers, of which a bare majority has the fencing token,", (stores) => {
-  async function setUp() {
-    const all = virtualQuorum({ stores });
+  async function setUp(options: LocksOptions = {}) {
+    const all = virtualQuorum({ stores, ...options });
     const lease = await all.rival.acquire("x", { owner: "job", ttl: "10m" });
     const { fence } = lease;
     expect(fenceCounters(all).lastIndexOf(fence)).toBe((stores - 1) / 2);
@@ -29,7 +29,7 @@ describe.each([3, 5, 31])("forceRelease on %i servers, of which a bare majority 
     ["times out", LOST_REPLY],
   ])("frees the lock if any one query %s", async (_, treatment) => {
     for (const owner of [undefined, "job"]) {
-      for (const lostQuery of [1, 2]) {
+      for (const lostQuery of [1, 2, 3]) {
         const { all, lease, fence, force } = await setUp();
         setTreatments(all, ({ command, nth }) => (command === "quorum-query" && nth === lostQuery ? treatment : {}));
 
@@ -37,6 +37,22 @@ describe.each([3, 5, 31])("forceRelease on %i servers, of which a bare majority 
         expect(await lease.verify()).toBe(false);
       }
     }
+  });
+
+  test("needs no time for a retry if only the first query fails", async () => {
+    const { all, fence, force } = await setUp({ commandTimeout: 40 });
+    setTreatments(all, ({ command, nth }) => (command === "quorum-query" && nth === 1 ? DOWN : {}));
+
+    expect(await force({ fence })).toBe(true);
+  });
+
+  test("attempts no takeover if the holder releases the lock while another server hangs", async () => {
+    const { all, lease, fence, force } = await setUp();
+    all.wires.at(-1)!.treat = () => BLACK_HOLE;
+    all.clock.timer(200, () => void lease.release());
+
+    expect(await force({ fence })).toBe(false);
+    expect(all.wires[1]?.sent("force")).toBe(0);
   });
 
   test.each(OUTAGES)("rejects while one of them %s, and its advice works", async (_, treatment) => {
