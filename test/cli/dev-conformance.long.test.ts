@@ -1,0 +1,5 @@
+import { testDevConformance } from "./dev-server.ts";
+import { startsProcesses } from "./support.ts";
+
+startsProcesses();
+testDevConformance(/^/);
