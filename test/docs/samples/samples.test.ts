@@ -42,7 +42,7 @@ test("every example runs in memory, and none keeps the process alive", { timeout
     "guarded-transactions.md": 1,
     "postgresql.md": 1,
     "sqlite.md": 2,
-    "frameworks.md": 4,
+    "frameworks.md": 5,
     "database-migrations.md": 3,
     "job-queues.md": 1,
     "mongodb.md": 1,
@@ -61,7 +61,10 @@ test("every example runs in memory, and none keeps the process alive", { timeout
   expect(code).toBe(0);
 });
 
-const typed = all.filter(({ language, code }) => language === "sh" && /^(.*\()?(npx )?holdfast /m.test(code));
+const typed = all
+  .filter(({ language, code }) => language === "sh" && /^(.*\()?(npx )?holdfast /m.test(code))
+  // The server runs until it is interrupted, on a fixed port. test/docs/upstash starts it on a free one.
+  .filter(({ code }) => !/holdfast dev\b/.test(code));
 
 test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ code }) => {
   const main = join(root, "dist/cli/main.js");
@@ -70,7 +73,7 @@ test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ c
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`);
     chmodSync(join(folder, name), 0o755);
   }
-  writeFileSync(join(folder, "report.js"), "");
+  for (const file of ["report.js", ".env.holdfast"]) writeFileSync(join(folder, file), "");
   const redis = respClient(server.url);
   await redis.send("FLUSHALL");
   await redis.send("SET", "lock:import:nightly", "somebody's", "PX", "600000");
