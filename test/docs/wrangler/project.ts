@@ -9,7 +9,7 @@ import { start } from "../../support/processes/start.ts";
 const PACKAGES = join(import.meta.dirname, "node_modules");
 
 /** Keeps Wrangler and Miniflare from contacting other hosts. The banner checks for updates. */
-const OFFLINE = {
+export const OFFLINE: Record<string, string> = {
   WRANGLER_SEND_METRICS: "false",
   WRANGLER_HIDE_BANNER: "true",
   CLOUDFLARE_CF_FETCH_ENABLED: "false",

@@ -1,0 +1,59 @@
+// The README's project in an empty folder, with holdfast from its tarball and everything else from the registry.
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { onTestFinished } from "vitest";
+import { root } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { runCommand } from "../../support/processes/command.ts";
+import { NODE } from "../../support/processes/executables.ts";
+import { type Running, start } from "../../support/processes/start.ts";
+import { OFFLINE, type Project } from "./project.ts";
+
+/** Besides Node.js, the project's commands can only find these programs, so they have no Redis and no Docker. */
+const PROGRAMS = ["npm", "npx", "sh", "curl"];
+
+export interface PackedProject extends Project {
+  /** Runs an npm command that needs the registry. */
+  install(command: string): Promise<void>;
+  /** Starts a shell command that keeps running, as in a terminal of its own. */
+  start(command: string): Running;
+}
+
+function pathOf(program: string): string {
+  const candidates = (process.env.PATH ?? "").split(delimiter).map((folder) => join(folder, program));
+  const found = candidates.find(existsSync);
+  if (!found) throw new Error(`${program} is not on PATH: install it to run this test`);
+  return found;
+}
+
+/** Follows the README's install commands from `npm init` on. test/package/npm covers the clone and the build. */
+export async function createPackedProject(): Promise<PackedProject> {
+  const parent = mkdtempSync(join(tmpdir(), "holdfast-walkthrough-"));
+  onTestFinished(() => rmSync(parent, { recursive: true, maxRetries: 3 }));
+  const folder = join(parent, "shop");
+  const bin = join(parent, "bin");
+  for (const path of [folder, bin]) mkdirSync(path);
+
+  symlinkSync(NODE, join(bin, "node"));
+  for (const program of PROGRAMS) symlinkSync(pathOf(program), join(bin, program));
+  const env = { ...OFFLINE, PATH: bin, XDG_CONFIG_HOME: parent, npm_config_update_notifier: "false" };
+
+  async function install(command: string): Promise<void> {
+    // Keeps the settings for a registry or a proxy, but not what npm and Vitest set for their children.
+    const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_|VITEST|NODE_ENV$|NODE_PATH$)/.test(name));
+    await runCommand("/bin/sh", ["-ec", command], { cwd: folder, env: { ...Object.fromEntries(inherited), ...env } });
+  }
+
+  const commands = findSample("README.md", "npm init");
+  await runCommand("npm", ["pack", "--ignore-scripts", "--silent", "--pack-destination", folder], { cwd: root });
+  await install(commands.slice(commands.indexOf("npm init")).replace(/install holdfast\b/, "install ./holdfast-*.tgz"));
+
+  const startCommand = (command: string): Running => start(folder, ["/bin/sh", "-ec", command], env);
+  return {
+    install,
+    start: startCommand,
+    run: (command) => startCommand(command).succeeds(),
+    save: (file, text) => writeFileSync(join(folder, file), text),
+  };
+}
