@@ -4,7 +4,7 @@ import type { Transport } from "../../src/index.ts";
 import { rawCommands } from "../support/redis/raw-commands.ts";
 import { PREFIX, type Running, start } from "./support.ts";
 
-/** Loads an entry of the build. Its scripts have no comments, so to `holdfast dev` the sources are another version. */
+/** Loads an entry of the build, whose minified scripts are what most applications send. */
 const built = (entry: string) => import(/* @vite-ignore */ new URL(`../../dist/${entry}.js`, import.meta.url).href);
 
 export const createLocks: typeof import("../../src/index.ts").createLocks = (await built("index")).createLocks;

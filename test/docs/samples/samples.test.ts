@@ -76,7 +76,7 @@ test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ c
   for (const file of ["report.js", ".env.holdfast"]) writeFileSync(join(folder, file), "");
   const redis = respClient(server.url);
   await redis.send("FLUSHALL");
-  await redis.send("SET", "lock:import:nightly", "somebody's", "PX", "600000");
+  await redis.send("SET", "lock:import:crm", "somebody's", "PX", "600000");
   // Remove --watch, because it runs until it is interrupted.
   const child = spawn("/bin/sh", ["-ec", code.replace(" --watch", "")], {
     cwd: folder,
