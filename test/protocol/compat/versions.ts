@@ -6,6 +6,7 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import * as first from "./released/1e1ffc4.js";
 import * as fourth from "./released/8a1e511.js";
 import * as second from "./released/ab04b0e.js";
+import * as lastRelease from "./released/cd281c22.js";
 import * as third from "./released/d8d891c.js";
 
 /** The exports that the tests need from each version. */
@@ -25,6 +26,7 @@ export const RELEASED: Record<string, Version> = {
   ab04b0e: second as Version,
   d8d891c: third as Version,
   "8a1e511": fourth as Version,
+  cd281c22: lastRelease as Version,
 };
 export const VERSIONS: Record<string, Version> = { ...RELEASED, today };
 
