@@ -2,6 +2,7 @@
 
 import {
   FENCE_LENGTH,
+  FORCED_OUT,
   FULL_RECORD_LENGTH,
   LAST_GRANT,
   OLDER_ITEMS_LENGTH,
@@ -61,6 +62,10 @@ export class LockRecord {
     const split = this.#items[0] === LAST_GRANT ? RECORD_ITEM_LENGTH : 0;
     const older = this.#items.slice(split, split + OLDER_ITEMS_LENGTH - RECORD_ITEM_LENGTH);
     return new LockRecord(this.lastFence || "0", this.#items.slice(0, split) + SPENT + idOf(token) + older);
+  }
+
+  withLastGrantForcedOut(): LockRecord {
+    return new LockRecord(this.lastFence, this.#items.replace(LAST_GRANT, FORCED_OUT));
   }
 
   withFirst(token: string, mark: string): LockRecord {
