@@ -11,6 +11,8 @@ export interface VirtualObject {
   clock: VirtualClock;
   /** One invocation of a Worker. `sent` lists the operations that it has sent to the object. */
   invocation(): { locks: Locks; sent: string[] };
+  /** The object's next transactions throw these errors. */
+  storageErrors: Error[];
 }
 
 export function virtualObject(): VirtualObject {
@@ -21,6 +23,7 @@ export function virtualObject(): VirtualObject {
 
   const entries = new Map<string, unknown>();
   const channels = new Map<Socket, string>();
+  const storageErrors: Error[] = [];
   let alarm: Timer | undefined;
   const object: NamedObject = new NamedObject({
     storage: {
@@ -30,7 +33,11 @@ export function virtualObject(): VirtualObject {
         delete: (key) => entries.delete(key),
         list: () => entries,
       },
-      transactionSync: (run) => run(),
+      transactionSync(run) {
+        const error = storageErrors.shift();
+        if (error) throw error;
+        return run();
+      },
       getAlarm: async () => null,
       async setAlarm(at) {
         alarm?.cancel();
@@ -65,7 +72,10 @@ export function virtualObject(): VirtualObject {
       sent.push(pathname.slice(1));
       await sleep(clock, 1);
       const channel = searchParams.get("channel");
-      const response = channel ? listen(channel) : await object.fetch({ url, json: async () => JSON.parse(body) });
+      const request = { url, json: async () => JSON.parse(body) };
+      // The Worker gets a copy of an exception, which need not have its properties.
+      const copyError = ({ message }: Error) => Promise.reject(new Error(message));
+      const response = channel ? listen(channel) : await object.fetch(request).catch(copyError);
       await sleep(clock, 1);
       return response as LocksResponse;
     }
@@ -73,5 +83,5 @@ export function virtualObject(): VirtualObject {
     return { sent, locks: createLocks(transport, { clock, wait: "1m" }) };
   }
 
-  return { clock, invocation };
+  return { clock, invocation, storageErrors };
 }
