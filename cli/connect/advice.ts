@@ -2,11 +2,14 @@ import { type Database, isDatabase, type Server } from "./servers.ts";
 import { FROM_DEFAULT } from "./sources.ts";
 
 const DENIED: RegExp = /NOAUTH|WRONGPASS|Unauthorized/i;
+/** Upstash refuses every command, including PING, once a database has used up its plan. */
+const PLAN_LIMIT = /ERR This database has (been suspended|reached)|ERR max .*requests? limit/;
 const DATABASE = /'select'|SELECT|DB index/;
 export const RUNNING = "Check that the server is running and the URL is correct (--redis, REDIS_URL)";
 
 const CAUSES: readonly (readonly [reason: RegExp, advice: string])[] = [
   [DENIED, "Check the password or token"],
+  [PLAN_LIMIT, "Upgrade the plan of this database, or raise its budget"],
   [DATABASE, "Remove the database number from the URL, or grant this user +select"],
   [
     /self.signed certificate|unable to (verify the first|get (local )?issuer) certificate/,
@@ -103,6 +106,7 @@ function failuresOf(kind: Server["kind"]): Failures {
 export function failureOf(reason: string, { kind }: Server): string {
   const { login, database } = failuresOf(kind);
   if (login.test(reason)) return "rejected the login";
+  if (PLAN_LIMIT.test(reason)) return "refused the request";
   return database?.test(reason) ? "denied access to the database" : "is unreachable";
 }
 

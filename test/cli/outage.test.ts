@@ -1,5 +1,16 @@
 import { test } from "vitest";
-import { fresh, holdfast, ownRedis, PREFIX, shared, start, startProxyTo, startsProcesses } from "./support.ts";
+import { serveHttp } from "../support/network/http.ts";
+import {
+  closedLater,
+  fresh,
+  holdfast,
+  ownRedis,
+  PREFIX,
+  shared,
+  start,
+  startProxyTo,
+  startsProcesses,
+} from "./support.ts";
 
 startsProcesses();
 
@@ -53,4 +64,15 @@ test("run warns about a quorum's split votes even with --quiet, but not about a 
   const run = (name: string) => holdfast(["run", name, ...flags, "--", "true"]);
   expect(await run("split")).toMatchObject({ code: 1, stderr: expect.stringContaining("the votes were split") });
   expect(await run("held")).toMatchObject({ code: 1, stderr: "" });
+});
+
+test.for(["status", "doctor"])("%s reports a used-up Upstash plan as such", async (command, { expect }) => {
+  const body = JSON.stringify({ error: "ERR This database has reached current Fixed plan limits" });
+  const { url } = closedLater(await serveHttp(async (_, __, response) => response.writeHead(403).end(body)));
+
+  const env = { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: "the-token" };
+  const { code, stdout, stderr } = await holdfast([command], env);
+  expect(code).toBe(3);
+  expect(stdout + stderr).toContain("Upgrade the plan");
+  expect(stderr).not.toContain("unreachable");
 });
