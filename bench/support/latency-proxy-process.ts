@@ -5,6 +5,11 @@ import type { Route } from "./latency-proxies.ts";
 
 const routes: Route[] = JSON.parse(process.argv[2] ?? "[]");
 const proxies = await Promise.all(routes.map(({ port }) => startTcpProxy(port)));
-for (const [index, proxy] of proxies.entries()) proxy.delay((routes[index]?.roundTrip ?? 0) / 2);
+for (const [index, proxy] of proxies.entries()) {
+  const roundTrip = routes[index]?.roundTrip ?? 0;
+  // A timer takes about a millisecond at least, so a short round trip has room for only one.
+  if (roundTrip < 1) proxy.delay(roundTrip, "replies");
+  else proxy.delay(roundTrip / 2);
+}
 console.log(JSON.stringify(proxies.map(({ port }) => port)));
 process.stdin.resume().once("end", () => process.exit());

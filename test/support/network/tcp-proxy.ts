@@ -21,8 +21,8 @@ export interface TcpProxy {
    * delivers them after an outage. Call `cut` first to discard them.
    */
   blackhole(on: boolean, direction?: Direction): void;
-  /** Sets the latency of each direction in milliseconds, so a round trip takes twice as long. */
-  delay(ms: number): void;
+  /** Sets the latency of each direction in milliseconds, so by default a round trip takes twice as long. */
+  delay(ms: number, direction?: Direction): void;
   /** Drops every connection and forwards new ones to this port, as if the server had moved. */
   retarget(port: number): void;
   /** Forwards new connections to this port, like a DNS change. Open connections are not affected. */
@@ -50,7 +50,7 @@ export async function startTcpProxy(
   const flows = new Set<() => void>();
   const held = { requests: false, replies: false };
   let target = targetPort;
-  let latency = 0;
+  const latency = { requests: 0, replies: 0 };
   let open = 0;
   let accepted = 0;
   let forgotten = 0;
@@ -74,7 +74,7 @@ export async function startTcpProxy(
       }
     };
     const enqueue = (bytes: Buffer | null) => {
-      queue.push({ bytes, due: performance.now() + latency });
+      queue.push({ bytes, due: performance.now() + latency[direction] });
       flow();
     };
     flows.add(flow);
@@ -137,8 +137,9 @@ export async function startTcpProxy(
       if (direction !== "requests") held.replies = on;
       for (const flow of [...flows]) flow();
     },
-    delay(ms) {
-      latency = ms;
+    delay(ms, direction = "both") {
+      if (direction !== "replies") latency.requests = ms;
+      if (direction !== "requests") latency.replies = ms;
     },
     retarget(port) {
       target = port;
