@@ -28,6 +28,7 @@ export interface HttpServer {
 export async function serveHttp(
   answer: (message: IncomingMessage, body: string, response: ServerResponse) => Promise<unknown>,
   port = 0,
+  host = "127.0.0.1",
 ): Promise<HttpServer> {
   const server = createServer({ keepAliveTimeout: 60_000 }, async (message, response) => {
     response.on("error", () => {});
@@ -39,9 +40,9 @@ export async function serveHttp(
       response.destroy();
     }
   });
-  await once(server.listen(port, "127.0.0.1"), "listening");
+  await once(server.listen(port, host), "listening");
   return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    url: `http://${host}:${(server.address() as AddressInfo).port}`,
     async close() {
       const closed = once(server, "close");
       server.close();

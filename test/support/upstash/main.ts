@@ -5,7 +5,7 @@ import { shareRedis } from "../servers/redis.ts";
 import { startRestServer } from "./server.ts";
 
 const { values } = parseArgs({
-  options: { port: { type: "string", default: "0" }, token: { type: "string" } },
+  options: { host: { type: "string" }, port: { type: "string", default: "0" }, token: { type: "string" } },
 });
 if (!values.token) {
   console.error("Choose a token, as in: npm run emulator -- --port 8079 --token local");
@@ -13,5 +13,6 @@ if (!values.token) {
 }
 
 const redis = await shareRedis();
-const { url } = await startRestServer({ redisUrl: redis.url, token: values.token, port: Number(values.port) });
+const { host, port, token } = values;
+const { url } = await startRestServer({ redisUrl: redis.url, token, host, port: Number(port) });
 console.log(url);

@@ -1,0 +1,141 @@
+// Makes a client's calls, and records everything that holdfast tells it.
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Lease, LockLostError, Locks, SharedLease } from "../../src/index.ts";
+import { singleFlight } from "../../src/single-flight.ts";
+import type { CallEvent, CallOptions, Target } from "./checker/events.ts";
+import type { Choices } from "./choices.ts";
+import { now, type Recorder } from "./journal.ts";
+import type { Request } from "./messages.ts";
+
+/** All in milliseconds. */
+const WAITS = [0, 3000, 8000, 20_000];
+const SAMPLE_INTERVAL = 100;
+/** A deadline that has moved by less than this is the same one, read at another time. */
+const MIN_EXTENSION = 200;
+const MAX_WORK_AFTER_LOSS = 1500;
+
+type Description = Omit<Extract<CallEvent, { type: "call" }>, "type" | "id">;
+
+const namesOf = ({ name, names = [name] }: Lease | SharedLease): string[] => [...names];
+
+export interface Surroundings {
+  processName: string;
+  locks: Locks;
+  choices: Choices;
+  record: Recorder;
+  /** Sends a request to the fenced store. */
+  ask<Response>(request: Request): Promise<Response>;
+}
+
+export class Caller {
+  readonly #surroundings: Surroundings;
+  #callCount = 0;
+
+  constructor(surroundings: Surroundings) {
+    this.#surroundings = surroundings;
+  }
+
+  /** Holds a lock for `ms`, through either `request` or `acquire`. */
+  hold(names: string[], ms: number, more: CallOptions = {}): Promise<void> {
+    const { locks, choices } = this.#surroundings;
+    const name = names.length > 1 ? names : (names[0] as string);
+    const options = { wait: choices.pick(WAITS), ...more };
+
+    if (choices.chance(1 / 2)) {
+      return this.#call({ operation: "request", names, options }, (id) =>
+        locks.request(name, { ...options, owner: id }, (lease) => this.#work(id, lease, ms)),
+      );
+    }
+    return this.#call({ operation: "acquire", names, options }, async (id) => {
+      const lease = await locks.acquire(name, { ...options, owner: id, renew: true });
+      await this.#work(id, lease, ms);
+      return lease.release();
+    });
+  }
+
+  /** Makes a single-flight call whose computation takes `ms`, and whose result is the ID of the call that computes. */
+  compute(name: string, ms: number, { fresh }: { fresh: boolean }): Promise<void> {
+    const options = { wait: 8000, keep: 3000, fresh };
+    return this.#call({ operation: "flight", names: [name], options }, (id) =>
+      singleFlight(this.#surroundings.locks, name, { ...options, owner: id }, async (lease) => {
+        await this.#work(id, lease, ms);
+        return id;
+      }),
+    );
+  }
+
+  query(name: string): Promise<void> {
+    const { locks } = this.#surroundings;
+    return this.#call(
+      { operation: "query", names: [name], options: {} },
+      async () => (await locks.query(name)).holders,
+    );
+  }
+
+  /** Force-releases the last holder that the store has seen, which may have released the lock by now. */
+  async forceOut(name: string, by: Target["by"]): Promise<void> {
+    const { locks, ask } = this.#surroundings;
+    const { id, fence } = await ask<{ id?: string; fence: number }>({ type: "last-holder", name });
+    if (!id) return;
+
+    const condition = by === "owner" ? { owner: id } : { fence };
+    await this.#call({ operation: "force", names: [name], options: {}, target: { id, by } }, () =>
+      locks.forceRelease(name, condition),
+    );
+  }
+
+  async #call(description: Description, run: (id: string) => Promise<unknown>): Promise<void> {
+    const { processName, record } = this.#surroundings;
+    const id = `${processName}-${++this.#callCount}`;
+
+    record({ type: "call", id, ...description });
+    try {
+      record({ type: "return", id, value: await run(id) });
+    } catch (error) {
+      const { code = "UNEXPECTED", message } = error as { code?: string; message: string };
+      record({ type: "return", id, error: { code, message } });
+    }
+  }
+
+  /** Increments the counter of each name. It writes even after the lease is lost, as a stalled process would. */
+  async #work(id: string, lease: Lease | SharedLease, ms: number): Promise<void> {
+    const { record, ask, choices } = this.#surroundings;
+    const { fence, signal } = lease;
+    const access = { id, fence, names: namesOf(lease) };
+
+    record({ type: "grant", id, fence });
+    signal.addEventListener("abort", () =>
+      record({ type: "lost", id, reason: (signal.reason as LockLostError).reason }),
+    );
+    const stopSampling = this.#sampleDeadline(id, lease);
+
+    const counts = await ask<number[]>({ type: "read", access });
+    await sleep(ms, undefined, { signal }).catch(() => sleep(choices.between(0, MAX_WORK_AFTER_LOSS)));
+    if (lease.mode === "exclusive") await ask({ type: "increment", access, counts });
+
+    stopSampling();
+    record({ type: "done", id, isHeld: lease.held });
+  }
+
+  /** Records each new deadline of the lease, until the returned function is called. */
+  #sampleDeadline(id: string, lease: Lease | SharedLease): () => void {
+    const { record, ask } = this.#surroundings;
+    let until = 0;
+
+    function sample(): void {
+      // The clock is read first, so that a pause between the two readings cannot lengthen the lease.
+      const sampledAt = now();
+      const remaining = lease.remaining();
+      if (remaining === 0) return;
+      if (sampledAt + remaining < until + MIN_EXTENSION) return;
+
+      until = sampledAt + remaining;
+      record({ type: "valid", id, until });
+      void ask({ type: "leased", names: namesOf(lease) });
+    }
+
+    sample();
+    const timer = setInterval(sample, SAMPLE_INTERVAL);
+    return () => clearInterval(timer);
+  }
+}

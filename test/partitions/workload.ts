@@ -1,0 +1,64 @@
+// What each client does: several loops of calls, each on its own lock names.
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Caller } from "./caller.ts";
+import { PRIVATE } from "./checker/results.ts";
+import type { Choices } from "./choices.ts";
+
+/** The locks that all clients compete for. A quorum only has exclusive locks of one name, without a queue. */
+export function contendedNames(isQuorum: boolean): string[] {
+  const everywhere = ["a", "b", "long", "forced", "flight"];
+  return isQuorum ? everywhere : [...everywhere, "pool", "read-write", "fair", "stolen"];
+}
+
+interface Loop {
+  /** The mean pause between two calls, in milliseconds. */
+  pause: number;
+  step(): Promise<void>;
+}
+
+export interface WorkloadOptions {
+  ttl: number;
+  isQuorum: boolean;
+  /** How many times longer the pauses are. */
+  slowdown: number;
+}
+
+function loopsOf(caller: Caller, { between, pick, chance }: Choices, { ttl, isQuorum }: WorkloadOptions): Loop[] {
+  const briefly = () => between(10, 400);
+  const nameSets = isQuorum ? [["a"], ["b"]] : [["a"], ["b"], ["b", "a"]];
+
+  const everywhere: Loop[] = [
+    { pause: 400, step: () => caller.hold(pick(nameSets), briefly()) },
+    { pause: 1000, step: () => caller.hold(["long"], between(0.4 * ttl, 1.2 * ttl)) },
+    { pause: 1000, step: () => caller.hold([PRIVATE + crypto.randomUUID()], 0) },
+    { pause: 1000, step: () => caller.hold(["forced"], between(500, 0.8 * ttl)) },
+    { pause: 8000, step: () => caller.forceOut("forced", pick(["owner", "fence"] as const)) },
+    { pause: 1000, step: () => caller.compute("flight", between(50, 1500), { fresh: chance(1 / 3) }) },
+    { pause: 500, step: () => caller.query(pick(contendedNames(isQuorum))) },
+  ];
+  if (isQuorum) return everywhere;
+
+  return [
+    ...everywhere,
+    { pause: 500, step: () => caller.hold(["pool"], between(200, 0.6 * ttl), { limit: 2 }) },
+    // The holders of a semaphore share their fencing token.
+    { pause: 8000, step: () => caller.forceOut("pool", "owner") },
+    { pause: 1000, step: () => caller.hold(["read-write"], between(100, 0.4 * ttl), { mode: "shared" }) },
+    { pause: 2000, step: () => caller.hold(["read-write"], briefly()) },
+    { pause: 1000, step: () => caller.hold(["fair"], briefly(), { fair: true }) },
+    { pause: 1000, step: () => caller.hold(["stolen"], between(500, 0.6 * ttl)) },
+    { pause: 12_000, step: () => caller.hold(["stolen"], between(500, 0.4 * ttl), { steal: true }) },
+  ];
+}
+
+/** Runs until the process is killed. */
+export async function runWorkload(caller: Caller, choices: Choices, options: WorkloadOptions): Promise<void> {
+  async function repeat({ pause, step }: Loop): Promise<void> {
+    for (;;) {
+      await sleep(choices.between(0, 2 * pause * options.slowdown));
+      await step();
+    }
+  }
+
+  await Promise.all(loopsOf(caller, choices, options).map(repeat));
+}
