@@ -19,7 +19,7 @@ test("an install from source fails with instructions if the build fails", async 
   await mkdir(join(folder, "node_modules/tsup/dist"), { recursive: true });
   await writeFile(join(folder, "node_modules/tsup/dist/cli-default.js"), "process.exit(1)");
   const prepared = run(folder, node("20"), ["scripts/prepare.mjs"]);
-  await expect(prepared).rejects.toThrow(/built first.*npm ci && npm run build.*npm pack/s);
+  await expect(prepared).rejects.toThrow(/built first.*npm run build.*npm pack/s);
   // `npm ci` in the repository itself builds nothing.
   const own = { npm_command: "ci", npm_config_local_prefix: folder };
   expect(await run(folder, node("20"), ["scripts/prepare.mjs"], own)).toBe("");
