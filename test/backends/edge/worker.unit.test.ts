@@ -90,7 +90,7 @@ export default {
 };`;
 
 test.each(["2024-09-01", MANUAL_DATE, LATEST_DATE])(
-  "a loss that aborts I/O in a Worker of %s rejects with the real LockLostError, unless the callback replaces it",
+  "a lost lock that aborts I/O rejects with LockLostError, not workerd's copy of it (compatibility date %s)",
   async (date) => {
     const seen = await answerOf({ "index.mjs": await bundle(LOSING) }, [], date);
     expect(seen).toEqual(["taken", "taken", "taken", false]);

@@ -15,7 +15,7 @@ const { Redis } = require("ioredis");
 const { createClient } = require("redis");
 const { REDIS, PREFIX } = process.env;
 
-test.each([false, true])("over both clients; fair: %s", async (fair) => {
+test.each([false, true])("concurrent callers get the lock with ioredis and node-redis (fair: %s)", async (fair) => {
   const one = new Redis(REDIS);
   const other = await createClient({ url: REDIS }).connect();
   for (const transport of [ioredis(one), nodeRedis(other)]) {
