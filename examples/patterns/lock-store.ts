@@ -5,6 +5,7 @@ export interface LockStore {
   /** Resolves to the lock's token, or to `null` if someone else holds it. */
   acquire(name: string, ms: number): Promise<string | null>;
   extend(name: string, token: string, ms: number): Promise<boolean>;
+  /** During an outage, this rejects after one `commandTimeout`. */
   release(name: string, token: string): Promise<boolean>;
 }
 

@@ -5,7 +5,7 @@ const [LEFT, TOP, ROW, WIDTH] = [180, 12, 26, 500];
 /** The columns of the table "Callers at random" that the plot shows. */
 const [COLUMN, COMMANDS] = [2, 4];
 
-/** Draws a bar chart of the mean wait times in docs/benchmarks.md. */
+/** Draws a bar chart of the mean wait times in docs/internals/benchmarks.md. */
 export function waits(page: string): string {
   const [section = ""] = (page.split("## Callers at random")[1] ?? "").split("\n## ");
   const [head = [], , ...rows] = [...section.matchAll(/^\|(.*)\|$/gm)].map(([, cells = ""]) =>

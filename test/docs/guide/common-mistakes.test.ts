@@ -148,6 +148,18 @@ test.each([
   expect(app.states).toEqual([failure, failure]);
 });
 
+test.each([
+  { comment: "Wrong: charge never learns", received: ["invoice"] },
+  { comment: "Right: charge gets both", received: ["invoice", "signal", "fence"] },
+])('after "$comment", the work receives $received', async ({ comment, received }) => {
+  const charge = vi.fn();
+
+  await new SimulatedApp().run(sampleBody(PAGE, comment), { name: "invoice:42", invoice: 42, charge });
+
+  const given = Object.entries(charge.mock.lastCall?.[0]).filter(([, value]) => value !== undefined);
+  expect(given.map(([property]) => property)).toEqual(received);
+});
+
 describe("what identifies a lock", () => {
   async function holdersAmong(processes: Locks[]): Promise<number> {
     const leases = await Promise.all(processes.map((each) => each.tryAcquire("invoice:42")));

@@ -42,3 +42,15 @@ test("an outage is not mistaken for a lost lock", async () => {
   const code = `${SOURCE}return lockStore(locks).extend("job", token, 1000);`;
   expect((await app.run(code, { token }, 30_000)).state).toMatchObject({ code: "BACKEND" });
 });
+
+test("in an outage, a release rejects after one commandTimeout, whatever the lock's TTL", async () => {
+  const app = new SimulatedApp();
+  const token = await call(app, "acquire", "job", 10 * MINUTE);
+  app.outage(5 * MINUTE);
+
+  const instance = await app.run(`${SOURCE}return lockStore(locks).release("job", token);`, { token }, 4000);
+  expect(instance.state).toBe("running");
+
+  await app.clock.advance(2000);
+  expect(instance.state).toMatchObject({ code: "BACKEND" });
+});

@@ -1,0 +1,67 @@
+/** Runs the examples of docs/common-mistakes.md whose work starts lazily, with NestJS, RxJS and Effect. */
+import "reflect-metadata";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { CallHandler } from "@nestjs/common";
+import { InterceptorsConsumer } from "@nestjs/core/interceptors/index.js";
+import { Effect } from "effect";
+import { from, lastValueFrom } from "rxjs";
+import { expect, onTestFinished, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks } from "../../../src/index.ts";
+import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
+
+const NAME = "account:7";
+
+/** Returns a function that runs the example with this comment, and work that records whether the lock is held. */
+function setUp(comment: string) {
+  const locks = createLocks(memory());
+  onTestFinished(() => locks.close());
+
+  function runSample(globals: object): Promise<never> {
+    const scope = { locks, name: NAME, ...globals };
+    const body = sampleBody("docs/common-mistakes.md", comment);
+    return new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
+  }
+
+  const wasHeld: boolean[] = [];
+  async function work(): Promise<string> {
+    await sleep(10);
+    wasHeld.push((await locks.query(NAME)).held);
+    return "done";
+  }
+
+  return { runSample, work, wasHeld };
+}
+
+test.each([
+  { comment: "Wrong: Nest subscribes", isHeld: false },
+  { comment: "// An Observable", isHeld: true },
+])('behind the interceptor "$comment", the handler holds the lock: $isHeld', async ({ comment, isHeld }) => {
+  const { runSample, work, wasHeld } = setUp(comment);
+  const interceptor = { intercept: (_context: unknown, next: CallHandler) => runSample({ next, from, lastValueFrom }) };
+
+  // This is how Nest calls a route's handler.
+  const response = await new InterceptorsConsumer().intercept([interceptor], [], {}, work, work);
+
+  expect(await lastValueFrom(response)).toBe("done");
+  expect(wasHeld).toEqual([isHeld]);
+});
+
+test("an Effect runs while the lock is held", async () => {
+  const { runSample, work, wasHeld } = setUp("// An Effect");
+
+  await runSample({ Effect, program: Effect.promise(work) });
+
+  expect(wasHeld).toEqual([true]);
+});
+
+test("a generator runs while the lock is held", async () => {
+  const { runSample, work, wasHeld } = setUp("// A generator");
+  async function* readRows(): AsyncGenerator<string> {
+    yield await work();
+  }
+
+  await runSample({ readRows, saveRow: work });
+
+  expect(wasHeld).toEqual([true, true]);
+});

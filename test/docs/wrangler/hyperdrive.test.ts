@@ -1,0 +1,32 @@
+// Builds the Worker of the Hyperdrive steps with Wrangler. test/docs/cloudflare runs it against PostgreSQL.
+import { expect, test } from "vitest";
+import { inlineCode, read, root } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { createProject } from "./project.ts";
+
+const PAGE = "docs/d1-and-hyperdrive.md";
+
+/** Starts from the project of the Upstash page, as the steps do. */
+function buildWith(settings: object): Promise<string> {
+  const config = {
+    ...JSON.parse(findSample("docs/upstash.md", "compatibility_date")),
+    hyperdrive: [{ binding: "HYPERDRIVE", id: "0".repeat(32) }],
+    ...settings,
+  };
+  const { run } = createProject({
+    "wrangler.jsonc": JSON.stringify(config),
+    "worker.ts": findSample(PAGE, "env.HYPERDRIVE"),
+  });
+
+  return run(`ln -s "${root}/node_modules/pg" node_modules/pg && wrangler deploy --dry-run`);
+}
+
+test("the Hyperdrive Worker builds with the setting that the steps name", async () => {
+  const settings = JSON.parse(`{${inlineCode(read(PAGE), "compatibility_flags")}}`);
+
+  expect(await buildWith(settings)).toContain("Total Upload");
+});
+
+test("the Hyperdrive Worker does not build without that setting", async () => {
+  await expect(buildWith({})).rejects.toThrow("Could not resolve");
+});
