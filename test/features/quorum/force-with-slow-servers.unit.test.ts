@@ -4,7 +4,7 @@ import type { LocksOptions } from "../../../src/index.ts";
 import { outcome } from "../../support/outcome.ts";
 import { DOWN } from "../../support/virtual/faults-and-timing.ts";
 import { holdersOf, setTreatments, virtualQuorum } from "../../support/virtual/quorum.ts";
-import { BLACK_HOLE, type Treatment } from "../../support/virtual/wire.ts";
+import { BLACK_HOLE, type Call, type Treatment, type Wire } from "../../support/virtual/wire.ts";
 
 const roundTrip = (ms: number): Treatment => ({ requestDelay: ms / 2, responseDelay: ms / 2 });
 const NEAR = roundTrip(20);
@@ -53,6 +53,16 @@ describe("on a quorum that is merely slow", () => {
 
     expect(await settle(quorum.locks.forceRelease("x"))).toBe(true);
     await quorum.clock.advance(10_000);
+    expect(holdersOf(quorum)).toEqual(["", "", ""]);
+  });
+
+  test("forceRelease releases again if its release overtakes the takeover", async () => {
+    const { quorum, settle } = await heldLock({});
+    const delays: Partial<Record<Call["command"], number>> = { "quorum-query": Infinity, force: 500 };
+    (quorum.wires[2] as Wire).treat = ({ command }) => ({ requestDelay: delays[command] ?? 0 });
+
+    expect(await settle(quorum.locks.forceRelease("x"))).toBe(true);
+    await quorum.clock.advance(1000);
     expect(holdersOf(quorum)).toEqual(["", "", ""]);
   });
 
