@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { CallHandler } from "@nestjs/common";
 import { InterceptorsConsumer } from "@nestjs/core/interceptors/index.js";
 import { Effect } from "effect";
-import { from, lastValueFrom } from "rxjs";
+import { from, lastValueFrom, type Observable } from "rxjs";
 import { expect, onTestFinished, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
@@ -43,7 +43,7 @@ test.each([
   // This is how Nest calls a route's handler.
   const response = await new InterceptorsConsumer().intercept([interceptor], [], {}, work, work);
 
-  expect(await lastValueFrom(response)).toBe("done");
+  expect(await lastValueFrom(response as Observable<string>)).toBe("done");
   expect(wasHeld).toEqual([isHeld]);
 });
 
