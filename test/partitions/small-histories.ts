@@ -27,13 +27,14 @@ interface CallSketch {
   value?: unknown;
   /** The code of the error that it rejects with. */
   error?: string;
+  message?: string;
 }
 
 export function call(id: string, operation: Operation, sketch: CallSketch): Event[] {
-  const { from, to, names = ["a"], options = {}, target, value, error } = sketch;
+  const { from, to, names = ["a"], options = {}, target, value, error, message = "" } = sketch;
   return [
     event(from, { type: "call", id, operation, names, options, target }),
-    event(to, { type: "return", id, value, error: error && { code: error, message: error } }),
+    event(to, { type: "return", id, value, error: error && { code: error, message } }),
   ];
 }
 
