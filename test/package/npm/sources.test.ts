@@ -1,4 +1,4 @@
-import { cp, mkdir, readdir, writeFile } from "node:fs/promises";
+import { cp, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { node } from "../../support/processes/nodes.ts";
@@ -19,7 +19,7 @@ test("an install from source fails with instructions if the build fails", async 
   await mkdir(join(folder, "node_modules/tsup/dist"), { recursive: true });
   await writeFile(join(folder, "node_modules/tsup/dist/cli-default.js"), "process.exit(1)");
   const prepared = run(folder, node("20"), ["scripts/prepare.mjs"]);
-  await expect(prepared).rejects.toThrow(/built first.*npm run build.*npm pack/s);
+  await expect(prepared).rejects.toThrow(/built first.*npm ci && npm run build.*npm pack/s);
   // `npm ci` in the repository itself builds nothing.
   const own = { npm_command: "ci", npm_config_local_prefix: folder };
   expect(await run(folder, node("20"), ["scripts/prepare.mjs"], own)).toBe("");
@@ -38,6 +38,21 @@ test("the setup does not override a user's ignore-scripts, but says which flag d
   const setup = run(folder, node("24"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
   await expect(setup).rejects.toThrow("Add `--ignore-scripts=false`");
   expect((await readdir(folder)).sort()).toEqual(files);
+});
+
+test("npm run build only installs if the build's packages are missing", async () => {
+  const folder = await emptyFolder();
+  const files = ["package-lock.json", "package.json", "scripts"];
+  for (const name of files) await cp(join(root, name), join(folder, name), { recursive: true });
+  const { prebuild } = JSON.parse(await readFile(join(root, "package.json"), "utf8")).scripts;
+  // With this setting, an installation stops before it needs a registry.
+  const prepareBuild = () =>
+    run(folder, node("24"), prebuild.split(" ").slice(1), { npm_config_ignore_scripts: "true" });
+
+  await expect(prepareBuild()).rejects.toThrow("npm must run install scripts");
+
+  await mkdir(join(folder, "node_modules/tsup"), { recursive: true });
+  expect(await prepareBuild()).toBe("");
 });
 
 test("with ignore-scripts, the setup still installs a folder whose packages have no install scripts", async () => {
