@@ -1,7 +1,7 @@
 // A user's Worker project, with the real Wrangler, Vitest plugin and compiler.
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
 import { start } from "../../support/processes/start.ts";
@@ -27,13 +27,18 @@ export function createProject(files: Record<string, string>): Project {
   onTestFinished(() => rmSync(folder, { recursive: true }));
 
   const modules = join(folder, "node_modules");
-  mkdirSync(modules);
-  for (const name of readdirSync(PACKAGES)) symlinkSync(join(PACKAGES, name), join(modules, name));
+  mkdirSync(join(modules, ".bin"), { recursive: true });
+  for (const name of globSync(["*", ".bin/*"], { cwd: PACKAGES }))
+    symlinkSync(join(PACKAGES, name), join(modules, name));
+  symlinkSync("../holdfast/dist/cli/main.js", join(modules, ".bin/holdfast"));
   for (const name of ["package.json", "dist"]) {
     cpSync(join(root, name), join(modules, "holdfast", name), { recursive: true });
   }
 
-  const save = (file: string, text: string) => writeFileSync(join(folder, file), text);
+  function save(file: string, text: string): void {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), text);
+  }
   for (const [file, text] of Object.entries(files)) save(file, text);
 
   const env = { ...OFFLINE, XDG_CONFIG_HOME: folder, PATH: `${modules}/.bin:${process.env.PATH}` };
