@@ -33,7 +33,8 @@ export async function profile(
     // that, only one refreshes it.
     return await callApi(await getAccess(services, ACCOUNT, access.token));
   } catch (error) {
-    console.error(error);
+    // A whole ioredis error can contain the password or a refresh token.
+    console.error(String(error));
     return new Response("Try again later\n", { status: 503 });
   }
 }
