@@ -4,11 +4,12 @@ import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 
 let refreshes = 0;
+// Random, so that a token from before a restart is never issued again.
+let accessToken = crypto.randomUUID();
 
 const server = createServer(async (request, response) => {
   if (request.url === "/me") {
-    const isValid =
-      request.headers.authorization === `Bearer access-${refreshes}`;
+    const isValid = request.headers.authorization === `Bearer ${accessToken}`;
     return response
       .writeHead(isValid ? 200 : 401)
       .end(isValid ? `Hello. Refreshes so far: ${refreshes}\n` : "");
@@ -19,8 +20,9 @@ const server = createServer(async (request, response) => {
     return response.writeHead(400).end('{"error":"invalid_grant"}');
 
   refreshes++;
+  accessToken = crypto.randomUUID();
   const issued = {
-    access_token: `access-${refreshes}`,
+    access_token: accessToken,
     refresh_token: `refresh-${refreshes}`,
     expires_in: 3600,
   };

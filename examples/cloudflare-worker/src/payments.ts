@@ -8,7 +8,12 @@ export async function pay(
   order: string,
   signal: AbortSignal,
 ): Promise<string> {
-  if (!env.PAYMENTS_URL) return `pretended-${crypto.randomUUID()}`;
+  if (!env.PAYMENTS_URL) {
+    // A simulated charge also takes time, so that concurrent requests overlap.
+    await new Promise((resolve) => setTimeout(resolve, 500));
+    return `pretended-${crypto.randomUUID()}`;
+  }
+
   const response = await fetch(env.PAYMENTS_URL, {
     method: "POST",
     headers: {
