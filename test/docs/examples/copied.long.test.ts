@@ -1,11 +1,11 @@
 // Copies each example out of the repository, installs it as its README says, and builds it as its platform would.
 import { once } from "node:events";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { root } from "../../support/docs/markdown.ts";
+import { inlineCode, read, root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { runCommand } from "../../support/processes/command.ts";
 import { BUN, DENO, NODE } from "../../support/processes/executables.ts";
@@ -83,6 +83,12 @@ function installCommands(): string {
   return commands.replace(/^npm install( holdfast)?$/, fromSources).replace("../..", '"$REPOSITORY"');
 }
 
+/** The README's command, unless it installs from the registry and so has none. */
+function addTarballCommand(): string {
+  const readme = read("examples/README.md");
+  return readme.includes(".tgz") ? inlineCode(readme, "git add") : "git add -f holdfast-*.tgz";
+}
+
 /** Installs a copy of the example, and then installs it again elsewhere from only the files that a platform gets. */
 async function uploaded(example: string): Promise<string> {
   const [local, remote] = [emptyFolder(), emptyFolder()];
@@ -90,7 +96,10 @@ async function uploaded(example: string): Promise<string> {
   cpSync(join(root, "examples", example), local, { recursive: true, filter });
   await shell(local, installCommands());
 
-  const files = await shell(local, "git init --quiet && git ls-files --others --exclude-per-directory=.gitignore");
+  // The usual .gitignore for Node.js has this line.
+  appendFileSync(join(local, ".gitignore"), "*.tgz\n");
+  await shell(local, `git init --quiet && ${addTarballCommand()}`);
+  const files = await shell(local, "git ls-files --cached --others --exclude-per-directory=.gitignore");
   for (const file of files.trim().split("\n")) {
     if (!file.startsWith("node_modules/")) cpSync(join(local, file), join(remote, file));
   }
@@ -114,9 +123,6 @@ test("vercel-cron responds after Vercel's builder has built it", LONG, async () 
     SCRIPT: join(import.meta.dirname, "support/vercel-build.mjs"),
     TOOLS: tools,
     VERCEL_INSTALL_COMPLETED: "1",
-    // The function reads these on import. A call without the secret does not use them.
-    UPSTASH_REDIS_REST_URL: "https://upstash.invalid",
-    UPSTASH_REDIS_REST_TOKEN: "unused",
   });
   expect(printed).toContain("status 401");
 });
