@@ -1,8 +1,7 @@
 import { createLocks, type Locks } from "holdfast";
 import { upstash } from "holdfast/upstash";
 
-const { APP_ENV, VERCEL_TARGET_ENV } = process.env;
-const environment = APP_ENV || VERCEL_TARGET_ENV || "production";
+const environment = process.env.VERCEL_TARGET_ENV || "production";
 
 let locks: Locks | undefined;
 
