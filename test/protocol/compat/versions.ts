@@ -3,11 +3,11 @@ import { upstash } from "../../../adapters/upstash.ts";
 import { type AcquireOptions, createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import * as first from "./released/1e1ffc4.js";
-import * as fourth from "./released/8a1e511.js";
-import * as second from "./released/ab04b0e.js";
-import * as lastRelease from "./released/cd281c22.js";
-import * as third from "./released/d8d891c.js";
+import * as v1e1ffc4 from "./released/1e1ffc4.js";
+import * as v8a1e511 from "./released/8a1e511.js";
+import * as vab04b0e from "./released/ab04b0e.js";
+import * as vcd281c22 from "./released/cd281c22.js";
+import * as vd8d891c from "./released/d8d891c.js";
 
 /** The exports that the tests need from each version. */
 export interface Version {
@@ -22,11 +22,11 @@ export const today: Version = { createLocks, ioredis, quorum, singleFlight, upst
 
 /** The released versions, by commit. The first supports fewer options than this type suggests. */
 export const RELEASED: Record<string, Version> = {
-  "1e1ffc4": first as Version,
-  ab04b0e: second as Version,
-  d8d891c: third as Version,
-  "8a1e511": fourth as Version,
-  cd281c22: lastRelease as Version,
+  "1e1ffc4": v1e1ffc4 as Version,
+  ab04b0e: vab04b0e as Version,
+  d8d891c: vd8d891c as Version,
+  "8a1e511": v8a1e511 as Version,
+  cd281c22: vcd281c22 as Version,
 };
 export const VERSIONS: Record<string, Version> = { ...RELEASED, today };
 
