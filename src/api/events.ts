@@ -73,7 +73,7 @@ export interface LockFailureEvent extends LockEventBase {
 }
 
 /**
- * An event passed to `onEvent`. Events never contain a lock token. Use `type` to tell them apart:
+ * An event passed to `onEvent`. Its `error` is redacted like any lock error. Use `type` to tell them apart:
  *
  * - `waiting`: the call found the lock held. Emitted once per call, even if the call does not wait. `singleFlight` can
  *   emit it again after each result that `accept` rejects.
