@@ -43,10 +43,10 @@ export function typeCheck(samples: Block[], options: object = {}): string {
         "@neondatabase/serverless": [
           join(root, "test/backends/database/node_modules/@neondatabase/serverless/index.d.mts"),
         ],
-        "@nestjs/common": [join(root, "test/docs/nestjs/node_modules/@nestjs/common/index.d.ts")],
-        ai: [join(root, "test/docs/nestjs/node_modules/ai/dist/index.d.ts")],
-        express: [join(root, "test/docs/nestjs/node_modules/@types/express/index.d.ts")],
-        hono: [join(root, "test/docs/nestjs/node_modules/hono/dist/index.d.ts")],
+        "@nestjs/common": [join(root, "test/docs/frameworks/node_modules/@nestjs/common/index.d.ts")],
+        ai: [join(root, "test/docs/frameworks/node_modules/ai/dist/index.d.ts")],
+        express: [join(root, "test/docs/frameworks/node_modules/@types/express/index.d.ts")],
+        hono: [join(root, "test/docs/frameworks/node_modules/hono/dist/index.d.ts")],
         bullmq: [join(root, "test/docs/migrating/node_modules/bullmq/dist/esm/index.d.ts")],
         "drizzle-orm/*": ["*/index.d.ts", "*.d.ts"].map((file) =>
           join(root, "test/backends/database/node_modules/drizzle-orm", file),

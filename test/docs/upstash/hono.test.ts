@@ -17,7 +17,7 @@ test("a request, a queue batch and a scheduled run take turns in the Hono Worker
   const source = findSample("docs/frameworks.md", "getLocks").replace("resolve, 1000", "resolve, 200");
   const contents = await bundleWithDist({
     stdin: { contents: source, loader: "ts", resolveDir: root },
-    nodePaths: [join(root, "test/docs/nestjs/node_modules")],
+    nodePaths: [join(root, "test/docs/frameworks/node_modules")],
   });
   const { variables } = await startDevServer();
   const log: string[] = [];

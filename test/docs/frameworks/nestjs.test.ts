@@ -8,7 +8,7 @@ import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
 
 const INSTALLED = {
-  "@nestjs": "test/docs/nestjs/node_modules/@nestjs",
+  "@nestjs": "test/docs/frameworks/node_modules/@nestjs",
   holdfast: ".",
 };
 
