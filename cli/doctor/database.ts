@@ -1,6 +1,6 @@
 import { adviceFor } from "../connect/advice.ts";
 import { type Server, scrub } from "../connect/servers.ts";
-import { errorText } from "../session.ts";
+import { errorText } from "../errors.ts";
 import { type Examination, type Finding, unreachable } from "./findings.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { RedisConnection } from "../connect/connection.ts";
-import { errorText } from "../session.ts";
+import { errorText } from "../errors.ts";
 
 /** A connection that stops sending after the first command that gets no response. */
 export interface FailFast extends Pick<RedisConnection, "transport" | "command"> {
