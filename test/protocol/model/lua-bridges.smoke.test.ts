@@ -104,6 +104,7 @@ function behind(prelude: string): RespClient {
   const sources = Object.values(SCRIPTS);
   const wrap = (command: string[]) => command.map((part) => (sources.includes(part) ? prelude + part : part));
   return {
+    url: redis.url,
     send: (...command) => redis.send(...wrap(command)),
     sendAll: (commands) => redis.sendAll(commands.map(wrap)),
     close() {},

@@ -9,6 +9,7 @@ export class RespError extends Error {}
 export type RespReply = Buffer | number | null | RespError | RespReply[];
 
 export interface RespClient {
+  readonly url: string;
   send(...command: string[]): Promise<RespReply>;
   /** Pipelines the commands, so that no other command on this client comes between them. */
   sendAll(commands: string[][]): Promise<RespReply[]>;
@@ -81,6 +82,7 @@ export function respClient(url: string, received: (reply?: RespReply) => void = 
   }
 
   return {
+    url,
     sendAll,
     send: async (...command) => (await sendAll([command]))[0] as RespReply,
     close() {
