@@ -18,7 +18,7 @@ export type Acquire = LockClient["acquire"];
 export type OpenContender = (environment: Environment, defer: Defer) => Promise<Acquire>;
 
 export const OVER_PG = "holdfast, pg";
-export const OVER_POSTGRES_JS = "holdfast, postgres.js";
+const OVER_POSTGRES_JS = "holdfast, postgres.js";
 export const VERROU = "verrou, PostgreSQL";
 export const VERROU_ON_MYSQL = "verrou, MySQL";
 

@@ -1,5 +1,4 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Client } from "pg";
@@ -65,7 +64,7 @@ test("three replicas run the setup example and the guarded transaction, and the 
   expect((await db.query("SELECT paid FROM invoices")).rows).toEqual([{ paid: true }]);
 });
 
-test.skipIf(!isBuiltin("node:sqlite"))("three processes take turns in a new SQLite file, and exit", async () => {
+test("three processes take turns in a new SQLite file, and exit", async () => {
   const work = `import { appendFileSync } from "node:fs";
     async function takeTurn() {
       appendFileSync("turns", "(");

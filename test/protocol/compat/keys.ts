@@ -17,7 +17,7 @@ export const FENCE = 4_102_444_800_000_000;
 export const RECORD = "fence.7t5:";
 export const QUEUE = "queue.b0v5:";
 export const RESULT = "result.qdb:";
-export const MARK = "alive.dcr7:";
+const MARK = "alive.dcr7:";
 export const HOLDERS = "shared.nla:";
 
 export const TAKEN: Record<string, State> = {

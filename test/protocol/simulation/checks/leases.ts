@@ -53,7 +53,7 @@ export function checkWholeTtl(witness: Witness, { token, client, ttl }: Holding)
  * renews and has been able to reach Redis for a whole TTL. Set `alone` to check the holder's own view, which also
  * depends on its clocks and timers.
  */
-export function hasNoCause(witness: Witness, holding: Holding, alone: boolean): boolean {
+function hasNoCause(witness: Witness, holding: Holding, alone: boolean): boolean {
   const { token, client, ttl, ended, began, renewsUntil, suspensions } = holding;
   const onTheWay = holding.onTheWay + (alone ? holding.tripOfOriginal : 0);
   const { plan, timeline, longest } = witness.world;
