@@ -7,7 +7,14 @@ import { judge } from "./checker/verdict.ts";
 import { RECOVERY_TIMEOUT } from "./deployment.ts";
 import { readHistory } from "./journal.ts";
 import { type Run, readOptions, USAGE } from "./options.ts";
-import { type Checked, describeFailure, describeFinding, howToRepeat, tableOfTotals } from "./report.ts";
+import {
+  type Checked,
+  describeFailure,
+  describeFinding,
+  describeMissedFaults,
+  howToRepeat,
+  tableOfTotals,
+} from "./report.ts";
 import { missingFor } from "./requirements.ts";
 import { startInSandbox } from "./sandbox.ts";
 import { setupNamed } from "./setups/all.ts";
@@ -74,6 +81,7 @@ for (const run of runs) {
   if (!result.verdict.passed) failures.push(describeFailure(result, setupNamed(run.setup)));
 }
 
+const missedFaults = checked.map(describeMissedFaults).join("\n");
 const summary = `${runs.length - failures.length} passed, ${failures.length} failed`;
-for (const section of [...failures, tableOfTotals(checked), summary]) console.log(`\n${section}`);
+for (const section of [...failures, tableOfTotals(checked), missedFaults, summary]) console.log(`\n${section}`);
 process.exitCode = failures.length > 0 ? 1 : 0;

@@ -4,7 +4,9 @@ import { type Finding, KINDS } from "./checker/findings.ts";
 import type { Call, History } from "./checker/history.ts";
 import { recoveriesIn } from "./checker/progress.ts";
 import type { JudgedFinding, Verdict } from "./checker/verdict.ts";
+import { faultsFor } from "./faults.ts";
 import { commandFor, type Run } from "./options.ts";
+import { setupNamed } from "./setups/all.ts";
 
 /** A run that has been recorded and checked. */
 export interface Checked {
@@ -54,6 +56,15 @@ export function describeFailure({ run, history, verdict }: Checked, { isControl 
 
 export const howToRepeat = (run: Run): string =>
   `The history, all findings and the logs are in ${run.folder}\nTo repeat it: ${commandFor(run)}`;
+
+/** Names the kinds of fault that apply to the run's setup, but that it never drew. */
+export function describeMissedFaults({ run, history }: Checked): string {
+  const missed = new Set(faultsFor(setupNamed(run.setup)));
+  for (const { fault } of history.eventsOf("fault")) missed.delete(fault);
+
+  if (missed.size === 0) return `${run.setup} injected every kind of fault.`;
+  return `${run.setup} did not inject: ${[...missed].join(", ")}`;
+}
 
 function countByKind(findings: readonly Finding[]): string {
   const kinds = [...new Set(findings.map(({ kind }) => kind))];
