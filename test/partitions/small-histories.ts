@@ -1,5 +1,5 @@
 // Builds small histories for the checker's tests. Times are in seconds.
-import type { CallOptions, Event, Holder, Operation, Settings, Target } from "./checker/events.ts";
+import type { CallOptions, Event, Holder, Operation, Role, Settings, Target } from "./checker/events.ts";
 import { History } from "./checker/history.ts";
 
 const TTL = 10;
@@ -104,11 +104,17 @@ export function stop(
   return [runEvent(from, { type: "stop", host, how, losesData }), runEvent(to, { type: "run", host })];
 }
 
+export const role = (at: number, server: string, role: Role): Event => runEvent(at, { type: "role", server, role });
+
+/** A client process does not run for a while. */
+export const stall = (from: number, to: number, process = "c1.1"): Event =>
+  event(to, { type: "stall", since: ms(from), process });
+
 /** Promotes s2, and later demotes s1. */
 export const failover = (from: number, to: number): Event[] => [
-  runEvent(0, { type: "role", server: "s1", role: "primary" }),
-  runEvent(from, { type: "role", server: "s2", role: "primary" }),
-  runEvent(to, { type: "role", server: "s1", role: "replica" }),
+  role(0, "s1", "primary"),
+  role(from, "s2", "primary"),
+  role(to, "s1", "replica"),
 ];
 
 export const clockSetBack = (at: number, seconds: number): Event =>
