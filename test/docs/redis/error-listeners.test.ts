@@ -12,7 +12,7 @@ function listeners(): string[] {
   const samples = pages().flatMap((page) => blocksOf(page).map(({ code }) => code));
   const examples = globSync("examples/*/*.ts", { cwd: root }).map(read);
   const sources = [...samples, ...examples].filter((code) => /ioredis|bullmq/.test(code));
-  return sources.flatMap((code) => code.match(/(?<=\.on\("error", ).*?(?=,?\s*\);)/gs) ?? []);
+  return sources.flatMap((code) => code.match(/(?<=\.on\("(?:node )?error", ).*(?=\);)/g) ?? []);
 }
 
 test("the samples log a failed login on ioredis 5 without its password", async () => {
