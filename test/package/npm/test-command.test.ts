@@ -8,7 +8,7 @@ import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
 setUpConsumerTests();
 
 test.each([
-  ["--all", / install redis.* openssl\n0 passed, 1 failed\n/],
+  ["--all", / install redis.* openssl curl\n0 passed, 1 failed\n/],
   ["workers", / install redis(-server)?\n0 passed, 1 failed\n/],
 ])(
   "%s fails before it installs or runs anything if a server is missing, and names those it needs",
