@@ -1,11 +1,12 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Lease } from "holdfast";
 import { tryRelease } from "../release.ts";
 import { onEverySignal, TERMINAL_SIGNALS } from "../signals.ts";
 import { type Group, groupOf } from "./group.ts";
 import { inForeground, ownSession } from "./processes.ts";
-import { type Deadline, deadlineIn, endGroup, margin, until } from "./terminate.ts";
+import { type Cause, type Deadline, deadlineIn, endGroup, margin, until } from "./terminate.ts";
 import { startWatchdog, type WatchdogClient } from "./watchdog-client.ts";
 
 /**
@@ -13,6 +14,8 @@ import { startWatchdog, type WatchdogClient } from "./watchdog-client.ts";
  * asleep.
  */
 const POLL_INTERVAL = 500;
+/** How long the leftovers of a successful command have to exit on their own, in milliseconds. */
+const SETTLE_TIME = 250;
 
 /** How the command exited. */
 export interface Ended {
@@ -41,7 +44,8 @@ export interface Work {
   /** Sets the function to call after each renewal. */
   onRenewed(renewed: () => void): void;
   onLost(reason: string): void;
-  onLeftBehind(): void;
+  /** The command has exited, and its remaining processes are about to be terminated. */
+  onLeftBehind(status: ExitStatus): void;
   /** The lock could not be released. */
   onUnreleased(): void;
   onWatchdogLost(): void;
@@ -126,11 +130,12 @@ class Supervisor {
       this.#checkDeadline();
       this.#hasExited = true;
       const wasHeldAtExit = !this.#loss && this.#lease.held;
+      if (status.code === 0) await this.#settle();
 
       // Leftover processes must not keep running without the lock.
-      if (!this.#termination && this.#group.left()) this.#work.onLeftBehind();
+      if (!this.#termination && this.#group.left()) this.#work.onLeftBehind(status);
       let areAllGone = true;
-      if (this.#termination || this.#group.left()) areAllGone = await this.#terminate();
+      if (this.#termination || this.#group.left()) areAllGone = await this.#terminate("exited");
 
       if (wasHeldAtExit) return await this.#releaseHeld(status);
       if (areAllGone) await this.#releaseLost();
@@ -140,6 +145,13 @@ class Supervisor {
       stopForwarding();
       this.#watchdog.send({ over: true });
     }
+  }
+
+  /** Waits briefly for processes that end with the command, such as the `tee` of `exec > >(tee log)`. */
+  async #settle(): Promise<void> {
+    const { grace } = this.#work;
+    const end = deadlineIn(Math.min(SETTLE_TIME, grace, this.#timeUntilKill() - grace));
+    while (!this.#loss && until(end) > 0 && this.#group.left()) await sleep(10);
   }
 
   /** Watches for the loss of the lock until the returned function is called. */
@@ -205,12 +217,12 @@ class Supervisor {
     if (this.#hasExited) return;
 
     this.#work.onLost(reason);
-    void this.#terminate();
+    void this.#terminate("lost");
   }
 
-  #terminate(): Promise<boolean> {
+  #terminate(cause: Cause): Promise<boolean> {
     this.#watchdog.send({ ending: true });
-    this.#termination ??= endGroup(this.#group, this.#work.grace, () => this.#timeUntilKill());
+    this.#termination ??= endGroup(this.#group, this.#work.grace, () => this.#timeUntilKill(), cause);
     return this.#termination;
   }
 

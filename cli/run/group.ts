@@ -20,6 +20,8 @@ export interface Group {
   pass(signal: NodeJS.Signals): void;
   /** Signals every member. */
   send(signal: NodeJS.Signals): void;
+  /** Sends SIGTERM to every member that is not already handling one from `pass`. */
+  terminateOnce(): void;
   /** Whether any member is still running. */
   left(): boolean;
   /** Whether a member has a child outside the group, such as the command of a nested `run`. */
@@ -52,9 +54,25 @@ export function groupOf({ pid, leads, mark, session }: Membership): Group {
     if (leads) kill(-pid, signal);
     for (const one of members()) if (!leads || one.group !== pid) kill(one.pid, signal);
   };
+  const isReachedByPass = (one: Process) => !leads || one.group === pid;
+  /** The members that `pass` has sent SIGTERM to. */
+  let signaled: Process[] = [];
+
   return {
-    pass: (signal) => (leads ? kill(-pid, signal) : send(signal)),
+    pass(signal) {
+      if (signal === "SIGTERM") signaled = members().filter(isReachedByPass);
+      if (leads) kill(-pid, signal);
+      else send(signal);
+    },
     send,
+    terminateOnce() {
+      if (signaled.length === 0) return send("SIGTERM");
+
+      const left = members();
+      // What they have started since then is part of their shutdown.
+      const spared = addDescendants(new Set(signaled.map((one) => one.pid)), left.filter(isReachedByPass));
+      for (const one of left) if (!spared.has(one.pid)) kill(one.pid, "SIGTERM");
+    },
     left: () => members().length > 0,
     hasStrays() {
       const inside = new Set(members().map((one) => one.pid));

@@ -3,7 +3,7 @@ import type { Lease, LockEvent } from "holdfast";
 import { DAY } from "../../src/core/duration.ts";
 import { durationOption, parseMilliseconds } from "../durations.ts";
 import { bySignal, CliError, EXIT, type Exit, usage } from "../exits.ts";
-import { escapeControls, formatDuration } from "../output.ts";
+import { escapeControls, formatDuration, warn } from "../output.ts";
 import { releaseUnused } from "../release.ts";
 import type { GlobalOptions, Session, SharingFlags } from "../session.ts";
 import { inSession, sharing, warnIfShort } from "../session.ts";
@@ -121,7 +121,12 @@ async function runIn(session: Session, name: string, command: string[], options:
       const limit = `${formatDuration(grace)}, before the TTL expires`;
       output.error(`lost ${title}: ${whyLost(reason, session)}. Terminating the command within ${limit}`, EXIT.lost);
     },
-    onLeftBehind: () => output.note(`terminating the command's leftover processes within ${formatDuration(grace)}`),
+    onLeftBehind: ({ code }) => {
+      const text = `terminating the command's leftover processes within ${formatDuration(grace)}`;
+      // With exit code 0, nothing else shows that work may have been cut short.
+      if (code === 0) warn(output, text);
+      else output.note(text);
+    },
     onUnreleased: () => session.reportUnreleased(name),
     onWatchdogLost: () => output.note("the watchdog exited. If holdfast is killed, the command will keep running."),
   }).catch(async (error: NodeJS.ErrnoException) => {

@@ -42,14 +42,18 @@ export function watchdogDelay(left: number, grace: number, begun: boolean): numb
   return left - (begun ? 0 : Math.max(0, grace - HEAD_START));
 }
 
+/** Why a group is terminated: its lock is lost, or the command has exited and left processes behind. */
+export type Cause = "lost" | "exited";
+
 /**
  * Terminates a group with SIGTERM, then sends SIGKILL after `grace`, or earlier if `left` reaches zero. Resolves once
  * every process has exited or cannot be killed. The result is true if nothing that the group started is still running.
  */
-export async function endGroup(group: Group, grace: number, left: () => number): Promise<boolean> {
+export async function endGroup(group: Group, grace: number, left: () => number, cause: Cause): Promise<boolean> {
   const graceEnd = deadlineIn(grace);
   if (Math.min(grace, left()) > 0) {
-    group.send("SIGTERM");
+    if (cause === "lost") group.send("SIGTERM");
+    else group.terminateOnce();
     // A suspended process cannot handle SIGTERM.
     group.send("SIGCONT");
   }

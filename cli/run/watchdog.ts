@@ -54,7 +54,7 @@ async function end(): Promise<void> {
   done = true;
   clearTimeout(timer);
   const { grace, margin } = command;
-  await endGroup(groupOf({ ...command, pid }), grace, () => (deadline ? until(deadline) - margin : 0));
+  await endGroup(groupOf({ ...command, pid }), grace, () => (deadline ? until(deadline) - margin : 0), "lost");
   process.exit();
 }
 

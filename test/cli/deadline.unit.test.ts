@@ -40,16 +40,25 @@ afterEach(() => {
 
 const advanceTo = (time: number) => vi.advanceTimersByTimeAsync(time - Date.now());
 
+/** The latest command. If a test makes it emit "exit", its group stays behind. */
+let child: EventEmitter;
+
 /** Mocks a command that only exits on SIGKILL. Returns the time at which it first receives each signal. */
 function mockCommand(): Partial<Record<NodeJS.Signals, number>> {
   const received: Partial<Record<NodeJS.Signals, number>> = {};
-  const child = Object.assign(new EventEmitter(), { pid: PID });
+  child = Object.assign(new EventEmitter(), { pid: PID });
   function send(signal: NodeJS.Signals): void {
     if ("SIGKILL" in received || signal === "SIGCONT") return;
     received[signal] ??= Date.now();
     if (signal === "SIGKILL") child.emit("exit", null, signal);
   }
-  const group: Group = { pass: send, send, left: () => !("SIGKILL" in received), hasStrays: () => false };
+  const group: Group = {
+    pass: send,
+    send,
+    left: () => !("SIGKILL" in received),
+    hasStrays: () => false,
+    terminateOnce: () => send("SIGTERM"),
+  };
   mock("node:child_process", { spawn: () => child });
   mock("../../cli/run/group.ts", { groupOf: () => group });
   return received;
@@ -175,6 +184,18 @@ describe("run", () => {
     run.lose("deleted");
     expect(await run.finish()).toMatchObject({ lost: "deleted" });
     expect(run.received).toEqual({ SIGTERM: 1234, SIGKILL: 1234 + GRACE });
+  });
+
+  test.each([
+    ["250 ms after a success", 0, 1000, 1250],
+    ["immediately after a failure", 1, 1000, 1000],
+    ["in time for the grace period", 0, REMAINING - MARGIN - GRACE - 50, REMAINING - MARGIN - GRACE],
+  ])("terminates leftover processes %s", async (_, code, exitsAt, expected) => {
+    const run = await startRun();
+    await advanceTo(exitsAt);
+    child.emit("exit", code, null);
+    expect(await run.finish()).toEqual({ code, signal: null });
+    expect(run.received).toEqual({ SIGTERM: expected, SIGKILL: expected + GRACE });
   });
 
   test("ignores a renewal that arrives during the grace period", async () => {

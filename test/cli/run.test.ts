@@ -165,6 +165,15 @@ test.concurrent("leftover processes are terminated before the lock is released",
   expect(readFileSync(file, "utf8")).toBe("there\nended\n");
 });
 
+test.concurrent.for([
+  ["--quiet", 0, /^holdfast: terminating the command's leftover/],
+  ["--json", 0, /{"event":"warning","message":"terminating the command's leftover/],
+  ["--quiet", 5, /^$/],
+] as const)("leftovers cause a warning only if the command succeeded: %s, code %i", async ([flag, code, message]) => {
+  const finished = await holdfast(["run", fresh(), ...HERE, flag, "--", "sh", "-c", `sleep 600 & exit ${code}`]);
+  expect(finished).toMatchObject({ code, stderr: expect.stringMatching(message) });
+});
+
 test.concurrent("on Windows, run fails with a usage error before connecting or spawning anything", async () => {
   const file = freshFile();
   const windows = 'data:text/javascript,Object.defineProperty(process, "platform", { value: "win32" })';
