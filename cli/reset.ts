@@ -30,6 +30,9 @@ type Outcome = "freed" | "changed" | "free";
 /** When to explain why a forced release is slow, in milliseconds. */
 const NOTICE_AFTER = 2000;
 
+/** A prefix such as "lock:production:" or "app:locks:". Any other, such as "app:", may cover the application's keys. */
+const LOCKS_ONLY = /(^|[:{])locks?[-:}]/;
+
 /** Resolves to the first line of input, or to undefined if stdin ends first. */
 async function prompt(question: string): Promise<string | undefined> {
   process.stderr.write(question);
@@ -49,7 +52,9 @@ function dataWarning({ name, remaining, holders }: LockSnapshot, prefix: string)
   const warning = (lacks: string) =>
     `"${escapeControls(name)}" has ${lacks}, so it may be application data. Resetting it deletes that data.`;
   if (remaining === Infinity) return warning("no expiry");
-  return prefix === "" && !holders.some(({ fence }) => fence) ? warning("no prefix and no fencing token") : undefined;
+  if (holders.some(({ fence }) => fence)) return undefined;
+  if (prefix === "") return warning("no prefix and no fencing token");
+  return LOCKS_ONLY.test(prefix) ? undefined : warning("no fencing token");
 }
 
 /** Shows the locks, and throws unless the user confirms. */
