@@ -26,7 +26,7 @@ export function clock(ahead: number, trip: number): Finding {
   const found = `the server's clock is ${formatDuration(size)} ${direction} the local clock (±${formatDuration(Math.max(1, trip / 2))})`;
   if (size < 1000 + trip) return { check, status: "ok", found };
   const advice =
-    "Sync both clocks with NTP. If the backend's servers disagree, locks can expire early and fencing tokens can go backward";
+    "A jump of the server's clock can expire held locks, so sync both clocks gradually with NTP. If the backend's servers disagree, locks can expire early and fencing tokens can go backward";
   return { check, status: "warn", found, advice };
 }
 
