@@ -1,4 +1,5 @@
 import { database } from "holdfast/database";
+import { Status } from "../../adapters/database/mysql/client.ts";
 import { orUsage, usage } from "../exits.ts";
 import type { MysqlConnection } from "./connection.ts";
 import { loadDriver } from "./drivers.ts";
@@ -8,8 +9,16 @@ import { withTimeout } from "./timeout.ts";
 /** The parts of the driver that the CLI uses. */
 interface Driver {
   createPool(options: object): {
-    promise(): { query(options: object): Promise<[rows: unknown, fields: unknown]>; end(): Promise<void> };
+    promise(): {
+      query(options: object): Promise<[rows: unknown, fields: unknown]>;
+      on(event: "connection", listener: (session: Session) => void): unknown;
+      end(): Promise<void>;
+    };
   };
+}
+
+interface Session {
+  query(sql: string, callback: (error: unknown, result: { serverStatus: number }) => void): unknown;
 }
 
 /** Two, so that a renewal does not have to wait behind a hung query. */
@@ -38,6 +47,16 @@ export async function connectMysql(server: Server, timeout: number): Promise<Mys
         : `invalid --table ${JSON.stringify(table)}: expected "table" or "database.table" in lowercase.`,
   );
 
+  // Changing the server's default instead would break the rollbacks of applications that rely on it. If these
+  // statements fail, the one that is queued behind them reports why.
+  let startsWithoutAutocommit = false;
+  pool.on("connection", (session) => {
+    session.query("DO 0", (error, result) => {
+      if (!error) startsWithoutAutocommit = !(result.serverStatus & Status.autocommit);
+    });
+    session.query("SET autocommit = 1", () => {});
+  });
+
   async function query<Row>(sql: string): Promise<Row[]> {
     const [rows] = await withTimeout(timeout, pool.query({ sql, rowsAsArray: false, nestTables: false }));
     return rows as Row[];
@@ -48,6 +67,7 @@ export async function connectMysql(server: Server, timeout: number): Promise<Mys
     transport: { ...transport, advice: "Check that the database is running and the URL is correct" },
     ready: async () => void (await query("SELECT 1")),
     query,
+    startsWithoutAutocommit: () => startsWithoutAutocommit,
     close: () => void pool.end().catch(() => {}),
   };
 }

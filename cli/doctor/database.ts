@@ -1,3 +1,4 @@
+import { Hint } from "../../adapters/database/errors.ts";
 import { adviceFor } from "../connect/advice.ts";
 import { type Server, scrub } from "../connect/servers.ts";
 import { errorText } from "../errors.ts";
@@ -37,6 +38,19 @@ export async function examineDatabase(
 
 /** Returns the finding that replaces the test locks after a failed check, or if there is another `reason` to skip them. */
 export function skippedTrial(earlier: readonly Finding[], reason: string | undefined): Finding[] | undefined {
+  const isAlreadyReported = earlier.some(({ check }) => check === "locks");
+  if (isAlreadyReported) return [];
+
   const skipped = earlier.some(({ status }) => status === "fail") ? "because of the failure above" : reason;
   return skipped ? [{ check: "locks", status: "note", found: `no test lock was acquired, ${skipped}` }] : undefined;
+}
+
+/** The only finding for a table of the application, which `doctor` must neither change nor advise changing. */
+export function otherTable(name: string): Finding {
+  return {
+    check: "locks",
+    status: "fail",
+    found: `${name} lacks the columns of a lock table`,
+    advice: Hint.otherTable,
+  };
 }

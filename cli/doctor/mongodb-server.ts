@@ -59,14 +59,19 @@ export async function checkPersistence(
   }
 
   const { storageEngine } = await command<{ storageEngine?: { persistent: boolean } }>({ serverStatus: 1 }, "admin");
-  if (storageEngine?.persistent === false) return warn("the storage engine keeps its data in memory", "Use WiredTiger");
+  if (storageEngine?.persistent === false) {
+    const advice = "Restarting this server erases its data, so keep the locks on another one that uses WiredTiger";
+    return warn("the storage engine keeps its data in memory", advice);
+  }
 
   if (setName !== undefined) {
     type Reply = { config: { writeConcernMajorityJournalDefault?: boolean } };
     const { config } = await command<Reply>({ replSetGetConfig: 1 }, "admin");
     // The adapter's writes ask for the journal, but a retry relies on a majority read, which follows this setting.
     if (config.writeConcernMajorityJournalDefault === false) {
-      return warn("writeConcernMajorityJournalDefault is false", "Set it to true with rs.reconfig()");
+      const advice =
+        "If a voting member keeps its data in memory, leave it, or majority writes can fail. Otherwise, set it to true with rs.reconfig()";
+      return warn("writeConcernMajorityJournalDefault is false", advice);
     }
   }
 

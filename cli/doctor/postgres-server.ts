@@ -80,7 +80,8 @@ function primary({ is_standby, is_read_only }: ServerState): Finding {
     check,
     status: "fail",
     found: "transactions are read-only on this connection",
-    advice: "Turn off default_transaction_read_only. Some providers turn it on when the disk is full",
+    advice:
+      "Find out why default_transaction_read_only is on, because it may protect a full disk or a database that is being migrated. If writes are safe, turn it off for the locks' role only",
   };
 }
 
@@ -103,7 +104,8 @@ function replicas({ is_standby, standbys, is_replicating, is_synchronous }: Serv
       check,
       status: "fail",
       found: "commits wait for a synchronous standby, but none is connected, so acquisitions hang",
-      advice: "Restore the standby, or clear synchronous_standby_names",
+      advice:
+        "Restore the standby. If it has been promoted, connect to it instead, because unblocking this server would give you two writable primaries. Otherwise, if a later failover may lose commits, you can clear synchronous_standby_names",
     };
   }
   if (standbys === 0) return { check, status: "ok", found: "no standby is connected" };
@@ -112,7 +114,8 @@ function replicas({ is_standby, standbys, is_replicating, is_synchronous }: Serv
     check,
     status: "warn",
     found: `${standbys}: replication is asynchronous, so a failover can lose a lock and let a second process acquire it`,
-    advice: "Use guarded transactions or fencing tokens, or set synchronous_standby_names and synchronous_commit = on",
+    advice:
+      "Use guarded transactions or fencing tokens. Alternatively, if all writes on this server may hang while a standby is down, set synchronous_standby_names and synchronous_commit = on",
   };
 }
 
@@ -122,7 +125,8 @@ function isolation({ isolation }: ServerState): Finding | undefined {
     check: "isolation",
     status: "note",
     found: "the default isolation level is serializable, so renewals can abort guarded transactions with error 40001",
-    advice: "Set default_transaction_isolation to read committed for the locks' pool or role",
+    advice:
+      "Keep that default, because your transactions may rely on it. Give the locks their own pool, and set default_transaction_isolation to read committed for that pool only",
   };
 }
 
@@ -132,7 +136,8 @@ function connections({ connections, max_connections }: ServerState): Finding | u
     check: "connections",
     status: "warn",
     found: `${connections} of ${max_connections} are in use, so a holder that reconnects may be unable to renew its lock`,
-    advice: "Close unused connections, or increase max_connections",
+    advice:
+      "Close unused connections. If you can restart the servers, increase max_connections, first on the standbys, which stop replicating if theirs is lower",
   };
 }
 
@@ -143,6 +148,6 @@ function guarded({ guarded_pids, guarded_for }: ServerState): Finding | undefine
     check: "transactions",
     status: "note",
     found: `guarded transactions are open (pid ${guarded_pids}${age}), and block their locks even after the TTL`,
-    advice: "If one is stuck, roll it back with SELECT pg_terminate_backend(pid)",
+    advice: "If one is stuck and its uncommitted work may be lost, end it with SELECT pg_terminate_backend(pid)",
   };
 }

@@ -1,14 +1,17 @@
 import { HAS_CITUS, IS_CITUS_WORKER } from "../../adapters/database/postgres/sql.ts";
 import type { PostgresConnection } from "../connect/connection.ts";
 import { DATABASES, type Server } from "../connect/servers.ts";
+import { otherTable } from "./database.ts";
 import type { Finding } from "./findings.ts";
 
 interface TableState {
   /** The current role, quoted for SQL. */
   role: string;
   exists: boolean;
+  has_lock_columns: boolean;
   is_unlogged: boolean;
-  has_row_security: boolean;
+  /** Whether row level security applies to this role, and no policy gives it every row. */
+  may_hide_rows: boolean;
   can_create: boolean;
   is_published: boolean;
   has_citus: boolean | null;
@@ -19,12 +22,19 @@ interface TableState {
   blocking_pids: string | null;
 }
 
+/** Whether the table has the policy that `doctor` advises, and no restrictive one that could narrow it. */
+const ALLOWS_EVERY_ROW = `SELECT (bool_and(permissive = 'PERMISSIVE') AND bool_or(
+    cmd = 'ALL' AND qual = 'true' AND coalesce(with_check, 'true') = 'true' AND current_user = ANY (roles))) IS TRUE
+  FROM pg_policies WHERE schemaname = $1::text AND tablename = $2::text`;
+
 // Reads the catalogs, because to_regclass fails without USAGE on the schema. Autovacuum has no role, and is not counted
 // as blocking because it yields its table lock.
 const STATE = `SELECT quote_ident(current_user) AS role,
   class.oid IS NOT NULL AS exists,
+  ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = class.oid)
+    @> ARRAY['key', 'version', 'revision', 'fence', 'expires', 'lives', 'state'] AS has_lock_columns,
   relpersistence = 'u' AS is_unlogged,
-  row_security_active(class.oid) AS has_row_security,
+  row_security_active(class.oid) AND NOT (${ALLOWS_EVERY_ROW}) AS may_hide_rows,
   coalesce(has_schema_privilege(space.oid, 'CREATE'), has_database_privilege(current_database(), 'CREATE')) AS can_create,
   EXISTS (SELECT FROM pg_publication WHERE puballtables) AS is_published,
   ${HAS_CITUS} AS has_citus,
@@ -66,6 +76,7 @@ export async function checkTable({
   }
 
   if (!state.exists) return { findings: [missing(state, name)], noTrial: "because that would create the table" };
+  if (!state.has_lock_columns) return { findings: [otherTable(name)], noTrial: undefined };
 
   const noTrial = state.lacks ? "because its row could not be deleted" : undefined;
   return { findings: [...table(state, name), permissions(state, name, schema)], noTrial };
@@ -91,19 +102,25 @@ function missing({ role, can_create, lacks_usage, is_published }: TableState, na
   };
 }
 
-function table({ is_unlogged, has_row_security, blocking_pids }: TableState, name: string): Finding[] {
+function table({ role, is_unlogged, is_published, may_hide_rows, blocking_pids }: TableState, name: string): Finding[] {
   const findings: Finding[] = [];
   const add = (status: Finding["status"], problem: string, advice: string) =>
     findings.push({ check: "table", status, found: `${name} ${problem}`, advice });
 
   if (is_unlogged) {
-    add("warn", "is UNLOGGED, so a crash or a failover loses all locks", `Run ALTER TABLE ${name} SET LOGGED`);
+    const setLogged = `ALTER TABLE ${name} SET LOGGED`;
+    const advice = is_published
+      ? `A publication includes all tables, so first create this one on each subscriber, or their replication stops. Then run ${setLogged}`
+      : `Run ${setLogged}`;
+    add("warn", "is UNLOGGED, so a crash or a failover loses all locks", advice);
   }
-  if (has_row_security) {
-    add("warn", "has row level security, which can hide locks", `Run ALTER TABLE ${name} DISABLE ROW LEVEL SECURITY`);
+  if (may_hide_rows) {
+    const advice = `If role ${role} may read and change every lock, run CREATE POLICY holdfast ON ${name} TO ${role} USING (true)`;
+    add("warn", "has row level security, which can hide locks", advice);
   }
   if (blocking_pids) {
-    const advice = "Wait for that transaction, or roll it back with SELECT pg_terminate_backend(pid)";
+    const advice =
+      "Wait for that transaction. If its uncommitted work may be lost, end it with SELECT pg_terminate_backend(pid)";
     add("fail", `is locked by pid ${blocking_pids}, which blocks acquisitions and renewals`, advice);
   }
 

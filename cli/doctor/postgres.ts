@@ -28,7 +28,7 @@ export function examinePostgres(connection: PostgresConnection, options: CheckOp
     trial({
       ...options,
       transport: connection.transport,
-      // If this is not a lock table, the test lock's error says so more clearly.
+      // If the server rejects writes, the test lock's error says so more clearly.
       cleanUp: (key) =>
         query(`DELETE FROM ${tableOf(server).quoted} WHERE key = $1::text`, rowKeyOf(key)).catch((error) => {
           if (!isServerError(error)) throw error;

@@ -8,7 +8,7 @@ const POOLER = "Check the database name and the pooler's settings";
 const ADVICE: readonly Advice[] = [
   [/^28\w+ |SASL/, Hint.login],
   [/^3D000/, "Check the database name"],
-  [/^42501 .*row-level/, "Disable row level security on the lock table"],
+  [/^42501 .*row-level/, "Create a policy that gives only this role access to every row of the lock table"],
   [/^42501/, `Grant ${PERMISSIONS}`],
   [/^42703/, Hint.otherTable],
   [/^22P05/, "Use only characters from the database's encoding in lock names"],

@@ -30,7 +30,11 @@ const ADVICE: readonly Advice[] = [
   [/\b(SQLITE_(CONSTRAINT\w*|MISMATCH|AUTH)|SQL_(PARSE|INPUT)_ERROR)\b/, unsupported("SQLite"), "permanent"],
   // SQLITE_ERROR is the code for anything without one of its own, and a replica can look corrupt while it syncs.
   [/\bSQLITE_ERROR\b/, unsupported("SQLite"), "transient"],
-  [/\bSQLITE_CORRUPT/, "If this persists, restore the database file from a backup", "transient"],
+  [
+    /\bSQLITE_CORRUPT/,
+    "If this persists, keep a copy of the database files, because a restore discards newer writes. Then restore a backup",
+    "transient",
+  ],
 ];
 
 const sqliteText = (error: unknown): string => textOf(error, CODES[Object(error).errcode % 256]);
