@@ -57,8 +57,9 @@ export interface ConformanceOptions {
    */
   compose?: ((transport: Transport) => Transport | Quorum) | undefined;
   /**
-   * Sends a raw command to the same backend, through any client. This enables a few more tests that inspect the keys
-   * directly: their values, their expiry, and recovery after SCRIPT FLUSH. @default none
+   * Only set this for a server that nothing else uses, because one test then sends SCRIPT FLUSH, which removes the
+   * cached scripts of every application on it. The function sends a raw command to the same backend, through any
+   * client. It enables a few more tests, of the keys' values and expiry and of recovery after that flush. @default none
    */
   commands?: Commands | undefined;
   /**

@@ -22,3 +22,6 @@ export const CLIENT_SUITE: RegExp = new RegExp(
     "^neighbours: holdfast excludes another library, with fencing",
   ].join("|"),
 );
+
+/** The test that empties the script cache for all clients of a server, and so may only run on a private one. */
+export const FLUSHES_SCRIPTS: RegExp = /SCRIPT FLUSH/;

@@ -1,6 +1,6 @@
 import { Cluster } from "ioredis";
 import { createCluster } from "redis";
-import { afterAll, beforeAll, expect, inject, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { createLocks, isLockError, type LockEvent, type Transport } from "../../../src/index.ts";
@@ -9,7 +9,7 @@ import { read, tableUnder } from "../../support/docs/markdown.ts";
 import { outcome } from "../../support/outcome.ts";
 import { type RespClient, replyText, respClient } from "../../support/redis/resp.ts";
 import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";
-import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
+import { type RedisCluster, type RedisServer, startOwnCluster, startRedis } from "../../support/servers/redis.ts";
 
 const page = read("docs/redis-operations.md");
 /** The ACL rules that follow the user name. */
@@ -19,10 +19,12 @@ const permissions = RULES.filter((each) => /^[+~&]/.test(each));
 const isMessage = (permission: string) => /^\+(publish|(un)?subscribe)$|^&/.test(permission);
 
 let server: RedisServer;
+let cluster: RedisCluster;
 let redis: RespClient;
 const clients: TcpClient[] = [];
 beforeAll(async () => {
   server = await startRedis();
+  cluster = await startOwnCluster();
   redis = respClient(server.url);
   // ioredis warns that it lacks permission for INFO, which it does not need.
   vi.spyOn(console, "warn").mockImplementation(() => {});
@@ -32,6 +34,7 @@ afterAll(async () => {
   for (const client of clients) client.close();
   redis?.close();
   await server?.stop();
+  await cluster?.stop();
 });
 
 /** Returns the operations that fail for a user with these ACL rules, with their error messages. */
@@ -163,14 +166,14 @@ test("a user without queue or pub/sub permissions waits by polling, and query() 
 
 /** Uses the Cluster as a user with these additional permissions, and returns the error if there is one. */
 async function atCluster(kind: ClientKind, ...more: string[]): Promise<unknown> {
-  const nodes = inject("clusterNodes");
-  const username = `${inject("redisPrefix")}${kind}-${more.length}`;
+  const { nodes } = cluster;
+  const username = `${kind}-${more.length}`;
   const admins = nodes.map(({ host, port }) => respClient(`redis://${host}:${port}`));
   for (const admin of admins)
     expect(replyText(await admin.send("ACL", "SETUSER", username, ...RULES, ...more))).toBe("OK");
   async function use(transport: Transport): Promise<void> {
     const locks = createLocks(transport);
-    for (const name of ["a", "b", "c"]) await locks.request(inject("redisPrefix") + name, () => {});
+    for (const name of ["a", "b", "c"]) await locks.request(name, () => {});
     await locks.list()[Symbol.asyncIterator]().next();
   }
   try {

@@ -4,6 +4,7 @@ import { afterAll, expect, inject, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Lease, type Locks, type SerializedLease } from "../../../src/index.ts";
 import { fuzz } from "../../support/random/fuzz.ts";
+import { startRedis } from "../../support/servers/redis.ts";
 import { text, value } from "./arbitraries.ts";
 import { AUXILIARY, assertInside, ending, texts, type Watched, watched } from "./watch.ts";
 
@@ -21,8 +22,13 @@ function isName(name: unknown, prefix: string): name is string {
 
 const isPrefix = (prefix: string) => isUnicode(prefix) && bytes(prefix) <= 1024;
 
-const redis = new Redis(inject("redisUrl"));
-afterAll(() => redis.quit());
+// Some inputs try to inject FLUSHALL, which a bug would let through.
+const server = await startRedis();
+const redis = new Redis(server.url);
+afterAll(async () => {
+  await redis.quit();
+  await server.stop();
+});
 
 test("every name maps to its own key under the prefix, or is rejected before any request", {
   timeout: 300_000,

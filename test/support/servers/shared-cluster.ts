@@ -1,6 +1,7 @@
 import type { TestProject } from "vitest/node";
 import { removeKeys } from "../redis/remove-keys.ts";
 import { type ClusterNode, startCluster } from "./redis.ts";
+import { assertUndisturbed } from "./shared-guard.ts";
 
 declare module "vitest" {
   interface ProvidedContext {
@@ -12,7 +13,8 @@ declare module "vitest" {
 export default async function setUp(project: TestProject): Promise<() => Promise<void>> {
   const { nodes, servers, stop } = await startCluster();
   project.provide("clusterNodes", nodes);
-  if (servers.length) return stop;
+  if (servers.length) return () => assertUndisturbed(servers.map(({ url }) => url)).finally(stop);
+
   const { redisPrefix } = project.getProvidedContext();
   return async () => {
     for (const { host, port } of nodes) await removeKeys(`redis://${host}:${port}`, `*${redisPrefix}*`);
