@@ -2,6 +2,7 @@ import { Redis as UpstashRedis } from "@upstash/redis";
 import { afterAll, describe, inject, test, vi } from "vitest";
 import type { Transport } from "../../src/index.ts";
 import { rawCommands } from "../support/redis/raw-commands.ts";
+import { FLUSHES_SCRIPTS } from "../support/short-suite.ts";
 import { PREFIX, type Running, start } from "./support.ts";
 
 /** Loads an entry of the build, whose minified scripts are what most applications send. */
@@ -53,7 +54,7 @@ export function testDevConformance(only: RegExp): void {
     for (const [client, connect] of Object.entries(DEV_CLIENTS)) {
       describe(`${mode}, ${client}`, () =>
         conformance({
-          test: (name, run) => only.test(name) && test.concurrent(name, run),
+          test: (name, run) => only.test(name) && !FLUSHES_SCRIPTS.test(name) && test.concurrent(name, run),
           async transport() {
             server ??= startDev(flags);
             return connect(await server);
