@@ -33,7 +33,8 @@ export interface QuorumOptions {
    * The longest TTL that any application uses on these servers. A server whose uptime is shorter may have lost a lock
    * in a restart, so its grants do not count (Redlock's *delayed restart*). A call with a longer TTL fails with a
    * `LockOptionsError`. Set it to `0` to disable both checks if every server persists all writes (`appendonly yes` and
-   * `appendfsync always`).
+   * `appendfsync always`). To turn those on without erasing your data, follow "Change a running server" in
+   * docs/redis.md.
    * @default the TTL of the call
    */
   maxTtl?: Duration | undefined;
