@@ -1,0 +1,159 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { command } from "../../../adapters/command.ts";
+import { createLocks, type Locks } from "../../../src/index.ts";
+import { inlineCode, inlineCodeIn, read, sectionUnder } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { findPrivateRedis } from "../../support/install/redis.ts";
+import { decodeReply, respClient, sendOnce } from "../../support/redis/resp.ts";
+import type { RedisServer } from "../../support/servers/redis.ts";
+import { spawnRedis } from "../../support/servers/redis-process.ts";
+import { untilReplicating } from "../../support/servers/redis-replica.ts";
+import { storageFolder } from "../../support/servers/storage-folder.ts";
+import { until } from "../../support/until.ts";
+
+const PROCEDURE: string = sectionUnder(read("docs/redis.md"), "Change a running server");
+const SETTINGS: string[] = findSample("docs/redis.md", "appendonly yes").trim().split("\n");
+const ACL_SECTION: string = sectionUnder(read("docs/redis-operations.md"), "ACL");
+const ACL_RULE: string = findSample("docs/redis-operations.md", "ACL SETUSER");
+
+const EXISTING_USERS: string[] = [
+  "user default on >default-secret ~* &* +@all",
+  "user app on >app-secret ~order:* +hset +hget",
+];
+
+/** Slows down the first append-only file as a large dataset would, so that a procedure that does not wait loses data. */
+const SAVE_MICROSECONDS_PER_KEY = 300_000;
+
+type User = "default" | "app" | "locks";
+type UsersFile = "redis.conf" | "users.acl";
+
+interface ConfiguredServer extends RedisServer {
+  /** Starts the killed server again, with only the settings and data that it has saved. */
+  restart(): Promise<void>;
+}
+
+function urlFor(server: RedisServer, user: User): string {
+  return `redis://${user}:${user}-secret@${server.host}:${server.port}`;
+}
+
+function send(server: RedisServer, commandLine: string, user: User = "default"): Promise<string> {
+  return sendOnce(urlFor(server, user), ...commandLine.trim().split(/\s+/));
+}
+
+function locksFor(server: RedisServer, user: User): Locks {
+  const client = respClient(urlFor(server, user));
+  onTestFinished(() => client.close());
+
+  return createLocks(command(async (args) => decodeReply(await client.send(...args))));
+}
+
+async function startServer(usersFile: UsersFile, extraSettings: string[] = []): Promise<ConfiguredServer> {
+  const source = await findPrivateRedis();
+  if (source.kind === "docker") throw new Error("This test uses a configuration file, so install redis-server.");
+
+  const { path: dir, remove } = storageFolder();
+  onTestFinished(remove);
+
+  const settings = ["masterauth default-secret", "repl-diskless-sync-delay 0", "maxmemory-policy volatile-lru"];
+  if (usersFile === "users.acl") {
+    writeFileSync(join(dir, usersFile), EXISTING_USERS.join("\n"));
+    settings.push(`aclfile "${join(dir, usersFile)}"`);
+  } else {
+    settings.push(...EXISTING_USERS);
+  }
+
+  const server = await spawnRedis(source.path, { dir, config: [...settings, ...extraSettings].join("\n") });
+  onTestFinished(() => server.stop());
+
+  return {
+    ...server,
+    async restart(): Promise<void> {
+      // The file is included last, because the fixture's own `--appendonly no` would otherwise override it.
+      const args = ["--include", join(dir, "redis.conf")];
+      const restartedServer = await spawnRedis(source.path, { dir, port: server.port, args });
+      onTestFinished(() => restartedServer.stop());
+
+      await untilShown(server, "INFO persistence", ["loading:0"]);
+    },
+  };
+}
+
+async function untilShown(server: RedisServer, infoCommand: string, expectedLines: string[]): Promise<void> {
+  const showsAll = async (): Promise<boolean> => {
+    const lines = (await send(server, infoCommand)).split("\r\n");
+    return expectedLines.every((line) => lines.includes(line));
+  };
+  await until(showsAll, `${infoCommand} did not show ${expectedLines.join(", ")}`);
+}
+
+async function followAppendOnlyProcedure(server: RedisServer): Promise<void> {
+  for (const step of PROCEDURE.match(/^\d+\. .*/gm) ?? []) {
+    const codeSpans = inlineCodeIn(step);
+    const infoLines = codeSpans.filter((code) => /^\w+:\w+$/.test(code));
+
+    for (const code of codeSpans) {
+      if (code.startsWith("CONFIG ")) await send(server, code);
+      if (code.startsWith("INFO ")) await untilShown(server, code, infoLines);
+    }
+  }
+}
+
+/** The page's rule as it is for the new user, and without the part that the page leaves out for an existing one. */
+function aclRuleFor(user: User): string {
+  if (user === "locks") return ACL_RULE.replace("PASSWORD", "locks-secret");
+
+  return ACL_RULE.replace("SETUSER locks", `SETUSER ${user}`).replace(inlineCode(ACL_SECTION, ">PASSWORD"), "");
+}
+
+test.each<{ user: User; usersFile: UsersFile; saveWord: string }>([
+  { user: "locks", usersFile: "redis.conf", saveWord: "REWRITE" },
+  { user: "locks", usersFile: "users.acl", saveWord: "SAVE" },
+  { user: "app", usersFile: "redis.conf", saveWord: "REWRITE" },
+  { user: "app", usersFile: "users.acl", saveWord: "SAVE" },
+])(
+  "the data, the user $user in $usersFile and a held lock survive a crash of the primary and its replica",
+  async ({ user, usersFile, saveWord }) => {
+    const primary = await startServer(usersFile);
+    const replica = await startServer(usersFile, [`replicaof ${primary.host} ${primary.port}`]);
+    const servers = [replica, primary];
+    await send(primary, "HSET order:1 state paid", "app");
+    await untilReplicating({ ...primary, url: urlFor(primary, "default") });
+
+    for (const server of servers) {
+      await send(server, "SAVE");
+      await send(server, `CONFIG SET rdb-key-save-delay ${SAVE_MICROSECONDS_PER_KEY}`);
+      await followAppendOnlyProcedure(server);
+
+      await send(server, aclRuleFor(user));
+      await send(server, inlineCode(ACL_SECTION, saveWord));
+    }
+
+    const lease = await locksFor(primary, user).acquire("job", { ttl: "5m" });
+    const lockValue = await send(primary, "GET lock:job");
+    await send(primary, "HSET order:2 state open", "app");
+    await expect.poll(() => send(replica, "HGET order:2 state")).toBe("open");
+
+    await Promise.all(servers.map((server) => server.kill("SIGKILL")));
+
+    // The replica is checked while the primary is still down, so its data can only come from its own disk.
+    for (const server of servers) {
+      await server.restart();
+
+      expect(await send(server, "HGET order:1 state", "app")).toBe("paid");
+      expect(await send(server, "HGET order:2 state", "app")).toBe("open");
+      expect(await send(server, "GET lock:job", user)).toBe(lockValue);
+      await expect(sendOnce(server.url, "PING")).rejects.toThrow("NOAUTH");
+
+      for (const setting of SETTINGS) {
+        const [name, value] = setting.split(" ");
+        expect(await send(server, `CONFIG GET ${name}`)).toBe(`${name},${value}`);
+      }
+    }
+
+    const locks = locksFor(primary, user);
+    expect(await locks.tryAcquire("job")).toBeNull();
+    expect(await locks.restore({ name: "job", token: lease.token }).release()).toBe(true);
+  },
+);
