@@ -1,0 +1,70 @@
+// `verify` only reads, and a database can show it an extension that no replica has confirmed.
+import { expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks } from "../../../src/index.ts";
+import { faulty } from "../../../src/testing/faulty.ts";
+import { virtualClock } from "../../../src/testing/virtual-clock.ts";
+import { failsWith } from "../../support/outcome.ts";
+
+const MINUTE = 60_000;
+
+async function setUp() {
+  const clock = virtualClock();
+  const store = memory({ clock });
+  const network = faulty(store);
+  const lease = await createLocks(network, { clock }).acquire("x", { ttl: "1m" });
+
+  return {
+    clock,
+    lease,
+    otherProcess: createLocks(store, { clock }).restore({ name: "x", token: lease.token }),
+    async extendUnconfirmed(ttl: string) {
+      network.next("loseReply", { times: Infinity });
+      await clock.runUntilSettled(failsWith("BACKEND", lease.extend(ttl)));
+      network.clear();
+    },
+    async verifiedMinutes() {
+      expect(await lease.verify()).toBe(true);
+      return Math.round(lease.remaining() / MINUTE);
+    },
+  };
+}
+
+test("verify adopts another process's extension", async () => {
+  const { otherProcess, verifiedMinutes } = await setUp();
+  await otherProcess.extend("5m");
+  expect(await verifiedMinutes()).toBe(5);
+});
+
+test("verify ignores the lease's unconfirmed extension, even after a shorter one is confirmed", async () => {
+  const { lease, extendUnconfirmed, verifiedMinutes } = await setUp();
+  await extendUnconfirmed("5m");
+  expect(await verifiedMinutes()).toBe(1);
+
+  await lease.extend("2m");
+  expect(await verifiedMinutes()).toBe(2);
+});
+
+test("verify adopts an expiry that is too late to come from the unconfirmed extension", async () => {
+  const { otherProcess, extendUnconfirmed, verifiedMinutes } = await setUp();
+  await extendUnconfirmed("5m");
+  await otherProcess.extend("10m");
+  expect(await verifiedMinutes()).toBe(10);
+});
+
+test("verify adopts any expiry again once the extension has been repeated", async () => {
+  const { clock, lease, otherProcess, extendUnconfirmed, verifiedMinutes } = await setUp();
+  await extendUnconfirmed("5m");
+  await lease.extend("5m");
+
+  await clock.advance(3 * MINUTE);
+  await otherProcess.extend("5m");
+  expect(await verifiedMinutes()).toBe(5);
+});
+
+test("verify notices a loss while an extension is unconfirmed", async () => {
+  const { lease, otherProcess, extendUnconfirmed } = await setUp();
+  await extendUnconfirmed("5m");
+  await otherProcess.release();
+  expect(await lease.verify()).toBe(false);
+});
