@@ -34,7 +34,8 @@ function pgPool(driver: typeof pg, url: string, timeout: number): Pool {
 }
 
 function postgresJsPool(driver: typeof postgres, url: string, timeout: number): Pool {
-  const client = driver(url, {
+  let canceledWaits = 0;
+  const sql = driver(url, {
     max: CONNECTIONS,
     connect_timeout: timeout / 1000,
     query_timeout: timeout / 1000,
@@ -45,10 +46,23 @@ function postgresJsPool(driver: typeof postgres, url: string, timeout: number): 
     // Some versions of PgBouncer and Supavisor lose the responses to pipelined statements.
     max_pipeline: 1,
     // By default, notices go to stdout, where scripts read the token.
-    onnotice: () => {},
+    onnotice({ routine, severity }) {
+      // Unlike the message, these are not translated.
+      if (routine === "SyncRepWaitForLSN" && severity === "WARNING") canceledWaits++;
+    },
     connection: { application_name: "holdfast" },
   });
-  return { client, query: async (text, values) => client.unsafe(text, values), end: () => client.end({ timeout: 0 }) };
+
+  // `query_timeout` cancels a commit's wait for a synchronous standby, and the statement then succeeds with a warning.
+  // A warning does not name its statement, so all that are in flight fail.
+  async function unsafe(text: string, values?: string[]): Promise<unknown[]> {
+    const before = canceledWaits;
+    const rows = await sql.unsafe(text, values);
+    if (canceledWaits > before) throw new Error("the synchronous standby did not confirm a commit");
+    return rows;
+  }
+
+  return { client: { ...sql, unsafe }, query: unsafe, end: () => sql.end({ timeout: 0 }) };
 }
 
 /**

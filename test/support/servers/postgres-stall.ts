@@ -1,6 +1,6 @@
 import type { Pool } from "pg";
 import { onTestFinished } from "vitest";
-import { until } from "../../../support/until.ts";
+import { until } from "../until.ts";
 
 /** Makes commits wait for a synchronous standby that is down, until the returned function is called or the test ends. */
 export async function hangCommits(admin: Pool): Promise<() => Promise<void>> {
