@@ -3,7 +3,7 @@ import type { Lease, LockEvent } from "holdfast";
 import { DAY } from "../../src/core/duration.ts";
 import { durationOption, parseMilliseconds } from "../durations.ts";
 import { bySignal, CliError, EXIT, type Exit, usage } from "../exits.ts";
-import { escapeControls, formatDuration, warn } from "../output.ts";
+import { escapeControls, formatDuration, redactUsageError, warn } from "../output.ts";
 import { releaseUnused } from "../release.ts";
 import type { GlobalOptions, Session, SharingFlags } from "../session.ts";
 import { inSession, sharing, warnIfShort } from "../session.ts";
@@ -134,7 +134,8 @@ async function runIn(session: Session, name: string, command: string[], options:
     if (error.syscall?.startsWith("spawn") !== true) throw error;
     const missing = error.code === "ENOENT";
     const text = missing ? "command not found" : `cannot be executed (${error.code})`;
-    throw new CliError(missing ? EXIT.notFound : EXIT.notExecutable, `${escapeControls(command[0] ?? "")}: ${text}`);
+    const program = redactUsageError(escapeControls(command[0] ?? ""));
+    throw new CliError(missing ? EXIT.notFound : EXIT.notExecutable, `${program}: ${text}`);
   });
 
   return reportEnd(session, name, ended);

@@ -21,6 +21,8 @@ export function mistypedAddresses(scheme: string): Record<string, string> {
     "one slash": url.replace("//", "/"),
     "no host": `${scheme}://app:${password}`,
     "libpq keywords": `host=db.invalid user=app password=${password}`,
+    "libpq with spaces": `host = db.invalid password = ${password}`,
+    JSON: JSON.stringify({ username: "app", password }),
     JDBC: `jdbc:${scheme}://${HOST}/app?user=app&password=${password}`,
     ".NET": `${scheme}:7599,password=${password}=,ssl=True`,
     ".NET with a scheme": `${scheme}://db.invalid,password=${password},ssl=True`,

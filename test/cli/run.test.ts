@@ -139,6 +139,8 @@ test.concurrent("a missing command exits with 127 and a non-executable one with 
   chmodSync(file, 0o644);
   const missing = await holdfast(["run", name, ...HERE, "--", "no such command; true"]);
   expect(missing).toMatchObject({ code: 127, stderr: "holdfast: no such command; true: command not found\n" });
+  const assignment = await holdfast(["run", name, ...HERE, "--", "PGPASSWORD=Made7up", "true"]);
+  expect(assignment.stderr).toBe("holdfast: PGPASSWORD=<secret>: command not found\n");
   expect((await holdfast(["run", name, ...HERE, "--", file])).code).toBe(126);
   await expectFree(name);
 });
