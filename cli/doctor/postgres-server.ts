@@ -11,8 +11,10 @@ export interface ServerState {
   fsync: boolean;
   /** The number of connected physical standbys. */
   standbys: number;
-  /** Whether any standby or logical subscriber is connected. */
-  is_replicating: boolean;
+  /** The number of connected standbys and logical subscribers. */
+  receivers: number;
+  /** The value of `synchronous_standby_names`. */
+  standby_names: string;
   /** Whether an acquisition waits for a standby. holdfast overrides `synchronous_commit = off`, but not `local`. */
   is_synchronous: boolean;
   isolation: string;
@@ -30,7 +32,8 @@ const STATE = `SELECT current_setting('server_version') AS version,
   current_setting('fsync')::bool AS fsync,
   (SELECT count(*)::int FROM pg_stat_replication AS sender WHERE NOT EXISTS
     (SELECT FROM pg_replication_slots WHERE active_pid = sender.pid AND slot_type = 'logical')) AS standbys,
-  EXISTS (SELECT FROM pg_stat_replication) AS is_replicating,
+  (SELECT count(*)::int FROM pg_stat_replication) AS receivers,
+  current_setting('synchronous_standby_names') AS standby_names,
   current_setting('synchronous_standby_names') <> '' AND current_setting('synchronous_commit') <> 'local' AS is_synchronous,
   current_setting('default_transaction_isolation') AS isolation,
   (SELECT count(*)::int FROM pg_stat_activity WHERE datid IS NOT NULL AND usesysid IS NOT NULL) AS connections,
@@ -96,10 +99,11 @@ function persistence({ fsync }: ServerState): Finding {
   };
 }
 
-function replicas({ is_standby, standbys, is_replicating, is_synchronous }: ServerState): Finding | undefined {
+function replicas(state: ServerState): Finding | undefined {
+  const { is_standby, standbys, receivers, is_synchronous } = state;
   const check = "replicas";
   if (is_standby) return undefined;
-  if (is_synchronous && !is_replicating) {
+  if (is_synchronous && receivers === 0) {
     return {
       check,
       status: "fail",
@@ -109,13 +113,32 @@ function replicas({ is_standby, standbys, is_replicating, is_synchronous }: Serv
     };
   }
   if (standbys === 0) return { check, status: "ok", found: "no standby is connected" };
-  if (is_synchronous) return { check, status: "ok", found: `${standbys}: acquisitions wait for a synchronous standby` };
+  if (is_synchronous) return synchronousReplicas(state);
   return {
     check,
     status: "warn",
     found: `${standbys}: replication is asynchronous, so a failover can lose a lock and let a second process acquire it`,
     advice:
       "Use guarded transactions or fencing tokens. Alternatively, if all writes on this server may hang while a standby is down, set synchronous_standby_names and synchronous_commit = on",
+  };
+}
+
+/** A commit can skip a standby unless it waits for everything that is listed or connected. */
+function synchronousReplicas({ standbys, receivers, standby_names }: ServerState): Finding {
+  const check = "replicas";
+  // As in "ANY 2 (a, b, c)". A plain list waits for one.
+  const required = Number(/(\d+)\s*\(/.exec(standby_names)?.[1] ?? 1);
+  const candidates = Math.max(receivers, standby_names.split(",").length);
+  if (required >= candidates) {
+    return { check, status: "ok", found: `${standbys}: acquisitions wait for a synchronous standby` };
+  }
+
+  return {
+    check,
+    status: "warn",
+    found: `${standbys}: acquisitions wait for only ${required} of ${candidates} standbys and subscribers, so promoting another one can lose a lock`,
+    advice:
+      "Check that a failover compares the standbys and promotes one that has every commit, or use guarded transactions or fencing tokens",
   };
 }
 
