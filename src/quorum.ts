@@ -35,6 +35,8 @@ export interface QuorumOptions {
    * `LockOptionsError`. Set it to `0` to disable both checks if every server persists all writes (`appendonly yes` and
    * `appendfsync always`). To turn those on without erasing your data, follow "Change a running server" in
    * docs/redis.md.
+   *
+   * The default does not cover a longer TTL that a holder passes to `extend`.
    * @default the TTL of the call
    */
   maxTtl?: Duration | undefined;
