@@ -16,7 +16,7 @@ const MARKER = ["PUBLISH", "holdfast:replicas", ""];
 const PROXIED = "a proxy sends WAIT over a different connection than the write, so it confirms nothing";
 const DIRECT = 'Connect directly to a single primary or through Sentinel, or remove "replicas"';
 const CHECK_REPLICAS =
-  'Check that all replicas are connected and keeping up. After a failover, add a replica or decrease "replicas"';
+  'Check that all replicas are connected and keeping up, including the old primary after a failover. Keep "replicas" at your number of replicas, because a lower one can admit a second holder';
 
 /** The reply to HELLO is a list in RESP2 and a map in RESP3. */
 function fieldsOf(hello: unknown): { id?: unknown; mode?: unknown; role?: unknown } {

@@ -9,7 +9,7 @@ const PAGE = "docs/redis-failovers.md";
 
 /** Runs the example against the Sentinel on this port. */
 async function runExample(port: number): Promise<Locks> {
-  const local = findSample(PAGE, 'replicas: "all"')
+  const local = findSample(PAGE, "replicas: 2")
     .replace(/^import .*$/gm, "")
     .replace('"mymaster"', '"it"')
     .replace('"sentinel.internal", port: 26379', `"127.0.0.1", port: ${port}`);
@@ -24,17 +24,17 @@ async function runExample(port: number): Promise<Locks> {
   return locks;
 }
 
-test("the replicas example grants only confirmed locks, and keeps working after the primary dies", async () => {
-  const deployment = await startDeployment(1);
+test("the replicas example grants only confirmed locks, and keeps them through a failover", async () => {
+  const deployment = await startDeployment(2);
   onTestFinished(() => deployment.stop());
   await deployment.untilInSync();
   const locks = await runExample(deployment.sentinelPort);
   const lease = await locks.acquire("confirmed", { ttl: "10m", wait: "1m" });
 
   deployment.stall();
-  await expect(locks.tryAcquire("unconfirmed")).rejects.toThrow(/only 0 of 1 required replicas/);
+  await expect(locks.tryAcquire("unconfirmed")).rejects.toThrow(/only 0 of 2 required replicas/);
 
-  await deployment.crash(200);
+  await deployment.failOver();
   await locks.request("new", { wait: "1m" }, () => lease.extend());
   const other = await runExample(deployment.sentinelPort);
   expect(await other.tryAcquire("confirmed")).toBeNull();

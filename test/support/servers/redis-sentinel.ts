@@ -2,10 +2,21 @@ import { findPrivateRedis } from "../install/redis.ts";
 import type { RedisServer } from "./redis.ts";
 import { spawnRedis } from "./redis-process.ts";
 
+interface SentinelOptions {
+  /** How many Sentinels must agree that the primary is down. */
+  quorum?: number;
+  /** More lines of its configuration, without the leading "sentinel". */
+  settings?: string[];
+}
+
 /** Starts a Sentinel that monitors this server under the name `it`. */
-export async function startSentinel({ host, port }: Pick<RedisServer, "host" | "port">): Promise<RedisServer> {
+export async function startSentinel(
+  { host, port }: Pick<RedisServer, "host" | "port">,
+  { quorum = 1, settings = [] }: SentinelOptions = {},
+): Promise<RedisServer> {
   const source = await findPrivateRedis();
   if (source.kind === "docker") throw new Error("a sentinel needs redis-server on PATH");
 
-  return spawnRedis(source.path, { config: `sentinel monitor it ${host} ${port} 1\n`, args: ["--sentinel"] });
+  const config = [`monitor it ${host} ${port} ${quorum}`, ...settings].map((line) => `sentinel ${line}\n`).join("");
+  return spawnRedis(source.path, { config, args: ["--sentinel"] });
 }

@@ -1,0 +1,186 @@
+/** Follows the procedures for a number of replicas in docs/redis-operations.md, in the order of their steps. */
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Redis } from "ioredis";
+import type { TestContext } from "vitest";
+import { ioredis } from "../../../adapters/ioredis.ts";
+import { createLocks, isLockError, type Locks, type SerializedLease } from "../../../src/index.ts";
+import { inlineCode, read, sectionUnder } from "../../support/docs/markdown.ts";
+import { untilInfo } from "../../support/failover/planned.ts";
+import { sendOnce } from "../../support/redis/resp.ts";
+import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
+import { untilReplicating } from "../../support/servers/redis-replica.ts";
+import { startSentinel } from "../../support/servers/redis-sentinel.ts";
+import { until } from "../../support/until.ts";
+
+const DURABLE = ["--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", "0"];
+
+type Server = RedisServer & { dir: string };
+
+export function stepsOf(procedure: string): string[] {
+  const steps = sectionUnder(read("docs/redis-operations.md"), procedure).match(/(?<=^\d\. ).*/gm);
+  if (!steps) throw new Error(`"${procedure}" has no steps`);
+  return steps;
+}
+
+/** Runs a primary, two replicas and a Sentinel, which have application data and a held lock. */
+export class Operator {
+  /** The steps after which a lock was granted although a replica lacked it. */
+  readonly #unsafeSteps: string[] = [];
+  readonly #context: TestContext;
+  /** The application's value of `replicas`. */
+  #number = 2;
+  #primary!: Server;
+  #replicas: Server[] = [];
+  #sentinel!: RedisServer;
+  #lease!: SerializedLease;
+  readonly #restartedPorts = new Set<number>();
+
+  private constructor(context: TestContext) {
+    this.#context = context;
+  }
+
+  static async start(context: TestContext): Promise<Operator> {
+    const operator = new Operator(context);
+    operator.#primary = await operator.#startServer();
+    await operator.#addReplica();
+    await operator.#addReplica();
+
+    operator.#sentinel = await startSentinel(operator.#primary, { settings: ["down-after-milliseconds it 10000"] });
+    context.onTestFinished(operator.#sentinel.stop);
+    await untilInfo(operator.#sentinel, /slaves=2/);
+
+    await sendOnce(operator.#primary.url, "SET", "order", "paid");
+    operator.#lease = await operator.#withLocks(async (locks) => (await locks.acquire("held")).handOver());
+    return operator;
+  }
+
+  async follow(steps: string[]): Promise<void> {
+    for (const step of steps) {
+      await this.#perform(step);
+      if (await this.grantsWithoutOneReplica("600ms")) this.#unsafeSteps.push(step);
+    }
+  }
+
+  /** Kills a server for good. If it was the primary, waits for Sentinel to replace it. */
+  async lose(role: "primary" | "replica"): Promise<void> {
+    if (role === "replica") return this.#replicas.shift()?.kill("SIGKILL");
+
+    await this.#primary.kill("SIGKILL");
+    await this.#untilPromoted();
+    await this.#untilInSync();
+  }
+
+  /** Expects that no step was unsafe, that locks work, and that the data and the held lock are still there. */
+  async expectSuccess(): Promise<void> {
+    const { expect } = this.#context;
+    expect(this.#unsafeSteps).toEqual([]);
+
+    await this.#withLocks(async (locks) => {
+      await locks.request("new", () => locks.restore(this.#lease).extend());
+      expect(await locks.tryAcquire("held")).toBeNull();
+    });
+    expect(await sendOnce(this.#primary.url, "GET", "order")).toBe("paid");
+
+    const known = (await sendOnce(this.#sentinel.url, "SENTINEL", "REPLICAS", "it")).match(/127\.0\.0\.1:\d+/g) ?? [];
+    expect(this.#replicas.map(({ host, port }) => `${host}:${port}`)).toEqual(expect.arrayContaining(known));
+  }
+
+  /** A step's first word says what to do. */
+  #perform(step: string): unknown {
+    const actions: Record<string, () => unknown> = {
+      Raise: () => this.#number++,
+      Lower: () => this.#number--,
+      Start: () => this.#addReplica(),
+      Shut: () => this.#replicas.shift()?.stop(),
+      Restart: () => this.#restartReplicas(),
+      Wait: () => this.#untilInSync(),
+      Run: () => this.#runOnSentinel(inlineCode(step, "SENTINEL")),
+      Fail: () => this.follow(stepsOf("Fail over")),
+    };
+
+    const action = actions[/\w+/.exec(step)?.[0] ?? ""];
+    if (!action) throw new Error(`no action for the step: ${step}`);
+    return action();
+  }
+
+  /** Starts the first primary or a replica, with the port and the data of `previous`. */
+  async #startServer(previous?: Server): Promise<Server> {
+    const dir = previous?.dir ?? (await mkdtemp(join(tmpdir(), "holdfast-operator-")));
+    const role = this.#primary ? ["--replicaof", this.#primary.host, `${this.#primary.port}`] : [];
+
+    const server = await startRedis({ dir, port: previous?.port, args: [...DURABLE, ...role] });
+    this.#context.onTestFinished(() => server.stop().then(() => rm(dir, { recursive: true, force: true })));
+    return { ...server, dir };
+  }
+
+  async #addReplica(): Promise<void> {
+    this.#replicas.push(await this.#startServer());
+    await this.#untilInSync();
+  }
+
+  async #restartReplicas(): Promise<void> {
+    for (const [index, replica] of this.#replicas.entries()) {
+      if (this.#restartedPorts.has(replica.port)) continue;
+      this.#restartedPorts.add(replica.port);
+
+      await replica.stop();
+      this.#replicas[index] = await this.#startServer(replica);
+      await this.#untilInSync();
+    }
+  }
+
+  #untilInSync(): Promise<void> {
+    return untilReplicating(this.#primary, this.#replicas.length);
+  }
+
+  async #runOnSentinel(command: string): Promise<void> {
+    const words = command.replace("mymaster", "it").split(" ");
+    const isAccepted = async () => /^(OK|1)$/.test(await sendOnce(this.#sentinel.url, ...words));
+    await until(isAccepted, `Sentinel refused ${command}`);
+    if (!words.includes("FAILOVER")) return;
+
+    const oldPrimary = this.#primary;
+    await this.#untilPromoted();
+    this.#replicas.push(oldPrimary);
+  }
+
+  #untilPromoted(): Promise<void> {
+    return until(async () => {
+      const info = await sendOnce(this.#sentinel.url, "INFO", "sentinel");
+      const promoted = this.#replicas.find(({ port }) => info.includes(`:${port},`));
+      if (!promoted) return false;
+
+      this.#primary = promoted;
+      this.#replicas = this.#replicas.filter((replica) => replica !== promoted);
+      return true;
+    }, "Sentinel did not promote a replica");
+  }
+
+  /** Pauses one replica. If a lock is still granted, promoting that replica would admit a second holder. */
+  async grantsWithoutOneReplica(wait: string): Promise<boolean> {
+    const paused = this.#replicas.at(-1) as Server;
+    await paused.kill("SIGSTOP");
+    try {
+      return await this.#withLocks((locks) => locks.request(crypto.randomUUID(), { wait }, () => true));
+    } catch (error) {
+      if (!isLockError(error, "BACKEND")) throw error;
+      return false;
+    } finally {
+      await paused.kill("SIGCONT");
+    }
+  }
+
+  /** Connects as a process that has just been deployed with the current number. */
+  async #withLocks<T>(use: (locks: Locks) => Promise<T>): Promise<T> {
+    const redis = new Redis(this.#primary.url).on("error", () => {});
+    const locks = createLocks(ioredis(redis, { replicas: this.#number }), { ttl: "10m", wait: "1m" });
+    try {
+      return await use(locks);
+    } finally {
+      await locks.close();
+      redis.disconnect();
+    }
+  }
+}
