@@ -19,9 +19,11 @@ function couldBeConfirmed(client: string, period: Period, { settings, timeline }
   if (isQuorum) return reachableFrom(client).length >= copies;
 
   const primaries = reachableFrom(client).filter((server) => !timeline.wasReplica(server, period));
+  if (primaries.some((primary) => 1 + reachableFrom(primary).length >= copies)) return true;
 
-  // A server that has just been promoted may work alone until it has a replica.
+  // Only one of a pair may work alone, from its promotion until it has a standby.
+  if (servers.length > 2) return false;
   const failovers = timeline.failovers.filter((failover) => overlap(failover, period));
   const promoted = failovers.flatMap(({ promotions }) => promotions.map(({ server }) => server));
-  return primaries.some((primary) => promoted.includes(primary) || 1 + reachableFrom(primary).length >= copies);
+  return primaries.some((primary) => promoted.includes(primary));
 }

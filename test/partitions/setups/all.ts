@@ -5,7 +5,7 @@ import { cluster, quorum, sentinel, upstash } from "./redis.ts";
 import type { Setup } from "./setup.ts";
 
 export const SETUPS: Record<string, Setup> = {
-  sentinel: sentinel("all"),
+  sentinel: sentinel(2),
   quorum3: quorum(3),
   quorum5: quorum(5),
   upstash: upstash(),

@@ -41,7 +41,7 @@ export async function connectToServer(client: Host, server: Host): Promise<Trans
   return nodeRedis(redis);
 }
 
-export async function connectToSentinels(client: Host, servers: Host[], replicas: "all" | 0): Promise<Transport> {
+export async function connectToSentinels(client: Host, servers: Host[], replicas: number): Promise<Transport> {
   const sentinels = nodesOf(servers, SENTINEL_PORT);
   if (client !== NODE_REDIS_CLIENT) {
     const { Redis, ioredis } = await loadIoredis();
