@@ -17,7 +17,8 @@ function setUp(): {
   const sent: string[] = [];
 
   const services: Services = {
-    locks: createLocks(memory()),
+    // Waiters poll, as they do in the Worker on Upstash.
+    locks: createLocks(memory({ wakeups: false })),
     grants: {
       read: async (account) => stored.get(account) ?? null,
       async replace(account, old, next) {

@@ -18,13 +18,12 @@ async function inVirtualTime(run: () => Promise<void>): Promise<void> {
   await running;
 }
 
-for (const fair of [false, true]) {
-  const store = memory();
-  conformance({
-    test: (name, run) => test(fair ? `fair, ${name}` : name, () => inVirtualTime(run)),
-    transport: () => store,
-    fair,
-  });
+for (const wakeups of [true, false]) {
+  for (const fair of [false, true]) {
+    const store = memory({ wakeups });
+    const variant = `${wakeups ? "" : "polling, "}${fair ? "fair, " : ""}`;
+    conformance({ test: (name, run) => test(variant + name, () => inVirtualTime(run)), transport: () => store, fair });
+  }
 }
 
 test.each<[string, Wakeups["listen"], RegExp]>([

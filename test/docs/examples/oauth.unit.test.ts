@@ -25,7 +25,7 @@ interface Tokens {
 /** One account, a provider that accepts each refresh token once, and any number of processes. */
 class Deployment {
   readonly clock = virtualClock();
-  readonly store = memory({ clock: this.clock });
+  readonly store = memory({ clock: this.clock, wakeups: false });
   readonly backend = faulty(this.store);
   /** The refresh token in the database. */
   stored: string | null = "r";
@@ -240,7 +240,7 @@ describe("the example for cookies", () => {
   const refreshCookie = load<(services: object, token: string) => Promise<object>>("cookie.ts", "refreshCookie", {});
 
   test("refreshes each device's token once, and gives a device only its own", async () => {
-    const locks: Locks = createLocks(memory());
+    const locks: Locks = createLocks(memory({ wakeups: false }));
     const askProvider = vi.fn(async (token: string) => ({ refresh_token: `${token}+` }));
     const refreshWith = (refreshToken: string) =>
       refreshCookie({ ...cipherWith("key"), locks, askProvider }, refreshToken);

@@ -193,7 +193,7 @@ describe("the Hono Worker", () => {
 
   /** Loads the Worker on `memory()`, with work that only takes a moment. */
   function loadWorker(): Worker {
-    const backend = memory();
+    const backend = memory({ wakeups: false });
     const modules = {
       hono: { Hono },
       holdfast: { createLocks },

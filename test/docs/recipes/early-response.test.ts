@@ -4,7 +4,7 @@ import { createLocks } from "../../../src/index.ts";
 import { sampleExports } from "../../support/docs/samples.ts";
 
 test("the Worker that releases in the background responds while the lock is still held", async () => {
-  const store = memory();
+  const store = memory({ wakeups: false });
   let resume = () => {};
   let paused: Promise<void> | undefined;
   const syncInventory = async () => {
