@@ -30,6 +30,7 @@ export function exampleFiles(folder: string = join(root, "examples")): Map<strin
 /** Where the site has a path of the repository, relative to docs. Undefined if the site does not have it. */
 export function onSite(path: string): string | undefined {
   if (path.startsWith("docs/")) return path.slice("docs/".length);
+  if (path === "README.md#usage") return "examples/usage.md";
   const [, name, file = "README.md"] = /^examples\/([^/#]+)(?:\/([^#]+))?/.exec(path) ?? [];
   if (!name) return undefined;
   const page = `examples/${name === "README.md" ? "index" : name}.md`;
@@ -44,6 +45,15 @@ function readmeOf(folder: string): string {
   });
 }
 
+/** The Usage section of the project's README, as a page of its own. */
+function usagePage(): string {
+  const section = readmeOf(".")
+    .split(/^(?=## )/m)
+    .find((text) => text.startsWith("## Usage\n"));
+  if (!section) throw new Error('README.md has no "Usage" section. Restore it, or update the links to it.');
+  return section.replace(/^#/gm, "");
+}
+
 function listing(name: string, file: string): string {
   const language = posix.extname(file).slice(1).replace("mjs", "js") || "text";
   const fence = "````";
@@ -52,7 +62,10 @@ function listing(name: string, file: string): string {
 
 /** The Markdown of each page, by its name in docs/examples. */
 export function examplePages(): Map<string, string> {
-  const pages = new Map([["index", readmeOf("examples")]]);
+  const pages = new Map([
+    ["index", readmeOf("examples")],
+    ["usage", usagePage()],
+  ]);
   for (const [name, files] of exampleFiles()) {
     pages.set(
       name,

@@ -56,7 +56,7 @@ test("an example's local secrets and generated files are not published", () => {
 });
 
 test("links to the examples and their files stay on the site", () => {
-  const examples = ["index", ...exampleFiles().keys()].map((name) => `docs/examples/${name}.md`);
+  const examples = ["index", "usage", ...exampleFiles().keys()].map((name) => `docs/examples/${name}.md`);
   for (const path of [...examples, ...manual.map(({ path }) => path)]) {
     expect(built(path), path).not.toContain("/blob/HEAD/examples");
   }
@@ -71,6 +71,11 @@ test("links to the examples and their files stay on the site", () => {
       if (hash) expect(built(target), path).toContain(` id="${hash.slice(1)}"`);
     }
   }
+});
+
+test.each(["docs/index.md", "docs/getting-started.md"])("%s leads to the README's usage on the site", (path) => {
+  expect(built(path)).toContain(`href="${BASE}examples/usage.html"`);
+  expect(built("docs/examples/usage.md")).toContain(' id="common-tasks"');
 });
 
 test("the site serves llms.txt and the Markdown that it links to", () => {

@@ -28,7 +28,12 @@ export class SimulatedApp {
   readonly instances: Instance[] = [];
   /** The type of each event that an instance has reported. */
   readonly events: string[] = [];
-  readonly #redis = faulty(memory({ clock: this.clock }));
+  readonly #redis: ReturnType<typeof faulty>;
+
+  /** Pass `wakeups: false` for an example that runs on a backend whose waiters poll. */
+  constructor({ wakeups }: { wakeups?: boolean } = {}) {
+    this.#redis = faulty(memory({ clock: this.clock, wakeups }));
+  }
 
   get states(): unknown[] {
     return this.instances.map(({ state }) => state);

@@ -1,0 +1,175 @@
+/** Runs the README's usage samples and common tasks with slow work, a failure and a deploy. */
+import { describe, expect, test } from "vitest";
+import { respond } from "../../../src/respond.ts";
+import { inlineCode, read, tableUnder } from "../../support/docs/markdown.ts";
+import { sampleBody } from "../../support/docs/samples.ts";
+import { type Instance, SimulatedApp } from "../../support/docs/simulated-app.ts";
+
+const MINUTE = 60_000;
+const WORK_SECONDS = 20;
+
+const sample = (part: string): string => sampleBody("README.md", part);
+
+/** The code in the row of "Common tasks" that links to `target`. */
+function task(target: string, part = "{"): string {
+  const [, use = ""] = tableUnder(read("README.md"), "Common tasks").find(([to]) => to?.includes(`${target})`)) ?? [];
+  return inlineCode(use, part);
+}
+
+const requestWith = (options: string): string => `await locks.request("x", ${options}, callback);`;
+const flightWith = (options: string): string => `await singleFlight(locks, "x", ${options}, callback);`;
+
+/** What happens to the first run of the work, halfway through. */
+const MISHAPS: Record<string, (instance: Instance) => unknown> = {
+  "slow work": () => {},
+  "a failure": () => Promise.reject(new Error("the work failed")),
+  "a crash": (instance) => {
+    instance.kill();
+    throw new Error("the process is gone");
+  },
+  "a deploy": (instance) => instance.close(),
+};
+
+describe.each([
+  ["notified", true],
+  ["polling", false],
+])("with %s waiters", (_, wakeups) => {
+  describe.each(Object.entries(MISHAPS))("and %s", (mishapName, mishap) => {
+    const lostRuns = mishapName === "slow work" ? 0 : 1;
+
+    /** Starts one instance per second, and counts the runs of their work. */
+    async function runAll(programs: string[]) {
+      const app = new SimulatedApp({ wakeups });
+      const runs = { begun: 0, finished: 0, mostAtOnce: 0 };
+      let running = 0;
+
+      async function work(instance: Instance, signal: AbortSignal): Promise<void> {
+        const isFirst = ++runs.begun === 1;
+        runs.mostAtOnce = Math.max(runs.mostAtOnce, ++running);
+        const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
+        try {
+          await app.sleep(WORK_SECONDS * 500);
+          if (isFirst) await mishap(instance);
+          await Promise.race([app.sleep(WORK_SECONDS * 500), aborted]);
+          signal.throwIfAborted();
+          runs.finished++;
+        } finally {
+          running--;
+        }
+      }
+
+      for (const program of programs) {
+        app.start(1, program, (instance) => ({
+          respond,
+          callback: ({ signal }: { signal: AbortSignal }) => work(instance, signal),
+        }));
+        await app.clock.advance(1000);
+      }
+      await app.clock.advance(5 * MINUTE);
+
+      expect(app.states.slice(lostRuns)).toEqual(programs.slice(lostRuns).map(() => "ended"));
+      return runs;
+    }
+
+    test("a cron job starts once, even on instances that are late", async () => {
+      const runs = await runAll(Array(45).fill(requestWith(task("cron-jobs.md"))));
+
+      expect(runs.begun).toBe(1);
+    });
+
+    test("a webhook succeeds once", async () => {
+      const runs = await runAll(Array(30).fill(flightWith(task("#send-an-email-once"))));
+
+      expect(runs).toEqual({ begun: 1 + lostRuns, finished: 1, mostAtOnce: 1 });
+    });
+
+    test("a shared result is computed once", async () => {
+      const program = `const fetchRates = (_, lease) => callback(lease); ${sample("fetchRates")}`;
+
+      expect(await runAll(Array(5).fill(program))).toEqual({ begun: 1 + lostRuns, finished: 1, mostAtOnce: 1 });
+    });
+
+    test("the triggers during a run share one more run", async () => {
+      const runs = await runAll(Array(5).fill(flightWith(task("the-last-trigger"))));
+
+      expect(runs).toEqual({ begun: 2, finished: 2 - lostRuns, mostAtOnce: 1 });
+    });
+
+    test("five of twenty callers run at a time", async () => {
+      const runs = await runAll(Array(20).fill(requestWith(task("#semaphores"))));
+
+      expect(runs).toEqual({ begun: 20, finished: 20 - lostRuns, mostAtOnce: 5 });
+    });
+
+    test("readers run together, but not with the writer", async () => {
+      const reader = requestWith(task("#read-write-locks"));
+      const writer = reader.replace('mode: "shared",', "");
+
+      expect(await runAll([reader, reader, writer])).toEqual({ begun: 3, finished: 3 - lostRuns, mostAtOnce: 2 });
+    });
+
+    test("transfers in both directions take turns", async () => {
+      const transfers = ["ab", "ba", "ab", "ba"].map(
+        (accounts) => `const [from, to] = "${accounts}"; await ${task("#multi-key-locks")};`,
+      );
+
+      expect(await runAll(transfers)).toEqual({ begun: 4, finished: 4 - lostRuns, mostAtOnce: 1 });
+    });
+
+    test("streamed responses take turns", async () => {
+      const stream =
+        "(lease) => new Response(new ReadableStream({ pull: (body) => callback(lease).then(() => body.close()) }))";
+      const program = `const name = "x"; await (await ${task("streaming.md").replace("callback", stream)}).text();`;
+
+      expect(await runAll(Array(3).fill(program))).toEqual({ begun: 3, finished: 3 - lostRuns, mostAtOnce: 1 });
+    });
+  });
+
+  test.each(["hang", "fail"] as const)("a busy lock gives 409, and requests that %s give 503", async (fault) => {
+    const app = new SimulatedApp({ wakeups });
+    const rebuild = () =>
+      app.run(`${sample("isLockError")} return status;`, { rebuildCache: () => app.sleep(8000) }, 5001);
+
+    const [first, second] = [await rebuild(), await rebuild()];
+    app.outage(MINUTE, fault);
+    const third = await rebuild();
+
+    expect([first.value, second.value, third.value]).toEqual([200, 409, 503]);
+  });
+
+  test("a long job keeps its lock for an hour", async () => {
+    const app = new SimulatedApp({ wakeups });
+    const job = { batches: [1, 2], importBatch: () => app.sleep(30 * MINUTE) };
+
+    await app.run(sample("importBatch"), job, 59 * MINUTE);
+    await app.run(sample("importBatch"), job, 2 * MINUTE);
+
+    expect(app.states).toEqual(["ended", "ended"]);
+  });
+
+  test("a lock outlives the deploys between its requests", async () => {
+    const app = new SimulatedApp({ wakeups });
+    const [first, later, last] = sample("handOver").split(/^(?=const restored|await locks\.restore)/m);
+    const shutDown = sample("locks.close(");
+    const isHeld = async () => (await app.run('return (await locks.query("draft:7")).held;')).value;
+
+    const { value: saved } = await app.run(`${first} ${shutDown} return saved;`, {}, 1.5 * MINUTE);
+    await app.run(`${later} ${shutDown}`, { saved }, 1.5 * MINUTE);
+    expect(await isHeld()).toBe(true);
+
+    await app.run(`${last}`, { saved });
+    expect(await isHeld()).toBe(false);
+  });
+
+  test("a query names the holder, and nobody after its deploy", async () => {
+    const app = new SimulatedApp({ wakeups });
+    const owner = async () => await app.run(`return ${task("from-code", "query")};`, { name: "x" });
+
+    const holder = await app.run('await locks.acquire("x", { owner: "web-1" });');
+    expect(await owner()).toMatchObject({ value: "web-1" });
+
+    holder.close();
+    await app.clock.advance(1);
+    expect(await owner()).toMatchObject({ state: "ended", value: undefined });
+  });
+});
