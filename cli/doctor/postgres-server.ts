@@ -11,7 +11,7 @@ export interface ServerState {
   fsync: boolean;
   /** The number of connected physical standbys. */
   standbys: number;
-  /** The number of connected standbys and logical subscribers. */
+  /** The number of connected standbys, plus the logical subscribers that can confirm a commit. */
   receivers: number;
   /** The value of `synchronous_standby_names`. */
   standby_names: string;
@@ -25,14 +25,20 @@ export interface ServerState {
   guarded_for: number | null;
 }
 
+const IS_PHYSICAL =
+  "NOT EXISTS (SELECT FROM pg_replication_slots WHERE active_pid = sender.pid AND slot_type = 'logical')";
+
+/** Compares names, because only privileged roles can read `sync_state`. */
+const MAY_BE_LISTED = `current_setting('synchronous_standby_names')
+  ILIKE ANY (ARRAY['%*%', '%' || nullif(sender.application_name, '') || '%'])`;
+
 // Every guarded transaction holds an advisory lock with this classid.
 const STATE = `SELECT current_setting('server_version') AS version,
   pg_is_in_recovery() AS is_standby,
   current_setting('transaction_read_only')::bool AS is_read_only,
   current_setting('fsync')::bool AS fsync,
-  (SELECT count(*)::int FROM pg_stat_replication AS sender WHERE NOT EXISTS
-    (SELECT FROM pg_replication_slots WHERE active_pid = sender.pid AND slot_type = 'logical')) AS standbys,
-  (SELECT count(*)::int FROM pg_stat_replication) AS receivers,
+  (SELECT count(*)::int FROM pg_stat_replication AS sender WHERE ${IS_PHYSICAL}) AS standbys,
+  (SELECT count(*)::int FROM pg_stat_replication AS sender WHERE ${IS_PHYSICAL} OR ${MAY_BE_LISTED}) AS receivers,
   current_setting('synchronous_standby_names') AS standby_names,
   current_setting('synchronous_standby_names') <> '' AND current_setting('synchronous_commit') <> 'local' AS is_synchronous,
   current_setting('default_transaction_isolation') AS isolation,

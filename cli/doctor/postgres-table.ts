@@ -24,7 +24,8 @@ interface TableState {
 
 /** Whether the table has the policy that `doctor` advises, and no restrictive one that could narrow it. */
 const ALLOWS_EVERY_ROW = `SELECT (bool_and(permissive = 'PERMISSIVE') AND bool_or(
-    cmd = 'ALL' AND qual = 'true' AND coalesce(with_check, 'true') = 'true' AND current_user = ANY (roles))) IS TRUE
+    cmd = 'ALL' AND qual = 'true' AND coalesce(with_check, 'true') = 'true'
+    AND roles && ARRAY(SELECT rolname FROM pg_roles WHERE pg_has_role(oid, 'USAGE')))) IS TRUE
   FROM pg_policies WHERE schemaname = $1::text AND tablename = $2::text`;
 
 // Reads the catalogs, because to_regclass fails without USAGE on the schema. Autovacuum has no role, and is not counted
@@ -115,7 +116,7 @@ function table({ role, is_unlogged, is_published, may_hide_rows, blocking_pids }
     add("warn", "is UNLOGGED, so a crash or a failover loses all locks", advice);
   }
   if (may_hide_rows) {
-    const advice = `If role ${role} may read and change every lock, run CREATE POLICY holdfast ON ${name} TO ${role} USING (true)`;
+    const advice = `If role ${role} may read and change every lock, run CREATE POLICY ${role} ON ${name} TO ${role} USING (true)`;
     add("warn", "has row level security, which can hide locks", advice);
   }
   if (blocking_pids) {
