@@ -1,5 +1,4 @@
 import { database } from "holdfast/database";
-import { Status } from "../../adapters/database/mysql/client.ts";
 import { orUsage, usage } from "../exits.ts";
 import type { MysqlConnection } from "./connection.ts";
 import { loadDriver } from "./drivers.ts";
@@ -23,6 +22,9 @@ interface Session {
 
 /** Two, so that a renewal does not have to wait behind a hung query. */
 const CONNECTIONS = 2;
+
+/** In `serverStatus`. */
+const AUTOCOMMIT_FLAG = 2;
 
 /** Connects with the project's own mysql2. */
 export async function connectMysql(server: Server, timeout: number): Promise<MysqlConnection> {
@@ -52,7 +54,7 @@ export async function connectMysql(server: Server, timeout: number): Promise<Mys
   let startsWithoutAutocommit = false;
   pool.on("connection", (session) => {
     session.query("DO 0", (error, result) => {
-      if (!error) startsWithoutAutocommit = !(result.serverStatus & Status.autocommit);
+      if (!error) startsWithoutAutocommit = !(result.serverStatus & AUTOCOMMIT_FLAG);
     });
     session.query("SET autocommit = 1", () => {});
   });

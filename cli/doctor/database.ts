@@ -1,4 +1,3 @@
-import { Hint } from "../../adapters/database/errors.ts";
 import { adviceFor } from "../connect/advice.ts";
 import { type Server, scrub } from "../connect/servers.ts";
 import { errorText } from "../errors.ts";
@@ -51,6 +50,6 @@ export function otherTable(name: string): Finding {
     check: "locks",
     status: "fail",
     found: `${name} lacks the columns of a lock table`,
-    advice: Hint.otherTable,
+    advice: 'Give the locks another table, with --table and the "table" option',
   };
 }

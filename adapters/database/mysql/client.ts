@@ -37,7 +37,7 @@ const QUERY_TIMEOUT = 10_000;
 const SMALL_STATEMENT = 16_000;
 
 /** The flags in `serverStatus`. */
-export const Status = { inTransaction: 1, autocommit: 2 } as const;
+const Status = { inTransaction: 1, autocommit: 2 } as const;
 
 const OWN_POOL = "Give the locks a pool of their own";
 
