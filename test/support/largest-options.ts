@@ -1,10 +1,10 @@
 // Uses the largest value that each numeric option accepts. It also runs in workerd, so it cannot import Vitest.
-import { atLeast, equal, fails, ok } from "../../../src/conformance/assert.ts";
-import { DAY } from "../../../src/core/duration.ts";
-import { type AcquireOptions, createLocks, type Locks, type Transport } from "../../../src/index.ts";
-import type { Quorum } from "../../../src/quorum.ts";
-import { respond } from "../../../src/respond.ts";
-import { singleFlight } from "../../../src/single-flight.ts";
+import { atLeast, equal, fails, ok } from "../../src/conformance/assert.ts";
+import { DAY } from "../../src/core/duration.ts";
+import { type AcquireOptions, createLocks, type Locks, type Transport } from "../../src/index.ts";
+import type { Quorum } from "../../src/quorum.ts";
+import { respond } from "../../src/respond.ts";
+import { singleFlight } from "../../src/single-flight.ts";
 
 export const HUGE: number = Number.MAX_SAFE_INTEGER;
 

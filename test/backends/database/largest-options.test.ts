@@ -1,11 +1,11 @@
 import { afterAll, test } from "vitest";
 import { database } from "../../../adapters/database.ts";
+import { failuresWithLargestOptions } from "../../support/largest-options.ts";
 import { startMysql } from "../../support/servers/mysql.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { storageFolder } from "../../support/servers/storage-folder.ts";
-import { connect } from "../database/mysql/client.ts";
-import { Clients, POSTGRES, SQLITE } from "../database/support/open.ts";
-import { failuresWithLargestOptions } from "./scenarios.ts";
+import { connect } from "./mysql/client.ts";
+import { Clients, POSTGRES, SQLITE } from "./support/open.ts";
 
 const [postgres, mariadb] = await Promise.all([startPostgres(), startMysql()]);
 const folder = storageFolder();

@@ -5,7 +5,7 @@ import { storageFolder } from "../../support/servers/storage-folder.ts";
 
 const storage = storageFolder();
 const miniflare = startWorkerd({
-  ...workerOf(await bundleWorker({ entryPoints: [`${import.meta.dirname}/worker.ts`] })),
+  ...workerOf(await bundleWorker({ entryPoints: [`${import.meta.dirname}/workers/largest-options.ts`] })),
   durableObjects: { LOCKS: { className: "LocksObject", useSQLite: true } },
   d1Databases: ["DB"],
   resourcePersistencePath: storage.path,

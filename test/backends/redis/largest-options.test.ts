@@ -4,10 +4,10 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
+import { failuresWithLargestOptions, HUGE } from "../../support/largest-options.ts";
 import { CLIENTS, REST } from "../../support/redis/clients.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { overRest } from "../redis/over-rest.ts";
-import { failuresWithLargestOptions, HUGE } from "./scenarios.ts";
+import { overRest } from "./over-rest.ts";
 
 // Private servers, because these keys last for years.
 const servers = await Promise.all([startRedis(), startRedis(), startRedis()]);

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from "vitest";
+import { failuresWithLargestOptions, HUGE } from "../../support/largest-options.ts";
 import { locksOver } from "../../support/stores/store.ts";
-import { connect } from "../mongodb/client.ts";
-import { standalone } from "../mongodb/setup.ts";
-import { failuresWithLargestOptions, HUGE } from "./scenarios.ts";
+import { connect } from "./client.ts";
+import { standalone } from "./setup.ts";
 
 const store = standalone("--setParameter", "ttlMonitorSleepSecs=1");
 
