@@ -17,14 +17,11 @@ interface Driver {
 }
 
 interface Session {
-  query(sql: string, callback: (error: unknown, result: { serverStatus: number }) => void): unknown;
+  query(sql: string, callback: (error: unknown, rows: unknown[]) => void): unknown;
 }
 
 /** Two, so that a renewal does not have to wait behind a hung query. */
 const CONNECTIONS = 2;
-
-/** In `serverStatus`. */
-const AUTOCOMMIT_FLAG = 2;
 
 /** Connects with the project's own mysql2. */
 export async function connectMysql(server: Server, timeout: number): Promise<MysqlConnection> {
@@ -53,8 +50,8 @@ export async function connectMysql(server: Server, timeout: number): Promise<Mys
   // statements fail, the one that is queued behind them reports why.
   let startsWithoutAutocommit = false;
   pool.on("connection", (session) => {
-    session.query("DO 0", (error, result) => {
-      if (!error) startsWithoutAutocommit = !(result.serverStatus & AUTOCOMMIT_FLAG);
+    session.query("SELECT 1 FROM DUAL WHERE @@autocommit = 0", (error, rows) => {
+      if (!error) startsWithoutAutocommit = rows.length > 0;
     });
     session.query("SET autocommit = 1", () => {});
   });

@@ -20,6 +20,8 @@ export interface Driver {
 export interface Session {
   /** Whether nobody else can have used it since it was released with `isClean`. False is always safe. */
   isUntouched: boolean;
+  /** Whether it has ever been released with `isClean`. False is always safe. */
+  hasBeenClean: boolean;
   /** Sends the SQL unchanged. A server's error must have its `sqlState`, and its name as `code`, such as ER_DUP_ENTRY. */
   send(sql: string): Promise<Result>;
   release(state: { isClean: boolean }): void;
@@ -92,12 +94,21 @@ function send(session: Session, sql: string): Promise<Result> {
 /** In a transaction, a rollback would undo an acquisition, and a paused process would keep the row locked. */
 async function checkSession(session: Session): Promise<void> {
   const { serverStatus } = Object(await send(session, "DO 0"));
-  if (!(serverStatus & Status.autocommit)) {
+  if (!(await hasAutocommit(session, serverStatus))) {
     throw unusable("autocommit is off on this connection", `${OWN_POOL}, with "SET autocommit = 1" on each connection`);
   }
   if (serverStatus & Status.inTransaction) {
     throw unusable("a connection was returned to the pool with an open transaction", OWN_POOL);
   }
+}
+
+/** MySQL sets the flag on a new connection even if autocommit is off by default. It only reflects later changes. */
+async function hasAutocommit(session: Session, serverStatus: number): Promise<boolean> {
+  if (!(serverStatus & Status.autocommit)) return false;
+  if (session.hasBeenClean) return true;
+
+  const [{ value }] = (await send(session, "SELECT @@autocommit AS value LIMIT 1")) as [{ value: string }];
+  return isOn(value);
 }
 
 /** The server may drop the connection instead of reporting that a statement is too large. */

@@ -46,6 +46,7 @@ class WatchedPool implements Driver {
   readonly connections: number;
   readonly #pool: Mysql2Pool;
   #untouched = new WeakSet<PoolConnection>();
+  readonly #everClean = new WeakSet<PoolConnection>();
   #releasing: PoolConnection | undefined;
   /** The connections that were opened since one had to be replaced. Undefined until then. */
   #recent: WeakSet<PoolConnection> | undefined;
@@ -80,6 +81,7 @@ class WatchedPool implements Driver {
   #sessionOf(connection: PoolConnection): Session {
     return {
       isUntouched: this.#untouched.delete(connection),
+      hasBeenClean: this.#everClean.has(connection),
       send: (sql) =>
         new Promise((resolve, reject) => {
           connection.query({ sql, ...PLAIN_ROWS }, (error, result) => (error ? reject(error) : resolve(result)));
@@ -102,7 +104,10 @@ class WatchedPool implements Driver {
   }
 
   #release(connection: PoolConnection, { isClean }: { isClean: boolean }): void {
-    if (isClean) this.#releasing = connection;
+    if (isClean) {
+      this.#everClean.add(connection);
+      this.#releasing = connection;
+    }
     connection.release();
     this.#releasing = undefined;
   }
