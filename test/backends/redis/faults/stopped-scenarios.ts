@@ -300,6 +300,11 @@ export const SCENARIOS: Record<string, Scenario> = {
 
     expect(await lease.verify()).toBe(true);
     await run.expectHeld(lease);
+
+    // Unlike the lease whose extension failed, a restored one adopts whatever expiry it reads.
+    const restored = run.locks(SHARED).restore(lease.handOver());
+    expect(await restored.verify()).toBe(true);
+    await run.expectHeld(restored);
   },
 };
 
