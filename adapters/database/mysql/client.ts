@@ -20,8 +20,6 @@ export interface Driver {
 export interface Session {
   /** Whether nobody else can have used it since it was released with `isClean`. False is always safe. */
   isUntouched: boolean;
-  /** Whether it has ever been released with `isClean`. False is always safe. */
-  hasBeenClean: boolean;
   /** Sends the SQL unchanged. A server's error must have its `sqlState`, and its name as `code`, such as ER_DUP_ENTRY. */
   send(sql: string): Promise<Result>;
   release(state: { isClean: boolean }): void;
@@ -30,7 +28,7 @@ export interface Session {
 }
 
 /** The rows of a SELECT, with every value read as UTF-8, or the fields of the server's OK packet. */
-export type Result = Record<string, string>[] | { affectedRows: number; serverStatus: number };
+export type Result = Record<string, string>[] | { affectedRows: number; serverStatus: number; warningStatus: number };
 
 /** After a failover, connections can stay silent for minutes. They are replaced after this many milliseconds. */
 const QUERY_TIMEOUT = 10_000;
@@ -40,6 +38,12 @@ const SMALL_STATEMENT = 16_000;
 
 /** The flags in `serverStatus`. */
 const Status = { inTransaction: 1, autocommit: 2 } as const;
+
+/**
+ * Raises a warning if autocommit is off. The flag is not enough, because MySQL sets it on a new or reset connection even
+ * if autocommit is off by default. A SELECT would take a second round trip, because its result has no flags.
+ */
+const SESSION_CHECK = "DO CAST(IF(@@autocommit, '1', 'autocommit is off') AS SIGNED)";
 
 const OWN_POOL = "Give the locks a pool of their own";
 
@@ -93,22 +97,16 @@ function send(session: Session, sql: string): Promise<Result> {
 
 /** In a transaction, a rollback would undo an acquisition, and a paused process would keep the row locked. */
 async function checkSession(session: Session): Promise<void> {
-  const { serverStatus } = Object(await send(session, "DO 0"));
-  if (!(await hasAutocommit(session, serverStatus))) {
-    throw unusable("autocommit is off on this connection", `${OWN_POOL}, with "SET autocommit = 1" on each connection`);
+  const { serverStatus, warningStatus: warningCount } = Object(await send(session, SESSION_CHECK));
+
+  const isAutocommitOff = warningCount > 0 || !(serverStatus & Status.autocommit);
+  if (isAutocommitOff) {
+    const advice = `${OWN_POOL}, with "SET autocommit = 1" on each connection and without "resetOnRelease"`;
+    throw unusable("autocommit is off on this connection", advice);
   }
   if (serverStatus & Status.inTransaction) {
     throw unusable("a connection was returned to the pool with an open transaction", OWN_POOL);
   }
-}
-
-/** MySQL sets the flag on a new connection even if autocommit is off by default. It only reflects later changes. */
-async function hasAutocommit(session: Session, serverStatus: number): Promise<boolean> {
-  if (!(serverStatus & Status.autocommit)) return false;
-  if (session.hasBeenClean) return true;
-
-  const [{ value }] = (await send(session, "SELECT @@autocommit AS value LIMIT 1")) as [{ value: string }];
-  return isOn(value);
 }
 
 /** The server may drop the connection instead of reporting that a statement is too large. */

@@ -46,7 +46,6 @@ class WatchedPool implements Driver {
   readonly connections: number;
   readonly #pool: Mysql2Pool;
   #untouched = new WeakSet<PoolConnection>();
-  readonly #everClean = new WeakSet<PoolConnection>();
   #releasing: PoolConnection | undefined;
   /** The connections that were opened since one had to be replaced. Undefined until then. */
   #recent: WeakSet<PoolConnection> | undefined;
@@ -81,7 +80,6 @@ class WatchedPool implements Driver {
   #sessionOf(connection: PoolConnection): Session {
     return {
       isUntouched: this.#untouched.delete(connection),
-      hasBeenClean: this.#everClean.has(connection),
       send: (sql) =>
         new Promise((resolve, reject) => {
           connection.query({ sql, ...PLAIN_ROWS }, (error, result) => (error ? reject(error) : resolve(result)));
@@ -104,10 +102,7 @@ class WatchedPool implements Driver {
   }
 
   #release(connection: PoolConnection, { isClean }: { isClean: boolean }): void {
-    if (isClean) {
-      this.#everClean.add(connection);
-      this.#releasing = connection;
-    }
+    if (isClean) this.#releasing = connection;
     connection.release();
     this.#releasing = undefined;
   }
