@@ -11,13 +11,17 @@ const CANDIDATES = [
   { from: 1, seeds: 1500, stores: [1] },
   { from: 40_000, seeds: 2400, stores: [3, 3, 3, 5] },
 ];
+/** Some branches are so rare that the candidates can miss them. The search then goes on, up to this many seeds. */
+const MAX_SEEDS = 100_000;
 
 Error.stackTraceLimit = 0;
 const chosen: string[] = [];
 for (const { from, seeds, stores } of CANDIDATES) {
   const items = Object.values(expectedWith(Math.max(...stores))).flat();
   const reached = new Map(items.map((item) => [item, 0]));
-  for (let seed = from; seed < from + seeds; seed++) {
+  const seedsToTry = (): number => ([...reached.values()].includes(0) ? MAX_SEEDS : seeds);
+
+  for (let seed = from; seed < from + seedsToTry(); seed++) {
     const world = `--stores ${storesOf(seed, stores)} --seed ${seed}`;
     const { tally, violations } = await simulate(planOfOptions(world));
     const [broken] = violations;
