@@ -1,7 +1,4 @@
 /** Follows the procedures for a number of replicas in docs/redis-operations.md, in the order of their steps. */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { Redis } from "ioredis";
 import type { TestContext } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
@@ -9,14 +6,11 @@ import { createLocks, isLockError, type Locks, type SerializedLease } from "../.
 import { inlineCode, read, sectionUnder } from "../../support/docs/markdown.ts";
 import { untilInfo } from "../../support/failover/planned.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
-import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
+import type { RedisServer } from "../../support/servers/redis.ts";
 import { untilReplicating } from "../../support/servers/redis-replica.ts";
 import { startSentinel } from "../../support/servers/redis-sentinel.ts";
 import { until } from "../../support/until.ts";
-
-const DURABLE = ["--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", "0"];
-
-type Server = RedisServer & { dir: string };
+import { type DurableServer, startDurable } from "./durable-server.ts";
 
 export function stepsOf(procedure: string): string[] {
   const steps = sectionUnder(read("docs/redis-operations.md"), procedure).match(/(?<=^\d\. ).*/gm);
@@ -31,8 +25,8 @@ export class Operator {
   readonly #context: TestContext;
   /** The application's value of `replicas`. */
   #number = 2;
-  #primary!: Server;
-  #replicas: Server[] = [];
+  #primary!: DurableServer;
+  #replicas: DurableServer[] = [];
   #sentinel!: RedisServer;
   #lease!: SerializedLease;
   readonly #restartedPorts = new Set<number>();
@@ -43,7 +37,7 @@ export class Operator {
 
   static async start(context: TestContext): Promise<Operator> {
     const operator = new Operator(context);
-    operator.#primary = await operator.#startServer();
+    operator.#primary = await startDurable(context);
     await operator.#addReplica();
     await operator.#addReplica();
 
@@ -105,28 +99,18 @@ export class Operator {
     return action();
   }
 
-  /** Starts the first primary or a replica, with the port and the data of `previous`. */
-  async #startServer(previous?: Server): Promise<Server> {
-    const dir = previous?.dir ?? (await mkdtemp(join(tmpdir(), "holdfast-operator-")));
-    const role = this.#primary ? ["--replicaof", this.#primary.host, `${this.#primary.port}`] : [];
-
-    const server = await startRedis({ dir, port: previous?.port, args: [...DURABLE, ...role] });
-    this.#context.onTestFinished(() => server.stop().then(() => rm(dir, { recursive: true, force: true })));
-    return { ...server, dir };
-  }
-
   async #addReplica(): Promise<void> {
-    this.#replicas.push(await this.#startServer());
+    this.#replicas.push(await startDurable(this.#context, this.#primary));
     await this.#untilInSync();
   }
 
   async #restartReplicas(): Promise<void> {
-    for (const [index, replica] of this.#replicas.entries()) {
+    for (const replica of this.#replicas) {
       if (this.#restartedPorts.has(replica.port)) continue;
       this.#restartedPorts.add(replica.port);
 
       await replica.stop();
-      this.#replicas[index] = await this.#startServer(replica);
+      await replica.start(this.#primary);
       await this.#untilInSync();
     }
   }
@@ -160,7 +144,7 @@ export class Operator {
 
   /** Pauses one replica. If a lock is still granted, promoting that replica would admit a second holder. */
   async grantsWithoutOneReplica(wait: string): Promise<boolean> {
-    const paused = this.#replicas.at(-1) as Server;
+    const paused = this.#replicas.at(-1) as DurableServer;
     await paused.kill("SIGSTOP");
     try {
       return await this.#withLocks((locks) => locks.request(crypto.randomUUID(), { wait }, () => true));
