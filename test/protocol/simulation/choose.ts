@@ -19,9 +19,12 @@ const chosen: string[] = [];
 for (const { from, seeds, stores } of CANDIDATES) {
   const items = Object.values(expectedWith(Math.max(...stores))).flat();
   const reached = new Map(items.map((item) => [item, 0]));
-  const seedsToTry = (): number => ([...reached.values()].includes(0) ? MAX_SEEDS : seeds);
+  const missingItems = (): string[] => items.filter((item) => reached.get(item) === 0);
+  const seedsToTry = (): number => (missingItems().length > 0 ? MAX_SEEDS : seeds);
 
   for (let seed = from; seed < from + seedsToTry(); seed++) {
+    if (seed === from + seeds) console.log(`trying more seeds to reach: ${missingItems().join("; ")}`);
+
     const world = `--stores ${storesOf(seed, stores)} --seed ${seed}`;
     const { tally, violations } = await simulate(planOfOptions(world));
     const [broken] = violations;
@@ -30,7 +33,7 @@ for (const { from, seeds, stores } of CANDIDATES) {
     for (const [item, worlds] of wanted) reached.set(item, worlds + 1);
     if (broken || wanted.length) chosen.push(world);
   }
-  for (const [item, worlds] of reached) if (!worlds) fail(`no run with --stores ${stores} reaches "${item}"`);
+  for (const item of missingItems()) fail(`no run with --stores ${stores} reaches "${item}"`);
 }
 writeFileSync(CHOSEN, `Written by \`node test/protocol/simulation/choose.ts\`.\n\n${chosen.join("\n")}\n`);
 console.log(`${chosen.length} runs chosen`);
