@@ -4,8 +4,11 @@ import { expect, onTestFinished, test } from "vitest";
 import { pidOf } from "../servers/pid.ts";
 import { isGroupRunning } from "./group.ts";
 
+/** Runs Node.js, because `npm test` must pass without `sleep` on the PATH. */
+const SLEEP = '"$0" -e "setTimeout(() => {}, 60_000)"';
+
 function startInOwnGroup(script: string): ChildProcess {
-  return spawn("/bin/sh", ["-c", script], { detached: true, stdio: "ignore" });
+  return spawn("/bin/sh", ["-c", script, process.execPath], { detached: true, stdio: "ignore" });
 }
 
 /** Blocks the event loop, so that Node.js cannot reap a child that exits meanwhile. */
@@ -15,7 +18,7 @@ function blockWhileRunning(group: number): void {
 }
 
 test("a zombie does not count as running", async () => {
-  const child = startInOwnGroup("exec sleep 60");
+  const child = startInOwnGroup(`exec ${SLEEP}`);
   const group = await pidOf(child);
 
   child.kill("SIGKILL");
@@ -26,7 +29,7 @@ test("a zombie does not count as running", async () => {
 });
 
 test("a process that outlives its parent counts as running", async () => {
-  const parent = startInOwnGroup("sleep 60 &");
+  const parent = startInOwnGroup(`${SLEEP} &`);
   const group = await pidOf(parent);
   onTestFinished(() => void process.kill(-group, "SIGKILL"));
 
