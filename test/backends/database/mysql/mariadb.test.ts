@@ -70,9 +70,15 @@ test("a server without TLS ends the wait of a pool that requires it", async () =
 });
 
 /** Makes the INSERT of a lock fail with this error while `condition` is true. */
-function failInserts(table: string, condition: string, sqlState: string, errno: number): Promise<unknown> {
+function failInserts(
+  table: string,
+  condition: string,
+  sqlState: string,
+  errno: number,
+  message = "failed",
+): Promise<unknown> {
   return store.server().admin(`CREATE TRIGGER ${table} BEFORE INSERT ON ${table} FOR EACH ROW
-    IF ${condition} THEN SIGNAL SQLSTATE '${sqlState}' SET MYSQL_ERRNO = ${errno}; END IF`);
+    IF ${condition} THEN SIGNAL SQLSTATE '${sqlState}' SET MYSQL_ERRNO = ${errno}, MESSAGE_TEXT = "${message}"; END IF`);
 }
 
 test.each([
@@ -94,11 +100,30 @@ test.each([
   expect(stream.readableEnded).toBe(false);
 });
 
+const IS_FIRST_TRY = "(@tries := coalesce(@tries, 0) + 1) = 1";
+
 test("a commit that Group Replication rolls back is tried again", async () => {
   const { locks, table } = setUp(store.server());
   await locks.acquire("creates the table");
-  await failInserts(table, "(@tries := coalesce(@tries, 0) + 1) = 1", "40000", 3101);
+  await failInserts(table, IS_FIRST_TRY, "40000", 3101);
   expect(await locks.tryAcquire("a")).not.toBeNull();
+});
+
+test("a commit that fails with a deadlock is tried again", async () => {
+  const { locks, table } = setUp(store.server());
+  await locks.acquire("creates the table");
+  const message = "Got error 149 - 'Lock deadlock; Retry transaction' during COMMIT";
+  await failInserts(table, IS_FIRST_TRY, "HY000", 1180, message);
+
+  expect(await locks.tryAcquire("a")).not.toBeNull();
+});
+
+test("any other error during a commit is reported", async () => {
+  const { locks, table } = setUp(store.server());
+  await locks.acquire("creates the table");
+  await failInserts(table, IS_FIRST_TRY, "HY000", 1180, "Got error 28 - 'No space left on device' during COMMIT");
+
+  await outage(locks.tryAcquire("a"), /No space left/, /Check/);
 });
 
 test("a failed write does not show its statement, which contains the token", async () => {
