@@ -15,8 +15,12 @@ export async function operate(world: World, client: Client, task: Operate | Clos
     force: 5,
     list: 2 + world.servers.length + world.plan.names.length,
   }[task.do];
+  // `list` goes on to the next server after a timeout, which takes two timers that can both be late.
+  const extraTimers = task.do === "list" ? 2 * (world.servers.length - 1) : 0;
+  const limit = commands * plan.commandTimeout + extraTimers * client.clock.lateness;
+
   try {
-    await call(world, client, what, commands * plan.commandTimeout, async () => {
+    await call(world, client, what, limit, async () => {
       if (task.do === "force") await (task.fair ? locks.withOptions({ fair: true }) : locks).forceRelease(name);
       else if (task.do === "query") await locks.query(name);
       else

@@ -54,8 +54,10 @@ function joinFences(witness: Witness, { message, server, reply }: Execution, fac
   if (last < Number(fence))
     witness.fail("fencingOrder", `${facts.label} has fencing token ${fence}, but the record of ${lock} has ${last}`);
   witness.fences.set(lock, Math.max(last, witness.fences.get(lock) ?? 0));
-  facts.fence = fence;
   facts.fences.add(fence);
+
+  // A late request may have been granted a larger one, which a join does not lower and a replay returns.
+  if (last !== Number(facts.fence)) facts.fence = fence;
 }
 
 /**
