@@ -1,7 +1,8 @@
 // Checks the waiters. Each one must join the queue, report its waiting time accurately, keep its entry or restore it
 // within 5 seconds, and take its turn within a second or at its next poll. These times count from the end of the last
 // fault that delayed the waiter's requests. A lost notification does not count as such a fault, apart from one limit of
-// shared locks. See docs/internals/protocol.md#known-limits.
+// shared locks. While the heartbeat of its process is overdue, a waiter may lose its entry, and has 5 seconds to take
+// its turn. See docs/internals/protocol.md#known-limits.
 import { limitOf } from "../../../../src/protocol/token.ts";
 import type { Client } from "../application/client.ts";
 import { labelOf } from "../world/command.ts";
@@ -56,6 +57,7 @@ interface Wait {
   lostAt: number;
   /** When the lock is free for it, has a permit for it or is handed to it, unless another request comes first. */
   turnAt: number;
+  endedAt: number;
 }
 
 /** Checks that waiters send the right requests at the right times. `queue.ts` checks the server's side. */
@@ -96,6 +98,7 @@ export class Waits {
       lapses: Infinity,
       lostAt: Infinity,
       turnAt: Infinity,
+      endedAt: Infinity,
     };
     this.#all.set(label, wait);
     this.open.add(wait);
@@ -104,7 +107,10 @@ export class Waits {
 
   end(label: string): void {
     const wait = this.get(label);
-    if (wait && this.open.delete(wait)) this.#checkTimes(wait);
+    if (!wait || !this.open.delete(wait)) return;
+
+    wait.endedAt = this.#now;
+    this.#checkTimes(wait);
   }
 
   /** Invariant 12: a request reports its call's true wait time. Invariant 15: a caller joins the queue. */
@@ -202,7 +208,7 @@ export class Waits {
 
   /** Whether it was admitted to a shared lock while its process may consider another waiter to be first. */
   #isOverlooked({ client, lock, knownAt }: Wait, { fence, places }: Company): boolean {
-    if (!fence || !client.plan.shares || !client.plan.listens) return false;
+    if (!fence || !sharesHeartbeat(client)) return false;
     return [...this.open].some(
       (other) => other.client === client && other.lock === lock && other.queuedAt < knownAt && !places.has(other.token),
     );
@@ -215,9 +221,12 @@ export class Waits {
     const settled = Math.max(this.#settled(wait), this.#resumesAt(wait));
     const exceeds = (from: number, to: number, ms: number) =>
       to - Math.max(from, settled) > ms / client.plan.clock.rate + this.#slack(client);
-    if (exceeds(turnAt, now, pause))
+    const missesHeartbeat = (from: number, to: number) =>
+      exceeds(from, to, pause) && exceeds(this.#heartbeatResumesAt(wait), to, pause);
+
+    if (missesHeartbeat(turnAt, now) || exceeds(turnAt, now, RAREST))
       witness.failIfKept("handover", `the lock waits for ${label} for ${(now - turnAt).toFixed(0)} ms`);
-    if (lapses <= now && exceeds(0, lapses, pause))
+    if (lapses <= now && missesHeartbeat(0, lapses))
       witness.failIfKept("handover", `the queue entry of ${label} expires although the waiter is alive`);
     if (exceeds(lostAt, now, RAREST))
       witness.fail("queueEntry", `${label} has had no queue entry for ${(now - lostAt).toFixed(0)} ms`);
@@ -226,6 +235,16 @@ export class Waits {
   /** When the waiter must be back on schedule after it last kept waiting for an overdue reply. */
   #resumesAt({ label }: Wait): number {
     return this.#witness.requests.pacings.get(label)?.lastOvertimeAt ?? -Infinity;
+  }
+
+  /** The same for the heartbeat of its process. Late responses can make any of its queued waiters the first one. */
+  #heartbeatResumesAt({ client, lock }: Wait): number {
+    if (!sharesHeartbeat(client)) return -Infinity;
+
+    const waits = [...this.#all.values()].filter(
+      (wait) => wait.client === client && wait.lock === lock && wait.hasQueued,
+    );
+    return Math.max(...waits.map((wait) => Math.min(this.#resumesAt(wait), wait.endedAt)));
   }
 
   /** An allowance for network latency and late timers, including an extra round trip after NOSCRIPT. */
@@ -243,6 +262,11 @@ export class Waits {
     const awake = clock.pausedUntil + plan.commandTimeout + plan.retry.max + this.#slack(client);
     return Math.max(client.unsettledUntil, clock.pausedUntil > 0 ? awake : 0);
   }
+}
+
+/** Whether one waiter sends the heartbeat for the other waiters in its process. */
+function sharesHeartbeat({ plan }: Client): boolean {
+  return Boolean(plan.shares && plan.listens);
 }
 
 /** When the lock expires, or has a free permit with no earlier waiter left, on the server's clock. */

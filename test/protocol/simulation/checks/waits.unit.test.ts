@@ -106,3 +106,62 @@ describe("invariant 15, after the time in which a caller may poll", () => {
     expect(await violationsOf(requests)).toEqual([15]);
   });
 });
+
+describe("invariant 13, while the first waiter of a process waits for a lost response", () => {
+  /** It repeats an unanswered request after six seconds. */
+  function subscriberPlan(id: number, takes: Partial<Take>[]): ClientPlan {
+    const programs = takes.flatMap((take) => clientPlan(id, take).programs);
+    return { ...clientPlan(id, {}), programs, listens: true, shares: true, connection: "single", commandTimeout: 1000 };
+  }
+
+  test.for([
+    { limit: 1, heldFor: 1500 },
+    { limit: 1, heldFor: 9000 },
+    { limit: 2, heldFor: 1500 },
+  ])("holds with a limit of $limit if the notification at $heldFor ms is lost", async ({ limit, heldFor }) => {
+    const holders = Array(limit).fill({ limit, uses: [{ do: "sleep", ms: heldFor }] });
+    const waiters = [100, 200].map((after) => ({ after, limit }));
+    const plan: Plan = {
+      ...PLAN,
+      sharing: limit > 1,
+      clients: [subscriberPlan(0, holders), subscriberPlan(1, waiters)],
+      messages: [{ kind: "drop-reply", client: 1, store: 0, message: 3, ms: 0, variant: 0.9 }],
+      mishaps: [],
+      wakes: [0, 1].map((message) => ({ kind: "wake-lost", client: 1, message, ms: 0 })),
+    };
+
+    const { violations, lines } = await simulate(plan, true);
+    expect(violations).toEqual([]);
+    expect(lines.join("\n")).toMatch(/c1 emits failed c1-0 .*c1 emits acquired c1-1/s);
+  });
+
+  const USUAL = { client: 0, lock: "lock:a", shares: true, hasQueued: true, leavesAt: 9000, turnAt: 0, delay: 4900 };
+
+  test.for<[string, Partial<typeof USUAL>, number[]]>([
+    ["allows another waiter 5 seconds", {}, []],
+    ["rejects a longer delay", { delay: 5100 }, [13]],
+    ["rejects a delay after the repeat is due", { turnAt: 6000, delay: 1100 }, [13]],
+    ["rejects a delay after the first waiter has left", { leavesAt: 2000 }, [13]],
+    ["rejects a delay if the first waiter was never queued", { hasQueued: false }, [13]],
+    ["rejects a delay in another process", { client: 1 }, [13]],
+    ["rejects a delay for another lock", { lock: "lock:b" }, [13]],
+    ["rejects a delay if each waiter has its own heartbeat", { shares: false }, [13]],
+  ])("%s", async ([, changes, violated]) => {
+    const { client, lock, shares, hasQueued, leavesAt, turnAt, delay } = { ...USUAL, ...changes };
+    const plans = [0, 1].map((id) => ({ ...subscriberPlan(id, []), shares }));
+    const { clients, timeline, witness } = new World({ ...PLAN, clients: plans }, false);
+    const options = { fair: false, renew: false, ttl: TTL };
+
+    const pacing = new Pacing(clients[0] as Client, timeline, options);
+    pacing.sent(new Promise(() => {}), { isAcquire: true });
+    witness.requests.pacings.set("first", pacing);
+    witness.waits.begin("first", clients[0] as Client, "lock:a", options).hasQueued = hasQueued;
+    timeline.after(leavesAt, () => witness.waits.end("first"));
+
+    Object.assign(witness.waits.begin("second", clients[client] as Client, lock, options), { pause: 1000, turnAt });
+    timeline.after(turnAt + delay, () => witness.waits.end("second"));
+
+    await timeline.run(TTL);
+    expect(witness.violations.map(({ invariant }) => invariant)).toEqual(violated);
+  });
+});
