@@ -4,25 +4,23 @@ import { CHOSEN, planOfOptions } from "./chosen.ts";
 import { simulate } from "./run.ts";
 import { storesOf } from "./runner/batch.ts";
 import { expectedWith } from "./runner/coverage.ts";
+import { SEED_RANGES } from "./seed-ranges.ts";
 
 /** How many runs should cover each item, so that a code change rarely removes it from all of them. */
 const WORLDS_PER_ITEM = 8;
-const CANDIDATES = [
-  { from: 1, seeds: 1500, stores: [1] },
-  { from: 40_000, seeds: 2400, stores: [3, 3, 3, 5] },
-];
-/** Some branches are so rare that the candidates can miss them. The search then goes on, up to this many seeds. */
+/** Some branches are so rare that a range can miss them. The search then goes on, up to this many seeds. */
 const MAX_SEEDS = 100_000;
 
 Error.stackTraceLimit = 0;
 const chosen: string[] = [];
-for (const { from, seeds, stores } of CANDIDATES) {
+for (const { name, from, seeds, stores } of SEED_RANGES) {
   const items = Object.values(expectedWith(Math.max(...stores))).flat();
   const reached = new Map(items.map((item) => [item, 0]));
   const missingItems = (): string[] => items.filter((item) => reached.get(item) === 0);
   const seedsToTry = (): number => (missingItems().length > 0 ? MAX_SEEDS : seeds);
 
-  for (let seed = from; seed < from + seedsToTry(); seed++) {
+  let seed = from;
+  for (; seed < from + seedsToTry(); seed++) {
     if (seed === from + seeds) console.log(`trying more seeds to reach: ${missingItems().join("; ")}`);
 
     const world = `--stores ${storesOf(seed, stores)} --seed ${seed}`;
@@ -33,7 +31,9 @@ for (const { from, seeds, stores } of CANDIDATES) {
     for (const [item, worlds] of wanted) reached.set(item, worlds + 1);
     if (broken || wanted.length) chosen.push(world);
   }
-  for (const item of missingItems()) fail(`no run with --stores ${stores} reaches "${item}"`);
+
+  if (missingItems().length > 0) fail(`no run with --stores ${stores} reaches: ${missingItems().join("; ")}`);
+  else if (seed > from + seeds) fail(`"${name}" needs at least ${seed - from} seeds, so raise it in seed-ranges.ts`);
 }
 writeFileSync(CHOSEN, `Written by \`node test/protocol/simulation/choose.ts\`.\n\n${chosen.join("\n")}\n`);
 console.log(`${chosen.length} runs chosen`);
