@@ -24,6 +24,9 @@ export async function startDurable(context: TestContext, primary?: RedisServer):
 
   return {
     ...server,
+    get pid() {
+      return server.pid;
+    },
     stop: () => server.stop(),
     kill: (signal) => server.kill(signal),
     async start(newPrimary) {
