@@ -43,6 +43,8 @@ interface Wait {
   /** Whether Redis has ever queued it, and whether it has definitely received a reply that says so. */
   hasQueued: boolean;
   knows: boolean;
+  /** When the first reply arrived that said it is queued, with any token. */
+  firstQueuedAt: number;
   /** When the first reply arrived that said this token is queued. */
   queuedAt: number;
   /** When the first such reply arrived that the caller cannot have discarded after a timeout. */
@@ -91,6 +93,7 @@ export class Waits {
       pause: 0,
       hasQueued: false,
       knows: false,
+      firstQueuedAt: Infinity,
       queuedAt: Infinity,
       knownAt: Infinity,
       mustQueue: false,
@@ -170,6 +173,7 @@ export class Waits {
     const wait = this.get(labelOf(token));
     if (wait?.lock !== lock || !Array.isArray(reply)) return;
     if (token === wait.token && isQueued(reply)) wait.queuedAt = Math.min(wait.queuedAt, this.#now);
+    wait.firstQueuedAt = Math.min(wait.firstQueuedAt, wait.queuedAt);
     if (this.#settled(wait) > askedAt) return;
     wait.knows ||= isQueued(reply);
     if (token === wait.token && isQueued(reply)) wait.knownAt = Math.min(wait.knownAt, this.#now);
@@ -237,14 +241,14 @@ export class Waits {
     return this.#witness.requests.pacings.get(label)?.lastOvertimeAt ?? -Infinity;
   }
 
-  /** The same for the heartbeat of its process. Late responses can make any of its queued waiters the first one. */
-  #heartbeatResumesAt({ client, lock }: Wait): number {
+  /** The same for its heartbeat, which an earlier waiter of the same kind in its process may be sending. */
+  #heartbeatResumesAt({ client, lock, token, knownAt }: Wait): number {
     if (!sharesHeartbeat(client)) return -Infinity;
 
-    const waits = [...this.#all.values()].filter(
-      (wait) => wait.client === client && wait.lock === lock && wait.hasQueued,
-    );
-    return Math.max(...waits.map((wait) => Math.min(this.#resumesAt(wait), wait.endedAt)));
+    const earlierWaits = [...this.#all.values()]
+      .filter((other) => other.client === client && other.lock === lock)
+      .filter((other) => isShared(other.token) === isShared(token) && other.firstQueuedAt < knownAt);
+    return Math.max(...earlierWaits.map((other) => Math.min(this.#resumesAt(other), other.endedAt)));
   }
 
   /** An allowance for network latency and late timers, including an extra round trip after NOSCRIPT. */
@@ -263,6 +267,8 @@ export class Waits {
     return Math.max(client.unsettledUntil, clock.pausedUntil > 0 ? awake : 0);
   }
 }
+
+const isShared = (token: string): boolean => limitOf(token) > 1;
 
 /** Whether one waiter sends the heartbeat for the other waiters in its process. */
 function sharesHeartbeat({ plan }: Client): boolean {

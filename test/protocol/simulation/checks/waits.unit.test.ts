@@ -135,19 +135,29 @@ describe("invariant 13, while the first waiter of a process waits for a lost res
     expect(lines.join("\n")).toMatch(/c1 emits failed c1-0 .*c1 emits acquired c1-1/s);
   });
 
-  const USUAL = { client: 0, lock: "lock:a", shares: true, hasQueued: true, leavesAt: 9000, turnAt: 0, delay: 4900 };
+  const USUAL = {
+    client: 0,
+    lock: "lock:a",
+    shares: true,
+    limit: 1,
+    firstQueuedAt: 0,
+    leavesAt: 9000,
+    turnAt: 0,
+    delay: 4900,
+  };
 
   test.for<[string, Partial<typeof USUAL>, number[]]>([
     ["allows another waiter 5 seconds", {}, []],
     ["rejects a longer delay", { delay: 5100 }, [13]],
     ["rejects a delay after the repeat is due", { turnAt: 6000, delay: 1100 }, [13]],
     ["rejects a delay after the first waiter has left", { leavesAt: 2000 }, [13]],
-    ["rejects a delay if the first waiter was never queued", { hasQueued: false }, [13]],
+    ["rejects a delay if the overdue waiter was queued later", { firstQueuedAt: 20 }, [13]],
+    ["rejects a delay of a shared waiter behind an exclusive one", { limit: 2 }, [13]],
     ["rejects a delay in another process", { client: 1 }, [13]],
     ["rejects a delay for another lock", { lock: "lock:b" }, [13]],
     ["rejects a delay if each waiter has its own heartbeat", { shares: false }, [13]],
   ])("%s", async ([, changes, violated]) => {
-    const { client, lock, shares, hasQueued, leavesAt, turnAt, delay } = { ...USUAL, ...changes };
+    const { client, lock, shares, limit, firstQueuedAt, leavesAt, turnAt, delay } = { ...USUAL, ...changes };
     const plans = [0, 1].map((id) => ({ ...subscriberPlan(id, []), shares }));
     const { clients, timeline, witness } = new World({ ...PLAN, clients: plans }, false);
     const options = { fair: false, renew: false, ttl: TTL };
@@ -155,10 +165,11 @@ describe("invariant 13, while the first waiter of a process waits for a lost res
     const pacing = new Pacing(clients[0] as Client, timeline, options);
     pacing.sent(new Promise(() => {}), { isAcquire: true });
     witness.requests.pacings.set("first", pacing);
-    witness.waits.begin("first", clients[0] as Client, "lock:a", options).hasQueued = hasQueued;
+    witness.waits.begin("first", clients[0] as Client, "lock:a", options).firstQueuedAt = firstQueuedAt;
     timeline.after(leavesAt, () => witness.waits.end("first"));
 
-    Object.assign(witness.waits.begin("second", clients[client] as Client, lock, options), { pause: 1000, turnAt });
+    const second = witness.waits.begin("second", clients[client] as Client, lock, options);
+    Object.assign(second, { token: `t${"a".repeat(22)}:${limit}`, knownAt: 10, pause: 1000, turnAt });
     timeline.after(turnAt + delay, () => witness.waits.end("second"));
 
     await timeline.run(TTL);
