@@ -1,8 +1,10 @@
 /** Correct histories that are too rare for the chosen seeds, each with a wrong one that the check must still reject. */
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { EXTEND, JOIN } from "../../../../src/protocol/lock-scripts.ts";
 import type { Client } from "../application/client.ts";
 import { operate } from "../application/operate.ts";
 import type { Plan } from "../planner/plan.ts";
+import { recordOf } from "../world/command.ts";
 import type { Execution } from "../world/network.ts";
 import { World } from "../world/world.ts";
 import { checkFences } from "./fences.ts";
@@ -63,5 +65,28 @@ describe("invariant 11, if timers are late and five servers do not respond", () 
     await Promise.all(calls);
 
     expect([...new Set(violatedIn(world))]).toEqual(violated);
+  });
+});
+
+describe("invariant 17, if a join is sent again after a renewal", () => {
+  test.for([
+    { sender: "adapter", countsFrom: 0 },
+    { sender: "core", countsFrom: 70 },
+  ])("by the $sender, the lease counts from $countsFrom ms", async ({ sender, countsFrom }) => {
+    const { clients, network, timeline, witness } = new World(PLAN, false);
+    const client = clients[0] as Client;
+    const args = [`t${"a".repeat(22)} c0-0`, "500", "3660500", "7"];
+    const ask = (script: string) => witness.requests.asked(client, 0, args, "lock:a", script);
+    const sent = vi.spyOn(witness, "sent");
+
+    ask(JOIN);
+    timeline.after(60, () => ask(EXTEND));
+    timeline.after(70, () => {
+      if (sender === "core") ask(JOIN);
+      void network.send(client, 0, ["EVAL", JOIN, "2", "lock:a", recordOf("lock:a"), ...args]);
+    });
+    await timeline.run(1000);
+
+    expect(sent.mock.calls).toMatchObject([[{ askedAt: countsFrom }]]);
   });
 });

@@ -1,6 +1,6 @@
 import { nameOf } from "../../../support/lua/js-scripts.ts";
 import type { Client } from "../application/client.ts";
-import { labelOf } from "../world/command.ts";
+import { labelOf, type Meaning } from "../world/command.ts";
 import type { Pacing } from "./pacing.ts";
 import type { Witness } from "./witness.ts";
 
@@ -17,7 +17,7 @@ export class Requests {
   /** By label. A quorum has none, because it waits for no late vote. */
   readonly pacings: Map<string, Pacing> = new Map();
   readonly #askedAt = new Map<string, number>();
-  /** When the library sent its last request, by token id. */
+  /** When the library sent its last request, by token id, and also by token id and kind of request. */
   readonly #sentAt = new Map<string, number>();
   readonly #witness: Witness;
 
@@ -32,8 +32,10 @@ export class Requests {
   /** The core is about to send a request, which the adapter may send as two. */
   asked(client: Client, store: number, args: readonly string[], lock: string, script?: string): void {
     const [token = ""] = args;
-    this.#sentAt.set(token.slice(0, 23), this.#witness.world.timeline.now);
+    const id = token.slice(0, 23);
     const name = script === undefined ? "set" : nameOf(script);
+    for (const key of [id, `${id} ${name}`]) this.#sentAt.set(key, this.#witness.world.timeline.now);
+
     // A multi-key call that has all of its names retries with the backoff of a holder.
     if (name === "join") this.#askedAt.delete(labelOf(token));
     if (!ACQUIRES.test(`${name}`)) return;
@@ -57,6 +59,11 @@ export class Requests {
 
   askedAt(token: string): number | undefined {
     return this.#sentAt.get(token.slice(0, 23));
+  }
+
+  /** When the library made the request behind a command. It may make another before the adapter resends this one. */
+  commandAskedAt({ token, kind }: Meaning): number | undefined {
+    return this.#sentAt.get(`${token.slice(0, 23)} ${kind}`) ?? this.askedAt(token);
   }
 
   /** Invariant 8: between two requests, a waiter sleeps for at most one retry delay. */

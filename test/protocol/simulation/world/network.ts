@@ -86,7 +86,7 @@ export class Network {
     const sentAt = timeline.now;
     const line = plan.servers.length > 1 ? `s${store}#${number}` : `#${number}`;
     const meaning = meaningOf(command);
-    const askedAt = witness.requests.askedAt(meaning.token) ?? sentAt;
+    const askedAt = witness.requests.commandAskedAt(meaning) ?? sentAt;
     const message = { ...meaning, client, store, number, command, sentAt, askedAt, executions: 0, denied: false };
     witness.sent(message);
     const delay = this.#delayOf(message, "slow-requests") + this.#delayOf(message, "slow-replies");
