@@ -1,3 +1,4 @@
+import { idOf } from "../../../../src/protocol/token.ts";
 import { nameOf } from "../../../support/lua/js-scripts.ts";
 import type { Client } from "../application/client.ts";
 import { labelOf, type Meaning } from "../world/command.ts";
@@ -32,7 +33,7 @@ export class Requests {
   /** The core is about to send a request, which the adapter may send as two. */
   asked(client: Client, store: number, args: readonly string[], lock: string, script?: string): void {
     const [token = ""] = args;
-    const id = token.slice(0, 23);
+    const id = idOf(token);
     const name = script === undefined ? "set" : nameOf(script);
     for (const key of [id, `${id} ${name}`]) this.#sentAt.set(key, this.#witness.world.timeline.now);
 
@@ -58,12 +59,12 @@ export class Requests {
   }
 
   askedAt(token: string): number | undefined {
-    return this.#sentAt.get(token.slice(0, 23));
+    return this.#sentAt.get(idOf(token));
   }
 
   /** When the library made the request behind a command. It may make another before the adapter resends this one. */
   commandAskedAt({ token, kind }: Meaning): number | undefined {
-    return this.#sentAt.get(`${token.slice(0, 23)} ${kind}`) ?? this.askedAt(token);
+    return this.#sentAt.get(`${idOf(token)} ${kind}`) ?? this.askedAt(token);
   }
 
   /** Invariant 8: between two requests, a waiter sleeps for at most one retry delay. */
