@@ -17,7 +17,10 @@ export function checkExecution(witness: Witness, execution: Execution): void {
   if (!/^t[\w-]{22}/.test(token)) return;
   const facts = witness.factsOf(token, client, lock);
   facts.denied ||= message.denied;
-  if (Array.isArray(reply) && /^(busy|relayed)$/.test(`${reply[0]}`) && kind === "acquire")
+  // A single attempt that is retried must not report its own earlier grant as the holder.
+  const isOwnHolder =
+    witness.requests.backingOff.has(labelOf(token)) && labelOf(before?.value ?? "") === labelOf(token);
+  if (Array.isArray(reply) && /^(busy|relayed)$/.test(`${reply[0]}`) && kind === "acquire" && !isOwnHolder)
     witness.busy.add(labelOf(token));
   if (kind === "queue-acquire" && Array.isArray(reply) && /^(busy|handed|watch|waiting)$/.test(`${reply[0]}`))
     witness.busy.add(labelOf(token));
