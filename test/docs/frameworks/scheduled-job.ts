@@ -19,7 +19,7 @@ class Reports {
 
 // Node.js cannot run decorator syntax, so this applies them as TypeScript does. They are listed from top to bottom.
 const decorators = [
-  locked({ name: "report", locks: (self: Reports) => self.locks, skipIfHeld: true, minHold: "50s" }),
+  locked({ name: "report", locks: (self: Reports) => self.locks, skipIfHeld: true, maxOutage: "20s", minHold: "30s" }),
   Cron("0 0 1 1 *", { name: "report", waitForCompletion: true }),
 ] as MethodDecorator[];
 const method = Object.getOwnPropertyDescriptor(Reports.prototype, "send");
