@@ -2,7 +2,16 @@
 import type { Transport } from "../../../src/index.ts";
 
 export type Refusal = "wrongPassword" | "missingPrivilege" | "closedClient";
-export type FaultName = "silent" | "stall" | "outage" | "lateStart" | "reset" | "resetDefaultPool" | Refusal;
+type MaxOutageFault = "cronBlip" | "cronSilent" | "outageDuringWait";
+export type FaultName =
+  | "silent"
+  | "stall"
+  | "outage"
+  | "lateStart"
+  | "reset"
+  | "resetDefaultPool"
+  | MaxOutageFault
+  | Refusal;
 
 export interface Server {
   /** Includes the password, or the token in its place. */
@@ -56,8 +65,11 @@ export interface Client<ServerName extends string = string> {
 /** Part of every password and token, so that a test can search an error for all of them. */
 export const SECRET = "sesame";
 
-/** How a holder fails when its client never leaves a silent connection. */
-export const LOSES_LOCK: RegExp = /^Lost lock/;
+/** How a holder and a cron job fail when their client never leaves a silent connection. */
+export const STAYS_ON_SILENT_CONNECTION: Client["limits"] = {
+  silent: /^Lost lock/,
+  cronSilent: /^Could not acquire lock "job".*(did not respond|timed out)/,
+};
 
 /** How a refusal fails its test when holdfast mistakes it for an outage. */
 export const KEEPS_WAITING: RegExp = /^The call kept waiting/;

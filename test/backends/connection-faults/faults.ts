@@ -5,31 +5,20 @@ import { assert, expect } from "vitest";
 import { isLockError } from "../../../src/index.ts";
 import { failsWith, outcome } from "../../support/outcome.ts";
 import { until } from "../../support/until.ts";
-import { type Client, type FaultName, ignore, type Refusal, SECRET, type Server } from "./entries.ts";
-import { type Fixture, openFixture, times } from "./fixture.ts";
-import type { Scale } from "./scales.ts";
-
-interface Cell {
-  client: Client;
-  server: Server;
-  scale: Scale;
-}
+import { type Cell, CROWD, fillPool, openPatient, openTimed, POOL_SIZE } from "./cell.ts";
+import { type FaultName, ignore, type Refusal, SECRET, type Server } from "./entries.ts";
+import { type Fixture, times } from "./fixture.ts";
+import { cronBlip, cronSilent, outageDuringWait } from "./max-outage.ts";
 
 interface Fault {
   title: string;
   run(cell: Cell): Promise<void>;
 }
 
-/** The size that the manual gives. */
-const POOL_SIZE = 2;
-/** More than a default pool of pg, postgres.js or mysql2 has. */
-const CROWD = 12;
 /** The most calls that this pool is given at once. Any more would queue, and rightly fail after 4 s on a busy machine. */
 const MAX_CONCURRENT_CALLS = 8 * POOL_SIZE;
 /** A lone call meets every dead connection itself, while concurrent calls race with the resends of the others. */
 const CALLS_AFTER_RESET = [1, POOL_SIZE, MAX_CONCURRENT_CALLS];
-/** More than a holder has time to try in turn. */
-const IDLE_HTTP_CONNECTIONS = 40;
 const STALLED_CALLS = 3;
 /** How long delayed requests get to reach the server, in milliseconds. A slower one is missed, but fails no test. */
 const SETTLE = 1500;
@@ -38,37 +27,9 @@ const MAX_REPLAYED_CALLS = 10;
 /** Enough for one release that includes the source of its script. */
 const MAX_BYTES_PER_CALL = 5000;
 
-/** For the faults that end when a timeout does. */
-function openTimed({ client, server, scale }: Cell, { startsDown = false } = {}): Promise<Fixture> {
-  const { responseTimeout, connectTimeout, commandTimeout, isLong } = scale;
-  const options = { url: server.url, poolSize: POOL_SIZE, responseTimeout, connectTimeout, isScaled: !isLong };
-  return openFixture(client, { ...options, startsDown }, { commandTimeout });
-}
-
-/** For the faults that need no timeout, which could then only fire because the machine is busy. */
-function openPatient({ client, scale }: Cell, url: string, poolSize?: number): Promise<Fixture> {
-  const { patience, responseTimeout, connectTimeout } = scale;
-  const timeouts = { responseTimeout: patience ?? responseTimeout, connectTimeout: patience ?? connectTimeout };
-  return openFixture(client, { url, poolSize, ...timeouts, isScaled: !!patience }, { commandTimeout: patience });
-}
-
-/** The application's own requests share the pool of `fetch`, which has no size limit. */
-async function fillFetchPool({ proxy }: Fixture): Promise<void> {
-  proxy.blackhole(true);
-  const responses = times(IDLE_HTTP_CONNECTIONS, async () => {
-    const response = await fetch(`http://127.0.0.1:${proxy.port}`, { method: "OPTIONS" });
-    await response.text();
-  });
-  await until(async () => proxy.connections >= IDLE_HTTP_CONNECTIONS, "fetch did not open its connections");
-
-  proxy.blackhole(false);
-  await responses;
-}
-
 async function silent(cell: Cell): Promise<void> {
   await using fixture = await openTimed(cell);
-  await fixture.warm(CROWD);
-  if (cell.server.isHttp) await fillFetchPool(fixture);
+  await fillPool(fixture, cell.server);
 
   const ttl = Math.max(cell.scale.ttl, 3 * (cell.client.fixedTimeout ?? 0));
   const lease = await fixture.locks.acquire("job", { ttl, renew: true, wait: "1m" });
@@ -217,6 +178,9 @@ export const FAULTS: Record<FaultName, Fault> = {
     run: (cell) => reset(cell, POOL_SIZE),
   },
   resetDefaultPool: { title: "single attempts succeed after a pool of the default size was reset", run: reset },
+  cronBlip: { title: "a cron job runs exactly once after connections were refused", run: cronBlip },
+  cronSilent: { title: "a cron job runs after the open connections have gone silent", run: cronSilent },
+  outageDuringWait: { title: "maxOutage ends the wait for a holder when the backend goes down", run: outageDuringWait },
   wrongPassword: { title: "a wrong password ends the wait with advice", run: wrongPassword },
   missingPrivilege: { title: "a missing privilege ends the wait with advice", run: missingPrivilege },
   closedClient: { title: "a closed client ends the wait with advice", run: closedClient },

@@ -1,5 +1,12 @@
 import { EventEmitter, once } from "node:events";
-import { createLocks, type Lease, type Locks, type LocksOptions, type Transport } from "../../../src/index.ts";
+import {
+  createLocks,
+  type Lease,
+  type LockEvent,
+  type Locks,
+  type LocksOptions,
+  type Transport,
+} from "../../../src/index.ts";
 import { startTcpProxy, type TcpProxy } from "../../support/network/tcp-proxy.ts";
 import { outcome } from "../../support/outcome.ts";
 import type { Client, ClientOptions } from "./entries.ts";
@@ -11,6 +18,7 @@ export interface Fixture extends AsyncDisposable {
   closeClient(): Promise<unknown>;
   /** Makes this many concurrent calls, so that a pool opens up to as many connections. */
   warm(calls: number): Promise<void>;
+  nextEvent(type: LockEvent["type"]): Promise<unknown>;
   /** Resolves at the next successful renewal, or rejects with the reason why the lease ended. */
   renewal(lease: Lease): Promise<void>;
   /** Whether the adapter has yet to settle a script for this lock. */
@@ -21,6 +29,8 @@ export interface Fixture extends AsyncDisposable {
 
 export const times = <T>(length: number, work: (index: number) => Promise<T>): Promise<T[]> =>
   Promise.all(Array.from({ length }, (_, index) => work(index)));
+
+export const uniquePrefix = (): string => `${crypto.randomUUID()}:`;
 
 /** Makes the transport keep track of the scripts that it has not settled, with their lock key. */
 function trackScripts(transport: Transport): Map<Promise<unknown>, string | undefined> {
@@ -58,7 +68,7 @@ export async function openFixture(client: Client, options: FixtureOptions, defau
 
   const pendingScripts = trackScripts(connection.transport);
   const events = new EventEmitter();
-  const prefix = `${crypto.randomUUID()}:`;
+  const prefix = defaults.prefix ?? uniquePrefix();
   const locks = createLocks(connection.transport, { ...defaults, prefix, onEvent: ({ type }) => events.emit(type) });
   stack.defer(() => locks.close());
   // Otherwise a client would wait for its silent connections while it closes.
@@ -77,6 +87,7 @@ export async function openFixture(client: Client, options: FixtureOptions, defau
       await times(calls, (index) => patient.request(`warm:${index}`, () => {}));
       proxy.delay(0);
     },
+    nextEvent: (type) => once(events, type),
     async renewal({ signal }) {
       await outcome(once(events, "renewed", { signal }));
       signal.throwIfAborted();

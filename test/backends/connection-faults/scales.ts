@@ -12,6 +12,12 @@ export interface Scale {
   lateStart: number;
   /** The `wait` of the calls that fail during a stall or an outage. */
   wait: number;
+  /** The `maxOutage` of the calls that are expected to use it up. Other calls get `patience`, if there is one. */
+  maxOutage: number;
+  /** The `minHold` of a cron job, which has to outlast its `maxOutage`. */
+  minHold: number;
+  /** The shortest time for which a cron job's connections are refused. */
+  blip: number;
   outage: {
     /**
      * How long each phase lasts. The second one outlasts the cleanup of the calls in the first, plus the time for which
@@ -24,7 +30,7 @@ export interface Scale {
   };
 }
 
-/** holdfast's defaults, the manual's client options, and the durations that docs/internals/retries.md names. */
+/** holdfast's defaults, the manual's client and cron options, and the durations that docs/internals/retries.md names. */
 export const REAL: Scale = {
   isLong: true,
   ttl: 30_000,
@@ -34,6 +40,9 @@ export const REAL: Scale = {
   stall: 12_000,
   lateStart: 60_000,
   wait: 2000,
+  maxOutage: 20_000,
+  minHold: 30_000,
+  blip: 10_000,
   outage: { phases: [10_000, 50_000], callsPerPhase: 100, ttl: 10_000 },
 };
 
@@ -48,5 +57,8 @@ export const SHORT: Scale = {
   stall: 4000,
   lateStart: 2500,
   wait: 300,
+  maxOutage: 4000,
+  minHold: 60_000,
+  blip: 500,
   outage: { phases: [1000, 7000], callsPerPhase: 20, ttl: 1000 },
 };
