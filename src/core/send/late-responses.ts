@@ -58,10 +58,13 @@ export class Pace {
     this.#isNextARepeat = false;
   }
 
-  /** Sends a command and resolves to its response. If none arrives in time, the outcome is unknown. */
-  send<T>(command: Command<T>, limits: ResponseLimits): Promise<T> {
+  /**
+   * Sends a command and resolves to its response. If none arrives in time, the outcome is unknown. A caller that has just
+   * read `startedAt` passes it as `now`. Otherwise a brief pause would make our timer fire before an HTTP adapter has
+   * aborted the request, and the repeat could use another dead connection.
+   */
+  send<T>(command: Command<T>, limits: ResponseLimits, now: number = limits.clock.monotonic()): Promise<T> {
     const { clock, cancellation, startedAt, endsAt } = limits;
-    const now = clock.monotonic();
     const timeout = Math.max(1, Math.min(this.#commandTimeout - (now - startedAt), endsAt - now));
 
     let response: Promise<T>;
