@@ -33,6 +33,8 @@ export interface ResponseLimits {
   usefulUntil?: number | undefined;
   /** Whether to send a repeat alongside the original and use the first response. Otherwise, the caller repeats it. */
   repeatsInPlace?: boolean;
+  /** If the next repeat would only be due after this time, one is sent before it anyway. */
+  lastRepeatAt?: number | undefined;
   /** The clock for the timers after the first command timeout, if it differs. */
   clockOnceOverdue?: Clock | undefined;
   /** Called after each command timeout without a response. */
@@ -79,7 +81,14 @@ export class Pace {
   }
 
   async #keepWaiting<T>(original: Promise<T>, command: Command<T>, limits: ResponseLimits): Promise<T> {
-    const { clock, clockOnceOverdue = clock, cancellation, startedAt, repeatsInPlace } = limits;
+    const {
+      clock,
+      clockOnceOverdue = clock,
+      cancellation,
+      startedAt,
+      repeatsInPlace,
+      lastRepeatAt = Infinity,
+    } = limits;
     let response = original;
     let repeatAt = startedAt + this.#interval;
     const endsAt = repeatsInPlace ? limits.endsAt : Math.min(limits.endsAt, repeatAt);
@@ -91,8 +100,9 @@ export class Pace {
       if (limits.onOverdue() === "give up") break;
 
       waitedUntil = Math.min(now + this.#commandTimeout, endsAt);
+      const isLastChance = now <= lastRepeatAt && waitedUntil > lastRepeatAt;
       const repeatIfDue = (timeout: number) => {
-        if (now < repeatAt) return response;
+        if (now < repeatAt && !isLastChance) return response;
         this.#isNextARepeat = true;
         response = firstResponse(response, this.#sendCopy(command, limits, timeout));
         repeatAt = now + this.#interval;

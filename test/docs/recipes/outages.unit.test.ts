@@ -46,7 +46,7 @@ describe("with the README's cron options", () => {
 
   test("a job survives a blip", async () => {
     for (let seed = 1; seed <= 30; seed++) {
-      expect(await scheduledRun(seed, 5000)).toEqual({ seed, runs: 1, rejections: 0, isFreeForNextRun: true });
+      expect(await scheduledRun(seed, 14_000)).toEqual({ seed, runs: 1, rejections: 0, isFreeForNextRun: true });
     }
   });
 

@@ -48,6 +48,7 @@ async function setUp({ onTestFinished }: TestContext, replicas?: number) {
 
 test.concurrent.for(Object.entries(OUTAGES))(
   "the work runs once without a lock: %s",
+  { timeout: 60_000 },
   async ([, outage], context) => {
     const { proxy, fetchRates, warn, rates } = await setUp(context, outage.replicas);
     await outage.begin(proxy);
@@ -58,7 +59,6 @@ test.concurrent.for(Object.entries(OUTAGES))(
     expect(fetchRates).toHaveBeenCalledOnce();
     expect(warn).toHaveBeenCalledOnce();
   },
-  60_000,
 );
 
 test("work that fails with a backend error of its own is not repeated", async (context) => {
