@@ -1,6 +1,5 @@
-/** Runs waiter-limit.ts and upgradable-read.ts from examples/patterns under contention, with a process per caller. */
+/** Runs waiter-limit.ts from examples/patterns under contention, with a process per caller. */
 import { describe, expect, test, vi } from "vitest";
-import { withUpgradableRead } from "../../../examples/patterns/upgradable-read.ts";
 import { withWaiterLimit } from "../../../examples/patterns/waiter-limit.ts";
 import type { Lease, Locks } from "../../../src/index.ts";
 import { rejection } from "../../support/outcome.ts";
@@ -8,13 +7,7 @@ import { MODES, virtualQueue } from "../../support/virtual/queue.ts";
 
 type Work = (options: Pick<Lease, "signal">) => Promise<unknown>;
 
-const PATTERNS = [
-  { outerName: "admitted:x", run: (locks: Locks, work: Work) => withWaiterLimit(locks, "x", 3, work) },
-  {
-    outerName: "writer:x",
-    run: (locks: Locks, work: Work) => withUpgradableRead(locks, "x", ({ upgrade }) => upgrade(work)),
-  },
-];
+const OUTER_NAME = "admitted:x";
 
 /** A third of the default TTL, after which a holder has noticed a forced release. */
 const RENEWAL_INTERVAL = 10_000;
@@ -69,76 +62,11 @@ describe.each(MODES)("with waiters that are %s", (mode) => {
     expect(await clock.runUntilSettled(call(newLocks()))).toBe("ran");
   });
 
-  test("a crowd upgrades amid constant readers, without a lost update or a partial read", async () => {
-    const { clock, sleep, newLocks, expectNoKeys } = await setUp();
-    const WRITER_COUNT = 20;
-    let version = 0;
-    const versionsRead = new Set<number>();
-    const fences: number[] = [];
-
-    async function keepReading(index: number): Promise<void> {
-      const locks = newLocks();
-      await sleep(index * 300);
-      while (version !== WRITER_COUNT) {
-        await locks.request("x", { mode: "shared" }, async () => {
-          const firstRead = version;
-          await sleep(1000);
-          expect(version).toBe(firstRead);
-          versionsRead.add(firstRead);
-        });
-      }
-    }
-
-    const increment = () =>
-      withUpgradableRead(newLocks(), "x", async ({ upgrade, fence }) => {
-        const oldVersion = version;
-        fences.push(fence);
-        await sleep(500);
-
-        await upgrade(async () => {
-          version = NaN; // Partly written.
-          await sleep(500);
-          version = oldVersion + 1;
-        });
-      });
-
-    const writers = Array.from({ length: WRITER_COUNT }, increment);
-    await clock.runUntilSettled(Promise.all([...writers, ...[0, 1, 2].map(keepReading)]));
-    expect(version).toBe(WRITER_COUNT);
-    expect(versionsRead.has(NaN)).toBe(false);
-    expect(versionsRead.size).toBeGreaterThan(WRITER_COUNT / 2);
-    expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
-    await expectNoKeys();
-  });
-
-  test("plain readers are admitted before and after an upgrade, but not during it", async () => {
-    const { clock, newLocks } = await setUp();
-    const tryRead = () => newLocks().request("x", { mode: "shared", skipIfHeld: true }, () => "read");
-    const reads = withUpgradableRead(newLocks(), "x", async ({ upgrade }) => [
-      await tryRead(),
-      await upgrade(tryRead),
-      await tryRead(),
-    ]);
-    expect(await clock.runUntilSettled(reads)).toEqual(["read", undefined, "read"]);
-  });
-
-  test("a reader whose lock disappeared unnoticed cannot upgrade", async () => {
-    const { clock, newLocks } = await setUp();
-    const write = vi.fn();
-    const call = withUpgradableRead(newLocks(), "x", async ({ upgrade }) => {
-      await newLocks().forceRelease("writer:x");
-      await upgrade(write);
-    });
-
-    await expect(clock.runUntilSettled(call)).rejects.toMatchObject({ code: "LOST" });
-    expect(write).not.toHaveBeenCalled();
-  });
-
-  describe.each(PATTERNS)("inside $outerName", ({ outerName, run }) => {
+  describe("inside the outer lock", () => {
     async function expectStopAfterLosing(name: string, work: Work, queue: Awaited<ReturnType<typeof setUp>>) {
       const { clock, newLocks } = queue;
       const onRejected = vi.fn();
-      run(newLocks(), work).catch(onRejected);
+      withWaiterLimit(newLocks(), "x", 3, work).catch(onRejected);
       await clock.advance(2000);
       expect(onRejected).not.toHaveBeenCalled();
 
@@ -147,12 +75,12 @@ describe.each(MODES)("with waiters that are %s", (mode) => {
       expect(onRejected.mock.calls).toMatchObject([[{ code: "LOST" }]]);
     }
 
-    test.each([outerName, "x"])("losing %s stops the work, and releases the other lock", async (name) => {
+    test.each([OUTER_NAME, "x"])("losing %s stops the work, and releases the other lock", async (name) => {
       const queue = await setUp();
       await expectStopAfterLosing(name, untilAborted, queue);
 
       const locks = await queue.clock.runUntilSettled(
-        Promise.all([outerName, "x"].map((each) => queue.newLocks().query(each))),
+        Promise.all([OUTER_NAME, "x"].map((each) => queue.newLocks().query(each))),
       );
       expect(locks).toMatchObject([{ held: false }, { held: false }]);
     });
@@ -162,7 +90,7 @@ describe.each(MODES)("with waiters that are %s", (mode) => {
       const work = vi.fn();
       await queue.clock.runUntilSettled(queue.newLocks().acquire("x", { ttl: "1m" }));
 
-      await expectStopAfterLosing(outerName, work, queue);
+      await expectStopAfterLosing(OUTER_NAME, work, queue);
       expect(work).not.toHaveBeenCalled();
     });
   });
