@@ -45,7 +45,8 @@ export class Client {
     if (typeof command !== "function" && typeof asPromise !== "function") {
       throw new TypeError(
         "mongodb() expects a Db from the mongodb package, or a Mongoose connection. Give the locks their own client: " +
-          'new MongoClient(url).db("app"), or await mongoose.createConnection(url, { dbName: "app" }).asPromise().',
+          'new MongoClient(url, mongoClientOptions).db("app"), or ' +
+          'await mongoose.createConnection(url, { ...mongoClientOptions, dbName: "app" }).asPromise().',
       );
     }
     this.#client = client;
