@@ -1,5 +1,5 @@
 import type { Wakeups } from "holdfast";
-import { database } from "holdfast/database";
+import { database, pgOptions } from "holdfast/database";
 import type pg from "pg";
 import type postgres from "postgres";
 import { orUsage } from "../exits.ts";
@@ -16,13 +16,10 @@ interface Pool {
   end(): Promise<void>;
 }
 
-/** Two, so that a renewal does not have to wait behind a hung query. */
-const CONNECTIONS = 2;
-
 function pgPool(driver: typeof pg, url: string, timeout: number): Pool {
   const client = new driver.Pool({
+    ...pgOptions,
     connectionString: url,
-    max: CONNECTIONS,
     connectionTimeoutMillis: timeout,
     // After a timeout, the pool replaces the unresponsive connection.
     query_timeout: timeout,
@@ -36,7 +33,8 @@ function pgPool(driver: typeof pg, url: string, timeout: number): Pool {
 function postgresJsPool(driver: typeof postgres, url: string, timeout: number): Pool {
   let canceledWaits = 0;
   const sql = driver(url, {
-    max: CONNECTIONS,
+    // Two, so that a renewal does not have to wait behind a hung query.
+    max: 2,
     connect_timeout: timeout / 1000,
     query_timeout: timeout / 1000,
     // In seconds. The default grows to 20, which may be longer than the TTL.
