@@ -6,7 +6,7 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import { failsWith, noUnhandledRejections, outage } from "../../support/outcome.ts";
 import { SHORT_SUITE } from "../../support/short-suite.ts";
 import { testStoreConformance } from "../../support/stores/conformance.ts";
-import { expectExactNames, keepsNamesApart } from "../../support/stores/scenarios.ts";
+import { electsOneLeader, expectExactNames, keepsNamesApart } from "../../support/stores/scenarios.ts";
 import { locksIn, locksOver, namesIn } from "../../support/stores/store.ts";
 import { atTime, connect, HOSTILE } from "./client.ts";
 import { readsFormat1 } from "./format-1.ts";
@@ -33,6 +33,7 @@ describe("conformance, with hostile client defaults", () =>
   testStoreConformance(() => connect(store.server().url, HOSTILE), { only: SHORT_SUITE }));
 
 keepsNamesApart(store);
+electsOneLeader(store);
 readsFormat1(store);
 
 // The short form of sharded.long.test.ts.

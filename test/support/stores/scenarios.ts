@@ -4,6 +4,8 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { isLockError, type Locks } from "../../../src/index.ts";
+import { lead } from "../../../src/leader.ts";
+import { EXPECTED_HISTORY, runElection } from "../election.ts";
 import { startTcpProxy } from "../network/tcp-proxy.ts";
 import { failsWith, outcome } from "../outcome.ts";
 import { locksIn, namesIn, type Store } from "./store.ts";
@@ -26,6 +28,14 @@ export async function expectExactNames(locks: (prefix: string) => Locks | Promis
 export function keepsNamesApart(store: Store): void {
   test("similar names are different locks, and list() returns each exactly", () =>
     expectExactNames((prefix) => locksIn(store, { prefix })));
+}
+
+export function electsOneLeader(store: Store): void {
+  test("one candidate at a time leads", async () => {
+    const history = await runElection({ lead, open: (options) => locksIn(store, options) });
+
+    expect(history).toEqual(EXPECTED_HISTORY);
+  });
 }
 
 export function survivesProcessFailures(store: Store): void {
