@@ -14,6 +14,7 @@ import {
   type RequestOptions,
   type SerializedLease,
 } from "../../../src/index.ts";
+import type { LeaderOptions } from "../../../src/leader.ts";
 
 /** Sets every property of T to `undefined`. */
 type Undefined<T> = { [K in keyof T]-?: undefined };
@@ -26,6 +27,7 @@ declare const clock: Clock;
 export const forCalls: AcquireOptions = unset;
 export const forRequests: RequestOptions = { ...unset, ifAvailable: undefined };
 export const forLocks: LocksOptions = { ...unset, prefix: undefined, clock: undefined, onEvent: undefined };
+export const forLeaders: LeaderOptions = { signal: undefined, ttl: undefined, owner: undefined };
 export const retry: AcquireOptions = {
   retry: { min: undefined, max: undefined, factor: undefined, jitter: undefined },
 };
