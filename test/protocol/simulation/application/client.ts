@@ -15,6 +15,8 @@ export class Client {
   readonly locks: Locks;
   /** The pending promises that were passed to `waitUntil`. */
   readonly background: Set<Promise<unknown>> = new Set();
+  /** The calls that react to their own events, by label. */
+  readonly eventListeners: Map<string | undefined, (event: LockEvent) => void> = new Map();
   cutUntil = 0;
   /** For each server, until when the connection to it is down. */
   readonly lineCutUntil: number[] = [];
@@ -58,7 +60,10 @@ export class Client {
         ttl: `${world.longest}ms`,
         commandTimeout: plan.commandTimeout,
         retry: plan.retry,
-        onEvent: (event: LockEvent) => world.witness.received(this, event),
+        onEvent: (event: LockEvent) => {
+          world.witness.received(this, event);
+          this.eventListeners.get(event.owner)?.(event);
+        },
         waitUntil: (promise: Promise<unknown>) => {
           this.background.add(promise);
           void promise.then(() => this.background.delete(promise));

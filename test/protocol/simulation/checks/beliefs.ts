@@ -16,6 +16,11 @@ export function believes({ ended, client, lease }: Holding): boolean {
   return lease.expiresAt > clock.now();
 }
 
+/** Whether the guarantees promise that the signal aborts by the lease's deadline, provided that the client is awake. */
+export function hasTimelySignal({ client, ttl, suspensions }: Holding): boolean {
+  return client.clock.lateness <= promised(ttl) && suspensions === client.suspensions;
+}
+
 /** Whether the two tokens may hold the same lock together. */
 export const share = (one: TokenFacts, other: TokenFacts): boolean => one.limit > 1 && other.limit > 1;
 
@@ -48,7 +53,7 @@ export function checkGrant(witness: Witness, fresh: TokenFacts, byForce: boolean
   const { timeline, plan } = witness.world;
   if (plan.regime !== "kept" || byForce) return;
   for (const holding of witness.holdings) {
-    const { token, client, ttl } = holding;
+    const { token, client } = holding;
     if (token.lock !== fresh.lock || token === fresh || token.evicted || share(token, fresh)) continue;
     checkTaken(witness, fresh, holding);
     if (believes(holding) && !client.clock.stale) {
@@ -57,9 +62,8 @@ export function checkGrant(witness: Witness, fresh: TokenFacts, byForce: boolean
         `${fresh.label} is granted while ${token.label} believes that it holds ${token.lock}`,
       );
     }
-    const inTime = client.clock.lateness <= promised(ttl) && holding.suspensions === client.suspensions;
     const awake = !client.dead && !client.clock.paused;
-    if (!holding.ended && holding.wasHeld && inTime && awake) {
+    if (!holding.ended && holding.wasHeld && hasTimelySignal(holding) && awake) {
       witness.fail(
         "signalBeforeExpiry",
         `${fresh.label} is granted while the signal of ${token.label} has not aborted`,

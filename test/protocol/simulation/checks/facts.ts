@@ -94,6 +94,8 @@ export interface Holding {
   client: Client;
   token: TokenFacts;
   ttl: number;
+  /** How much earlier than usual the lease ends, in milliseconds. Only a leader's is more than 0. */
+  margin: number;
   /** The token's fencing token when the lease was returned. */
   fence: string;
   /** The client's suspension count when the lease began. */

@@ -13,11 +13,12 @@ interface Terms {
   minHold: number;
   fence: boolean;
   renewsFor?: number;
+  margin?: number;
 }
 
 /** Starts tracking a lease that the application has just received. */
 export function hold(witness: Witness, client: Client, lease: Lease, terms: Terms): Holding {
-  const { ttl, minHold, fence, renewsFor = 0 } = terms;
+  const { ttl, minHold, fence, renewsFor = 0, margin = 0 } = terms;
   const { world, election, holdings } = witness;
   const { now } = world.timeline;
   const token = witness.factsOf(lease.token, client, `lock:${lease.name}`);
@@ -29,6 +30,7 @@ export function hold(witness: Witness, client: Client, lease: Lease, terms: Term
     client,
     token,
     ttl,
+    margin,
     fence: token.fences.has(shown) || !fence ? shown : token.fence,
     suspensions: client.suspensions,
     began: token.leased || election ? undefined : now,

@@ -56,6 +56,11 @@ export const INVARIANTS = {
   },
   fullTtl: { number: 16, always: false, text: "a new holder has the lock for its full TTL, however it was granted" },
   holderKeepsLock: { number: 17, always: false, text: "a holder that runs, renews and reaches Redis keeps its lock" },
+  leaderMargin: {
+    number: 18,
+    always: false,
+    text: "a leader's lease ends, and its signal fires, an eighth of the TTL before the lock expires",
+  },
 } as const;
 
 export type InvariantName = keyof typeof INVARIANTS;

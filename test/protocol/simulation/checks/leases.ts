@@ -51,10 +51,10 @@ export function checkWholeTtl(witness: Witness, { token, client, ttl }: Holding)
 /**
  * Invariant 17: whether the holder has no legitimate reason to lose the lock. Either it is within its first TTL, or it
  * renews and has been able to reach Redis for a whole TTL. Set `alone` to check the holder's own view, which also
- * depends on its clocks and timers.
+ * depends on its clocks and timers, and ends earlier by its margin.
  */
 function hasNoCause(witness: Witness, holding: Holding, alone: boolean): boolean {
-  const { token, client, ttl, ended, began, renewsUntil, suspensions } = holding;
+  const { token, client, ttl, margin, ended, began, renewsUntil, suspensions } = holding;
   const onTheWay = holding.onTheWay + (alone ? holding.tripOfOriginal : 0);
   const { plan, timeline, longest } = witness.world;
   const { now } = timeline;
@@ -65,7 +65,7 @@ function hasNoCause(witness: Witness, holding: Holding, alone: boolean): boolean
   )
     return false;
   const { commandTimeout, clock } = client.plan;
-  const early = alone ? Math.min(ttl / 10, 25) + 2 * client.clock.lateness + plan.trip : 0;
+  const early = alone ? margin + Math.min(ttl / 10, 25) + 2 * client.clock.lateness + plan.trip : 0;
   if (now < began + lessDrift(ttl) - onTheWay - early) return true;
   if (client.closed || client.dead || client.clock.paused || clock.frozen || now >= renewsUntil) return false;
   const command = Math.min(commandTimeout, ttl / 3);

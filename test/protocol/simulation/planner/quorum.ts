@@ -31,9 +31,12 @@ export function planQuorum(setting: Setting): Plan {
   };
 }
 
+/** With a shorter TTL or command timeout than this, in milliseconds, a call may never get the lock. */
+export const timeForQuorumAttempt = (trip: number): number => 6 * trip;
+
 /** Raises most timeouts and TTLs, because an attempt takes two round trips and would rarely succeed with less time. */
 function planPatience(random: Random, client: ClientPlan, trip: number): ClientPlan {
-  const least = 6 * trip;
+  const least = timeForQuorumAttempt(trip);
   const commandTimeout = random.chance(0.8) ? Math.max(client.commandTimeout, least) : client.commandTimeout;
   const changed = (task: Task): Task => {
     if (task.do === "restore") return { ...task, again: task.again || random.chance(0.6) };
