@@ -1,6 +1,7 @@
 import { Client, Pool } from "pg";
 import postgres from "postgres";
 import type * as databaseAdapter from "../../adapters/database.ts";
+import { mysql2Options, pgOptions } from "../../adapters/database.ts";
 import type * as ioredisAdapter from "../../adapters/ioredis.ts";
 import type * as mongodbAdapter from "../../adapters/mongodb.ts";
 import type * as holdfast from "../../src/index.ts";
@@ -24,7 +25,7 @@ export const VERROU_ON_MYSQL = "verrou, MySQL";
 
 export function openPool({ postgresUrl }: Environment, defer: Defer): Pool {
   // `end` resolves before the connections have closed, so stopping the server may still drop them.
-  const pool = new Pool({ connectionString: postgresUrl, max: 2, idleTimeoutMillis: 0 }).on("error", () => {});
+  const pool = new Pool({ ...pgOptions, connectionString: postgresUrl }).on("error", () => {});
   defer(() => pool.end());
   return pool;
 }
@@ -67,7 +68,7 @@ const overSqlite = holdfastOver(async ({ sqliteFile }, defer) => {
 });
 
 const overMysql = holdfastOver(({ mysqlUrl }, defer) => {
-  const pool = createPool({ uri: mysqlUrl as string, connectionLimit: 2 });
+  const pool = createPool({ ...mysql2Options, uri: mysqlUrl as string });
   defer(() => pool.end());
   return openStore(pool);
 });

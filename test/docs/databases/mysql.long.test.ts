@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks } from "holdfast";
-import { database } from "holdfast/database";
+import { database, mysql2Options } from "holdfast/database";
 import { expect, onTestFinished, test } from "vitest";
 import { read } from "../../support/docs/markdown.ts";
 import { createPool } from "../../support/drivers/mysql.ts";
@@ -10,7 +10,7 @@ import { startMysql } from "../../support/servers/mysql.ts";
 test("the TTL in the example outlasts a minute without a server", { timeout: 300_000 }, async () => {
   const server = await startMysql();
   const proxy = await startTcpProxy(server.port);
-  const pool = createPool({ uri: server.url.replace(`${server.port}`, `${proxy.port}`), connectionLimit: 2 });
+  const pool = createPool({ ...mysql2Options, uri: server.url.replace(`${server.port}`, `${proxy.port}`) });
   // At worst, the failover begins just before a renewal, with two thirds of the TTL left.
   const ttl = Number(/ttl: "(\d+)m"/.exec(read("docs/mysql.md"))?.[1]) * 40_000;
   const locks = createLocks(database(pool), { ttl });
