@@ -40,9 +40,7 @@ test.concurrent("a guarded transaction accepts a leader's lease until it has a s
   const leases: Lease[] = [];
   await lead(locks, "guarded", { signal: resignation.signal }, async (lease) => {
     leases.push(lease);
-    await write(lease, "while leading");
-
-    resignation.abort();
+    await write(lease, "while leading").finally(() => resignation.abort());
     await write(lease, "while stopping");
   });
   await locks.acquire("guarded");
