@@ -15,8 +15,8 @@ test("three processes never work at once through silent connections, a restart, 
   // `socketTimeout` outlasts two stalls of the proxies. A renewal has about half the TTL for it and for two more.
   const election = await startElection({ ttl: 6000, socketTimeout: 1300, timeToStop: 600 });
 
-  await silenceLeader(election);
   await cutOffLeader(election);
+  await silenceLeader(election);
   await restartRedis(election);
   await terminateLeader(election);
   await killLeader(election);

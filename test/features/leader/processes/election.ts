@@ -155,7 +155,10 @@ export async function silenceLeader(election: Election): Promise<void> {
   expect(after.startedAt, "the leader did not outlast a silent connection").toBe(before.startedAt);
 }
 
-/** Nothing reaches the leader or leaves it until another one leads. What it has sent then arrives late. */
+/**
+ * Nothing reaches the leader or leaves it until another one leads. What it has sent then arrives late. Run this before
+ * the other faults, because after a delayed renewal a leader would stop in time even without its margin.
+ */
 export async function cutOffLeader(election: Election): Promise<void> {
   const term = await currentTerm(election);
 
