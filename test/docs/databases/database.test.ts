@@ -15,7 +15,7 @@ const MIGRATE = `async function migrate(db) {
   console.log("migrated");
 }`;
 const [SETUP = ""] = samplesOf("docs/postgresql.md", "ts");
-const [GUARDED = ""] = samplesOf("docs/guarded-transactions.md", "ts");
+const [GUARDED = "", RECORDS_COMMIT = ""] = samplesOf("docs/guarded-transactions.md", "ts");
 const [SQLITE = "", SQLITE_WRITE = ""] = samplesOf("docs/sqlite.md", "ts");
 const GUARDED_SQLITE = SQLITE.replace(/^await locks.*/ms, SQLITE_WRITE.replace(/^import .*/, ""));
 const WORK = /sleep\(3000.*/;
@@ -62,6 +62,25 @@ test("three replicas run the setup example and the guarded transaction, and the 
   await db.query("CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
   expect(await runReplicas(project)).toEqual(Array(3).fill("Working\nDone\n"));
   expect((await db.query("SELECT paid FROM invoices")).rows).toEqual([{ paid: true }]);
+});
+
+test.each([
+  ["before", "lease.signal.throwIfAborted();", "LOST", false],
+  ["after", "isCommitted = true;", "resolved", true],
+])("a deploy %s the commit is told apart by the page's variable", async (_, nextLine, outcome, paid) => {
+  const deploy = 'await new Promise((end) => { lease.signal.onabort = end; locks.close(); });';
+  const program = `${GUARDED.replace(/^import .*|^await locks[\s\S]*/gm, "")}
+    async function pay() { ${RECORDS_COMMIT.replace(nextLine, `${deploy}$&`)} }
+    console.log(await pay().then(() => "resolved", (error) => error.code));
+    ${EXIT}`;
+  const { url, folder } = await setUp([SETUP.replace(/^await locks.*/ms, ""), program]);
+  const db = await connect(url);
+  await db.query("CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
+
+  const printed = await start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }).succeeds();
+
+  expect(printed).toBe(`${outcome}\n`);
+  expect((await db.query("SELECT paid FROM invoices")).rows).toEqual([{ paid }]);
 });
 
 test("three processes take turns in a new SQLite file, and exit", async () => {
