@@ -58,8 +58,9 @@ export interface ConformanceOptions {
   compose?: ((transport: Transport) => Transport | Quorum) | undefined;
   /**
    * Only set this for a server that nothing else uses, because one test then sends SCRIPT FLUSH, which removes the
-   * cached scripts of every application on it. The function sends a raw command to the same backend, through any
-   * client. It enables a few more tests, of the keys' values and expiry and of recovery after that flush. @default none
+   * cached scripts of every application on the server. This function sends a raw command to the same backend, through
+   * any client. It enables a few more tests, which check the keys' values and expiry, and recovery after the flush.
+   * @default none
    */
   commands?: Commands | undefined;
   /**
