@@ -68,7 +68,7 @@ test.each([
   ["before", "lease.signal.throwIfAborted();", "LOST", false],
   ["after", "isCommitted = true;", "resolved", true],
 ])("a deploy %s the commit is told apart by the page's variable", async (_, nextLine, outcome, paid) => {
-  const deploy = 'await new Promise((end) => { lease.signal.onabort = end; locks.close(); });';
+  const deploy = "await new Promise((end) => { lease.signal.onabort = end; locks.close(); });";
   const program = `${GUARDED.replace(/^import .*|^await locks[\s\S]*/gm, "")}
     async function pay() { ${RECORDS_COMMIT.replace(nextLine, `${deploy}$&`)} }
     console.log(await pay().then(() => "resolved", (error) => error.code));
