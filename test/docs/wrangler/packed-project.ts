@@ -1,5 +1,5 @@
-// The README's project in an empty folder, with holdfast from its tarball and everything else from the registry.
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+// A project in an empty folder, with holdfast from its tarball and everything else from the registry.
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { onTestFinished } from "vitest";
@@ -18,6 +18,9 @@ export interface PackedProject extends Project {
   install(command: string): Promise<void>;
   /** Starts a shell command that keeps running, as in a terminal of its own. */
   start(command: string): Running;
+  read(file: string): string;
+  /** Puts holdfast's tarball in the project's folder. */
+  pack(): Promise<void>;
 }
 
 function pathOf(program: string): string {
@@ -27,8 +30,8 @@ function pathOf(program: string): string {
   return found;
 }
 
-/** Follows the README's install commands from `npm init` on. test/package/npm covers the build. */
-export async function createPackedProject(): Promise<PackedProject> {
+/** Creates an empty folder called `shop`, which lasts until the test ends. */
+export function createEmptyProject(): PackedProject {
   const parent = mkdtempSync(join(tmpdir(), "holdfast-walkthrough-"));
   onTestFinished(() => rmSync(parent, { recursive: true, maxRetries: 3 }));
   const folder = join(parent, "shop");
@@ -45,15 +48,28 @@ export async function createPackedProject(): Promise<PackedProject> {
     await runCommand("/bin/sh", ["-ec", command], { cwd: folder, env: { ...Object.fromEntries(inherited), ...env } });
   }
 
-  const commands = findSample("README.md", "npm init");
-  await runCommand("npm", ["pack", "--ignore-scripts", "--silent", "--pack-destination", folder], { cwd: root });
-  await install(commands.slice(commands.indexOf("npm init")).replace(/install holdfast\b/, "install ./holdfast-*.tgz"));
+  async function pack(): Promise<void> {
+    await runCommand("npm", ["pack", "--ignore-scripts", "--silent", "--pack-destination", folder], { cwd: root });
+  }
 
   const startCommand = (command: string): Running => start(folder, ["/bin/sh", "-ec", command], env);
   return {
     install,
+    pack,
     start: startCommand,
     run: (command) => startCommand(command).succeeds(),
     save: (file, text) => writeFileSync(join(folder, file), text),
+    read: (file) => readFileSync(join(folder, file), "utf8"),
   };
+}
+
+/** Follows the README's install commands from `npm init` on. test/package/npm covers the build. */
+export async function createPackedProject(): Promise<PackedProject> {
+  const project = createEmptyProject();
+  await project.pack();
+
+  const commands = findSample("README.md", "npm init");
+  const fromInit = commands.slice(commands.indexOf("npm init"));
+  await project.install(fromInit.replace(/install holdfast\b/, "install ./holdfast-*.tgz"));
+  return project;
 }

@@ -8,8 +8,12 @@ import { start } from "../../support/processes/start.ts";
 
 const PACKAGES = join(import.meta.dirname, "node_modules");
 
-/** Keeps Wrangler and Miniflare from contacting other hosts. The banner checks for updates. */
+/**
+ * Keeps Wrangler, cf and Miniflare from contacting other hosts. Wrangler's banner checks for updates, which cf only
+ * does in a terminal.
+ */
 export const OFFLINE: Record<string, string> = {
+  CF_SEND_TELEMETRY: "false",
   WRANGLER_SEND_METRICS: "false",
   WRANGLER_HIDE_BANNER: "true",
   CLOUDFLARE_CF_FETCH_ENABLED: "false",

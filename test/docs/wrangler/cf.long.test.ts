@@ -1,0 +1,117 @@
+// Follows "Projects that use cf" in a project from `cf init`, changing only the ports.
+import { expect, test } from "vitest";
+import { DEV_VARIABLES } from "../../support/docs/dev-server.ts";
+import { inlineCode, read } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import type { Running } from "../../support/processes/start.ts";
+import { freePort } from "../../support/servers/free-port.ts";
+import { createEmptyProject, type PackedProject } from "./packed-project.ts";
+
+const CF_VERSION = "1.0.0-beta.28";
+/** `cf init` asks for the `beta` tag, which moves. This release uses the same Miniflare as `CF_VERSION`. */
+const VITE_PLUGIN_VERSION = "2.0.0-beta.v.12";
+
+const LONG = { timeout: 900_000 };
+const PAGE = "docs/cloudflare.md";
+const TURN = ["sync started", "sync finished"];
+
+/** Runs `cf init`, installs holdfast, and saves the Worker of a walkthrough. */
+async function createCfProject(walkthrough: string): Promise<PackedProject> {
+  const project = createEmptyProject();
+  await project.install(`npx --yes cf@${CF_VERSION} init . --no-install --package-manager npm`);
+  await project.run(`npm pkg set devDependencies.cf=${CF_VERSION}`);
+  await project.run(`npm pkg set devDependencies.@cloudflare/vite-plugin=${VITE_PLUGIN_VERSION}`);
+
+  await project.pack();
+  await project.install("npm install ./holdfast-*.tgz");
+  project.save("src/index.ts", findSample(walkthrough, "sync started"));
+  return project;
+}
+
+/** Runs the page's commands that start the Worker, and stops it once `use` has finished. */
+async function withWorker(project: PackedProject, use: (port: number, cf: Running) => Promise<void>): Promise<void> {
+  // `cf dev` does not pass a port on to Vite.
+  const port = await freePort();
+  const original = project.read("vite.config.ts");
+  const options = `[cloudflare({ inspectorPort: false })], server: { port: ${port}, strictPort: true }`;
+  expect(original).toContain("[cloudflare()]");
+  project.save("vite.config.ts", original.replace("[cloudflare()]", options));
+
+  const cf = project.start(findSample(PAGE, "cf dev"));
+  await cf.prints(new RegExp(`Local: .*:${port}`));
+  await use(port, cf);
+
+  process.kill(-cf.pid, "SIGINT");
+  await cf.ended;
+  project.save("vite.config.ts", original);
+}
+
+async function expectFailure(project: PackedProject, message: string): Promise<void> {
+  await withWorker(project, async (port) => {
+    const response = await project.run(`curl --silent --include localhost:${port}`);
+    expect(response).toMatch(/^HTTP\/1.1 500/);
+    expect(response).toContain(message);
+  });
+}
+
+async function expectTurns(project: PackedProject): Promise<void> {
+  await withWorker(project, async (port, cf) => {
+    const requests = `${inlineCode(read(PAGE), "curl").replaceAll("5173", `${port}`)}; wait`;
+    expect((await project.run(requests)).match(/^Synced$|Synced\n/gm)).toHaveLength(2);
+    await expect.poll(() => cf.printed().match(/sync (started|finished)/g)).toEqual([...TURN, ...TURN]);
+  });
+}
+
+async function expectChecksToPass(project: PackedProject, workerTest: string): Promise<void> {
+  await project.install(findSample("docs/testing.md", "vitest-plugin"));
+  project.save("vitest.config.ts", findSample(PAGE, "cloudflareTest"));
+  project.save("worker.test.ts", workerTest);
+  expect(await project.run("npx vitest run")).toMatch(/Tests +1 passed \(1\)/);
+
+  // The project's own settings leave out the two files for Vitest.
+  const config = JSON.parse(project.read("tsconfig.json"));
+  config.include.push("vitest.config.ts", "worker.test.ts");
+  project.save("tsconfig.json", JSON.stringify(config));
+  expect(await project.run("npx tsc --listFiles")).toContain("shop/cloudflare.config.ts");
+}
+
+/** Runs the deploy command from the sample that contains `part`, without the login before it. */
+function deployDryRun(project: PackedProject, part: string): Promise<string> {
+  const [command] = /^npx cf deploy.*/m.exec(findSample(PAGE, part)) ?? [];
+  return project.run(`${command} --dry-run`);
+}
+
+test("Supported versions names the cf that these tests use", () => {
+  expect(read("docs/versions.md")).toContain(`\`cf\` ${CF_VERSION},`);
+});
+
+test("on Upstash, the declarations give a cf project a lock, a passing test and its secrets", LONG, async () => {
+  const project = await createCfProject("docs/upstash.md");
+  const devServer = project.start(`${inlineCode(read(PAGE), "holdfast dev")} --port 0`);
+  const [variables] = await devServer.prints(DEV_VARIABLES);
+  project.save(".dev.vars", variables);
+  await expectFailure(project, inlineCode(read(PAGE), "neither"));
+
+  project.save("cloudflare.config.ts", findSample(PAGE, "bindings.secret"));
+  await expectTurns(project);
+  await expectChecksToPass(project, findSample("docs/testing.md", "cloudflare:workers"));
+
+  project.save(".env.holdfast", variables);
+  const printed = await deployDryRun(project, "--secrets-file");
+  expect(printed).toContain("env.UPSTASH_REDIS_REST_URL");
+  expect(printed).toContain("env.UPSTASH_REDIS_REST_TOKEN");
+});
+
+test("on Durable Objects, the declarations give a cf project a lock, a passing test and its class", LONG, async () => {
+  const project = await createCfProject("docs/durable-objects.md");
+  await expectFailure(project, "cloudflare.config.ts");
+
+  project.save("cloudflare.config.ts", findSample(PAGE, "bindings.durableObject"));
+  await expectTurns(project);
+
+  const withoutSpy = findSample("docs/testing.md", "cloudflare:workers").replace(/^beforeEach\(.*?^}\);/ms, "");
+  expect(withoutSpy).not.toContain("fromEnv");
+  await expectChecksToPass(project, withoutSpy);
+
+  expect(await deployDryRun(project, "cf deploy\n")).toMatch(/env\.LOCKS \(LocksObject.*Durable Object/);
+});
