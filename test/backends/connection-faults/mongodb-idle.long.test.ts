@@ -1,8 +1,8 @@
 import { afterAll } from "vitest";
 import { mongoClientOptions, mongodb } from "../../../adapters/mongodb.ts";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
+import { type Client, oldest } from "../../support/drivers/oldest.ts";
 import { startMongo } from "../../support/servers/mongodb.ts";
-import { type Client, oldest } from "../oldest/packages.ts";
 import { testIdleConnections } from "./idle.ts";
 
 const server = await startMongo();

@@ -2,8 +2,8 @@ import { Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis5";
 import { afterAll } from "vitest";
 import { clientOptions, ioredis } from "../../../adapters/ioredis.ts";
+import { type Client, oldest } from "../../support/drivers/oldest.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { type Client, oldest } from "../oldest/packages.ts";
 import { testIdleConnections } from "./idle.ts";
 
 const server = await startRedis();

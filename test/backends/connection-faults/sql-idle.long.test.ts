@@ -2,9 +2,9 @@ import { Pool } from "pg";
 import { afterAll } from "vitest";
 import { database, mysql2Options, pgOptions } from "../../../adapters/database.ts";
 import { createPool } from "../../support/drivers/mysql.ts";
+import { type Client, oldest } from "../../support/drivers/oldest.ts";
 import { startMysql } from "../../support/servers/mysql.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
-import { type Client, oldest } from "../oldest/packages.ts";
 import { testIdleConnections } from "./idle.ts";
 
 const [postgres, mariadb] = await Promise.all([startPostgres(), startMysql()]);

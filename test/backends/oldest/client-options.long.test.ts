@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { oldest } from "./packages.ts";
+import { oldest } from "../../support/drivers/oldest.ts";
 
 /** pg is left out, because it has no types of its own. */
 const PROGRAM = `

@@ -1,11 +1,14 @@
+// The oldest supported clients, which `npm run test:long` installs in test/backends/oldest.
 import { createRequire } from "node:module";
+import { join } from "node:path";
 
-const require = createRequire(import.meta.url);
+const FOLDER = join(import.meta.dirname, "../../backends/oldest");
+const require = createRequire(join(FOLDER, "package.json"));
 
-/** Loads a package of this folder. Its types are not imported, because the type checker also runs without it. */
+/** Loads a package of that folder. Its types are not imported, because the type checker also runs without it. */
 export function oldest(name: string): ReturnType<NodeJS.Require> {
   // Otherwise Node.js would fall back to the newest release, which is installed in the root.
-  if (!require.resolve(name).startsWith(import.meta.dirname))
+  if (!require.resolve(name).startsWith(FOLDER))
     throw new Error(`The oldest ${name} is not installed. Run: node scripts/setup.mjs test/backends/oldest`);
   return require(name);
 }
