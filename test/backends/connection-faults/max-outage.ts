@@ -43,7 +43,9 @@ export async function cronBlip(cell: Cell): Promise<void> {
 export async function cronSilent(cell: Cell): Promise<void> {
   const { client, server, scale } = cell;
   await using fixture = await openTimed(cell);
-  await fillPool(fixture, server);
+  // The call only has time for a few requests, and cannot choose which of a large pool's connections `fetch` uses.
+  if (server.isHttp) await fixture.warm(1);
+  else await fillPool(fixture, server);
 
   // As with the defaults, a plain single attempt would end before the client gives up on its connection.
   const options = { ...cronOptions(scale), commandTimeout: scale.responseTimeout / 2 };
