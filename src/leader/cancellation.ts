@@ -1,0 +1,47 @@
+import { isLockError } from "../api/errors.ts";
+import type { Signal } from "../api/signal.ts";
+import { originalOf } from "../core/hold/lost.ts";
+
+/**
+ * How clients name the error of an aborted request: `AbortError`, `CanceledError`, `APIUserAbortError`, `ERR_ABORTED`.
+ * `ECONNABORTED` is a timeout in axios, and an aborted or canceled transaction is one that its database refused.
+ */
+const CANCELLATION = /(?<!ECONN|Transaction)(abort|cancel)/i;
+
+/** Bounds the search of an error's causes, which may form a cycle. */
+const MAX_CAUSES = 8;
+
+/** Whether the work only failed because the signal aborted. Another error, such as a failed last save, must be seen. */
+export function isCancellation(error: unknown, signal: Signal): boolean {
+  if (!signal.aborted) return false;
+
+  const causes = withCauses(error);
+  if (causes.some((cause) => isReasonOf(signal, cause))) return true;
+  // Node.js wraps a request's own timeout in an `AbortError`.
+  if (causes.some(isTimeout)) return false;
+  return causes.some(looksCanceled);
+}
+
+function withCauses(error: unknown): unknown[] {
+  const causes = [error];
+  while (causes.length < MAX_CAUSES) causes.push(Object(causes.at(-1)).cause);
+  return causes;
+}
+
+function isReasonOf(signal: Signal, error: unknown): boolean {
+  // All timeouts have the same message, so one only counts as a copy of the reason in workerd, which makes such copies.
+  const mayBeCopy = !isTimeout(error) || "WebSocketPair" in globalThis;
+  return signal.reason === (mayBeCopy ? originalOf(error, signal) : error);
+}
+
+function isTimeout(error: unknown): boolean {
+  return Object(error).name === "TimeoutError";
+}
+
+function looksCanceled(error: unknown): boolean {
+  if (isLockError(error, "CLOSED")) return true;
+
+  const thrown = Object(error);
+  const names = [thrown.name, thrown.code, thrown.constructor?.name];
+  return names.some((name) => typeof name === "string" && CANCELLATION.test(name));
+}

@@ -1,0 +1,12 @@
+import type { Clock } from "../api/clock.ts";
+import type { Signal } from "../api/signal.ts";
+import { onAbort } from "../core/send/abort-listeners.ts";
+import { Cancellation, sleep } from "../core/send/timers-and-cancellation.ts";
+
+/** Resolves after `ms`, or as soon as the signal aborts. */
+export async function pause(clock: Clock, ms: number, signal: Signal): Promise<void> {
+  const cancellation = new Cancellation();
+  const stopListening = onAbort(signal, () => cancellation.cancel(signal.reason));
+  await sleep(clock, ms, cancellation).catch(() => {});
+  stopListening();
+}
