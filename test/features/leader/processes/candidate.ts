@@ -1,10 +1,7 @@
-// A process that runs the README's sample on Redis, and prints each of its events with the time.
-import { once } from "node:events";
-import { setTimeout as sleep } from "node:timers/promises";
+// What every candidate's process does: it runs a sample of the manual on Redis, and prints each of its events with the time.
 import { Redis } from "ioredis";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
-import { createLocks } from "../../../../src/index.ts";
-import { lead } from "../../../../src/leader.ts";
+import { createLocks, type Locks } from "../../../../src/index.ts";
 
 /** Durations in milliseconds. */
 export interface Timing {
@@ -18,17 +15,19 @@ export interface Timing {
 
 export interface CandidateOrder extends Timing {
   url: string;
+  /** The same Redis through another proxy, for the work's own connections. */
+  workUrl: string;
   /** The sample as a function body. */
   sample: string;
 }
 
-export type EventType = "connected" | "started" | "renewed" | "stopped";
+export type EventType = "connected" | "failed" | "started" | "renewed" | "stopped";
 
-const order: CandidateOrder = JSON.parse(process.argv[2] ?? "");
-const { url, sample, timeToStop, ttl, socketTimeout = clientOptions.socketTimeout } = order;
+export const order: CandidateOrder = JSON.parse(process.argv[2] ?? "");
+const { url, sample, ttl, socketTimeout = clientOptions.socketTimeout } = order;
 
 /** Unlike `performance.now()`, this clock is the same in every process. */
-function report(type: EventType): void {
+export function report(type: EventType): void {
   console.log(`${type} at ${process.hrtime.bigint()}`);
 }
 
@@ -36,7 +35,7 @@ const redis = new Redis(url, { ...clientOptions, socketTimeout });
 redis.on("ready", () => report("connected"));
 redis.on("error", (error) => console.log(error.message));
 
-const locks = createLocks(ioredis(redis), {
+export const locks: Locks = createLocks(ioredis(redis), {
   ttl,
   onEvent({ type, error }) {
     if (type === "renewed") report("renewed");
@@ -44,15 +43,9 @@ const locks = createLocks(ioredis(redis), {
   },
 });
 
-/** Never runs out of work, so that a second leader cannot hide in the sample's pauses. */
-async function sendPending({ signal }: { signal: AbortSignal }): Promise<void> {
-  report("started");
-  await once(signal, "abort");
-
-  await sleep(timeToStop);
-  report("stopped");
+/** Runs the sample with `locks` and these variables, and then closes the client. */
+export async function runSample(variables: object): Promise<void> {
+  const scope = { ...variables, locks };
+  await new Function(...Object.keys(scope), `return (async () => {${sample}})()`)(...Object.values(scope));
+  redis.disconnect();
 }
-
-const scope = { lead, locks, sendPending, sleep };
-await new Function(...Object.keys(scope), `return (async () => {${sample}})()`)(...Object.values(scope));
-redis.disconnect();

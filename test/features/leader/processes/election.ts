@@ -14,14 +14,24 @@ const PASSWORD = "secret";
 /** Well above the default TTL, for which some faults leave the election without a leader. */
 const STEP_TIMEOUT = 90_000;
 
+/** What each candidate runs. */
+export interface Program {
+  /** A module that calls `runSample`. */
+  file: string;
+  sample: string;
+}
+
+const README_LOOP: Program = { file: "loop.ts", sample: sampleBody("README.md", 'from "holdfast/leader"') };
+
 interface Candidate {
   child: Running;
   proxy: TcpProxy;
+  workProxy: TcpProxy;
   /** When its process was known to be gone after SIGKILL. */
   killedAt?: number;
 }
 
-/** A time in which a candidate was working, in milliseconds on the machine's monotonic clock. */
+/** A time in which a candidate was working, such as one job of a queue, in milliseconds on the machine's monotonic clock. */
 interface Term {
   candidate: Candidate;
   startedAt: number;
@@ -32,6 +42,8 @@ interface Term {
 export interface Election {
   /** The terms so far, in the order in which they started. */
   terms(): Term[];
+  /** How often the candidates have reported this event. */
+  count(type: EventType): number;
   /** Waits until `check` is true. Rejects with the candidates' output if two have worked at once, or after a timeout. */
   waitFor(what: string, check: () => boolean): Promise<void>;
   crashRedis(): Promise<void>;
@@ -68,26 +80,29 @@ function prescribedSettings(): string[] {
   return lines.flatMap((line) => `--${line}`.split(" "));
 }
 
-async function startCandidate(redisPort: number, timing: Timing): Promise<Candidate> {
+async function startCandidate(redisPort: number, timing: Timing, { file, sample }: Program): Promise<Candidate> {
   const proxy = await startTcpProxy(redisPort);
   onTestFinished(() => proxy.close());
+  const workProxy = await startTcpProxy(redisPort);
+  onTestFinished(() => workProxy.close());
 
   const order: CandidateOrder = {
     ...timing,
     url: `redis://:${PASSWORD}@127.0.0.1:${proxy.port}`,
-    sample: sampleBody("README.md", 'from "holdfast/leader"'),
+    workUrl: `redis://:${PASSWORD}@127.0.0.1:${workProxy.port}`,
+    sample,
   };
-  return { proxy, child: start(import.meta.dirname, [NODE, "candidate.ts", JSON.stringify(order)]) };
+  return { proxy, workProxy, child: start(import.meta.dirname, [NODE, file, JSON.stringify(order)]) };
 }
 
 /** Starts a Redis and three candidates, and waits for a leader. */
-export async function startElection(timing: Timing): Promise<Election> {
+export async function startElection(timing: Timing, program: Program = README_LOOP): Promise<Election> {
   const folder = storageFolder();
   const options = { dir: folder.path, args: [...prescribedSettings(), "--requirepass", PASSWORD] };
   let server = await startRedis(options);
   onTestFinished(() => server.stop().finally(folder.remove));
 
-  const candidates = await Promise.all([1, 2, 3].map(() => startCandidate(server.port, timing)));
+  const candidates = await Promise.all([1, 2, 3].map(() => startCandidate(server.port, timing, program)));
   const terms = () => candidates.flatMap(termsOf).sort((a, b) => a.startedAt - b.startedAt);
 
   async function waitFor(what: string, check: () => boolean): Promise<void> {
@@ -104,6 +119,7 @@ export async function startElection(timing: Timing): Promise<Election> {
   await waitFor("one leads", () => terms().length > 0);
   return {
     terms,
+    count: (type) => candidates.flatMap((each) => timesOf(each, type)).length,
     waitFor,
     crashRedis: () => server.kill("SIGKILL"),
     async restartRedis() {
@@ -156,7 +172,7 @@ export async function silenceLeader(election: Election): Promise<void> {
 }
 
 /**
- * Nothing reaches the leader or leaves it until another one leads. What it has sent then arrives late. Run this before
+ * The leader's locks cannot reach Redis until another one leads. What they have sent then arrives late. Run this before
  * the other faults, because after a delayed renewal a leader would stop in time even without its margin.
  */
 export async function cutOffLeader(election: Election): Promise<void> {
