@@ -1,0 +1,80 @@
+// The candidates run in virtual time, which only advances between their requests to a real Redis.
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { expect, onTestFinished, test } from "vitest";
+import { createLocks, type Locks, type Transport } from "../../../src/index.ts";
+import { lead } from "../../../src/leader.ts";
+import { virtualClock } from "../../../src/testing.ts";
+import { CLIENTS, type Connect, REST } from "../../support/redis/clients.ts";
+import { respClient } from "../../support/redis/resp.ts";
+import { startRedis } from "../../support/servers/redis.ts";
+import { countCommands } from "../../support/upstash/server.ts";
+import { overRest } from "./over-rest.ts";
+
+const FREE_COMMANDS_PER_MONTH = 500_000;
+const MINUTES_PER_MONTH = 30 * 24 * 60;
+const COUNTED_MINUTES = 20;
+
+const CONNECTIONS: [string, Connect][] = [
+  ["REST", overRest(REST.REST)],
+  ["ioredis", CLIENTS["ioredis 6"]],
+];
+
+/** Adds the result of each of the transport's methods to `requests`. */
+function recording(transport: Transport, requests: unknown[]): Transport {
+  return new Proxy(transport, {
+    get(target, key) {
+      const member = Reflect.get(target, key);
+      if (typeof member !== "function") return member;
+
+      return (...args: unknown[]) => {
+        const result = member.apply(target, args);
+        requests.push(result);
+        return result;
+      };
+    },
+  });
+}
+
+test.for(CONNECTIONS)("three polling candidates fit Upstash's free plan over %s", async ([, connect]) => {
+  const server = await startRedis();
+  onTestFinished(() => server.stop());
+  const redis = respClient(server.url);
+  onTestFinished(() => redis.close());
+
+  const clock = virtualClock();
+  const requests: unknown[] = [];
+  const leaders: Locks[] = [];
+
+  async function join(): Promise<void> {
+    const { transport, close } = await connect(server.url);
+    const locks = createLocks(recording(transport, requests), { clock });
+    const service = { start: () => leaders.push(locks), stop() {} };
+    const left = lead(locks, "orders", { ttl: "5m", pollInterval: "1m" }, service);
+    onTestFinished(async () => {
+      await Promise.all([locks.close({ grace: "10s" }), left]);
+      await close();
+    });
+  }
+
+  async function advanceMinutes(minutes: number): Promise<void> {
+    for (let second = 0; second < minutes * 60; second++) {
+      await clock.advance(1000);
+      while (requests.length > 0) {
+        await Promise.allSettled(requests.splice(0));
+        await nextTurn();
+      }
+    }
+  }
+
+  // The polling first backs off to its interval.
+  await Promise.all([join(), join(), join()]);
+  await advanceMinutes(2);
+
+  const { commands } = await countCommands(redis, () => advanceMinutes(COUNTED_MINUTES));
+  expect((commands / COUNTED_MINUTES) * MINUTES_PER_MONTH).toBeLessThan(FREE_COMMANDS_PER_MONTH);
+  expect(leaders).toHaveLength(1);
+
+  await leaders[0]?.close({ grace: "10s" });
+  await advanceMinutes(1);
+  expect(leaders, "no standby took over within one interval").toHaveLength(2);
+});
