@@ -1,6 +1,6 @@
-// One election that every backend and runtime must pass. It imports only types, so that it also runs on the built package.
+// The elections that every backend and runtime must pass. This imports only types, so it also runs on the built package.
 import type { Lease, Locks, LocksOptions } from "../../src/index.ts";
-import type { lead } from "../../src/leader.ts";
+import type { LeaderService, lead } from "../../src/leader.ts";
 
 export interface ElectionSetup {
   lead: typeof lead;
@@ -10,8 +10,12 @@ export interface ElectionSetup {
   name?: string;
 }
 
-/** What `runElection` resolves to if all goes well. */
-export const EXPECTED_HISTORY: string[] = [
+/** How the candidates pass their work to `lead`. */
+type Form = "callback" | "service";
+
+type Histories = Record<Form, string[]>;
+
+const EXPECTED_HISTORY: string[] = [
   "first leads with a larger fencing token",
   "second waits",
   "first has stopped: resigned",
@@ -22,8 +26,12 @@ export const EXPECTED_HISTORY: string[] = [
   "the lock is free",
 ];
 
+/** What `runElections` resolves to if all goes well. */
+export const EXPECTED_HISTORIES: Histories = { callback: EXPECTED_HISTORY, service: EXPECTED_HISTORY };
+
 /** Several of a standby's attempts fit into this, so it would notice an early release. */
 const TIME_TO_STOP = 200;
+const POLL_INTERVAL = "50ms";
 const STEP_TIMEOUT = 45_000;
 
 const OPTIONS: LocksOptions = { retry: { min: 10, max: 40 }, commandTimeout: 30_000 };
@@ -32,21 +40,42 @@ function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
+/** Runs two elections concurrently: one of callbacks, and one of services whose standby has a `pollInterval`. */
+export async function runElections(setup: ElectionSetup): Promise<Histories> {
+  const [callback, service] = await Promise.all([runElection(setup, "callback"), runElection(setup, "service")]);
+  return { callback, service };
+}
+
 /**
  * Lets the first of two candidates lead and resign, then forces the release of the second one's lock, and finally closes
  * its locks. Resolves to what happened.
  */
-export async function runElection({ lead, open, name = "election" }: ElectionSetup): Promise<string[]> {
+async function runElection(setup: ElectionSetup, form: Form): Promise<string[]> {
+  const { lead, open } = setup;
+  const name = `${setup.name ?? "election"}:${form}`;
   const history: string[] = [];
   let lastFence = 0;
 
-  async function work(candidate: string, { fence, signal }: Lease): Promise<void> {
-    history.push(`${candidate} leads with a ${fence > lastFence ? "larger" : "stale"} fencing token`);
-    lastFence = fence;
+  function workOf(candidate: string): LeaderService | ((lease: Lease) => Promise<void>) {
+    let signal: Lease["signal"];
 
-    await new Promise((resolve) => signal.addEventListener("abort", resolve));
-    await sleep(TIME_TO_STOP);
-    history.push(`${candidate} has stopped: ${signal.reason.code ?? signal.reason}`);
+    function start(lease: Lease): void {
+      history.push(`${candidate} leads with a ${lease.fence > lastFence ? "larger" : "stale"} fencing token`);
+      lastFence = lease.fence;
+      signal = lease.signal;
+    }
+
+    async function stop(): Promise<void> {
+      await sleep(TIME_TO_STOP);
+      history.push(`${candidate} has stopped: ${signal.reason.code ?? signal.reason}`);
+    }
+
+    if (form === "service") return { start, stop };
+    return async (lease) => {
+      start(lease);
+      await new Promise((resolve) => signal.addEventListener("abort", resolve));
+      await stop();
+    };
   }
 
   async function untilEntry(entry: string, count = 1): Promise<void> {
@@ -72,10 +101,11 @@ export async function runElection({ lead, open, name = "election" }: ElectionSet
   try {
     const resignation = new AbortController();
     const options = { signal: resignation.signal };
-    const firstLeft = lead(first, name, options, (lease) => work("first", lease)).catch(recordFailure);
+    const firstLeft = lead(first, name, options, workOf("first")).catch(recordFailure);
     await untilEntry("first leads");
 
-    const secondLeft = lead(second, name, (lease) => work("second", lease)).catch(recordFailure);
+    const pollInterval = form === "service" ? POLL_INTERVAL : undefined;
+    const secondLeft = lead(second, name, { pollInterval }, workOf("second")).catch(recordFailure);
     await untilEntry("second waits");
 
     resignation.abort("resigned");

@@ -2,7 +2,7 @@ import { afterAll, test } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { createLocks, type Lease, type LocksOptions } from "../../../src/index.ts";
 import { lead } from "../../../src/leader.ts";
-import { EXPECTED_HISTORY, runElection } from "../../support/election.ts";
+import { EXPECTED_HISTORIES, runElections } from "../../support/election.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { storageFolder } from "../../support/servers/storage-folder.ts";
 import { Clients, type Kind } from "./support/open.ts";
@@ -25,7 +25,7 @@ const DATABASES: [Kind, string][] = [
 test.concurrent.for(DATABASES)("one candidate at a time leads with %s", async ([kind, address], { expect }) => {
   const open = (options: LocksOptions) => createLocks(database(clients.open(kind, address)), options);
 
-  expect(await runElection({ lead, open, name: kind })).toEqual(EXPECTED_HISTORY);
+  expect(await runElections({ lead, open, name: kind })).toEqual(EXPECTED_HISTORIES);
 });
 
 test.concurrent("a guarded transaction accepts a leader's lease until it has a successor", async ({ expect }) => {

@@ -1,7 +1,7 @@
 import { afterAll, test } from "vitest";
 import { bundleWorker } from "../../support/cloudflare/bundle.ts";
 import { startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
-import { EXPECTED_HISTORY } from "../../support/election.ts";
+import { EXPECTED_HISTORIES } from "../../support/election.ts";
 import { storageFolder } from "../../support/servers/storage-folder.ts";
 
 const storage = storageFolder();
@@ -16,5 +16,5 @@ afterAll(() => miniflare.dispose().finally(storage.remove));
 test.concurrent.for(["Durable Objects", "D1"])("one candidate at a time leads on %s", async (backend, { expect }) => {
   const response = await miniflare.dispatchFetch(`http://worker/${backend}`);
 
-  expect(await response.json()).toEqual(EXPECTED_HISTORY);
+  expect(await response.json()).toEqual(EXPECTED_HISTORIES);
 });

@@ -4,8 +4,8 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type LocksOptions } from "../../../src/index.ts";
 import { lead } from "../../../src/leader.ts";
 import { quorum } from "../../../src/quorum.ts";
-import { EXPECTED_HISTORY, runElection } from "../../support/election.ts";
-import { CLIENTS, type Connect, REST } from "../../support/redis/clients.ts";
+import { EXPECTED_HISTORIES, runElections } from "../../support/election.ts";
+import { CLIENTS, type Connect, REST, type Speak } from "../../support/redis/clients.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { overRest } from "./over-rest.ts";
 
@@ -15,7 +15,10 @@ afterAll(() => Promise.all(servers.map((server) => server.stop())));
 const CONNECTIONS: [string, Connect][] = [
   ["ioredis", CLIENTS["ioredis 6"]],
   ["node-redis", CLIENTS["node-redis 6"] as Connect],
+  ["Valkey GLIDE", CLIENTS["Valkey GLIDE"] as Connect],
+  ["Bun's client", CLIENTS.Bun as Connect],
   ["Upstash's REST API", overRest(REST.REST)],
+  ["@upstash/redis", overRest(REST["@upstash/redis"] as Speak)],
 ];
 
 test.concurrent.for(CONNECTIONS)(
@@ -27,7 +30,7 @@ test.concurrent.for(CONNECTIONS)(
       return createLocks(transport, options);
     }
 
-    expect(await runElection({ lead, open, name })).toEqual(EXPECTED_HISTORY);
+    expect(await runElections({ lead, open, name })).toEqual(EXPECTED_HISTORIES);
   },
 );
 
@@ -43,5 +46,5 @@ test.concurrent("one candidate at a time leads on a quorum", async ({ expect, on
     return createLocks(quorum(stores, { maxTtl: 0, timeout: "10s" }), options);
   }
 
-  expect(await runElection({ lead, open })).toEqual(EXPECTED_HISTORY);
+  expect(await runElections({ lead, open })).toEqual(EXPECTED_HISTORIES);
 });

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { isLockError, type Locks } from "../../../src/index.ts";
 import { lead } from "../../../src/leader.ts";
-import { EXPECTED_HISTORY, runElection } from "../election.ts";
+import { EXPECTED_HISTORIES, runElections } from "../election.ts";
 import { startTcpProxy } from "../network/tcp-proxy.ts";
 import { failsWith, outcome } from "../outcome.ts";
 import { locksIn, namesIn, type Store } from "./store.ts";
@@ -32,9 +32,9 @@ export function keepsNamesApart(store: Store): void {
 
 export function electsOneLeader(store: Store): void {
   test("one candidate at a time leads", async () => {
-    const history = await runElection({ lead, open: (options) => locksIn(store, options) });
+    const histories = await runElections({ lead, open: (options) => locksIn(store, options) });
 
-    expect(history).toEqual(EXPECTED_HISTORY);
+    expect(histories).toEqual(EXPECTED_HISTORIES);
   });
 }
 

@@ -2,7 +2,7 @@ import { database } from "../../../../adapters/database.ts";
 import { durableObject, type LocksNamespace } from "../../../../adapters/durable-object.ts";
 import { createLocks, type LocksOptions } from "../../../../src/index.ts";
 import { lead } from "../../../../src/leader.ts";
-import { runElection } from "../../../support/election.ts";
+import { runElections } from "../../../support/election.ts";
 
 export { LocksObject } from "../../../../adapters/durable-object.ts";
 
@@ -11,6 +11,6 @@ export default {
     const createAdapter = () => (request.url.endsWith("/D1") ? database(env.DB) : durableObject(env.LOCKS));
     const open = (options: LocksOptions) => createLocks(createAdapter(), options);
 
-    return Response.json(await runElection({ lead, open }).catch(String));
+    return Response.json(await runElections({ lead, open }).catch(String));
   },
 };

@@ -1,13 +1,13 @@
 import { lead } from "holdfast/leader";
-import { EXPECTED_HISTORY, runElection } from "../../../support/election.ts";
+import { EXPECTED_HISTORIES, runElections } from "../../../support/election.ts";
 import { equal } from "./check.ts";
 import { type AddScenario, SLACK } from "./fixture.ts";
 
 export function elections(overRest: AddScenario): void {
   overRest("one candidate at a time leads", async ({ locks, name }) => {
-    const history = await runElection({ lead, open: locks, name });
+    const histories = await runElections({ lead, open: locks, name });
 
-    equal(history.join("; "), EXPECTED_HISTORY.join("; "), "the history");
+    equal(JSON.stringify(histories), JSON.stringify(EXPECTED_HISTORIES), "the histories");
   });
 
   overRest("the runtime's own AbortError does not fail a leader that is stopping", async (lab) => {
