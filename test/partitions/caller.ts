@@ -71,6 +71,18 @@ export class Caller {
     );
   }
 
+  /** Records a call of `lead`, which `join` makes. */
+  campaign(name: string, join: (locks: Locks) => Promise<void>): Promise<void> {
+    return this.#call({ operation: "lead", names: [name], options: {} }, () => join(this.#options.locks));
+  }
+
+  /** Records a term as leader, which the process has waited for `since` then. It increments the counter around `work`. */
+  serveTerm(lease: Lease, since: number, work: () => Promise<void>): Promise<void> {
+    return this.#call({ operation: "term", names: [lease.name], options: {}, since }, (id) =>
+      this.#observe(id, lease, () => this.#incrementAround(id, lease, work)),
+    );
+  }
+
   query(name: string): Promise<void> {
     const { locks } = this.#options;
     return this.#call(
@@ -114,7 +126,7 @@ export class Caller {
     const { fence, signal } = lease;
     this.record({ type: "grant", id, fence });
     signal.addEventListener("abort", () =>
-      this.record({ type: "lost", id, reason: (signal.reason as LockLostError).reason }),
+      this.record({ type: "lost", id, reason: (signal.reason as LockLostError).reason ?? "stepped down" }),
     );
     const stopSampling = this.#sampleDeadline(id, lease);
 
@@ -125,13 +137,20 @@ export class Caller {
   }
 
   /** Increments the counter of each name. It writes even after the lease is lost, as a stalled process would. */
-  async #increment(id: string, lease: Lease | SharedLease, ms: number): Promise<void> {
-    const { ask, choices } = this.#options;
-    const { fence, signal } = lease;
-    const access = { id, fence, names: namesOf(lease) };
+  #increment(id: string, lease: Lease | SharedLease, ms: number): Promise<void> {
+    const { choices } = this.#options;
+    const { signal } = lease;
+    return this.#incrementAround(id, lease, () =>
+      sleep(ms, undefined, { signal }).catch(() => sleep(choices.between(0, MAX_WORK_AFTER_LOSS))),
+    );
+  }
+
+  async #incrementAround(id: string, lease: Lease | SharedLease, work: () => Promise<void>): Promise<void> {
+    const { ask } = this.#options;
+    const access = { id, fence: lease.fence, names: namesOf(lease) };
 
     const counts = await ask<number[]>({ type: "read", access });
-    await sleep(ms, undefined, { signal }).catch(() => sleep(choices.between(0, MAX_WORK_AFTER_LOSS)));
+    await work();
     if (lease.mode === "exclusive") await ask({ type: "increment", access, counts });
   }
 

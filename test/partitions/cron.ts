@@ -10,8 +10,12 @@ const MAX_SKEW = 300;
 /** What `minHold` allows for that skew and for late timers, in milliseconds. */
 const MARGIN = 2000;
 
-/** Recovery waits for a run of the job under this name. */
+/** What the manual advises, in milliseconds. */
+const MAX_OUTAGE = 20_000;
+
+/** Recovery waits for a run under each of these names. Every other run has `maxOutage`. */
 export const CRON = "cron";
+export const RETRIED_CRON = "cron-max-outage";
 
 interface Schedule {
   /** Both in milliseconds. */
@@ -22,14 +26,16 @@ interface Schedule {
 /** Runs until the process is killed. After a pause, the run that was due starts late, and the missed ones are dropped. */
 export async function runCronJob(caller: Caller, { between }: Choices, schedule: Schedule): Promise<void> {
   const { interval, commandTimeout } = schedule;
-  const options = { skipIfHeld: true, minHold: commandTimeout + MARGIN };
+  const plain = { name: CRON, minHold: commandTimeout + MARGIN };
+  const retried = { name: RETRIED_CRON, maxOutage: MAX_OUTAGE, minHold: MAX_OUTAGE + MARGIN };
 
   for (let run = 0; ; ) {
     run = Math.max(run + 1, Math.ceil(now() / interval));
     await sleep(Math.max(0, run * interval + between(0, MAX_SKEW) - now()));
 
-    void caller.request([`${CRON}:${run}`], options, async () => {
-      await caller.reportProgress([CRON]);
+    const { name, ...options } = run % 2 === 0 ? plain : retried;
+    void caller.request([`${name}:${run}`], { skipIfHeld: true, ...options }, async () => {
+      await caller.reportProgress([name]);
       await sleep(between(0, 100));
     });
   }

@@ -71,6 +71,9 @@ function countByKind(findings: readonly Finding[]): string {
   return kinds.map((kind) => `${findings.filter((finding) => finding.kind === kind).length} ${kind}`).join(", ");
 }
 
+const endedInOutage = ({ options, grant, return: result }: Call): boolean =>
+  !!options.maxOutage && !grant && result?.error?.code === "BACKEND";
+
 function totalsOf({ run, history, verdict }: Checked): Record<string, string | number> {
   // The first recovery is the start.
   const recoveries = recoveriesIn(history).slice(1);
@@ -82,6 +85,8 @@ function totalsOf({ run, history, verdict }: Checked): Record<string, string | n
     calls: history.calls.length,
     leases: history.leases.length,
     "cron runs": history.leases.filter(({ options }) => options.minHold).length,
+    terms: history.leases.filter(({ operation }) => operation === "term").length,
+    "maxOutage errors": history.calls.filter(endedInOutage).length,
     transfers: history.eventsOf("transfer").filter(({ outcome }) => outcome === "committed").length,
     "stale writes": history.eventsOf("write").filter(({ isAccepted }) => !isAccepted).length,
     violations: verdict.violations.length,

@@ -131,3 +131,9 @@ export const served = (from: number, to: number, more: CallOptions = {}): Event[
 /** A run of a cron job whose `minHold` is five seconds. */
 export const jobRun = (id: string, at: number, fence: number): Event[] =>
   lease(id, { granted: at, done: at + 0.1, fence, options: { skipIfHeld: true, minHold: ms(5) } });
+
+/** A leader that is still working when the next one begins at 33, although its lease ended at 31. */
+export const LATE_LEADER: Events = [
+  lease("A", { operation: "term", granted: 21, lost: [31, "expired"], done: 35, fence: 1, error: "" }),
+  lease("B", { operation: "term", granted: 33, done: 36, fence: 2 }).map((each) => ({ ...each, process: "c2.1" })),
+];

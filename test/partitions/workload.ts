@@ -5,10 +5,11 @@ import type { Caller } from "./caller.ts";
 import { PRIVATE } from "./checker/results.ts";
 import type { Choices } from "./choices.ts";
 import { runCronJob } from "./cron.ts";
+import { runLeaders } from "./leaders.ts";
 
 /** The locks that all clients compete for. A quorum only has exclusive locks of one name, without a queue. */
 export function contendedNames(isQuorum: boolean): string[] {
-  const everywhere = ["a", "b", "long", "forced", "flight"];
+  const everywhere = ["a", "b", "long", "forced", "flight", "max-outage"];
   return isQuorum ? everywhere : [...everywhere, "pool", "read-write", "fair", "stolen"];
 }
 
@@ -33,6 +34,9 @@ export interface WorkloadOptions {
 /** In milliseconds. */
 const CRON_INTERVAL = 1000;
 
+/** The wait outlasts most faults, so only `maxOutage` ends it in time. */
+const FAIL_FAST = { wait: 60_000, maxOutage: 3000 };
+
 const CONCURRENT_TRANSFERS = 2;
 
 function loopsOf(caller: Caller, { between, pick, chance }: Choices, { ttl, isQuorum, bank }: WorkloadOptions): Loop[] {
@@ -55,6 +59,8 @@ function loopsOf(caller: Caller, { between, pick, chance }: Choices, { ttl, isQu
     { pause: 1000, step: () => caller.hold(["forced"], between(500, 0.8 * ttl)) },
     { pause: 8000, step: () => caller.forceOut("forced", pick(["owner", "fence"] as const)) },
     { pause: 1000, step: () => caller.compute("flight", between(50, 1500), { fresh: chance(1 / 3) }) },
+    { pause: 1000, step: () => caller.hold(["max-outage"], between(200, 1500), FAIL_FAST) },
+    { pause: 2000, step: () => caller.hold([privateName()], 0, FAIL_FAST) },
     { pause: 500, step: () => caller.query(pick(contendedNames(isQuorum))) },
   ];
   if (isQuorum) return everywhere;
@@ -83,5 +89,9 @@ export async function runWorkload(caller: Caller, choices: Choices, options: Wor
   }
 
   const schedule = { interval: CRON_INTERVAL * options.slowdown, commandTimeout: options.commandTimeout };
-  await Promise.all([...loopsOf(caller, choices, options).map(repeat), runCronJob(caller, choices, schedule)]);
+  await Promise.all([
+    ...loopsOf(caller, choices, options).map(repeat),
+    runCronJob(caller, choices, schedule),
+    runLeaders(caller, choices, options.ttl),
+  ]);
 }

@@ -39,18 +39,21 @@ function* stepsOf(call: Call, { commandTimeout, isQuorum }: Settings): Generator
   if (operation === "force") return yield { kind: "slow-force", ...whole, limit: threeRequests };
   if (operation === "query") return yield { kind: "slow-query", ...whole, limit: commandTimeout };
 
-  yield { kind: "slow-wait", from: startedAt, to: grant?.at ?? endedAt, limit: waitLimit(call, commandTimeout) };
-
   const noticedAt = (lost ?? done)?.at;
   if (valid && noticedAt) yield { kind: "slow-abort", from: valid.until, to: noticedAt, limit: 0 };
+
+  // A leader waits without a limit, and its release is not recorded.
+  if (operation === "lead" || operation === "term") return;
+
+  yield { kind: "slow-wait", from: startedAt, to: grant?.at ?? endedAt, limit: waitLimit(call, commandTimeout) };
 
   const limits = { acquire: ttl, request: commandTimeout, flight: isQuorum ? threeRequests : commandTimeout };
   if (done) yield { kind: "slow-release", from: done.at, to: endedAt, limit: limits[operation] };
 }
 
-function waitLimit({ names, options: { wait = 0 } }: Call, commandTimeout: number): number {
+function waitLimit({ names, options: { wait = 0, maxOutage } }: Call, commandTimeout: number): number {
   if (names.length > 1) return wait + names.length * commandTimeout + MULTI_KEY_RELEASE;
-  return wait === 0 ? commandTimeout : wait;
+  return wait === 0 ? (maxOutage ?? commandTimeout) : wait;
 }
 
 function stalledDuring({ from, to, limit }: Step, stalls: EventOf<"stall">[]): number {

@@ -95,6 +95,12 @@ export class History {
     return this.#leasesByName.get(name) ?? [];
   }
 
+  /** For how much of the period a client process did not run. */
+  stalledDuring(process: string, { from, to }: Period): number {
+    const stalls = this.eventsOf("stall").filter((stall) => stall.process === process);
+    return stalls.reduce((sum, { since, at }) => sum + Math.max(0, Math.min(to, at) - Math.max(from, since)), 0);
+  }
+
   call(id: unknown): Call | undefined {
     return this.#callById.get(id as string);
   }
@@ -127,10 +133,11 @@ function callsIn(events: readonly Event[], settings: Settings): Call[] {
   return [...calls.values()];
 }
 
-function callOf({ id, process, operation, names, options, target, at }: EventOf<"call">, settings: Settings): Call {
+function callOf(event: EventOf<"call">, settings: Settings): Call {
+  const { id, process, operation, names, options, target, at, since = at } = event;
   const [host = ""] = process.split(".");
   const ttl = Math.max(options.ttl ?? settings.ttl, options.minHold ?? 0);
-  return { id, process, host, operation, names, options, target, ttl, startedAt: at, endedAt: at, deadlines: [] };
+  return { id, process, host, operation, names, options, target, ttl, startedAt: since, endedAt: at, deadlines: [] };
 }
 
 function leaseOf(call: Call, removals: readonly Call[], timeline: Timeline): Lease | undefined {

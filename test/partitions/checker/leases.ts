@@ -16,14 +16,18 @@ function unexplainedLoss({ id, forces }: Lease, at: number, otherwise: Kind): Fi
 }
 
 function* checkLoss(lease: Lease): Generator<Finding> {
-  const { lost, removableFrom } = lease;
+  const { operation, lost, done, removableFrom } = lease;
   if (lost?.reason !== "taken" && lost?.reason !== "deleted") return;
+  // A leader's own release aborts its signal as "deleted".
+  if (operation === "term" && done && done.at <= lost.at) return;
   if (lost.at < removableFrom) yield unexplainedLoss(lease, lost.at, "lock-vanished");
 }
 
 function* checkOutcome(lease: Lease): Generator<Finding> {
   const { id, operation, done, valid, removableFrom, return: result } = lease;
   if (!result || !done) return;
+  // A term has no result of its own.
+  if (operation === "term") return;
 
   // A caller of `acquire` returns the result of its release. The others fail if their lease has ended.
   const releasesItself = operation === "acquire";
