@@ -29,9 +29,20 @@ function withCauses(error: unknown): unknown[] {
 }
 
 function isReasonOf(signal: Signal, error: unknown): boolean {
-  // All timeouts have the same message, so one only counts as a copy of the reason in workerd, which makes such copies.
-  const mayBeCopy = !isTimeout(error) || "WebSocketPair" in globalThis;
-  return signal.reason === (mayBeCopy ? originalOf(error, signal) : error);
+  if (error === signal.reason) return true;
+
+  // Elsewhere, an error that only resembles the reason is a failure of its own, such as another timeout.
+  const isWorkerd = "WebSocketPair" in globalThis;
+  return isWorkerd && isCopyOfReason(signal, error);
+}
+
+/** workerd rejects an aborted `fetch` with a clone of the reason, or with an error that describes it. */
+function isCopyOfReason(signal: Signal, error: unknown): boolean {
+  const { reason } = signal;
+  if (reason instanceof Error) return originalOf(error, signal) === reason;
+  if (Object(reason) !== reason) return Object(error).message === String(reason);
+  if (error instanceof Error) return /^(#<\w+>|\[object \w+])$/.test(error.message);
+  return error instanceof Object && Object.keys(error).join() === Object.keys(Object(reason)).join();
 }
 
 function isTimeout(error: unknown): boolean {

@@ -16,6 +16,8 @@ const STOPS: StopOrder["stopWith"][] = [
   "an Error",
   "a custom error",
   "a string",
+  "an object",
+  "an event",
 ];
 
 async function serveLongPoll(): Promise<string> {

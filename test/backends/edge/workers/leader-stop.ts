@@ -7,13 +7,15 @@ class ShutdownError extends Error {
   override name = "ShutdownError";
 }
 
-type ReasonKind = "no reason" | "an Error" | "a custom error" | "a string";
+type ReasonKind = "no reason" | "an Error" | "a custom error" | "a string" | "an object" | "an event";
 
 const REASONS: Record<ReasonKind, unknown> = {
   "no reason": undefined,
   "an Error": new Error("deploy"),
   "a custom error": new ShutdownError("deploy"),
   "a string": "deploy",
+  "an object": { cause: "deploy" },
+  "an event": new Event("close"),
 };
 
 export interface StopOrder {
