@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import {
   cutOffLeader,
   finishElection,
+  isolateLeader,
   killLeader,
   terminateLeader,
 } from "../../../features/leader/processes/election.ts";
@@ -11,7 +12,7 @@ test("three BullMQ workers run one job at a time through failing starts, silent 
   // A leader that cannot renew its lock has 1500 ms to finish its job.
   const election = await startWorkers({ ttl: 12_000, timeToStop: 600 });
 
-  for (const fault of [cutOffLeader, terminateLeader, killLeader]) {
+  for (const fault of [cutOffLeader, isolateLeader, terminateLeader, killLeader]) {
     await fault(election);
     await finishJobs(election, 3);
   }

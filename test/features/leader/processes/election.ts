@@ -184,6 +184,17 @@ export async function cutOffLeader(election: Election): Promise<void> {
   term.candidate.proxy.blackhole(false);
 }
 
+/** Like `cutOffLeader`, but the work's own connections go silent too. */
+export async function isolateLeader(election: Election): Promise<void> {
+  const term = await currentTerm(election);
+  const proxies = [term.candidate.proxy, term.candidate.workProxy];
+
+  for (const proxy of proxies) proxy.blackhole(true);
+  await successorOf(election, term);
+
+  for (const proxy of proxies) proxy.blackhole(false);
+}
+
 /** Redis crashes, and starts again immediately. */
 export async function restartRedis(election: Election): Promise<void> {
   await election.crashRedis();
