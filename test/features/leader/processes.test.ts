@@ -1,6 +1,4 @@
 import { expect, test } from "vitest";
-import { NODE } from "../../support/processes/executables.ts";
-import { start } from "../../support/processes/start.ts";
 import {
   cutOffLeader,
   finishElection,
@@ -9,7 +7,9 @@ import {
   silenceLeader,
   startElection,
   terminateLeader,
-} from "./processes/election.ts";
+} from "../../support/leaders/election.ts";
+import { NODE } from "../../support/processes/executables.ts";
+import { start } from "../../support/processes/start.ts";
 
 test("three processes never work at once through silent connections, a restart, SIGTERM and SIGKILL", async () => {
   // `socketTimeout` outlasts two stalls of the proxies. A renewal has about half the TTL for it and for two more.

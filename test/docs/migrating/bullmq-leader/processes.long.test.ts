@@ -5,7 +5,7 @@ import {
   isolateLeader,
   killLeader,
   terminateLeader,
-} from "../../../features/leader/processes/election.ts";
+} from "../../../support/leaders/election.ts";
 import { finishJobs, startWorkers } from "./election.ts";
 
 test("three BullMQ workers run one job at a time through failing starts, silent connections, SIGTERM and SIGKILL", async () => {

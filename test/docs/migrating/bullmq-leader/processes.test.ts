@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { terminateLeader } from "../../../features/leader/processes/election.ts";
+import { terminateLeader } from "../../../support/leaders/election.ts";
 import { finishJobs, startWorkers } from "./election.ts";
 
 test("three BullMQ workers run one job at a time through a failing start and SIGTERM", async () => {
