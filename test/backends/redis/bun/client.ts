@@ -4,11 +4,11 @@ export interface BunRedis {
   close(): void;
 }
 
-declare const Bun: { RedisClient: new (url: string) => BunRedis };
+declare const Bun: { RedisClient: new (url: string, options: object) => BunRedis };
 
-/** Bun's built-in client, which only exists in Bun. */
+/** Bun's built-in client with the manual's settings. It only exists in Bun. */
 export function client(url: string): BunRedis {
-  return new Bun.RedisClient(url);
+  return new Bun.RedisClient(url, { maxRetries: 2 ** 32 - 1 });
 }
 
 /** Adapts the client to the function that `command` expects. */
