@@ -1,5 +1,6 @@
 import { isLockError } from "../api/errors.ts";
 import type { Signal } from "../api/signal.ts";
+import { acquire } from "../core/acquire/acquire.ts";
 import { Acquisition } from "../core/acquire/acquisition.ts";
 import type { Context } from "../core/context.ts";
 import { Hold } from "../core/hold/hold.ts";
@@ -31,7 +32,7 @@ export async function campaign(context: Context, candidate: Candidate): Promise<
 
   while (!leave.aborted) {
     const acquisition = new Acquisition(context, keys, settings);
-    const grant = await acquisition.run().catch((error) => {
+    const grant = await acquire(acquisition).catch((error) => {
       if (leave.aborted) return;
 
       const isTemporary = isLockError(error, "BACKEND") && (hasJoined || !!acquisition.holder);
