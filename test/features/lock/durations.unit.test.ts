@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import { readDuration } from "../../../src/core/settings.ts";
+import { readDuration } from "../../../src/core/validation.ts";
 import { createLocks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { durationLike, validDuration } from "../../support/random/durations.ts";

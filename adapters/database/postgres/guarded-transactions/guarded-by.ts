@@ -2,7 +2,7 @@ import { LockOptionsError } from "../../../../src/api/errors.ts";
 import type { SharedLease } from "../../../../src/api/lease.ts";
 import { stateOf } from "../../../../src/core/hold/lease-state.ts";
 import { USE_ONE_VERSION } from "../../../../src/core/internals-revision.ts";
-import { rejectOption } from "../../../../src/core/settings.ts";
+import { rejectOption } from "../../../../src/core/validation.ts";
 import { limitOf } from "../../../../src/protocol/token.ts";
 import type { Guarded } from "../../dialect.ts";
 import { rowKeyOf } from "../../row-key.ts";
