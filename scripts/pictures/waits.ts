@@ -2,12 +2,12 @@ import { BLUE, GREY } from "./colors.ts";
 
 const [LEFT, TOP, ROW, WIDTH] = [180, 12, 26, 500];
 
-/** The columns of the table "Callers at random" that the plot shows. */
+/** The columns that the chart shows, of the table in the same section. */
 const [COLUMN, COMMANDS] = [2, 4];
 
 /** Draws a bar chart of the mean wait times in docs/internals/benchmarks.md. */
 export function waits(page: string): string {
-  const [section = ""] = (page.split("## Callers at random")[1] ?? "").split("\n## ");
+  const section = page.split(/^#+ /m).find((text) => text.includes("images/waits.svg")) ?? "";
   const [head = [], , ...rows] = [...section.matchAll(/^\|(.*)\|$/gm)].map(([, cells = ""]) =>
     cells.split("|").map((cell) => cell.trim()),
   );

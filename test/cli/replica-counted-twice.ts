@@ -1,9 +1,9 @@
-// Stages "A replica reconnects immediately" of docs/redis-operations.md.
+// Stages a replica that reconnects immediately, and the recovery that the manual gives for it.
 import { Redis } from "ioredis";
 import { expect, onTestFinished } from "vitest";
 import { ioredis } from "../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../src/index.ts";
-import { inlineCode, read, sectionUnder } from "../support/docs/markdown.ts";
+import { findCode } from "../support/docs/prose.ts";
 import { startTcpProxy } from "../support/network/tcp-proxy.ts";
 import { sendOnce } from "../support/redis/resp.ts";
 import type { RedisServer } from "../support/servers/redis.ts";
@@ -11,7 +11,7 @@ import { startReplica, untilReplicating } from "../support/servers/redis-replica
 import { until } from "../support/until.ts";
 import { ownRedis, runInSharedProcess } from "./support.ts";
 
-const PROCEDURE = sectionUnder(read("docs/redis-operations.md"), "A replica reconnects immediately");
+const PAGE = "docs/redis-operations.md";
 
 export const untilInfo = ({ url }: RedisServer, line: RegExp): Promise<unknown> =>
   until(async () => line.test(await sendOnce(url, "INFO", "replication")), `INFO did not show ${line}`);
@@ -50,9 +50,9 @@ export async function diagnose({ url }: RedisServer): Promise<unknown> {
 }
 
 export async function followRecoverySteps(primary: RedisServer): Promise<void> {
-  const run = (word: string) => sendOnce(primary.url, ...inlineCode(PROCEDURE, word).split(" "));
+  const run = (command: string) => sendOnce(primary.url, ...findCode(PAGE, command).split(" "));
 
-  await run("CLIENT");
+  await run("CLIENT KILL ");
   await untilInfo(primary, /connected_slaves:1\s+slave0:\S*state=online/);
-  await run("DEL");
+  await run("DEL ");
 }

@@ -24,7 +24,7 @@ const secondsInto = (history: History, at: number): string => `${((at - history.
 export function describeFinding({ kind, at, calls, detail, excuse }: JudgedFinding, history: History): string {
   const headline = `${kind} at ${secondsInto(history, at)}: ${KINDS[kind]}${detail ? ` (${detail})` : ""}`;
   const involved = history.calls.filter(({ id }) => calls.includes(id));
-  const excused = excuse ? [`  Allowed by "${excuse.section}" in ${excuse.page}`] : [];
+  const excused = excuse ? [`  Allowed by ${excuse.link}`] : [];
   return [headline, ...excused, ...involved.map((call) => describeCall(call, history))].join("\n");
 }
 

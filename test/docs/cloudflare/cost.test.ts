@@ -1,8 +1,10 @@
-import { expect, test } from "vitest";
+import { test } from "vitest";
 import type { Answer, Order } from "../../support/cloudflare/entries/locks.ts";
 import { objectFixture } from "../../support/cloudflare/object-fixture.ts";
-import { figuresIn, read, sectionUnder, tableUnder } from "../../support/docs/markdown.ts";
+import { expectFigures } from "../../support/docs/prose.ts";
+import { expectRows } from "../../support/docs/tables.ts";
 
+const PAGE = "docs/durable-objects-costs.md";
 const fixture = objectFixture();
 const options = { ttl: "10m", wait: "5m" } as const;
 
@@ -17,7 +19,7 @@ async function held(name: string) {
   return (await fixture.sendOrder({ do: "acquire", name, options })).value;
 }
 
-/** The scenarios in docs/durable-objects-costs.md, in the order of its table. */
+/** The scenarios in docs/durable-objects-costs.md. */
 const WAYS: Record<string, () => Promise<Answer>> = {
   "Acquire and release": async () => fixture.sendOrder({ do: "request", name: await used("cycle"), options }),
   "Acquire and release, `fence: false`": async () =>
@@ -50,17 +52,27 @@ const WAYS: Record<string, () => Promise<Answer>> = {
   },
 };
 
-test("each call on Durable Objects costs what docs/durable-objects-costs.md says", async () => {
+test("each call on Durable Objects, and a month of them, costs what docs/durable-objects-costs.md says", async () => {
   const counted: string[][] = [];
   for (const [what, way] of Object.entries(WAYS)) {
     const { asked, written } = await way();
     counted.push([what, `${asked.length}`, `${written}`]);
   }
-  expect(tableUnder(read("docs/durable-objects-costs.md"), "Requests and rows")).toEqual(counted);
+  expectRows(PAGE, counted);
+
+  const month = (what: string, times: number) => {
+    const [, requests, rows] = counted.find(([label]) => label === what) ?? [];
+    return ((times * (Number(requests) * 0.15 + Number(rows))) / 1e6).toFixed(2);
+  };
+  const minutes = 30 * 24 * 60;
+  expectFigures(PAGE, [
+    month("Acquire and release", minutes),
+    month("Acquire and release", 60 * minutes),
+    month("Renewal or `extend`", 6 * minutes),
+  ]);
 });
 
 test("a lock that is used once costs what docs/durable-objects-costs.md says, up to the point where its object is empty", async () => {
-  const page = read("docs/durable-objects-costs.md");
   const orders: Record<string, Omit<Order, "name">> = {
     "`request`": { do: "request" },
     "`request`, `fence: false`": { do: "request", options: { fence: false } },
@@ -77,21 +89,7 @@ test("a lock that is used once costs what docs/durable-objects-costs.md says, up
     const price = requests * 0.15 + rows + gigabyteMonths * 0.2;
     const empty = days < 1 ? `${Math.round(life.minutes / 5) * 5} min` : `${Math.round(days)} d`;
     counted.push([name, `${requests}`, `${rows}`, empty, `$${price.toFixed(2)}`]);
-    expect(figuresIn(sectionUnder(page, "Single-use lock names"))).toContain(`${Math.round(life.bytes / 1000)}`);
+    expectFigures(PAGE, [Math.round(life.bytes / 1000)]);
   }
-  expect(tableUnder(page, "Single-use lock names")).toEqual(counted);
-});
-
-test("a month costs what docs/durable-objects-costs.md says", () => {
-  const page = read("docs/durable-objects-costs.md");
-  const costs = new Map(tableUnder(page, "Requests and rows").map(([what, ...cells]) => [what, cells.map(Number)]));
-  const month = (what: string, times: number) => {
-    const [requests = 0, rows = 0] = costs.get(what) ?? [];
-    return ((times * (requests * 0.15 + rows)) / 1e6).toFixed(2);
-  };
-  const minutes = 30 * 24 * 60;
-  const figures = figuresIn(sectionUnder(page, "Requests and rows"));
-  expect(figures).toContain(month("Acquire and release", minutes));
-  expect(figures).toContain(month("Acquire and release", 60 * minutes));
-  expect(figures).toContain(month("Renewal or `extend`", 6 * minutes));
+  expectRows(PAGE, counted);
 });

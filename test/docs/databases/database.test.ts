@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Client } from "pg";
 import { expect, onTestFinished, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
-import { samplesOf } from "../../support/docs/samples.ts";
+import { findSample } from "../../support/docs/samples.ts";
 import { start } from "../../support/processes/start.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 
@@ -14,12 +14,16 @@ const MIGRATE = `async function migrate(db) {
   await db.query("SELECT pg_sleep(0.3); CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
   console.log("migrated");
 }`;
-const [SETUP = ""] = samplesOf("docs/postgresql.md", "ts");
-const [GUARDED = "", RECORDS_COMMIT = ""] = samplesOf("docs/guarded-transactions.md", "ts");
-const [SQLITE = "", SQLITE_WRITE = ""] = samplesOf("docs/sqlite.md", "ts");
+const SETUP = findSample("docs/postgresql.md", "new Pool", "sleep(");
+const GUARDED = findSample("docs/guarded-transactions.md", "new Pool");
+const RECORDS_COMMIT = findSample("docs/guarded-transactions.md", "isCommitted");
+const SQLITE = findSample("docs/sqlite.md", "createLocks(");
+const SQLITE_WRITE = findSample("docs/sqlite.md", "store.guard(");
 const GUARDED_SQLITE = SQLITE.replace(/^await locks.*/ms, SQLITE_WRITE.replace(/^import .*/, ""));
 const WORK = /sleep\(3000.*/;
-const [WITH_PG = "", DRIZZLE = "", UNGUARDED = ""] = samplesOf("docs/database-migrations.md", "ts");
+const WITH_PG = findSample("docs/database-migrations.md", "migrate(tx)");
+const DRIZZLE = findSample("docs/database-migrations.md", "drizzle(db)");
+const UNGUARDED = findSample("docs/database-migrations.md", "migrate(db)");
 const WITH_DRIZZLE = WITH_PG.replace(/^await locks.*/ms, DRIZZLE);
 const EXIT = "process.exit();";
 

@@ -3,13 +3,13 @@ import postgres from "postgres";
 import { expect, onTestFinished, test } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { createLocks } from "../../../src/index.ts";
-import { read, tableUnder } from "../../support/docs/markdown.ts";
+import { inlineCodeIn } from "../../support/docs/markdown.ts";
+import { findRow } from "../../support/docs/tables.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 
-const rows = tableUnder(read("docs/postgresql.md"), "Client settings");
-const [, settings = ""] = rows.find(([client]) => client === "postgres.js 4") ?? [];
-const connect = new Function("postgres", "url", `return postgres(url, { ${settings.replaceAll("`", "")} })`);
+const [, settings = ""] = findRow("docs/postgresql.md", "`backoff: ", "postgres.js 4");
+const connect = new Function("postgres", "url", `return postgres(url, { ${inlineCodeIn(settings).join(", ")} })`);
 
 test("with the documented options, postgres.js holders survive a 12-second outage", { timeout: 120_000 }, async () => {
   const server = await startPostgres();

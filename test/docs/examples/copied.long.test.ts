@@ -5,7 +5,8 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { inlineCode, read, root } from "../../support/docs/markdown.ts";
+import { read, root } from "../../support/docs/markdown.ts";
+import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { runCommand } from "../../support/processes/command.ts";
 import { BUN, DENO, NODE } from "../../support/processes/executables.ts";
@@ -86,7 +87,7 @@ function installCommands(): string {
 /** The README's command, unless it installs from the registry and so has none. */
 function addTarballCommand(): string {
   const readme = read("examples/README.md");
-  return readme.includes(".tgz") ? inlineCode(readme, "git add") : "git add -f holdfast-*.tgz";
+  return readme.includes(".tgz") ? findCode("examples/README.md", "git add") : "git add -f holdfast-*.tgz";
 }
 
 /** Installs a copy of the example, and then installs it again elsewhere from only the files that a platform gets. */

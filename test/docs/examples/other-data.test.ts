@@ -3,7 +3,7 @@ import { Ratelimit } from "@upstash/ratelimit";
 import { Redis } from "@upstash/redis";
 import { expect, onTestFinished, test } from "vitest";
 import { MANUAL_REDIS_URL, startDevServer } from "../../support/docs/dev-server.ts";
-import { read, sectionUnder } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
 /** Too long to end during a test. */
@@ -13,8 +13,7 @@ async function connectAsDocumented(): Promise<Redis> {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
 
-  const section = sectionUnder(read("docs/upstash.md"), "If you keep other data in Upstash");
-  const [command = ""] = /^npx holdfast dev .*/m.exec(section) ?? [];
+  const command = findSample("docs/upstash.md", "npx holdfast dev", MANUAL_REDIS_URL);
   const { url } = await startDevServer(command.replace(MANUAL_REDIS_URL, redis.url));
   return new Redis({ url, token: "local" });
 }

@@ -3,7 +3,7 @@ import { Redis } from "ioredis";
 import type { TestContext } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, isLockError, type Locks, type SerializedLease } from "../../../src/index.ts";
-import { inlineCode, read, sectionUnder } from "../../support/docs/markdown.ts";
+import { findCode } from "../../support/docs/prose.ts";
 import { untilInfo } from "../../support/failover/planned.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
 import type { RedisServer } from "../../support/servers/redis.ts";
@@ -11,12 +11,7 @@ import { untilReplicating } from "../../support/servers/redis-replica.ts";
 import { startSentinel } from "../../support/servers/redis-sentinel.ts";
 import { until } from "../../support/until.ts";
 import { type DurableServer, startDurable } from "./durable-server.ts";
-
-export function stepsOf(procedure: string): string[] {
-  const steps = sectionUnder(read("docs/redis-operations.md"), procedure).match(/(?<=^\d\. ).*/gm);
-  if (!steps) throw new Error(`"${procedure}" has no steps`);
-  return steps;
-}
+import { type Action, actionOf, PAGE, stepsOf } from "./procedures.ts";
 
 /** Runs a primary, two replicas and a Sentinel, which have application data and a held lock. */
 export class Operator {
@@ -81,22 +76,23 @@ export class Operator {
     expect(this.#replicas.map(({ host, port }) => `${host}:${port}`)).toEqual(expect.arrayContaining(known));
   }
 
-  /** A step's first word says what to do. */
   #perform(step: string): unknown {
-    const actions: Record<string, () => unknown> = {
-      Raise: () => this.#number++,
-      Lower: () => this.#number--,
-      Start: () => this.#addReplica(),
-      Shut: () => this.#replicas.shift()?.stop(),
-      Restart: () => this.#restartReplicas(),
-      Wait: () => this.#untilInSync(),
-      Run: () => this.#runOnSentinel(inlineCode(step, "SENTINEL")),
-      Fail: () => this.follow(stepsOf("Fail over")),
+    const actions: Partial<Record<Action, () => unknown>> = {
+      raise: () => this.#number++,
+      lower: () => this.#number--,
+      start: () => this.#addReplica(),
+      stop: () => this.#replicas.shift()?.stop(),
+      restart: () => this.#restartReplicas(),
+      wait: () => this.#untilInSync(),
+      promote: () => this.#runOnSentinel(findCode(PAGE, "SENTINEL FAILOVER ")),
+      forget: () => this.#runOnSentinel(findCode(PAGE, "SENTINEL RESET ")),
+      "fail over": () => this.follow(stepsOf("fail over")),
     };
 
-    const action = actions[/\w+/.exec(step)?.[0] ?? ""];
-    if (!action) throw new Error(`no action for the step: ${step}`);
-    return action();
+    const action = actionOf(step);
+    const perform = action && actions[action];
+    if (!perform) throw new Error(`procedures.ts knows no command or verb in this step of ${PAGE}: ${step}`);
+    return perform();
   }
 
   async #addReplica(): Promise<void> {

@@ -5,7 +5,8 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { createLocks, isLockError, type LockEvent, type Transport } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { read, tableUnder } from "../../support/docs/markdown.ts";
+import { read } from "../../support/docs/markdown.ts";
+import { findTable } from "../../support/docs/tables.ts";
 import { outcome } from "../../support/outcome.ts";
 import { type RespClient, replyText, respClient } from "../../support/redis/resp.ts";
 import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";
@@ -125,7 +126,9 @@ const LOST: Record<string, string[]> = {
 };
 
 test("the page lists as optional only the permissions that an ordinary lock can do without", () => {
-  const listed = tableUnder(page, "Optional permissions").flatMap(([cell = ""]) => cell.match(/[+~&][^`]+/g) ?? []);
+  const listed = findTable("docs/redis-operations.md", "`+scan`").flatMap(
+    ([cell = ""]) => cell.match(/(?<=`)[+~&][^`]+/g) ?? [],
+  );
   expect(listed.sort()).toEqual([...Object.keys(LOST), ...permissions.filter(isMessage)].sort());
 });
 

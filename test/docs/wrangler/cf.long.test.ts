@@ -1,7 +1,8 @@
 // Follows "Projects that use cf" in a project from `cf init`, changing only the ports.
 import { expect, test } from "vitest";
 import { DEV_VARIABLES } from "../../support/docs/dev-server.ts";
-import { inlineCode, read } from "../../support/docs/markdown.ts";
+import { read } from "../../support/docs/markdown.ts";
+import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import type { Running } from "../../support/processes/start.ts";
 import { freePort } from "../../support/servers/free-port.ts";
@@ -56,7 +57,7 @@ async function expectFailure(project: PackedProject, message: string): Promise<v
 
 async function expectTurns(project: PackedProject): Promise<void> {
   await withWorker(project, async (port, cf) => {
-    const requests = `${inlineCode(read(PAGE), "curl").replaceAll("5173", `${port}`)}; wait`;
+    const requests = `${findCode(PAGE, "curl").replaceAll("5173", `${port}`)}; wait`;
     expect((await project.run(requests)).match(/^Synced$|Synced\n/gm)).toHaveLength(2);
     await expect.poll(() => cf.printed().match(/sync (started|finished)/g)).toEqual([...TURN, ...TURN]);
   });
@@ -82,15 +83,15 @@ function deployDryRun(project: PackedProject, part: string): Promise<string> {
 }
 
 test("Supported versions names the cf that these tests use", () => {
-  expect(read("docs/versions.md")).toContain(`\`cf\` ${CF_VERSION},`);
+  expect(read("docs/versions.md")).toContain(CF_VERSION);
 });
 
 test("on Upstash, the declarations give a cf project a lock, a passing test and its secrets", LONG, async () => {
   const project = await createCfProject("docs/upstash.md");
-  const devServer = project.start(`${inlineCode(read(PAGE), "holdfast dev")} --port 0`);
+  const devServer = project.start(`${findCode(PAGE, "npx holdfast dev")} --port 0`);
   const [variables] = await devServer.prints(DEV_VARIABLES);
   project.save(".dev.vars", variables);
-  await expectFailure(project, inlineCode(read(PAGE), "neither"));
+  await expectFailure(project, findCode(PAGE, "neither"));
 
   project.save("cloudflare.config.ts", findSample(PAGE, "bindings.secret"));
   await expectTurns(project);

@@ -1,6 +1,7 @@
 // Builds the Worker of the Hyperdrive steps with Wrangler. test/docs/cloudflare runs it against PostgreSQL.
 import { expect, test } from "vitest";
-import { inlineCode, read, root } from "../../support/docs/markdown.ts";
+import { root } from "../../support/docs/markdown.ts";
+import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { createProject } from "./project.ts";
 
@@ -22,7 +23,7 @@ function buildWith(settings: object): Promise<string> {
 }
 
 test("the Hyperdrive Worker builds with the setting that the steps name", async () => {
-  const settings = JSON.parse(`{${inlineCode(read(PAGE), "compatibility_flags")}}`);
+  const settings = JSON.parse(`{${findCode(PAGE, "compatibility_flags")}}`);
 
   expect(await buildWith(settings)).toContain("Total Upload");
 });

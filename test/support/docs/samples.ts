@@ -8,10 +8,10 @@ export function samplesOf(page: string, language?: string): string[] {
   return blocks.filter((block) => language === undefined || block.language === language).map(({ code }) => code);
 }
 
-/** Returns the page's first code block that contains `part`, and throws if there is none. */
-export function findSample(page: string, part: string): string {
-  const sample = samplesOf(page).find((code) => code.includes(part));
-  if (sample === undefined) throw new Error(`${page} has no sample with ${part}`);
+/** Returns the page's first code block that contains every part, and throws if there is none. */
+export function findSample(page: string, ...parts: string[]): string {
+  const sample = samplesOf(page).find((code) => parts.every((part) => code.includes(part)));
+  if (sample === undefined) throw new Error(`${page} has no sample with ${parts.join(" and ")}`);
   return sample;
 }
 

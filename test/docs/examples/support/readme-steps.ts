@@ -1,20 +1,16 @@
-// Reads the variables and requests in an example's "Run it" steps, so that a mistake in the steps fails its tests.
-import { blocksOf, read } from "../../../support/docs/markdown.ts";
+// Reads the variables and requests in an example's shell blocks, so that a mistake in the steps fails its tests.
+import { samplesOf } from "../../../support/docs/samples.ts";
 import { runCommand } from "../../../support/processes/command.ts";
 
 /** For each port in the steps, the URL of the test's own server. Only its port is used. */
 type Servers = Record<number, string | URL>;
 
-const STEP_HEADING = /^(Run it|Start a provider)/;
 const LOCAL_ADDRESS = /(?<![\w.-])(localhost|127\.0\.0\.1):(\d+)/g;
 /** The host and port of a URL. curl also accepts a URL without a scheme. */
 const ANY_ADDRESS = /(?<=:\/\/|@)[\w.:-]+(?![\w.:@-])|[\w.-]+:\d+/g;
 
 function shellBlocksOf(example: string): string[] {
-  const path = `examples/${example}/README.md`;
-  const sections = read(path).split(/^## /m);
-  const text = sections.filter((section) => STEP_HEADING.test(section)).join("");
-  return blocksOf({ path, text }).map(({ code }) => code);
+  return samplesOf(`examples/${example}/README.md`, "sh");
 }
 
 /** Throws for any other host or port, because the steps do not start it and the test must not contact it. */
