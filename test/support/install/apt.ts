@@ -1,8 +1,13 @@
-import { accessSync, constants, existsSync } from "node:fs";
-import { rm, writeFile } from "node:fs/promises";
+import { accessSync, constants } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { runCommand } from "../processes/command.ts";
+
+/**
+ * The PATH of the packages' scripts. Its first folder replaces the two programs with which they start their services,
+ * which nothing would shut down. A policy-rc.d would do the same, but an interrupted run could leave it behind.
+ */
+const DPKG_PATH = `${join(import.meta.dirname, "no-services")}:/usr/sbin:/usr/bin:/sbin:/bin`;
 
 export function onPath(program: string): string | undefined {
   for (const folder of (process.env.PATH ?? "").split(delimiter)) {
@@ -25,19 +30,17 @@ export function aptObstacle(): string | undefined {
 export async function installWithApt(...names: string[]): Promise<string> {
   const obstacle = aptObstacle();
   if (obstacle) return obstacle;
+
+  console.error(`Installing on this machine with apt-get: ${names.join(", ")}. A server may then start at boot.`);
+
+  const args = ["-o", `DPkg::Path=${DPKG_PATH}`, ...names];
   const options = { timeout: 600_000, env: { ...process.env, DEBIAN_FRONTEND: "noninteractive" } };
-  // Exit code 101 stops the package from starting a service, which nothing would shut down.
-  const policy = "/usr/sbin/policy-rc.d";
-  const ownPolicy = !existsSync(policy);
   try {
-    if (ownPolicy) await writeFile(policy, "#!/bin/sh\nexit 101\n", { mode: 0o755 });
     // Several test files may install at the same time, and apt-get fails if another instance is running.
     const install = 'apt-get update && apt-get install -y --no-install-recommends "$@"';
-    await runCommand("flock", [join(tmpdir(), "holdfast-apt.lock"), "sh", "-c", install, "sh", ...names], options);
+    await runCommand("flock", [join(tmpdir(), "holdfast-apt.lock"), "sh", "-c", install, "sh", ...args], options);
     return `apt-get installed ${names.join(", ")}, but PATH does not have it`;
   } catch (error) {
     return `apt-get failed: ${(error as Error).message.trim().slice(-300)}`;
-  } finally {
-    if (ownPolicy) await rm(policy, { force: true });
   }
 }
