@@ -14,6 +14,8 @@ export interface Mutant {
 
 export const ROOT: string = fileURLToPath(new URL("../../..", import.meta.url));
 
+const CATALOG = "test/protocol/mutants/catalog.txt";
+
 const sources = globSync("{src,adapters}/**/*.ts", { cwd: ROOT, exclude: ["src/conformance/**"] });
 
 /** Returns the lines of an entry that start with `sign`, without the sign. */
@@ -33,19 +35,21 @@ function read(entry: string, originals: Map<string, string>): Mutant {
     const find = behind("-", edit);
     const places = files.flatMap((file) => Array<string>(text(file).split(find).length - 1).fill(file));
     const [file = ""] = places;
-    if (places.length === 1)
+    if (places.length === 1) {
       mutant.changed.set(
         file,
         text(file).replace(find, () => behind("+", edit)),
       );
-    else mutant.stale = `this text is there ${places.length} times, not once: ${find}`;
+    } else {
+      mutant.stale = `update its entry in ${CATALOG}, because the source has this text ${places.length} times, not once: ${find}`;
+    }
   }
   return mutant;
 }
 
 export function readCatalog(): Mutant[] {
   const originals = new Map(sources.map((file) => [file, readFileSync(join(ROOT, file), "utf8")]));
-  return readFileSync(new URL("catalog.txt", import.meta.url), "utf8")
+  return readFileSync(join(ROOT, CATALOG), "utf8")
     .split(/\n(?=\n)/)
     .map((entry) => `${entry.trim()}\n`)
     .filter((entry) => /^[\w-]+: /.test(entry))
