@@ -1,5 +1,11 @@
-import { readFileSync, statSync } from "node:fs";
+import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { usage } from "./exits.ts";
+
+/** A much longer quoted value would overflow the stack of `ASSIGNMENT`. */
+const MAX_FILE_BYTES = 4 * 1024 * 1024;
+
+/** How many of the files' variables go into the operating system's environment. */
+const MAX_NATIVE_VARIABLES = 1000;
 
 /** `NAME=value`, where the value is either quoted and may span lines, or ends at a comment. */
 const ASSIGNMENT =
@@ -15,15 +21,39 @@ export function parseEnv(text: string): Map<string, string> {
   return variables;
 }
 
-function read(path: string): string {
-  let text: string;
+/** Counts the bytes as they arrive, because a pipe has no size. */
+function readAtMost(path: string, maxBytes: number): Buffer {
+  const buffer = Buffer.alloc(maxBytes);
+  const file = openSync(path, "r");
   try {
-    text = readFileSync(path, "utf8");
+    let length = 0;
+    while (length < maxBytes) {
+      const bytesRead = readSync(file, buffer, length, maxBytes - length, null);
+      if (bytesRead === 0) break;
+      length += bytesRead;
+    }
+    return buffer.subarray(0, length);
+  } finally {
+    closeSync(file);
+  }
+}
+
+function read(path: string): string {
+  let bytes: Buffer;
+  try {
+    bytes = readAtMost(path, MAX_FILE_BYTES + 1);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     throw usage(`could not read --env-file ${JSON.stringify(path)} (${code}). Check the path and its permissions.`);
   }
 
+  if (bytes.length > MAX_FILE_BYTES) {
+    throw usage(
+      `--env-file ${JSON.stringify(path)} is larger than 4 MB. Check the path, or move large values to their own files.`,
+    );
+  }
+
+  const text = bytes.toString("utf8");
   // Node reads the option's file before holdfast starts. Carrying on without it would select the default server.
   if (text === "" && statSync(path).isFIFO()) {
     throw usage(
@@ -36,11 +66,17 @@ function read(path: string): string {
 }
 
 /**
- * Adds the files' variables to `env`, and returns them. As with `node --env-file`, a later file overrides an earlier
- * one, and `env` overrides them all.
+ * Adds the files' variables to `target.env`, which it may replace, and returns them. As with `node --env-file`, a later
+ * file overrides an earlier one, and the environment overrides them all.
  */
-export function loadEnvFiles(paths: readonly string[], env: NodeJS.ProcessEnv): Map<string, string> {
+export function loadEnvFiles(paths: readonly string[], target: { env: NodeJS.ProcessEnv }): Map<string, string> {
   const variables = new Map(paths.flatMap((path) => [...parseEnv(read(path))]));
-  for (const [name, value] of variables) env[name] ??= value;
+
+  for (const [index, [name, value]] of [...variables].entries()) {
+    // Each access to the real `process.env` scans all of it, so a huge file would take minutes. Drivers and COMMAND
+    // read a plain copy just as well, but native code does not see it, so a file of normal size never gets one.
+    if (index === MAX_NATIVE_VARIABLES) target.env = { ...target.env };
+    target.env[name] ??= value;
+  }
   return variables;
 }
