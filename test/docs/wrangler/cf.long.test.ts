@@ -76,6 +76,22 @@ async function expectChecksToPass(project: PackedProject, workerTest: string): P
   expect(await project.run("npx tsc --listFiles")).toContain("shop/cloudflare.config.ts");
 }
 
+function workerTestWithoutSpy(): string {
+  const withoutSpy = findSample("docs/testing.md", "cloudflare:workers").replace(/^beforeEach\(.*?^}\);/ms, "");
+  expect(withoutSpy).not.toContain("fromEnv");
+  return withoutSpy;
+}
+
+/** The project's variables lead nowhere, so its test only passes if the script overrides them. */
+async function expectCiScriptToPass(project: PackedProject, variables: string): Promise<void> {
+  project.save(".dev.vars", variables.replace(/:\d+/, `:${await freePort()}`));
+  project.save("worker.test.ts", workerTestWithoutSpy());
+  project.save("ci.sh", findSample("docs/cli.md", "trap "));
+  await project.run("npm pkg set scripts.test='vitest run'");
+
+  expect(await project.run('PATH="$PATH:/usr/bin:/bin" bash ci.sh')).toMatch(/Tests +1 passed \(1\)/);
+}
+
 /** Runs the deploy command from the sample that contains `part`, without the login before it. */
 function deployDryRun(project: PackedProject, part: string): Promise<string> {
   const [command] = /^npx cf deploy.*/m.exec(findSample(PAGE, part)) ?? [];
@@ -96,6 +112,7 @@ test("on Upstash, the declarations give a cf project a lock, a passing test and 
   project.save("cloudflare.config.ts", findSample(PAGE, "bindings.secret"));
   await expectTurns(project);
   await expectChecksToPass(project, findSample("docs/testing.md", "cloudflare:workers"));
+  await expectCiScriptToPass(project, variables);
 
   project.save(".env.holdfast", variables);
   const printed = await deployDryRun(project, "--secrets-file");
@@ -110,9 +127,7 @@ test("on Durable Objects, the declarations give a cf project a lock, a passing t
   project.save("cloudflare.config.ts", findSample(PAGE, "bindings.durableObject"));
   await expectTurns(project);
 
-  const withoutSpy = findSample("docs/testing.md", "cloudflare:workers").replace(/^beforeEach\(.*?^}\);/ms, "");
-  expect(withoutSpy).not.toContain("fromEnv");
-  await expectChecksToPass(project, withoutSpy);
+  await expectChecksToPass(project, workerTestWithoutSpy());
 
   expect(await deployDryRun(project, "cf deploy\n")).toMatch(/env\.LOCKS \(LocksObject.*Durable Object/);
 });
