@@ -6,7 +6,7 @@ import type { Context } from "../core/context.ts";
 import { Hold } from "../core/hold/hold.ts";
 import type { Settings } from "../core/settings.ts";
 import type { Keys } from "../protocol/keys.ts";
-import type { Callback, LeaderOptions, Task } from "./options.ts";
+import type { LeaderOptions, Task } from "./options.ts";
 import { pause } from "./pause.ts";
 import { ServiceRun } from "./service.ts";
 import { Term } from "./term.ts";
@@ -45,30 +45,28 @@ export async function campaign(context: Context, candidate: Candidate): Promise<
   }
 }
 
-/** Runs the task, and keeps the lock until the term has ended and the task has stopped. */
+/**
+ * Runs the task, and keeps the lock until the term has ended and the task has stopped. Another `await` after the release
+ * would let `close` resolve before `lead`, and an application that exits then would miss the result of `lead`.
+ */
 async function serveTerm(context: Context, hold: Hold, candidate: Candidate): Promise<void> {
   const { settings, task, onError, onElected } = candidate;
   const term = new Term(context.clock, hold, settings.signal);
+  const run = typeof task === "function" ? task : () => new ServiceRun(context, term, task).run(onError);
 
   try {
     const { signal } = term.lease;
     // A listener on a signal that has already aborted would never stop the work.
-    if (signal.aborted) return;
-
-    onElected(signal);
-    if (typeof task === "function") await runCallback(term, task, onError);
-    else await new ServiceRun(context, term, task).run(onError);
-  } finally {
-    // An unhandled error of `start` replaces that of `stop`, which it has probably caused.
-    await term.finish();
-  }
-}
-
-async function runCallback(term: Term, callback: Callback, onError: LeaderOptions["onError"]): Promise<void> {
-  try {
-    await callback(term.lease);
+    if (!signal.aborted) {
+      onElected(signal);
+      await run(term.lease);
+    }
     await term.ended;
   } catch (error) {
     term.fail(error, onError);
   }
+
+  // In this order, so that an error handler that hangs cannot block the handover.
+  await term.release();
+  if (term.errorHandled) await term.errorHandled;
 }
