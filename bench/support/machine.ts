@@ -22,7 +22,7 @@ function redisVersion(): string {
     const output = execFileSync("redis-server", ["--version"], { encoding: "utf8" });
     return /v=(\S+)/.exec(output)?.[1] ?? output.trim();
   } catch {
-    return "in a container";
+    return "(not on PATH)";
   }
 }
 
