@@ -27,7 +27,7 @@ test("every example type-checks", { timeout: 120_000 }, () => {
   const nest = ({ code }: Block) => code.includes("@nestjs/");
   // test/docs/wrangler checks these against the types that Wrangler and cf generate.
   const needsPlugin = ({ page, code }: Block) => page === "docs/testing.md" && code.includes("cloudflare");
-  const needsCf = ({ page, code }: Block) => page === "docs/cloudflare.md" && code.includes("defineConfig");
+  const needsCf = ({ page, code }: Block) => page === "docs/cf.md" && code.includes("defineConfig");
   expect(typeCheck(samples.filter((sample) => !nest(sample) && !needsPlugin(sample) && !needsCf(sample)))).toBe("");
   // The compiler options of a Nest project.
   const options = { experimentalDecorators: true, emitDecoratorMetadata: true, erasableSyntaxOnly: false };

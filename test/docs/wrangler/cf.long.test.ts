@@ -13,7 +13,7 @@ const CF_VERSION = "1.0.0-beta.28";
 const VITE_PLUGIN_VERSION = "2.0.0-beta.v.12";
 
 const LONG = { timeout: 900_000 };
-const PAGE = "docs/cloudflare.md";
+const PAGE = "docs/cf.md";
 const TURN = ["sync started", "sync finished"];
 
 /** Runs `cf init`, installs holdfast, and saves the Worker of a walkthrough. */
@@ -107,7 +107,7 @@ test("on Upstash, the declarations give a cf project a lock, a passing test and 
   const devServer = project.start(`${findCode(PAGE, "npx holdfast dev")} --port 0`);
   const [variables] = await devServer.prints(DEV_VARIABLES);
   project.save(".dev.vars", variables);
-  await expectFailure(project, findCode(PAGE, "neither"));
+  await expectFailure(project, "neither UPSTASH_REDIS_REST_URL nor KV_REST_API_URL is set");
 
   project.save("cloudflare.config.ts", findSample(PAGE, "bindings.secret"));
   await expectTurns(project);
