@@ -10,7 +10,7 @@ import { unpackRedis } from "./unpack-redis.ts";
 /** Puts two packages next to its configuration file. Each is a script that unpacks itself. */
 const DOWNLOAD = `
 case "$*" in *--download-only*) ;; *) exit 100 ;; esac
-cd "$(dirname "$2")"
+cd "\${2%/*}"
 echo 'mkdir -p usr/bin; cp "$HOME/bin/server" usr/bin/redis-server' > redis.deb
 echo 'mkdir -p usr/lib/any-linux-gnu; echo Redis > usr/lib/any-linux-gnu/library' > library.deb`;
 
@@ -36,8 +36,11 @@ beforeEach(() => {
   folder = join(cache, "redis-unpacked");
   for (const name of ["bin", "tmp"]) mkdirSync(join(home, name));
 
-  // PATH has only these programs, so the machine's apt-get and Redis are out of reach.
-  for (const name of ["cat", "cp", "dirname", "mkdir", "sh", "sleep"]) fakeProgram(name, `exec "${onPath(name)}" "$@"`);
+  // `npm test` also runs with only Node.js and npm on PATH.
+  vi.stubEnv("PATH", `${process.env.PATH}:/usr/bin:/bin`);
+
+  // The tests' PATH has only these programs, so the machine's apt-get and Redis are out of reach.
+  for (const name of ["cat", "cp", "mkdir", "sh", "sleep"]) fakeProgram(name, `exec "${onPath(name)}" "$@"`);
   fakeProgram("apt-get", DOWNLOAD);
   fakeProgram("dpkg-deb", 'cd "$3" && . "$2"');
   fakeProgram("flock", 'shift; exec "$@"');

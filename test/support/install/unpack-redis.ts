@@ -11,7 +11,7 @@ const DOWNLOAD_TIMEOUT_MS = 90_000;
 
 /** Runs the unpacked server with the unpacked libraries. */
 const LAUNCHER = `#!/bin/sh
-root=$(dirname "$0")
+root=\${0%/*}
 for libraries in "$root"/lib/*-linux-* "$root"/usr/lib/*-linux-*; do
   export LD_LIBRARY_PATH="$libraries\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
 done
