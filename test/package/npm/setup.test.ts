@@ -27,6 +27,7 @@ const INSTALLED: Files = {
   "package.json": { devDependencies },
   "package-lock.json": { packages: { "": { devDependencies }, ...packages } },
   "node_modules/node/bin/node": `#!/bin/sh\necho v${version}`,
+  "node_modules/.bin/node": "",
   "node_modules/node/package.json": { version },
   "node_modules/tool/package.json": { version },
   "node_modules/native/package.json": { version },
@@ -67,6 +68,7 @@ test.each<[string, Files]>([
   ["lacks this machine's native package", { "node_modules/native/package.json": null }],
   ["has a package that is not locked", { [NPM_RECORD]: { packages: { "node_modules/extra": { version } } } }],
   ["is behind package.json", { "package.json": { devDependencies: { ...devDependencies, tool: "2.0.0" } } }],
+  ["has no links to its programs", { "node_modules/.bin/node": null }],
   ["was interrupted", { [NPM_RECORD]: null }],
   ["skipped the install scripts", { "node_modules/node/bin/node": null }],
 ])("replaces an installation that %s", async (_, changes) => {
