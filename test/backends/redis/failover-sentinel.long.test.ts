@@ -21,7 +21,7 @@ test('only replicas: "all" is both safe and available if the old primary stays d
       { client: "ioredis 6", replicas: 1 },
       ...clients.map((client) => ({ client, replicas: "all" as const })),
     ],
-    { detection: 1000, ttl: 30_000 },
+    { detection: 3000, ttl: 30_000 },
   );
   expect(unprotected).toMatchObject({ overlaps: 5, lost: 5 });
   expect(counted).toEqual({ overlaps: 0, holders: 5, lost: 5, outage: undefined });
