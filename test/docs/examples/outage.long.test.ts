@@ -1,10 +1,8 @@
 // The example services get SIGTERM while Redis is down, with a command still queued on the locks' client.
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, test, vi } from "vitest";
 import { NODE } from "../../support/processes/executables.ts";
 import { type Running, serve, start } from "../../support/processes/start.ts";
-import { deployed } from "./support/deployed.ts";
+import { deployed, shorten } from "./support/deployed.ts";
 
 /** The time that the README of node-service tells the platform to allow before SIGKILL, in milliseconds. */
 const TERMINATION_GRACE = 35_000;
@@ -37,8 +35,7 @@ describe("node-scheduler", () => {
 
   test("exits on SIGTERM while Redis is down", async () => {
     // The fixture raises this timeout, for which `close` waits during an outage.
-    const file = join(app.folder, "main.ts");
-    writeFileSync(file, readFileSync(file, "utf8").replace('commandTimeout: "60s"', 'commandTimeout: "2s"'));
+    shorten(app, "main.ts", 'commandTimeout: "60s"', 'commandTimeout: "2s"');
     const scheduler = start(app.folder, [NODE, "main.ts"], { REDIS_URL: app.redisUrl, EVERY_MS: "1000" });
     await scheduler.prints(/made the report/);
 
