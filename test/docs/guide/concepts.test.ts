@@ -38,3 +38,16 @@ test("the default prefix lists and force-releases the locks of a prefix that sta
   for await (const { name } of locks.list()) await locks.forceRelease(name);
   expect(await lease.verify()).toBe(false);
 });
+
+test.each([
+  { name: "job", held: false },
+  { name: "preview:job", held: true },
+])("while a longer prefix holds job, the default prefix finds $name held: $held", async ({ name, held }) => {
+  const store = memory();
+  await using locks = createLocks(store);
+  await using preview = createLocks(store, { prefix: "lock:preview:" });
+
+  await preview.acquire("job");
+
+  expect(await locks.query(name)).toMatchObject({ held });
+});
