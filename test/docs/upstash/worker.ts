@@ -16,11 +16,11 @@ export async function startUpstash(): Promise<{ url: string; token: string; vari
   return { url, token, variables: { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token } };
 }
 
-/** Runs the Worker on Upstash until the test ends, with `work` in place of its timer. */
-export async function startWorker(work: () => unknown, isDown = () => false): Promise<Sample> {
+/** Runs a Worker on Upstash until the test ends, with `work` in place of its timer or its `syncInventory`. */
+export async function startWorker(work: () => unknown, isDown = () => false, code: string = WORKER): Promise<Sample> {
   const { url, token, variables } = await startUpstash();
   return startSample(
-    WORKER.replace(/new Promise\(.*\)/, "syncInventory()"),
+    code.replace(/new Promise\(.*\)/, "syncInventory()"),
     async (request) => {
       if (!request.url.startsWith(url)) return work();
       if (isDown()) return new Response("Service Unavailable", { status: 503 });
