@@ -51,5 +51,11 @@ export const errors: Errors = {
 };
 
 /** Whether the connection dropped between two statements. pg does not keep the reason. */
-export const isDisconnected = (error: unknown): boolean =>
-  /^(25P03|CONNECTION_CLOSED) |is not queryable/.test(textOf(error));
+export function isDisconnected(error: unknown): boolean {
+  try {
+    return /^(25P03|CONNECTION_CLOSED) |is not queryable/.test(textOf(error));
+  } catch {
+    // The application's callback can throw anything, such as an error that is its own cause or has a symbol as its code.
+    return false;
+  }
+}
