@@ -1,6 +1,7 @@
 import { unreferenced, withTimeLimit } from "../support/timers.ts";
 import { closed } from "./errors.ts";
 import { confirmAll, type Tally } from "./replica-count.ts";
+import { type Database, type DatabaseSource, findDatabase, selectDatabase } from "./selected-database.ts";
 import { checkServer, confirm, type SendOnConnection, tooFewReplicas } from "./wait-command.ts";
 
 /** How many replicas must confirm a request. */
@@ -16,11 +17,9 @@ export interface Dedicated {
 }
 
 /** The application's client, from which connections are duplicated. */
-export interface Origin {
+export interface Origin extends DatabaseSource {
   client: object;
   isClosed(): boolean;
-  /** Sends a command over the application's own connection. */
-  send: SendOnConnection;
   /** `ended` may be called more than once. */
   connect(ended: (error?: unknown) => void): Dedicated;
 }
@@ -53,7 +52,7 @@ export class ConfirmingConnection {
   /** The server's ID for the connection. */
   #id: unknown;
   /** The database that the application's connection has selected. */
-  #database: string | undefined;
+  #database: Database | undefined;
   /** How many replicas `"all"` last required on this connection. */
   #all = 0;
   #idleTimer: unknown;
@@ -139,8 +138,8 @@ export class ConfirmingConnection {
     // The error event has the reason. `connect()` may only report that the connection was closed.
     await withTimeLimit(connection.opened).catch((error) => Promise.reject(failure ?? error));
 
-    this.#database ??= await withTimeLimit(selectedDatabase(this.#origin));
-    if (this.#database) await withTimeLimit(connection.send(["SELECT", this.#database]));
+    this.#database ??= await withTimeLimit(findDatabase(this.#origin));
+    await withTimeLimit(selectDatabase(connection.send, this.#database));
     this.#id = await withTimeLimit(checkServer(connection.send));
     return connection;
   }
@@ -163,12 +162,4 @@ function assertConfirmed(replicas: Replicas, { confirmed, all, hint }: Tally): v
   const required = replicas === "all" ? all : replicas;
   if (confirmed >= required) return;
   throw tooFewReplicas(confirmed, required, replicas === "all" ? hint : undefined);
-}
-
-/** A duplicate ignores a `select()` on the original. Resolves to "" for database 0, or if Redis does not tell. */
-async function selectedDatabase({ send }: Origin): Promise<string> {
-  const info = await send(["CLIENT", "INFO"]).catch((error) => {
-    if (!/^(ERR|NOPERM)/.test(Object(error).message)) throw error;
-  });
-  return / db=([1-9]\d*)/.exec(`${info}`)?.[1] ?? "";
 }
