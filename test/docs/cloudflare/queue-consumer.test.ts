@@ -1,0 +1,15 @@
+/** Runs the queue consumer of docs/job-queues.md in workerd, on Durable Objects. */
+import { expect, test } from "vitest";
+import { findSample } from "../../support/docs/samples.ts";
+import { startSample } from "../../support/docs/worker-samples.ts";
+
+test.each([
+  ["after the callback", "", { acked: [], retried: ["a1"] }],
+  ["in the callback", ".then(() => message.ack())", { acked: ["a1"], retried: [] }],
+])("a queue consumer that loses its lock and acknowledges %s", async (_, ack, expected) => {
+  const losesLock = `locks.forceRelease("customer:a")${ack}`;
+  const code = findSample("docs/job-queues.md", "async queue(").replace(/handleMessage\(.*\)/, losesLock);
+  const { deliver } = await startSample(code);
+
+  expect(await deliver("a1")).toEqual(expected);
+});

@@ -1,0 +1,81 @@
+/** The backends that a recipe runs on, and their outages. */
+import type { TestContext } from "vitest";
+import { findSample } from "../../../support/docs/samples.ts";
+import type { FaultHandle } from "../../../support/network/fault-plan.ts";
+import { startTcpProxy } from "../../../support/network/tcp-proxy.ts";
+import { startRedis } from "../../../support/servers/redis.ts";
+import { startRestServer } from "../../../support/upstash/server.ts";
+
+export type Outage = "hangs" | "resets" | "refuses connections" | "responds with 502";
+
+export interface RunningBackend {
+  bindings: Record<string, string>;
+  /** `worker` is the Worker's address. */
+  startOutage(outage: Outage, worker: URL): Promise<void>;
+  /** Also lets the requests that hang continue. */
+  endOutage(worker: URL): Promise<void>;
+}
+
+export interface Backend {
+  name: string;
+  /** The code that creates `locks`. */
+  locksModule: string;
+  /** An outage in which every request fails immediately. */
+  failure: Outage;
+  outages: Outage[];
+  start(context: TestContext): Promise<RunningBackend>;
+}
+
+/** The manual's module-level locks. The harness provides `env` and `waitUntil`. */
+const LOCKS_MODULE = findSample("docs/cloudflare.md", "cloudflare:workers").replace(/.*"cloudflare:workers";/, "");
+
+async function startUpstash({ onTestFinished }: TestContext): Promise<RunningBackend> {
+  const redis = await startRedis();
+  onTestFinished(() => redis.stop());
+  const server = await startRestServer({ redisUrl: redis.url });
+  onTestFinished(() => server.close());
+  const proxy = await startTcpProxy(Number(new URL(server.url).port));
+  onTestFinished(() => proxy.close());
+
+  let hang: FaultHandle | undefined;
+  return {
+    bindings: { UPSTASH_REDIS_REST_URL: `http://127.0.0.1:${proxy.port}`, UPSTASH_REDIS_REST_TOKEN: server.token },
+    async startOutage(outage) {
+      if (outage === "refuses connections") await proxy.refuse();
+      else if (outage === "hangs") hang = server.faults.always("hold");
+      else if (outage === "resets") server.faults.always("reset");
+      else server.faults.always("badGateway");
+    },
+    async endOutage() {
+      server.faults.clear();
+      hang?.release();
+    },
+  };
+}
+
+async function setObjectOutage(outage: Outage | "", worker: URL): Promise<void> {
+  const response = await fetch(new URL(`/harness?outage=${outage}`, worker), { headers: { connection: "close" } });
+  await response.text();
+}
+
+export const BACKENDS: Backend[] = [
+  {
+    name: "Durable Objects",
+    locksModule: `import { durableObject } from "holdfast/durable-object";
+      ${LOCKS_MODULE.replace("upstash.fromEnv(env)", "durableObject(env.LOCKS)")}`,
+    failure: "resets",
+    outages: ["resets", "hangs"],
+    start: async () => ({
+      bindings: {},
+      startOutage: setObjectOutage,
+      endOutage: (worker) => setObjectOutage("", worker),
+    }),
+  },
+  {
+    name: "Upstash",
+    locksModule: LOCKS_MODULE,
+    failure: "responds with 502",
+    outages: ["responds with 502", "refuses connections", "resets", "hangs"],
+    start: startUpstash,
+  },
+];

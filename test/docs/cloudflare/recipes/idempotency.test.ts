@@ -1,0 +1,87 @@
+/** "Idempotency keys" in docs/frameworks.md. */
+import { describe, expect, test } from "vitest";
+import { BACKENDS } from "./backends.ts";
+import { CROWD_SIZE, startRecipe } from "./fixture.ts";
+import { IDEMPOTENCY } from "./samples.ts";
+
+type Scope = [path: string, headers?: Record<string, string>];
+
+const LONG = "a".repeat(4000);
+const ODD = encodeURIComponent('"\\{a}*\n\0 é😀');
+
+/** Pairs of requests that only differ in the last character of one part. */
+const SCOPES: Record<string, (suffix: string) => Scope> = {
+  "long paths": (suffix) => [`/${LONG}${suffix}`],
+  "long user IDs": (suffix) => ["/", { user: LONG + suffix }],
+  "long keys": (suffix) => ["/", { "idempotency-key": LONG + suffix }],
+  "odd characters": (suffix) => [`/${ODD}%ff%ED%A0%80${suffix}`, { user: ODD, "idempotency-key": '"é\\' }],
+};
+
+describe.for(BACKENDS)("on $name", (backend) => {
+  test("one request of a crowd runs the handler", async (context) => {
+    const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+    const finishWork = recipe.holdWork();
+    const responses: string[] = [];
+
+    const requests = Array.from({ length: CROWD_SIZE }, async () => responses.push(await recipe.fetchText()));
+    await expect.poll(() => responses.length).toBe(CROWD_SIZE - 1);
+    finishWork();
+    await Promise.all(requests);
+
+    expect(responses).toEqual([...Array(CROWD_SIZE - 1).fill("409 In progress"), "201 result 1"]);
+    await recipe.expectWithinLimit();
+  });
+
+  test("a repeat receives the first status, body and headers", async (context) => {
+    const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+    await recipe.fetchText();
+
+    expect(await recipe.send().response).toMatchObject({ summary: "201 result 1", headers: { location: "/order" } });
+  });
+
+  test("a response without a body is repeated", async (context) => {
+    const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+    await recipe.fetchText("/empty");
+
+    expect(await recipe.fetchText("/empty")).toBe("204");
+    expect(recipe.countWork()).toBe(1);
+  });
+
+  test("a server error is not repeated", async (context) => {
+    const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+    recipe.failFirstWork();
+
+    expect(await recipe.fetchText()).toMatch(/^500/);
+    expect(await recipe.fetchText()).toBe("201 result 2");
+  });
+
+  test.for(Object.entries(SCOPES))("requests with %s each keep their own response", async ([, scopeOf], context) => {
+    const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+
+    const responses: string[] = [];
+    for (const suffix of ["1", "2", "1", "2"]) responses.push(await recipe.fetchText(...scopeOf(suffix)));
+
+    expect(responses).toEqual(["201 result 1", "201 result 2", "201 result 1", "201 result 2"]);
+  });
+
+  test("a client that disconnects receives the response when it retries", async (context) => {
+    const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+    const finishWork = recipe.holdWork();
+    const request = recipe.send();
+    await recipe.waitForWork();
+
+    await recipe.disconnect(request);
+    finishWork();
+
+    await expect.poll(() => recipe.fetchText()).toBe("201 result 1");
+    await recipe.expectWithinLimit();
+  });
+
+  test("the handler does not run during an outage", async (context) => {
+    const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+    await recipe.startOutage(backend.failure);
+
+    expect(await recipe.fetchText()).toBe("500 LockBackendError");
+    expect(recipe.countWork()).toBe(0);
+  });
+});

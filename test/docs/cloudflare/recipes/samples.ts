@@ -1,0 +1,48 @@
+/** Each recipe as the manual has it, followed by the application that calls it. */
+import { findSample } from "../../../support/docs/samples.ts";
+
+const FETCH_RATES = `const fetchRates = (_currency, { signal }) => callTest("work", { signal });`;
+
+export const BACKGROUND_WORK: string = `${findSample("docs/cloudflare.md", "startSync")}
+const syncInventory = ({ signal }) => callTest("work", { signal });
+const handleRequest = (_request, ctx) => startSync(ctx);`;
+
+const staleSample = findSample("docs/single-flight.md", "getRates", "accept");
+
+/** `/seed` caches "old" rates from two minutes ago. */
+export const STALE_RESULT: string = `${staleSample}
+${FETCH_RATES}
+
+async function handleRequest(request, ctx) {
+  if (!request.url.endsWith("/seed")) return new Response(await getRates(ctx));
+
+  const stale = { rates: "old", time: Date.now() - 120_000 };
+  await singleFlight(locks, ${/"rates:.*"/.exec(staleSample)?.[0]}, { keep: "1h" }, () => stale);
+  return new Response();
+}`;
+
+export const OWN_STORE: string = `${findSample("docs/single-flight.md", "saveRates")}
+${FETCH_RATES}
+const readRates = () => callTest("read");
+const saveRates = (value) => callTest("save", { value });
+const handleRequest = async (_request, ctx) => new Response(await getRates(ctx));`;
+
+/** The `user` header stands in for authentication. */
+export const IDEMPOTENCY: string = `${findSample("docs/frameworks.md", "Idempotency-Key")}
+import { Hono } from "hono";
+
+const app = new Hono();
+app.use((c, next) => {
+  c.set("user", { id: decodeURIComponent(c.req.header("user") ?? "ann") });
+  return next();
+});
+app.use(idempotent);
+app.post("/empty", async (c) => {
+  await callTest("work");
+  return c.body(null, 204);
+});
+app.post("/abortable", async (c) => c.text(await callTest("work", c.get("lease"))));
+app.post("*", async (c) => c.text(await callTest("work"), 201, { location: "/order" }));
+app.onError((error, c) => c.text(error.name, 500));
+
+const handleRequest = async (request, ctx) => app.fetch(request, env, ctx);`;

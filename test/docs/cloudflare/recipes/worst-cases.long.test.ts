@@ -1,0 +1,90 @@
+/** Each recipe responds properly and stays within the subrequest limit when its waits and timeouts run out. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, test } from "vitest";
+import { BACKENDS } from "./backends.ts";
+import { startRecipe } from "./fixture.ts";
+import { BACKGROUND_WORK, IDEMPOTENCY, OWN_STORE, STALE_RESULT } from "./samples.ts";
+
+const BACKEND_ERROR = "500 LockBackendError";
+
+const WAITING_RECIPES = [
+  { title: "a stale result", sample: STALE_RESULT },
+  { title: "your own store", sample: OWN_STORE },
+];
+
+const RECIPES = [
+  { title: "background work", sample: BACKGROUND_WORK, inOutage: "503" },
+  { title: "idempotency keys", sample: IDEMPOTENCY, inOutage: BACKEND_ERROR },
+  ...WAITING_RECIPES.map((recipe) => ({ ...recipe, inOutage: BACKEND_ERROR })),
+];
+
+describe.concurrent.for(BACKENDS)("on $name", (backend) => {
+  describe.for(backend.outages)("if the backend %s", (outage) => {
+    test.for(RECIPES)("$title: a request fails without doing the work", async ({ sample, inOutage }, context) => {
+      const recipe = await startRecipe(sample, backend, context);
+      await recipe.startOutage(outage);
+
+      context.expect(await recipe.fetchText()).toBe(inOutage);
+      await recipe.expectWithinLimit();
+      context.expect(recipe.countWork()).toBe(0);
+    });
+
+    test.for(RECIPES)("$title: work that has started is aborted", async ({ sample }, context) => {
+      const recipe = await startRecipe(sample, backend, context);
+      recipe.holdWork();
+      recipe.send("/abortable");
+      await recipe.waitForWork();
+
+      await recipe.startOutage(outage);
+
+      await recipe.expectWithinLimit();
+    });
+
+    test.for(WAITING_RECIPES)("$title: requests that are already waiting give up", async ({ sample }, context) => {
+      const recipe = await startRecipe(sample, backend, context);
+      recipe.holdWork();
+      const responses = recipe.fetchAsCrowd(4);
+      // By the time of a takeover, the others have used half of their wait.
+      await recipe.waitForWork(2);
+
+      await recipe.startOutage(outage);
+
+      for (const response of await responses) context.expect(response).toMatch(/^500 Lock/);
+      await recipe.expectWithinLimit();
+    });
+
+    test("idempotency keys: a handler that has lost its lock still responds", async (context) => {
+      const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+      const finishWork = recipe.holdWork();
+      const { response } = recipe.send();
+      await recipe.waitForWork();
+
+      await recipe.startOutage(outage);
+      // Outlasts the TTL.
+      await sleep(11_000);
+      finishWork();
+
+      context.expect(await response).toMatchObject({ summary: "201 result 1" });
+      await recipe.expectWithinLimit();
+    });
+  });
+
+  test.for(RECIPES)("$title: work that hangs ends at maxHold", async ({ sample }, context) => {
+    const recipe = await startRecipe(sample, backend, context);
+    recipe.holdWork();
+
+    await recipe.fetchText("/abortable");
+    await recipe.expectWithinLimit();
+
+    recipe.send("/abortable");
+    await recipe.waitForWork(2);
+  });
+
+  test.for(WAITING_RECIPES)("$title: a crowd waits in vain behind work that hangs", async ({ sample }, context) => {
+    const recipe = await startRecipe(sample, backend, context);
+    recipe.holdWork();
+
+    context.expect(await recipe.fetchAsCrowd()).toContain("500 LockTimeoutError");
+    await recipe.expectWithinLimit();
+  });
+});
