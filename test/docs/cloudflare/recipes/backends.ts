@@ -1,6 +1,5 @@
 /** The backends that a recipe runs on, and their outages. */
 import type { TestContext } from "vitest";
-import { findSample } from "../../../support/docs/samples.ts";
 import type { FaultHandle } from "../../../support/network/fault-plan.ts";
 import { startTcpProxy } from "../../../support/network/tcp-proxy.ts";
 import { startRedis } from "../../../support/servers/redis.ts";
@@ -18,16 +17,13 @@ export interface RunningBackend {
 
 export interface Backend {
   name: string;
-  /** The code that creates `locks`. */
-  locksModule: string;
+  /** The code that defines `createAdapter`. */
+  adapterModule: string;
   /** An outage in which every request fails immediately. */
   failure: Outage;
   outages: Outage[];
   start(context: TestContext): Promise<RunningBackend>;
 }
-
-/** The manual's module-level locks. The harness provides `env` and `waitUntil`. */
-const LOCKS_MODULE = findSample("docs/cloudflare.md", "cloudflare:workers").replace(/.*"cloudflare:workers";/, "");
 
 async function startUpstash({ onTestFinished }: TestContext): Promise<RunningBackend> {
   const redis = await startRedis();
@@ -61,8 +57,8 @@ async function setObjectOutage(outage: Outage | "", worker: URL): Promise<void> 
 export const BACKENDS: Backend[] = [
   {
     name: "Durable Objects",
-    locksModule: `import { durableObject } from "holdfast/durable-object";
-      ${LOCKS_MODULE.replace("upstash.fromEnv(env)", "durableObject(env.LOCKS)")}`,
+    adapterModule: `import { durableObject } from "holdfast/durable-object";
+      const createAdapter = () => durableObject(env.LOCKS);`,
     failure: "resets",
     outages: ["resets", "hangs"],
     start: async () => ({
@@ -73,7 +69,8 @@ export const BACKENDS: Backend[] = [
   },
   {
     name: "Upstash",
-    locksModule: LOCKS_MODULE,
+    adapterModule: `import { upstash } from "holdfast/upstash";
+      const createAdapter = () => upstash.fromEnv(env);`,
     failure: "responds with 502",
     outages: ["responds with 502", "refuses connections", "resets", "hangs"],
     start: startUpstash,

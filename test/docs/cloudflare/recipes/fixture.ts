@@ -19,7 +19,7 @@ export interface Recipe extends Application {
   /** Resolves to the status and the body. */
   fetchText(path?: string, headers?: Record<string, string>): Promise<string>;
   /** Sends concurrent requests, and resolves to their sorted statuses and bodies. */
-  fetchAsCrowd(size?: number): Promise<string[]>;
+  fetchAsCrowd(): Promise<string[]>;
   /** Resolves once this many requests in total have sent a subrequest. */
   waitForRequests(count: number): Promise<void>;
   /** Resolves once the Worker has noticed. */
@@ -38,7 +38,7 @@ function isRunning({ client, pendingTasks }: RequestRecord): boolean {
 
 function bundleRecipe(sample: string, backend: Backend): Promise<string> {
   return bundleWorker({
-    stdin: { contents: [HARNESS, backend.locksModule, sample].join("\n"), loader: "ts", resolveDir: root },
+    stdin: { contents: [HARNESS, backend.adapterModule, sample].join("\n"), loader: "ts", resolveDir: root },
     tsconfig: `${root}/tsconfig.json`,
     external: ["cloudflare:workers", "node:async_hooks"],
     nodePaths: [`${root}/test/docs/frameworks/node_modules`],
@@ -74,8 +74,8 @@ export async function startRecipe(sample: string, backend: Backend, context: Tes
     ...application,
     send: (path = "/", headers = {}) => sendRequest(new URL(path, url), { "idempotency-key": "a", ...headers }),
     fetchText: async (path, headers) => (await recipe.send(path, headers).response).summary,
-    async fetchAsCrowd(size = CROWD_SIZE) {
-      const summaries = await Promise.all(Array.from({ length: size }, () => recipe.fetchText()));
+    async fetchAsCrowd() {
+      const summaries = await Promise.all(Array.from({ length: CROWD_SIZE }, () => recipe.fetchText()));
       return summaries.sort();
     },
     waitForRequests: (count) => countRecords(({ subrequests }) => subrequests > 0).toBeGreaterThanOrEqual(count),

@@ -9,10 +9,11 @@ export interface RequestRecord {
   client: "waiting" | "served" | "disconnected";
 }
 
-/** Goes before a recipe, which must define `handleRequest`. It never keeps a request alive by itself. */
+/** Goes before a recipe, which must define `handleRequest` and `createAdapter`. It never keeps a request alive by itself. */
 export const HARNESS: string = `
 import * as platform from "cloudflare:workers";
 import { AsyncLocalStorage } from "node:async_hooks";
+import { createLocks } from "holdfast";
 import { LocksObject as HealthyObject } from "holdfast/durable-object";
 
 const records = [];
@@ -76,7 +77,9 @@ export default {
     request.signal.addEventListener("abort", () => (record.client = "disconnected"));
 
     try {
-      return await currentRecord.run(record, () => handleRequest(request, { waitUntil }));
+      const ctx = { waitUntil };
+      const locks = createLocks(createAdapter(), { ttl: "10s", waitUntil: ctx });
+      return await currentRecord.run(record, () => handleRequest(request, locks, ctx));
     } catch (error) {
       return new Response(error.name, { status: 500 });
     } finally {

@@ -5,7 +5,7 @@ const FETCH_RATES = `const fetchRates = (_currency, { signal }) => callTest("wor
 
 export const BACKGROUND_WORK: string = `${findSample("docs/cloudflare.md", "startSync")}
 const syncInventory = ({ signal }) => callTest("work", { signal });
-const handleRequest = (_request, ctx) => startSync(ctx);`;
+const handleRequest = (_request, locks, ctx) => startSync(locks, ctx);`;
 
 const staleSample = findSample("docs/single-flight.md", "getRates", "accept");
 
@@ -13,8 +13,8 @@ const staleSample = findSample("docs/single-flight.md", "getRates", "accept");
 export const STALE_RESULT: string = `${staleSample}
 ${FETCH_RATES}
 
-async function handleRequest(request, ctx) {
-  if (!request.url.endsWith("/seed")) return new Response(await getRates(ctx));
+async function handleRequest(request, locks, ctx) {
+  if (!request.url.endsWith("/seed")) return new Response(await getRates(locks, ctx));
 
   const stale = { rates: "old", time: Date.now() - 120_000 };
   await singleFlight(locks, ${/"rates:.*"/.exec(staleSample)?.[0]}, { keep: "1h" }, () => stale);
@@ -25,7 +25,7 @@ export const OWN_STORE: string = `${findSample("docs/single-flight.md", "saveRat
 ${FETCH_RATES}
 const readRates = () => callTest("read");
 const saveRates = (value) => callTest("save", { value });
-const handleRequest = async (_request, ctx) => new Response(await getRates(ctx));`;
+const handleRequest = async (_request, locks, ctx) => new Response(await getRates(locks, ctx));`;
 
 /** The `user` header stands in for authentication. */
 export const IDEMPOTENCY: string = `${findSample("docs/frameworks.md", "Idempotency-Key")}
@@ -34,6 +34,7 @@ import { Hono } from "hono";
 const app = new Hono();
 app.use((c, next) => {
   c.set("user", { id: decodeURIComponent(c.req.header("user") ?? "ann") });
+  c.set("locks", c.env.locks);
   return next();
 });
 app.use(idempotent);
@@ -45,4 +46,4 @@ app.post("/abortable", async (c) => c.text(await callTest("work", c.get("lease")
 app.post("*", async (c) => c.text(await callTest("work"), 201, { location: "/order" }));
 app.onError((error, c) => c.text(error.name, 500));
 
-const handleRequest = async (request, ctx) => app.fetch(request, env, ctx);`;
+const handleRequest = async (request, locks, ctx) => app.fetch(request, { locks }, ctx);`;

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, test } from "vitest";
 import { BACKENDS } from "./backends.ts";
-import { startRecipe } from "./fixture.ts";
+import { CROWD_SIZE, startRecipe } from "./fixture.ts";
 import { BACKGROUND_WORK, IDEMPOTENCY, OWN_STORE, STALE_RESULT } from "./samples.ts";
 
 const BACKEND_ERROR = "500 LockBackendError";
@@ -43,7 +43,7 @@ describe.concurrent.for(BACKENDS)("on $name", (backend) => {
     test.for(WAITING_RECIPES)("$title: requests that are already waiting give up", async ({ sample }, context) => {
       const recipe = await startRecipe(sample, backend, context);
       recipe.holdWork();
-      const responses = recipe.fetchAsCrowd(4);
+      const responses = recipe.fetchAsCrowd();
       // By the time of a takeover, the others have used half of their wait.
       await recipe.waitForWork(2);
 
@@ -67,6 +67,21 @@ describe.concurrent.for(BACKENDS)("on $name", (backend) => {
       context.expect(await response).toMatchObject({ summary: "201 result 1" });
       await recipe.expectWithinLimit();
     });
+  });
+
+  test("background work: a holder does not send the resends of an earlier crowd", async (context) => {
+    const recipe = await startRecipe(BACKGROUND_WORK, backend, context);
+    recipe.holdWork();
+    // Puts all of the crowd's commands in flight together.
+    await recipe.startOutage("hangs");
+    const responses = recipe.fetchAsCrowd();
+    await recipe.waitForRequests(CROWD_SIZE);
+    await recipe.endOutage();
+    await responses;
+
+    await recipe.startOutage("resets");
+
+    await recipe.expectWithinLimit();
   });
 
   test.for(RECIPES)("$title: work that hangs ends at maxHold", async ({ sample }, context) => {
