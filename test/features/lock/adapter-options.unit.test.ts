@@ -2,7 +2,7 @@ import { DatabaseSync } from "node:sqlite";
 import { Redis as UpstashRedis } from "@upstash/redis";
 import { Redis } from "ioredis";
 import { createClient } from "redis";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { command } from "../../../adapters/command.ts";
 import { database } from "../../../adapters/database.ts";
 import { durableObject } from "../../../adapters/durable-object.ts";
@@ -62,4 +62,8 @@ test.each<[string, () => unknown]>([
 ])("memory() can mock an adapter that is given %s", async (_, argument) => {
   const locks = createLocks(memory(argument() as never));
   expect(await locks.request("job", () => "ran")).toBe("ran");
+});
+
+test("ioredis() rejects a client with a keyPrefix", () => {
+  expect(() => ioredis({ call: vi.fn(), options: { keyPrefix: "app:" } })).toThrow("keyPrefix");
 });
