@@ -4,11 +4,34 @@
  */
 import { memory } from "../../../../adapters/memory.ts";
 import { upstash } from "../../../../adapters/upstash.ts";
+import { type Clock, platformClock } from "../../../../src/api/clock.ts";
 import { createLocks } from "../../../../src/index.ts";
 
 const [what, url = "", token = "", prefix] = process.argv.slice(2);
 const transport = url ? upstash({ url, token }) : memory();
 const locks = createLocks(transport, { ttl: "10m", prefix });
+
+/** Has real timers, but can skip to the latest one, so that a long lease is renewed without a long wait. */
+function createSkippingClock(): { clock: Clock; skipAhead(): void } {
+  let skipped = 0;
+  let skipToTimer = () => {};
+
+  const clock: Clock = {
+    ...platformClock,
+    now: () => platformClock.now() + skipped,
+    monotonic: () => platformClock.monotonic() + skipped,
+    timer(ms, callback) {
+      const timer = platformClock.timer(ms, callback);
+      skipToTimer = () => {
+        timer.cancel();
+        skipped += ms;
+        callback();
+      };
+      return timer;
+    },
+  };
+  return { clock, skipAhead: () => skipToTimer() };
+}
 
 switch (what) {
   case "hold":
@@ -36,18 +59,24 @@ switch (what) {
     await locks.acquire("x", { wait: "1s" }).catch((error) => process.stdout.write(error.code));
     break;
   case "release behind a renewal": {
-    const lease = await locks.acquire("x", { renew: true, ttl: "1s" });
-    const answered = transport.eval;
-    const asked = new Promise<void>((resolve) => {
+    const { clock, skipAhead } = createSkippingClock();
+    const lease = await createLocks(transport, { clock }).acquire("x", {
+      renew: true,
+      ttl: "10m",
+      commandTimeout: "1s",
+    });
+    const respond = transport.eval;
+    const renewalSent = new Promise<void>((resolve) => {
       transport.eval = () => {
         resolve();
         return new Promise(() => {});
       };
     });
-    const awake = setInterval(() => {}, 1000);
-    await asked;
-    clearInterval(awake);
-    transport.eval = answered;
+
+    skipAhead();
+    await renewalSent;
+    transport.eval = respond;
+
     process.stdout.write(String(await lease.release()));
     break;
   }
