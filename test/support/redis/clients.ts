@@ -92,6 +92,8 @@ export const CLIENTS: typeof LISTENERS = {
 export const CLUSTERS: Record<string, ConnectCluster> & { "ioredis 6": ConnectCluster } = {
   "ioredis 5": async (roots) => overIoredis(new (await import("ioredis5")).Cluster(roots)),
   "ioredis 6": async (roots) => overIoredis(new (await import("ioredis")).Cluster(roots)),
+  "ioredis 6 with auto-pipelining": async (roots) =>
+    overIoredis(new (await import("ioredis")).Cluster(roots, { enableAutoPipelining: true })),
   "node-redis 4": async (roots) => overNodeRedis((await import("redis4")).createCluster(rootNodes(roots))),
   "node-redis 5": async (roots) => overNodeRedis((await import("redis5")).createCluster(rootNodes(roots))),
   "node-redis 6": async (roots) => overNodeRedis((await import("redis")).createCluster(rootNodes(roots))),
