@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { afterAll, describe, type TestContext, test } from "vitest";
 import { createLocks } from "../../../../src/index.ts";
+import { startTcpProxy } from "../../../support/network/tcp-proxy.ts";
 import { noUnhandledRejections } from "../../../support/outcome.ts";
 import { sendOnce } from "../../../support/redis/resp.ts";
 import { startPair } from "../../../support/servers/redis-replica.ts";
@@ -29,11 +30,13 @@ interface Setup {
 async function setUp({ onTestFinished }: TestContext, kind: Kind, { rules = [], database = 0 }: Setup) {
   const name = randomUUID();
   await sendOnce(primary.url, "ACL", "SETUSER", name, "on", ">secret", "~*", "&*", "+@all", ...rules);
-  const client = await CLIENTS[kind](`redis://${name}:secret@${primary.host}:${primary.port}/${database}`);
+  const proxy = await startTcpProxy(primary.port);
+  const client = await CLIENTS[kind](`redis://${name}:secret@127.0.0.1:${proxy.port}/${database}`);
   const locks = createLocks(client.adapter(), { ttl: "5m", wait: "30s" });
   onTestFinished(async () => {
     await locks.close();
     await client.close();
+    await proxy.close();
   });
 
   /** Acquires a lock, and resolves to the database that has its key. */
@@ -41,7 +44,7 @@ async function setUp({ onTestFinished }: TestContext, kind: Kind, { rules = [], 
     await locks.acquire(name);
     return sendOnce(primary.url, "EVAL", FIND_DATABASE, "1", `lock:${name}`);
   }
-  return { client, findUsedDatabase };
+  return { client, user: name, proxy, findUsedDatabase };
 }
 
 describe.concurrent.for(Object.keys(CLIENTS) as Kind[])("%s", (kind) => {
@@ -51,6 +54,24 @@ describe.concurrent.for(Object.keys(CLIENTS) as Kind[])("%s", (kind) => {
     await client.select(0);
 
     context.expect(await findUsedDatabase()).toBe("0");
+  });
+
+  test("locks follow a select() if the connection drops during CLIENT INFO", async (context) => {
+    const { client, proxy, findUsedDatabase } = await setUp(context, kind, {});
+    await client.select(3);
+
+    proxy.resetOnUse();
+
+    context.expect(await findUsedDatabase()).toBe("3");
+  });
+
+  test("locks fail if they may no longer select the client's database", async (context) => {
+    const { client, user, findUsedDatabase } = await setUp(context, kind, {});
+    await client.select(3);
+
+    await sendOnce(primary.url, "ACL", "SETUSER", user, "-select");
+
+    await context.expect(findUsedDatabase()).rejects.toThrow(/NOPERM.*select/);
   });
 
   test("locks stay in the URL's database without CLIENT INFO", async (context) => {
