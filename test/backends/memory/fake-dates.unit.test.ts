@@ -64,3 +64,24 @@ test.each([1900, 1970, 2000, 2026, 2099])(
     expect(await firstFence()).toBeGreaterThan(before);
   },
 );
+
+test("the wait queue works after the clock has run past the end of its scores", async () => {
+  vi.useFakeTimers({ now: Date.UTC(2026, 0) });
+  const locks = createLocks(memory(), { fair: true });
+  await locks.request("job", () => {});
+  vi.setSystemTime(QUEUE_EPOCH + MAX_ENTRY_SCORE - 1);
+  const holder = await locks.acquire("job");
+  await vi.advanceTimersByTimeAsync(200);
+
+  const served: number[] = [];
+  for (const caller of [0, 1, 2]) {
+    void locks.request("job", () => served.push(caller));
+    await vi.advanceTimersByTimeAsync(50);
+  }
+  expect(await locks.query("job")).toMatchObject({ held: true, waiting: 3 });
+
+  await holder.release();
+  await vi.advanceTimersByTimeAsync(10);
+  expect(served).toEqual([0, 1, 2]);
+  await locks.close();
+});

@@ -125,6 +125,20 @@ test("the test of a slow response tolerates one that takes seconds", async () =>
   expect(await failures(transport, "stragglers: a slow answer reduces the lease's remaining time")).toEqual([]);
 });
 
+test("the test of tryAcquire tolerates a waiter that finishes before it asks again", async () => {
+  const inner = memory();
+  const transport: Transport = {
+    ...inner,
+    async eval(script, keys, args) {
+      const reply = await inner.eval(script, keys, args);
+      if (script === QUEUE_RELEASE) await new Promise((resolve) => setTimeout(resolve, 1000));
+      return reply;
+    },
+  };
+
+  expect(await failures(transport, "fair: tryAcquire neither joins the queue nor overtakes a waiter")).toEqual([]);
+});
+
 test("the test of leaving the queue waits for slow cleanups", async () => {
   const start = Date.now();
   let isDelayed = false;

@@ -53,6 +53,12 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
     SET_NX,
     /set\(\) of an existing key: expected null, got "OK"/,
   ],
+  [
+    "returns a BigInt from set",
+    (inner) => ({ set: async (...args) => ((await inner.set(...args)) ? 1n : null) }),
+    SET_NX,
+    /set\(\) of a new key: expected "OK", got 1$/,
+  ],
   ["sends everything twice", twice, SET_NX, /set\(\) of a new key: expected "OK", got null/],
   [
     "ignores px",

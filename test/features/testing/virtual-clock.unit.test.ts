@@ -153,6 +153,18 @@ test("fake timers that are installed later do not stop the clock", async () => {
   }
 });
 
+test("promise chains settle between timers in a runtime without setImmediate", async () => {
+  vi.stubGlobal("setImmediate", undefined);
+  const clock = virtualClock();
+  vi.unstubAllGlobals();
+  const fired = vi.fn();
+
+  clock.timer(10, () => void Promise.resolve().then(() => clock.timer(10, fired)));
+  await clock.advance(20);
+
+  expect(fired).toHaveBeenCalledOnce();
+});
+
 test("entries() shows what a memory() stores, and instances are isolated from each other", async () => {
   const clock = virtualClock();
   const [store, another] = [memory({ clock }), memory({ clock })];
