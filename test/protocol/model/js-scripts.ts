@@ -1,6 +1,7 @@
 import type { MemoryEntry } from "../../../adapters/memory.ts";
 import type { Transport } from "../../../src/index.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
+import { SHORT_RELEASE } from "../../../src/protocol/short-replies.ts";
 import { BEYOND, COUNTER, CURRENT, ITS_ID, ITS_WAIT, type Step, TOKENS } from "./commands.ts";
 
 /** The reply and the keys after a step, normalized so that the two sides can be compared. */
@@ -34,15 +35,12 @@ export const allOf = (keys: readonly string[]): string[] =>
   keys.flatMap((key) => [key, recordOf(key), resultOf(key), queueOf(key), holdersOf(key)]);
 
 /** The keys that a script receives. */
-export const keysOf = (script: string, key: string): string[] =>
-  script === "shared-extend"
-    ? [key, holdersOf(key)]
-    : [
-        key,
-        recordOf(key),
-        /^(queue-|shared-|query)/.test(script) ? queueOf(key) : resultOf(key),
-        ...(script.startsWith("shared-") ? [holdersOf(key)] : []),
-      ];
+export function keysOf(script: string, key: string): string[] {
+  if (script === "shared-extend") return [key, holdersOf(key)];
+  if (script === "result-queue-release") return [key, recordOf(key), queueOf(key), resultOf(key)];
+  if (script.startsWith("shared-")) return [key, recordOf(key), queueOf(key), holdersOf(key)];
+  return [key, recordOf(key), /^(queue-|query)/.test(script) ? queueOf(key) : resultOf(key)];
+}
 
 export type Member = [member: string, score: number];
 
@@ -71,12 +69,20 @@ export const keyOf = ({ what }: Step & { do: "set" | "delete" }, key: string): s
 export function argsOf(step: Step & { do: "eval" }, current: string, record: string): string[] {
   const counter = Number.parseInt(record, 10) || 1;
   const now: Record<string, string> = { [CURRENT]: current, [COUNTER]: `${counter}`, [BEYOND]: `${counter + 5}` };
-  const [first, ...rest] = step.args;
-  const token = typeof first === "number" ? (TOKENS[first] as string) : String(first);
+  const [token = "", ...rest] = step.args.map((arg) => (typeof arg === "number" ? (TOKENS[arg] as string) : arg));
   now[ITS_ID] = token.slice(0, 23);
   now[ITS_WAIT] =
     `${1e7 * (1 + 3 * TOKENS.indexOf(token) + [ITS_ID, "holdfast:one", "holdfast:two"].indexOf(`${rest[2]}`))}`;
-  return [token, ...rest.map((arg) => now[arg] ?? String(arg))];
+  return [token, ...rest.map((arg) => now[arg] ?? arg)];
+}
+
+/** Expands the numeric short replies of the queue scripts, which the two sides do not use in the same cases. */
+export function expandReply(reply: unknown, step: Step): unknown {
+  if (step.do !== "eval" || typeof reply !== "number") return reply;
+  if (reply === SHORT_RELEASE) return ["freed", -1, "", "="];
+
+  const ttl = step.script === "queue-acquire" ? step.args[1] : step.args[5];
+  return ["granted", ttl, String(reply), "="];
 }
 
 /** Runs the steps on the ports, at the times when Redis ran them plus the time skipped by "pass" steps. */
@@ -122,7 +128,7 @@ export async function runPorts(backend: Ports, { steps, keys, times }: Run): Pro
       .map((entry) =>
         isSet(entry.key) ? { ...entry, value: describeMembers(JSON.parse(entry.value), now + passed) } : entry,
       );
-    states.push({ reply: answer, keys: entries });
+    states.push({ reply: expandReply(answer, step), keys: entries });
   }
   return states;
 }
