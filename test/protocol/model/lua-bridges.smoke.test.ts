@@ -120,12 +120,12 @@ describe.each(Object.entries(BRIDGES))("if %s", (_, bridge) => {
   /** Returns a new lock's keys, and a function that runs a script on them and returns the response as strings. */
   function lockFixture(refuses: string) {
     const key = `${inject("redisPrefix")}bridge:${locks++}`;
-    const [, record, result, queue] = allOf([key]) as [string, string, string, string];
+    const [, , result] = allOf([key]) as [string, string, string];
     onTestFinished(async () => void (await redis.send("DEL", ...allOf([key]))));
     const client = behind(preludeOf(bridge, refuses));
 
     async function run(script: ScriptName, ...args: string[]): Promise<string[]> {
-      const keys = script === "result-queue-release" ? [key, record, queue, result] : keysOf(script, key);
+      const keys = keysOf(script, key);
       const reply = await client.send("EVAL", SCRIPTS[script], `${keys.length}`, ...keys, ...args);
       if (reply instanceof RespError) throw reply;
       return [reply].flat().map(String);
@@ -154,6 +154,15 @@ describe.each(Object.entries(BRIDGES))("if %s", (_, bridge) => {
     await hold();
     expect(await run("extend", TOKEN, "120000")).toContain("held");
     expect(await redis.send("PTTL", key)).toBeGreaterThan(Number(TTL));
+  });
+
+  test("an extension gives no TTL to a lock without one although PEXPIRE rejects GT", async () => {
+    const { key, run } = lockFixture(OPTIONAL);
+    await redis.send("SET", key, TOKEN);
+
+    await run("extend", TOKEN, TTL);
+
+    expect(await redis.send("PTTL", key)).toBe(-1);
   });
 
   test("a release keeps the key for minHold although the server is out of memory", async () => {
