@@ -27,6 +27,7 @@ export class ObjectStore implements Keyspace {
   #lastTime = 0;
   /** When the next alarm fires. */
   #alarm = 0;
+  #transactionStartedAt: number | undefined;
 
   constructor(state: ObjectState) {
     this.#state = state;
@@ -38,6 +39,7 @@ export class ObjectStore implements Keyspace {
   /** Runs a step atomically, and sends its messages after it has committed. */
   transaction<Result>(run: () => Result): Result {
     this.#messages = [];
+    this.#transactionStartedAt = Date.now();
     const alarm = this.#alarm;
 
     try {
@@ -53,17 +55,24 @@ export class ObjectStore implements Keyspace {
     } catch (error) {
       this.#alarm = alarm;
       throw error;
+    } finally {
+      this.#transactionStartedAt = undefined;
     }
   }
 
+  /** No key may expire during a step, but only a deployed Worker's clock stops by itself. */
+  #now(): number {
+    return this.#transactionStartedAt ?? Date.now();
+  }
+
   time(): number {
-    this.#lastTime = nextTime(Date.now(), this.#lastTime);
+    this.#lastTime = nextTime(this.#now(), this.#lastTime);
     return this.#lastTime;
   }
 
   #live(key: string): Entry | undefined {
     const entry = this.#state.storage.kv.get(key) as Entry | undefined;
-    return entry && Date.now() <= entry[1] ? entry : undefined;
+    return entry && this.#now() <= entry[1] ? entry : undefined;
   }
 
   get(key: string): string | undefined {
@@ -71,7 +80,7 @@ export class ObjectStore implements Keyspace {
   }
 
   set(key: string, value: string, px: number): void {
-    const now = Date.now();
+    const now = this.#now();
     this.#state.storage.kv.put(key, [value, now + px]);
     this.setAlarmBy(now + px + GRACE, Infinity);
   }
@@ -82,12 +91,12 @@ export class ObjectStore implements Keyspace {
 
   pttl(key: string): number {
     const entry = this.#live(key);
-    return entry ? entry[1] - Date.now() : -2;
+    return entry ? entry[1] - this.#now() : -2;
   }
 
   prolong(key: string, px: number): void {
     const entry = this.#live(key);
-    if (entry && Date.now() + px > entry[1]) this.set(key, entry[0], px);
+    if (entry && this.#now() + px > entry[1]) this.set(key, entry[0], px);
   }
 
   keys(): string[] {
