@@ -291,6 +291,24 @@ describe("a shared lock", () => {
     expect(published).toEqual([`${CHANNEL} ${tokenOf(3)} ${START_MICROS}`]);
   });
 
+  test("does not list a holder that has no time left", async () => {
+    const effects = await compareExactly(redis, [acquirePermit(READER), passTime(TTL), runScript("shared-query", "")]);
+
+    expect(effects.at(-1)?.response).toEqual([]);
+  });
+
+  test("does not overstate the time left of a holder that has not confirmed", async () => {
+    const [first, second, third] = [tokenOf(1, ":2"), tokenOf(2, ":2"), tokenOf(3, ":2")];
+
+    const effects = await compareExactly(redis, [
+      ...[first, second, third].map((token) => acquirePermit(token)),
+      releasePermit(first),
+      runScript("shared-extend", third, ""),
+    ]);
+
+    expect(effects.at(-1)?.response).toEqual(["held", `${ENTRY_TTL}`, "", "="]);
+  });
+
   test("expires with a last holder that has 1 ms left", async () => {
     const { lock } = await runHistory(
       acquirePermit(READER),
