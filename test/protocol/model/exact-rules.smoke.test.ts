@@ -175,6 +175,19 @@ describe("a quorum's repair", () => {
     expect(record?.value).toBe(`124+${A}.${B}`);
   });
 
+  test("keeps the seven latest tokens of a full record spent", async () => {
+    const items = Array.from({ length: 8 }, (_, index) => tokenOf(index)).join(".");
+
+    const { outcome } = await runHistory(
+      setKey("record", `122+${items}`),
+      repairLock(123),
+      releaseLock(A),
+      acquireLock(tokenOf(6)),
+    );
+
+    expect(outcome).toBe("spent");
+  });
+
   test("keeps the record for longer if the agreed fencing token is ahead of the clock", async () => {
     const { record } = await runHistory(repairLock(START_MICROS + 1));
 
@@ -232,6 +245,18 @@ test.each([
   ]);
 });
 
+test.each([
+  ["result", "5 =value"],
+  ["failure", "5 !"],
+])("a stored %s is not returned to a caller that needs a newer one", async (_, stored) => {
+  const { outcome } = await runHistory(
+    setKey("result", stored),
+    runScript("flight-acquire", A, TTL, RECORD_TTL, "", 5, 5),
+  );
+
+  expect(outcome).toBe("granted");
+});
+
 describe("the release of a single-flight call", () => {
   const [FLIGHT, NEXT_FLIGHT] = [tokenOf("f", ":0"), tokenOf("g", ":0")];
   const storeResult = runScript("result-queue-release", FLIGHT, 0, RECORD_TTL, CHANNEL, TTL, "1 =result");
@@ -258,6 +283,12 @@ test("the first waiter need not poll while minHold keeps the lock", async () => 
   const { outcome } = await runHistory(acquireLock(A), releaseLock(A, { keepFor: TTL }), acquireOrQueue(B));
 
   expect(outcome).toBe("waiting");
+});
+
+test("a query reports no holder while minHold keeps the lock", async () => {
+  const { outcome } = await runHistory(acquireLock(A), releaseLock(A, { keepFor: TTL }), runScript("query", ""));
+
+  expect(outcome).toBe("kept");
 });
 
 test("a waiter that finds the lock free leaves the queue", async () => {
@@ -289,6 +320,42 @@ describe("a shared lock", () => {
     );
 
     expect(published).toEqual([`${CHANNEL} ${tokenOf(3)} ${START_MICROS}`]);
+  });
+
+  test("has a free permit as soon as a holder has no time left", async () => {
+    const { outcome } = await runHistory(
+      acquirePermit(tokenOf(1, ":2"), { ttl: 1000 }),
+      acquirePermit(tokenOf(2, ":2")),
+      passTime(1000),
+      acquirePermit(tokenOf(3, ":2")),
+    );
+
+    expect(outcome).toBe("granted");
+  });
+
+  test("does not admit an exclusive waiter, even if no holder has time left", async () => {
+    const { published } = await runHistory(
+      acquirePermit(READER, { ttl: 1000 }),
+      acquireOrQueue(A),
+      passTime(1000),
+      acquirePermit(OTHER_READER),
+    );
+
+    expect(published).toEqual([]);
+  });
+
+  test("stays held for a waiter that was admitted by another caller's unsuccessful request", async () => {
+    const { outcome } = await runHistory(
+      acquirePermit(tokenOf(1, ":2"), { ttl: 500 }),
+      acquirePermit(tokenOf(2, ":2"), { ttl: 1000 }),
+      acquirePermit(tokenOf(3, ":2")),
+      passTime(501),
+      acquirePermit(tokenOf(4, ":2")),
+      passTime(ENTRY_TTL - 501),
+      acquireLock(A),
+    );
+
+    expect(outcome).toBe("relayed");
   });
 
   test("does not list a holder that has no time left", async () => {

@@ -1,7 +1,7 @@
 import { afterAll, expect, inject, onTestFinished, test } from "vitest";
 import { MAX_LISTED } from "../../../src/protocol/formats.ts";
 import { HOLDERS, QUEUE, RECORD } from "../../../src/protocol/keys.ts";
-import { SHARED_ACQUIRE, SHARED_EXTEND } from "../../../src/protocol/shared-scripts.ts";
+import { SHARED_ACQUIRE, SHARED_EXTEND, SHARED_QUERY } from "../../../src/protocol/shared-scripts.ts";
 import { decodeReply, respClient } from "../../support/redis/resp.ts";
 import { CHANNEL, tokenOf } from "./exact-steps.ts";
 
@@ -15,17 +15,31 @@ async function readOutcome(script: string, keys: string[], args: string[]): Prom
   return outcome;
 }
 
-test("a holder of a deleted shared lock cannot renew, even if there are too many to mark as lost", async () => {
-  const lock = `${inject("redisPrefix")}lost-holders`;
+/** Lists `count` holders of a lock whose own key does not exist. Holder 0 expires first. */
+async function addHolders(count: number): Promise<{ lock: string; keys: string[] }> {
+  const lock = `${inject("redisPrefix")}lost-holders:${count}`;
   const keys = [lock, RECORD + lock, QUEUE + lock, HOLDERS + lock];
   onTestFinished(async () => void (await redis.send("DEL", ...keys)));
   const expiry = Date.now() + Number(TTL);
-  const holders = Array.from({ length: MAX_LISTED + 1 }, (_, index) => [`${expiry + index}`, tokenOf(index, ":*")]);
+  const holders = Array.from({ length: count }, (_, index) => [`${expiry + index}`, tokenOf(index, ":*")]);
   await redis.send("ZADD", HOLDERS + lock, ...holders.flat());
+  return { lock, keys };
+}
+
+test("a holder of a deleted shared lock cannot renew, even if there are too many to mark as lost", async () => {
+  const { lock, keys } = await addHolders(MAX_LISTED + 10);
 
   expect(await readOutcome(SHARED_ACQUIRE, keys, [tokenOf("new", ":*"), TTL, TTL, CHANNEL, "", "", ""])).toBe(
     "granted",
   );
 
   expect(await readOutcome(SHARED_EXTEND, [lock, HOLDERS + lock], [tokenOf(0, ":*"), TTL])).toBe("busy");
+});
+
+test("a query lists a limited number of holders", async () => {
+  const { keys } = await addHolders(MAX_LISTED + 1);
+
+  const holders = decodeReply(await redis.send("EVAL", SHARED_QUERY, `${keys.length}`, ...keys, ""));
+
+  expect(holders).toHaveLength(MAX_LISTED);
 });
