@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
-import { usage } from "./exits.ts";
+import { usageError } from "./exits.ts";
 
 /** A much longer quoted value would overflow the stack of `ASSIGNMENT`. */
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
@@ -38,17 +38,19 @@ function readAtMost(path: string, maxBytes: number): Buffer {
   }
 }
 
-function read(path: string): string {
+function readEnvFile(path: string): string {
   let bytes: Buffer;
   try {
     bytes = readAtMost(path, MAX_FILE_BYTES + 1);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    throw usage(`could not read --env-file ${JSON.stringify(path)} (${code}). Check the path and its permissions.`);
+    throw usageError(
+      `could not read --env-file ${JSON.stringify(path)} (${code}). Check the path and its permissions.`,
+    );
   }
 
   if (bytes.length > MAX_FILE_BYTES) {
-    throw usage(
+    throw usageError(
       `--env-file ${JSON.stringify(path)} is larger than 4 MB. Check the path, or move large values to their own files.`,
     );
   }
@@ -56,12 +58,12 @@ function read(path: string): string {
   const text = bytes.toString("utf8");
   // Node reads the option's file before holdfast starts. Carrying on without it would select the default server.
   if (text === "" && statSync(path).isFIFO()) {
-    throw usage(
+    throw usageError(
       `--env-file ${JSON.stringify(path)} is a pipe that is empty or that Node has already read. Use a regular file, or export the variables.`,
     );
   }
   // Windows PowerShell writes UTF-16. Node would also refuse a value with a null byte, and print it in the error.
-  if (text.includes("\0")) throw usage(`--env-file ${JSON.stringify(path)} is not UTF-8 text. Save it as UTF-8.`);
+  if (text.includes("\0")) throw usageError(`--env-file ${JSON.stringify(path)} is not UTF-8 text. Save it as UTF-8.`);
   return text;
 }
 
@@ -70,7 +72,7 @@ function read(path: string): string {
  * file overrides an earlier one, and the environment overrides them all.
  */
 export function loadEnvFiles(paths: readonly string[], target: { env: NodeJS.ProcessEnv }): Map<string, string> {
-  const variables = new Map(paths.flatMap((path) => [...parseEnv(read(path))]));
+  const variables = new Map(paths.flatMap((path) => [...parseEnv(readEnvFile(path))]));
 
   for (const [index, [name, value]] of [...variables].entries()) {
     // Each access to the real `process.env` scans all of it, so a huge file would take minutes. Drivers and COMMAND

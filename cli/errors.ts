@@ -1,6 +1,6 @@
 // Turns errors into messages and exit codes.
 import { isLockError, type LockError } from "holdfast";
-import { type Server, scrub, scrubOwn } from "./connect/servers.ts";
+import { redactForeignText, redactOwnText, type Server } from "./connect/servers.ts";
 import { CliError, EXIT } from "./exits.ts";
 import { withFlagNames } from "./flag-names.ts";
 import { escapeControls, redactUrls } from "./output.ts";
@@ -21,25 +21,25 @@ export function describeError(
   servers: readonly Server[],
   argumentNames?: Record<string, string>,
 ): { code: number; message: string } {
-  if (error instanceof CliError) return { code: error.code, message: scrubOwn(error.message, servers) };
+  if (error instanceof CliError) return { code: error.code, message: redactOwnText(error.message, servers) };
   if (isLockError(error)) {
     const { code } = error;
-    const message = withFlagNames(scrubLockError(error, servers), argumentNames);
+    const message = withFlagNames(redactLockError(error, servers), argumentNames);
     if (code === "TIMEOUT" || code === "LOST") return { code: EXIT.refused, message };
     if (code === "OPTIONS") return { code: EXIT.usage, message };
     return { code: EXIT.unreachable, message };
   }
 
   const trace = `${error instanceof Error ? (error.stack ?? error.message) : error}`;
-  return { code: EXIT.bug, message: scrub(trace, servers) };
+  return { code: EXIT.bug, message: redactForeignText(trace, servers) };
 }
 
 export function warningOf(error: LockError, servers: readonly Server[]): string {
-  return redactUrls(escapeControls(withFlagNames(scrubLockError(error, servers))));
+  return redactUrls(escapeControls(withFlagNames(redactLockError(error, servers))));
 }
 
 /** Returns the message without secrets. The library only quotes a server or a client by repeating the error's cause. */
-function scrubLockError({ message, cause }: LockError, servers: readonly Server[]): string {
+function redactLockError({ message, cause }: LockError, servers: readonly Server[]): string {
   const quoted = cause instanceof Error ? cause.message : "";
-  return scrubOwn(message.split(quoted).join(scrub(quoted, servers)), servers);
+  return redactOwnText(message.split(quoted).join(redactForeignText(quoted, servers)), servers);
 }

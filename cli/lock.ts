@@ -1,11 +1,11 @@
 import type { Lease } from "holdfast";
 import { durationOption } from "./durations.ts";
-import { bySignal, CliError, EXIT, type Exit } from "./exits.ts";
+import { CliError, EXIT, type Exit, exitOfSignal } from "./exits.ts";
 import { escapeControls, jsonOf } from "./output.ts";
 import { releaseUnused } from "./release.ts";
 import type { GlobalOptions, SharingFlags } from "./session.ts";
-import { inSession, sharing, warnIfShort } from "./session.ts";
-import { Interrupted, interruption } from "./signals.ts";
+import { inSession, parseSharingFlags, warnIfShort } from "./session.ts";
+import { InterruptedError, listenForInterrupt } from "./signals.ts";
 
 /** The unparsed options of `lock`. */
 export interface LockOptions extends SharingFlags {
@@ -23,11 +23,11 @@ export async function lock(common: GlobalOptions, name: string, ms: string, opti
   return inSession({ ...common, argumentNames: { ttl: "MS" } }, async (session) => {
     const { output, open } = session;
     const { owner, fence } = options;
-    const waiting = { ttl: ttlOf(ms), wait: durationOption(options.wait), ...sharing(options) };
+    const acquireOptions = { ttl: ttlOf(ms), wait: durationOption(options.wait), ...parseSharingFlags(options) };
     warnIfShort(output, options.wait, "--wait");
-    const locks = await open({ ...waiting, owner, fence }, [name]);
+    const locks = await open({ ...acquireOptions, owner, fence }, [name]);
 
-    const interrupted = interruption();
+    const interrupted = listenForInterrupt();
     let lease: Lease | undefined;
     try {
       lease = await locks.acquire(name, { signal: interrupted.signal });
@@ -43,7 +43,7 @@ export async function lock(common: GlobalOptions, name: string, ms: string, opti
       let isReleased = true;
       if (lease) isReleased = await releaseUnused(lease, session);
 
-      if (error instanceof Interrupted) return bySignal(error.signal);
+      if (error instanceof InterruptedError) return exitOfSignal(error.signal);
       const code = isReleased ? EXIT.refused : EXIT.unreachable;
       if (error instanceof StdoutError) throw new CliError(code, error.message);
       throw error;

@@ -13,7 +13,7 @@ export async function listAll(locks: Locks): Promise<LockSnapshot[]> {
 }
 
 /** Whether a name matches a pattern in which `*` stands for any text. Unlike a RegExp, this never backtracks. */
-export function matches(pattern: string, name: string): boolean {
+export function matchesPattern(pattern: string, name: string): boolean {
   const [first = "", ...parts] = pattern.split("*");
   const last = parts.pop();
   if (last === undefined) return name === pattern;
@@ -39,14 +39,14 @@ export async function lookUp(locks: Locks, names: readonly string[]): Promise<Lo
       if (isInUse(exact) || !hasWildcard(name)) return [exact];
 
       listing ??= listAll(locks);
-      const matching = (await listing).filter((lock) => matches(name, lock.name));
+      const matching = (await listing).filter((lock) => matchesPattern(name, lock.name));
       return matching.length > 0 ? matching : [exact];
     }),
   );
 }
 
 /** Says where the CLI looked, because an empty result often means the wrong prefix, table or server. */
-export function searched(prefix: string, servers: readonly Server[]): string {
+export function describeSearchScope(prefix: string, servers: readonly Server[]): string {
   const [{ kind, table, from }] = servers as [Server];
   const inTable = isDatabase(kind) ? ` in ${table ?? DATABASES[kind].table}` : "";
   const labels = servers.map(({ label }) => label).join(", ");

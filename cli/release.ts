@@ -1,6 +1,6 @@
 import type { Lease } from "holdfast";
 import type { Session } from "./session.ts";
-import { interruption } from "./signals.ts";
+import { listenForInterrupt } from "./signals.ts";
 
 /**
  * How long to wait for Redis after a termination signal, in milliseconds, so that a double Ctrl-C still releases the
@@ -10,28 +10,28 @@ const INTERRUPTED_TIMEOUT = 250;
 
 /**
  * Releases a lease, even if it has expired by the local clock. Resolves to whether the lease was still held, or to
- * undefined if Redis did not respond. Waits up to `limit` milliseconds, or only briefly after a termination signal.
+ * undefined if Redis did not respond. Waits up to `timeout` milliseconds, or only briefly after a termination signal.
  */
-export async function tryRelease(lease: Lease, limit: number): Promise<boolean | undefined> {
+export async function tryRelease(lease: Lease, timeout: number): Promise<boolean | undefined> {
   // Verify first, because a release cannot tell whether the key was deleted externally or by an earlier copy of the
   // same request.
-  const ask = () =>
+  const verifyAndRelease = () =>
     lease
       .verify()
       .catch(() => {})
       .then(() => lease.release());
 
-  const { signal, ignore } = interruption();
+  const { signal, ignore } = listenForInterrupt();
   let timer: NodeJS.Timeout | undefined;
   try {
     return await new Promise((resolve) => {
       const giveUp = () => resolve(undefined);
-      timer = setTimeout(giveUp, limit);
+      timer = setTimeout(giveUp, timeout);
       signal.addEventListener("abort", () => {
         clearTimeout(timer);
-        timer = setTimeout(giveUp, Math.min(limit, INTERRUPTED_TIMEOUT));
+        timer = setTimeout(giveUp, Math.min(timeout, INTERRUPTED_TIMEOUT));
       });
-      ask().then(resolve, giveUp);
+      verifyAndRelease().then(resolve, giveUp);
     });
   } finally {
     clearTimeout(timer);

@@ -3,13 +3,13 @@ import type { LockHolder, LockSnapshot, Locks } from "holdfast";
 import { advisoryPrefix } from "../adapters/database/postgres/sql.ts";
 import { rowKeyOf } from "../adapters/database/row-key.ts";
 import { DEFAULT_POSTGRES_TABLE } from "../adapters/support/default-tables.ts";
-import { CliError, EXIT, type Exit, usage } from "./exits.ts";
-import { hasWildcard, isInUse, listAll, matches, searched } from "./lookup.ts";
+import { CliError, EXIT, type Exit, usageError } from "./exits.ts";
+import { describeSearchScope, hasWildcard, isInUse, listAll, matchesPattern } from "./lookup.ts";
 import { escapeControls } from "./output.ts";
 import type { GlobalOptions, Session } from "./session.ts";
 import { inSession } from "./session.ts";
 import { shardsWarning } from "./shards.ts";
-import { tableOf } from "./status.ts";
+import { formatLockTable } from "./status.ts";
 
 /** The options of `reset`. */
 interface ResetOptions {
@@ -31,7 +31,7 @@ type Outcome = "freed" | "changed" | "free";
 const NOTICE_AFTER = 2000;
 
 /** A prefix such as "lock:production:" or "app:locks:". Any other, such as "app:", may cover the application's keys. */
-const LOCKS_ONLY = /(^|[:{])locks?[-:}]/;
+const LOCKS_ONLY_PREFIX = /(^|[:{])locks?[-:}]/;
 
 /** Resolves to the first line of input, or to undefined if stdin ends first. */
 async function prompt(question: string): Promise<string | undefined> {
@@ -54,13 +54,13 @@ function dataWarning({ name, remaining, holders }: LockSnapshot, prefix: string)
   if (remaining === Infinity) return warning("no expiry");
   if (holders.some(({ fence }) => fence)) return undefined;
   if (prefix === "") return warning("no prefix and no fencing token");
-  return LOCKS_ONLY.test(prefix) ? undefined : warning("no fencing token");
+  return LOCKS_ONLY_PREFIX.test(prefix) ? undefined : warning("no fencing token");
 }
 
 /** Shows the locks, and throws unless the user confirms. */
 async function confirm(found: readonly LockSnapshot[], warnings: readonly string[]): Promise<void> {
   const lines = [
-    tableOf(found, process.stderr),
+    formatLockTable(found, process.stderr),
     "A holder only notices the reset at its next renewal. Until then, two processes may hold the lock.",
     ...warnings,
     // Printed before the prompt, because an open pipe may never answer it.
@@ -80,7 +80,7 @@ async function patternNotes(locks: Locks, names: readonly string[]): Promise<str
   // A user who may not list locks can still reset them.
   const listed = names.some(hasWildcard) ? await listAll(locks).catch(() => []) : [];
   return names.filter(hasWildcard).flatMap((pattern) => {
-    const [first, ...others] = listed.filter(({ name }) => matches(pattern, name));
+    const [first, ...others] = listed.filter(({ name }) => matchesPattern(pattern, name));
     if (!first) return [];
     const matching = `"${first.name}"${others.length > 0 ? ` and ${others.length} more` : ""}`;
     return escapeControls(
@@ -90,7 +90,7 @@ async function patternNotes(locks: Locks, names: readonly string[]): Promise<str
 }
 
 /** A string literal that is safe to paste into psql. */
-function literalOf(text: string): string {
+function sqlLiteral(text: string): string {
   const escaped = text.replace(/[^\w :./%-]/gu, (char) => `\\U${char.codePointAt(0)?.toString(16).padStart(8, "0")}`);
   return `${escaped === text ? "" : "E"}'${escaped}'`;
 }
@@ -101,7 +101,7 @@ function rollbackSql({ table = DEFAULT_POSTGRES_TABLE, prefix }: GlobalOptions, 
   return `
   SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)
   WHERE datname = current_database() AND locktype = 'advisory' AND mode = 'ShareLock'
-  AND (classid::bigint << 32) | objid::bigint = hashtextextended(${literalOf(key)}, 0);`;
+  AND (classid::bigint << 32) | objid::bigint = hashtextextended(${sqlLiteral(key)}, 0);`;
 }
 
 /** The holders that the earlier snapshot did not show. */
@@ -205,16 +205,16 @@ async function findLocks(
 
 function checkUsage(common: GlobalOptions, names: readonly string[], { all, yes }: ResetOptions): void {
   const namesOrAll = "specify either lock names or --all, but not both.";
-  if (all && names.length > 0) throw usage(namesOrAll);
-  if (!all && names.length === 0) throw usage(namesOrAll);
+  if (all && names.length > 0) throw usageError(namesOrAll);
+  if (!all && names.length === 0) throw usageError(namesOrAll);
 
   if (all && common.prefix === "") {
     const where = common.database ? "the table" : "Redis";
-    throw usage(`--all requires a prefix, because it would otherwise reset everything in ${where}.`);
+    throw usageError(`--all requires a prefix, because it would otherwise reset everything in ${where}.`);
   }
 
   const canPrompt = !common.json && !common.quiet;
-  if (!yes && !canPrompt) throw usage("cannot ask for confirmation with --json or --quiet. Add --yes.");
+  if (!yes && !canPrompt) throw usageError("cannot ask for confirmation with --json or --quiet. Add --yes.");
 }
 
 export async function reset(common: GlobalOptions, names: string[], options: ResetOptions): Promise<Exit> {
@@ -232,7 +232,7 @@ export async function reset(common: GlobalOptions, names: string[], options: Res
     const { freed, changed } = await releaseAll(context, inUse);
 
     if (freed.length + changed.length === 0) {
-      output.note(`no locks to release ${escapeControls(searched(common.prefix, session.servers))}`);
+      output.note(`no locks to release ${escapeControls(describeSearchScope(common.prefix, session.servers))}`);
     }
     for (const name of freeNames) {
       const problem = `if callers cannot acquire "${escapeControls(name)}" although it is free, a guarded transaction has outlasted its lease`;

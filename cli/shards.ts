@@ -2,8 +2,8 @@ import { isRedis, type RedisConnection } from "./connect/connection.ts";
 import type { Session } from "./session.ts";
 
 export const NEEDS_KEYS = "rejects scripts without keys, which suggests that it is sharded";
-export const PARTIAL = "listings may include locks from only one shard";
-export const BY_NAME = "Pass lock names to status and reset";
+export const PARTIAL_LISTING = "listings may include locks from only one shard";
+export const PASS_LOCK_NAMES = "Pass lock names to status and reset";
 
 /**
  * Runs a script without keys, and retries with `key` if the server rejects it. If both fail, rejects with the first
@@ -43,6 +43,6 @@ export async function shardsWarning({ connections, output }: Session, prefix: st
   // Skipped for a quorum, where one unresponsive server would delay the listing. `doctor` checks each server.
   const sign = connection && others.length === 0 && (await detectSharding(connection, prefix));
   if (!sign) return () => {};
-  const message = `${connection.server.label} ${sign}: ${PARTIAL}. ${BY_NAME}.`;
+  const message = `${connection.server.label} ${sign}: ${PARTIAL_LISTING}. ${PASS_LOCK_NAMES}.`;
   return () => output.event(message, { event: "partial", message });
 }

@@ -1,5 +1,5 @@
 /** Signals that terminate a process by default. While holdfast is waiting for a lock, they abort the wait. */
-export const TERMINATING: readonly NodeJS.Signals[] = [
+export const TERMINATING_SIGNALS: readonly NodeJS.Signals[] = [
   "SIGHUP",
   "SIGINT",
   "SIGQUIT",
@@ -13,8 +13,8 @@ export const TERMINATING: readonly NodeJS.Signals[] = [
  * Every signal that a process can handle, except those about its own faults, children, writes (PIPE) and profiler
  * (PROF).
  */
-const ALL: readonly NodeJS.Signals[] = [
-  ...TERMINATING,
+const HANDLED_SIGNALS: readonly NodeJS.Signals[] = [
+  ...TERMINATING_SIGNALS,
   ..."SIGCONT SIGTSTP SIGTTIN SIGTTOU SIGURG SIGXCPU SIGXFSZ SIGVTALRM SIGWINCH SIGIO SIGPWR SIGSYS".split(" "),
   ..."SIGABRT SIGTRAP SIGSTKFLT".split(" "),
 ] as NodeJS.Signals[];
@@ -27,10 +27,10 @@ export const TERMINAL_SIGNALS: ReadonlySet<string> = new Set(
  * Signals that suspend a process. If COMMAND shares its process group, holdfast leaves them unhandled and is suspended
  * along with it.
  */
-const STOPPING: ReadonlySet<string> = new Set(["SIGTSTP", "SIGTTIN", "SIGTTOU"]);
+const SUSPENDING_SIGNALS: ReadonlySet<string> = new Set(["SIGTSTP", "SIGTTIN", "SIGTTOU"]);
 
 /** The abort reason when a signal interrupts a wait. */
-export class Interrupted extends Error {
+export class InterruptedError extends Error {
   readonly signal: NodeJS.Signals;
 
   constructor(signal: NodeJS.Signals) {
@@ -54,16 +54,20 @@ function listen(signals: readonly NodeJS.Signals[], listener: (signal: NodeJS.Si
   };
 }
 
-/** Returns an abort signal that fires with `Interrupted` when the process receives a termination signal. */
-export function interruption(): { signal: AbortSignal; ignore(): void } {
+/** Returns an abort signal that fires with `InterruptedError` when the process receives a termination signal. */
+export function listenForInterrupt(): { signal: AbortSignal; ignore(): void } {
   const controller = new AbortController();
-  const ignore = listen(TERMINATING, (signal) => controller.abort(new Interrupted(signal)));
+  const ignore = listen(TERMINATING_SIGNALS, (signal) => controller.abort(new InterruptedError(signal)));
   return { signal: controller.signal, ignore };
 }
 
 /**
- * Listens for every signal until the returned function is called. `leads` is whether COMMAND has its own process group.
+ * Listens for every signal until the returned function is called. `hasOwnGroup` is whether COMMAND has its own process
+ * group.
  */
-export function onEverySignal(leads: boolean, listener: (signal: NodeJS.Signals) => void): () => void {
-  return listen(leads ? ALL : ALL.filter((signal) => !STOPPING.has(signal)), listener);
+export function onEverySignal(hasOwnGroup: boolean, listener: (signal: NodeJS.Signals) => void): () => void {
+  return listen(
+    hasOwnGroup ? HANDLED_SIGNALS : HANDLED_SIGNALS.filter((signal) => !SUSPENDING_SIGNALS.has(signal)),
+    listener,
+  );
 }

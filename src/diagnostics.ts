@@ -43,14 +43,14 @@ export function diagnostics(channels?: DiagnosticsChannels): (event: LockEvent) 
   let found: DiagnosticsChannels | null | undefined = channels;
   return (event) => {
     // Look up the module only once, on the first event.
-    if (found === undefined) found = builtIn() ?? null;
+    if (found === undefined) found = loadBuiltInChannels() ?? null;
     const channel = found?.channel(`holdfast:${event.type}`);
     if (channel?.hasSubscribers) channel.publish(event);
   };
 }
 
 /** Avoids an import, which would fail in any runtime or bundle that lacks the module. */
-function builtIn(): DiagnosticsChannels | undefined {
+function loadBuiltInChannels(): DiagnosticsChannels | undefined {
   const { process } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
   return process?.getBuiltinModule?.("node:diagnostics_channel") as DiagnosticsChannels | undefined;
 }

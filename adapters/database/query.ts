@@ -1,7 +1,7 @@
 import type { Wakeups } from "../../src/api/transport.ts";
 import { AdapterError } from "../../src/backend/adapter-error.ts";
 import type { Capacity } from "../engine/scheduler.ts";
-import { unusable } from "../support/errors.ts";
+import { setupError } from "../support/errors.ts";
 
 /** Runs one statement and resolves to its rows, which the caller must validate. */
 export type Query = (text: string, values: string[]) => Promise<unknown>;
@@ -31,7 +31,7 @@ const YIELD_AFTER = 10;
 const OPEN_TRANSACTION = "a transaction is open on this connection";
 const OWN_CONNECTION = "Give the locks a connection of their own";
 
-export const openTransactionError = (): Error => unusable(OPEN_TRANSACTION, OWN_CONNECTION);
+export const openTransactionError = (): Error => setupError(OPEN_TRANSACTION, OWN_CONNECTION);
 
 /** Returns a function that checks whether a client has all of the named methods. */
 export function methodCheck(client: unknown): (...methods: string[]) => boolean {
@@ -39,7 +39,10 @@ export function methodCheck(client: unknown): (...methods: string[]) => boolean 
 }
 
 /** Rejects statements while the application has a transaction open, because its rollback would undo an acquisition. */
-export function outsideTransactions(connection: Connection, run: (text: string, values: string[]) => unknown): Query {
+export function withOpenTransactionCheck(
+  connection: Connection,
+  run: (text: string, values: string[]) => unknown,
+): Query {
   // Turso and libsql throw from `inTransaction` unless the database is open.
   const inTransaction = () =>
     connection.open !== false &&
@@ -58,7 +61,7 @@ export function outsideTransactions(connection: Connection, run: (text: string, 
 }
 
 /** Runs up to `limit` statements at a time, in order. */
-export function atMost(limit: number, query: Query): Query {
+export function limitConcurrency(limit: number, query: Query): Query {
   const waiting: (() => void)[] = [];
   let unfinished = 0;
   return async (text, values) => {
@@ -72,10 +75,10 @@ export function atMost(limit: number, query: Query): Query {
   };
 }
 
-export const oneAtATime = (query: Query): Query => atMost(1, query);
+export const oneAtATime = (query: Query): Query => limitConcurrency(1, query);
 
 /** An embedded database responds without I/O, so a loop of acquisitions would starve the timers that renew other locks. */
-export function yielding(query: Query): Query {
+export function withEventLoopYield(query: Query): Query {
   let lastTurn = performance.now();
   return async (text, values) => {
     if (performance.now() - lastTurn > YIELD_AFTER) {

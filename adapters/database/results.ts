@@ -5,7 +5,7 @@ import type { Row, State } from "../engine/row.ts";
 import type { Outcome } from "../engine/store.ts";
 
 /** The statement may have been executed, so this error is not `definitive`. It still ends the wait. */
-function unreadable(what: string): Error {
+function unexpectedFormatError(what: string): Error {
   return new AdapterError(`the client returned ${what} in an unexpected format`, {
     hint: "Give the locks a client that does not transform its results",
     retryAfter: Infinity,
@@ -13,23 +13,23 @@ function unreadable(what: string): Error {
 }
 
 export function parseRows(result: unknown): unknown[] {
-  if (!Array.isArray(result)) throw unreadable("a result");
+  if (!Array.isArray(result)) throw unexpectedFormatError("a result");
   return result;
 }
 
 /** Reads the leading columns of a row: by position from an array, otherwise by name in any letter case. */
-export function parseColumns(row: unknown, ...names: string[]): unknown[] {
+export function pickColumns(row: unknown, ...names: string[]): unknown[] {
   const columns = Object(row);
   const keys = names.map((name) =>
     Object.hasOwn(columns, name) ? name : Object.keys(columns).find((key) => key.toLowerCase() === name),
   );
   if (keys.every((key) => key !== undefined)) return keys.map((key) => columns[key]);
   if (Array.isArray(row) && row.length >= names.length) return row.slice(0, names.length);
-  throw unreadable("a row");
+  throw unexpectedFormatError("a row");
 }
 
 function parseInteger(value: unknown): number {
-  if (typeof value === "object" || !/^-?\d+$/.test(String(value))) throw unreadable("a number");
+  if (typeof value === "object" || !/^-?\d+$/.test(String(value))) throw unexpectedFormatError("a number");
   return Number(value);
 }
 
@@ -41,12 +41,12 @@ function parseState(text: unknown): State {
   } catch {
     // The parser's own message would quote tokens.
   }
-  throw unreadable("the state of a lock");
+  throw unexpectedFormatError("the state of a lock");
 }
 
 /** `isApplied` says whether the statement that read the row also applied a step, by the fast path. */
 export function parseRow(row: unknown): Row & { isApplied: boolean } {
-  const [time, version, revision, fence, state, applied] = parseColumns(
+  const [time, version, revision, fence, state, applied] = pickColumns(
     row,
     "time",
     "version",
@@ -73,8 +73,8 @@ export type WriteOutcome = "written" | "guarded" | "conflict";
 export function parseOutcome(row: unknown): Outcome {
   if (row === undefined) return "conflict";
 
-  const [outcome] = parseColumns(row, "outcome") as WriteOutcome[];
+  const [outcome] = pickColumns(row, "outcome") as WriteOutcome[];
   if (outcome === "guarded") return "blocked";
   if (outcome === "written" || outcome === "conflict") return outcome;
-  throw unreadable("the outcome of a write");
+  throw unexpectedFormatError("the outcome of a write");
 }

@@ -13,7 +13,7 @@ type Entry = [value: string, expires: number];
  */
 const GRACE = 300_000;
 
-const OPEN = 1;
+const SOCKET_OPEN = 1;
 
 /**
  * A store backed by a Durable Object. An expired key stays in storage until it is overwritten or the object is cleared.
@@ -70,13 +70,13 @@ export class ObjectStore implements Keyspace {
     return this.#lastTime;
   }
 
-  #live(key: string): Entry | undefined {
+  #liveEntry(key: string): Entry | undefined {
     const entry = this.#state.storage.kv.get(key) as Entry | undefined;
     return entry && this.#now() <= entry[1] ? entry : undefined;
   }
 
   get(key: string): string | undefined {
-    return this.#live(key)?.[0];
+    return this.#liveEntry(key)?.[0];
   }
 
   set(key: string, value: string, px: number): void {
@@ -90,21 +90,21 @@ export class ObjectStore implements Keyspace {
   }
 
   pttl(key: string): number {
-    const entry = this.#live(key);
+    const entry = this.#liveEntry(key);
     return entry ? entry[1] - this.#now() : -2;
   }
 
   prolong(key: string, px: number): void {
-    const entry = this.#live(key);
+    const entry = this.#liveEntry(key);
     if (entry && this.#now() + px > entry[1]) this.set(key, entry[0], px);
   }
 
   keys(): string[] {
-    return [...this.#state.storage.kv.list()].map(([key]) => key).filter((key) => this.#live(key));
+    return [...this.#state.storage.kv.list()].map(([key]) => key).filter((key) => this.#liveEntry(key));
   }
 
   #sockets(channel: string): Socket[] {
-    return this.#state.getWebSockets(channel).filter(({ readyState }) => readyState === OPEN);
+    return this.#state.getWebSockets(channel).filter(({ readyState }) => readyState === SOCKET_OPEN);
   }
 
   hasSubscriber(channel: string): boolean {

@@ -1,4 +1,4 @@
-import { QUEUE, RECORD } from "../../src/protocol/keys.ts";
+import { QUEUE_PREFIX, RECORD_PREFIX } from "../../src/protocol/keys.ts";
 import { sharedFenceOf, withoutMarker } from "../../src/protocol/token.ts";
 import type { Keyspace } from "../js-scripts/keyspace.ts";
 import { readRecord } from "../js-scripts/record.ts";
@@ -9,7 +9,7 @@ import { type Change, type Entry, HOUR, type Row, type State } from "./row.ts";
 export type Script = (store: Keyspace) => unknown;
 
 /** The prefix of the lock's own entry. */
-export const LOCK = "";
+export const LOCK_ENTRY_PREFIX = "";
 
 /** The token in a lock's value. A shared lock has none, but it gets a new fencing token each time it is opened. */
 const holderOf = (value = ""): string => (sharedFenceOf(value) ? "" : withoutMarker(value));
@@ -31,7 +31,7 @@ export class Draft implements Keyspace {
   /** Entries that a script reads instead of the stored ones. */
   #overrides: State = {};
   /** The sorted sets in use by key, each with a TTL once it has to be stored. A batch of steps parses each one once. */
-  readonly #sorted = new Map<string, { value: SortedSet; px?: number }>();
+  readonly #sortedSets = new Map<string, { value: SortedSet; px?: number }>();
 
   constructor(lock: string, row: Row) {
     this.#lock = lock;
@@ -42,8 +42,8 @@ export class Draft implements Keyspace {
     this.#entries = new Map(Object.entries(row.state));
 
     // The record lasts as long as the row, so that no fencing token is reused while a guard may compare it.
-    const record = this.#entries.get(RECORD);
-    if (record) this.#entries.set(RECORD, [record[0], Math.max(record[1], this.now)]);
+    const record = this.#entries.get(RECORD_PREFIX);
+    if (record) this.#entries.set(RECORD_PREFIX, [record[0], Math.max(record[1], this.now)]);
   }
 
   get isChanged(): boolean {
@@ -57,7 +57,7 @@ export class Draft implements Keyspace {
   }
 
   get isHeld(): boolean {
-    return !!this.#live(LOCK);
+    return !!this.#liveEntry(LOCK_ENTRY_PREFIX);
   }
 
   run(script: Script): { reply: unknown } {
@@ -89,13 +89,13 @@ export class Draft implements Keyspace {
 
   change(): Change {
     this.#storeSorted();
-    const live = [...this.#entries].filter(([prefix]) => this.#live(prefix));
+    const live = [...this.#entries].filter(([prefix]) => this.#liveEntry(prefix));
     return {
       from: this.#row,
       // A version must never repeat, even after the row was deleted or a crash lost a write that somebody has read.
       version: Math.max(this.#row.version + 1, this.#time),
       fence: this.#fence,
-      expires: this.#live(LOCK)?.[1] ?? 0,
+      expires: this.#liveEntry(LOCK_ENTRY_PREFIX)?.[1] ?? 0,
       // Rounded up to the hour, because an update that changes no indexed column is much cheaper.
       lives: Math.ceil(Math.max(this.now, ...live.map(([, [, expires]]) => expires)) / HOUR) * HOUR,
       state: Object.fromEntries(live),
@@ -105,10 +105,13 @@ export class Draft implements Keyspace {
   }
 
   #lastGrant(): [holder: string, fence: number] {
-    return [holderOf(this.#live(LOCK)?.[0]), Number(readRecord(this.#live(RECORD)?.[0]).lastFence)];
+    return [
+      holderOf(this.#liveEntry(LOCK_ENTRY_PREFIX)?.[0]),
+      Number(readRecord(this.#liveEntry(RECORD_PREFIX)?.[0]).lastFence),
+    ];
   }
 
-  #live(prefix: string): Entry | undefined {
+  #liveEntry(prefix: string): Entry | undefined {
     const entry = this.#overrides[prefix] ?? this.#entries.get(prefix);
     return entry && this.now <= entry[1] ? entry : undefined;
   }
@@ -123,41 +126,41 @@ export class Draft implements Keyspace {
   }
 
   get(key: string): string | undefined {
-    return this.#live(this.#prefixOf(key))?.[0];
+    return this.#liveEntry(this.#prefixOf(key))?.[0];
   }
 
   set(key: string, value: string, px: number): void {
     if (this.get(key) === value && this.pttl(key) === px) return;
     const prefix = this.#prefixOf(key);
     this.#entries.set(prefix, [value, this.now + px]);
-    if (prefix !== QUEUE) this.touch();
+    if (prefix !== QUEUE_PREFIX) this.touch();
     this.#kind ??= "lazy";
   }
 
   getSorted(key: string): SortedSet {
-    const sorted = this.#sorted.get(key) ?? { value: new SortedSet(this.get(key)) };
-    this.#sorted.set(key, sorted);
+    const sorted = this.#sortedSets.get(key) ?? { value: new SortedSet(this.get(key)) };
+    this.#sortedSets.set(key, sorted);
     return sorted.value;
   }
 
   setSorted(key: string, value: SortedSet, px: number): void {
-    this.#sorted.set(key, { value, px });
+    this.#sortedSets.set(key, { value, px });
   }
 
   #storeSorted(): void {
-    const sorted = [...this.#sorted];
-    this.#sorted.clear();
+    const sorted = [...this.#sortedSets];
+    this.#sortedSets.clear();
     for (const [key, { value, px }] of sorted) if (px !== undefined) this.set(key, JSON.stringify(value), px);
   }
 
   delete(key: string): void {
-    this.#sorted.delete(key);
+    this.#sortedSets.delete(key);
     if (this.#entries.delete(this.#prefixOf(key))) this.#kind ??= "lazy";
   }
 
   pttl(key: string): number {
-    const entry = this.#live(this.#prefixOf(key));
-    return this.#sorted.get(key)?.px ?? (entry ? entry[1] - this.now : -2);
+    const entry = this.#liveEntry(this.#prefixOf(key));
+    return this.#sortedSets.get(key)?.px ?? (entry ? entry[1] - this.now : -2);
   }
 
   prolong(key: string, px: number): void {
@@ -166,7 +169,7 @@ export class Draft implements Keyspace {
   }
 
   keys(): string[] {
-    return [...this.#entries.keys()].filter((prefix) => this.#live(prefix)).map((prefix) => prefix + this.#lock);
+    return [...this.#entries.keys()].filter((prefix) => this.#liveEntry(prefix)).map((prefix) => prefix + this.#lock);
   }
 
   publish(channel: string, message: string): void {

@@ -1,5 +1,5 @@
-import { RECORD } from "../../src/protocol/keys.ts";
-import { LOCK } from "./draft.ts";
+import { RECORD_PREFIX } from "../../src/protocol/keys.ts";
+import { LOCK_ENTRY_PREFIX } from "./draft.ts";
 import type { Change, Row } from "./row.ts";
 
 /** Bounds the memory for locks that are never released. Forgetting one only costs a read. */
@@ -16,7 +16,9 @@ export class HeldRows {
   /** `readAt` is when the read of `from` was sent. */
   remember(lock: string, from: Row, { version, fence, expires, lives, state }: Change, readAt: number): void {
     this.#rows.delete(lock);
-    if (!expires || Object.keys(state).some((prefix) => prefix !== LOCK && prefix !== RECORD)) return;
+    if (!expires || Object.keys(state).some((prefix) => prefix !== LOCK_ENTRY_PREFIX && prefix !== RECORD_PREFIX)) {
+      return;
+    }
 
     if (this.#rows.size >= MAX_ROWS) this.#rows.clear();
     const row = { time: from.time, version, reservedAt: 0, fence, lives, state };

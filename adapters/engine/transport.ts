@@ -3,11 +3,11 @@ import { SCAN } from "../../src/protocol/lock-scripts.ts";
 import { readArguments } from "../../src/protocol/signatures.ts";
 import { prefixOf } from "../js-scripts/lock-scripts.ts";
 import { type Capacity, Scheduler } from "./scheduler.ts";
-import { setStep, stepOf } from "./step.ts";
+import { stepOf, stepOfSetCommand } from "./step.ts";
 import type { RowStore } from "./store.ts";
 
 /** Builds a transport that runs the JavaScript ports of the scripts on the rows of a store. */
-export function transportOver(
+export function createRowTransport(
   store: RowStore,
   capacity: Capacity,
   identity: { server: string; advice: string },
@@ -18,7 +18,7 @@ export function transportOver(
     redisErrors: false,
     connection: capacity.isBinding ? undefined : "pool",
     sharesProcess: !!capacity.sharesProcess,
-    set: (key, value, { px }, timeout) => scheduler.run(key, setStep(key, value, px), timeout),
+    set: (key, value, { px }, timeout) => scheduler.run(key, stepOfSetCommand(key, value, px), timeout),
     async eval(script, keys, args, timeout) {
       if (script !== SCAN) return scheduler.run(keys[0] as string, stepOf(script, keys, args), timeout);
       const locks = await store.list(prefixOf(readArguments("scan", args).pattern));

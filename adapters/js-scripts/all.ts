@@ -1,4 +1,4 @@
-import { NAMES } from "../../src/protocol/all.ts";
+import { NAME_BY_SOURCE } from "../../src/protocol/all.ts";
 import { type Arguments, readArguments, type ScriptName, splitResult } from "../../src/protocol/signatures.ts";
 import { flightAcquire, flightQuery, flightStore } from "./flight-scripts.ts";
 import type { Keyspace } from "./keyspace.ts";
@@ -8,12 +8,12 @@ import { queueAcquire, queueRelease } from "./queue-scripts.ts";
 import { quorumAcquire, quorumExtend, quorumQuery, quorumRelease, quorumRepair } from "./quorum-scripts.ts";
 import { sharedAcquire, sharedExtend, sharedQuery, sharedRelease } from "./shared-scripts.ts";
 
-function byName<Name extends ScriptName>(name: Name, port: Port<Name, unknown>): ScriptPort {
+function withNamedArguments<Name extends ScriptName>(name: Name, port: Port<Name, unknown>): ScriptPort {
   return (data, keys, list) => port(data, keys, readArguments(name, list));
 }
 
 /** Wraps a release so that it first stores a single-flight result. Throws if the store rejects the result. */
-function storingResult<Name extends "release" | "queue-release">(
+function withResultStorage<Name extends "release" | "queue-release">(
   name: Name,
   port: (data: Keyspace, keys: PortKeys, args: Arguments<Name>, result: string) => unknown,
 ): ScriptPort {
@@ -28,31 +28,31 @@ function storingResult<Name extends "release" | "queue-release">(
 
 /** The JavaScript port of each script. The type makes a missing port a compile error. */
 export const PORTS: Readonly<Record<ScriptName, ScriptPort>> = {
-  acquire: byName("acquire", acquire),
-  extend: byName("extend", extend),
-  release: byName("release", release),
-  force: byName("force", force),
-  query: byName("query", query),
-  scan: byName("scan", scan),
-  join: byName("join", join),
-  "queue-acquire": byName("queue-acquire", queueAcquire),
-  "queue-release": byName("queue-release", queueRelease),
-  "shared-acquire": byName("shared-acquire", sharedAcquire),
-  "shared-extend": byName("shared-extend", sharedExtend),
-  "shared-release": byName("shared-release", sharedRelease),
-  "shared-query": byName("shared-query", sharedQuery),
+  acquire: withNamedArguments("acquire", acquire),
+  extend: withNamedArguments("extend", extend),
+  release: withNamedArguments("release", release),
+  force: withNamedArguments("force", force),
+  query: withNamedArguments("query", query),
+  scan: withNamedArguments("scan", scan),
+  join: withNamedArguments("join", join),
+  "queue-acquire": withNamedArguments("queue-acquire", queueAcquire),
+  "queue-release": withNamedArguments("queue-release", queueRelease),
+  "shared-acquire": withNamedArguments("shared-acquire", sharedAcquire),
+  "shared-extend": withNamedArguments("shared-extend", sharedExtend),
+  "shared-release": withNamedArguments("shared-release", sharedRelease),
+  "shared-query": withNamedArguments("shared-query", sharedQuery),
   // These backends never lose their locks in a restart, so the reply omits the run ID and the uptime.
-  "quorum-acquire": byName("quorum-acquire", quorumAcquire),
-  "quorum-extend": byName("quorum-extend", quorumExtend),
-  "quorum-repair": byName("quorum-repair", quorumRepair),
-  "quorum-release": byName("quorum-release", quorumRelease),
-  "quorum-query": byName("quorum-query", quorumQuery),
-  "flight-acquire": byName("flight-acquire", flightAcquire),
-  "flight-query": byName("flight-query", flightQuery),
-  "flight-store": byName("flight-store", flightStore),
-  "result-release": storingResult("release", release),
-  "result-queue-release": storingResult("queue-release", queueRelease),
+  "quorum-acquire": withNamedArguments("quorum-acquire", quorumAcquire),
+  "quorum-extend": withNamedArguments("quorum-extend", quorumExtend),
+  "quorum-repair": withNamedArguments("quorum-repair", quorumRepair),
+  "quorum-release": withNamedArguments("quorum-release", quorumRelease),
+  "quorum-query": withNamedArguments("quorum-query", quorumQuery),
+  "flight-acquire": withNamedArguments("flight-acquire", flightAcquire),
+  "flight-query": withNamedArguments("flight-query", flightQuery),
+  "flight-store": withNamedArguments("flight-store", flightStore),
+  "result-release": withResultStorage("release", release),
+  "result-queue-release": withResultStorage("queue-release", queueRelease),
 };
 
 /** Looks up the port of a script by its Lua source. */
-export const portOf = (script: string): ScriptPort | undefined => PORTS[NAMES.get(script) as ScriptName];
+export const portOf = (script: string): ScriptPort | undefined => PORTS[NAME_BY_SOURCE.get(script) as ScriptName];

@@ -81,6 +81,6 @@ export class SortedSet {
 const SERIALIZED_MEMBER = /\[("[^"\\]*(?:\\.[^"\\]*)*")/g;
 
 /** Yields the members of a serialized set one at a time, so that finding the first does not parse a long queue. */
-export function* membersIn(json = "[]"): Generator<string> {
+export function* membersInJson(json = "[]"): Generator<string> {
   for (const [, member = ""] of json.matchAll(SERIALIZED_MEMBER)) yield JSON.parse(member);
 }

@@ -1,9 +1,9 @@
 // Everything is sent with `db.command()`, which inherits no read concern, write concern or session from the application.
 import { AdapterError } from "../../src/backend/adapter-error.ts";
-import { clientAdvice } from "../../src/backend/permanent.ts";
-import { describe } from "../../src/backend/redact.ts";
+import { clientAdvice } from "../../src/backend/client-errors.ts";
+import { formatError } from "../../src/backend/redact.ts";
 import { withTimeLimit } from "../support/timers.ts";
-import { explained } from "./errors.ts";
+import { withAdvice } from "./errors.ts";
 
 /** The part of the official driver's `Db` that the adapter uses. */
 export interface MongoDatabase {
@@ -55,7 +55,7 @@ export class Client {
   /** Resolves to the command's response. */
   async send<Response>(command: object): Promise<Response> {
     const response = await withTimeLimit(this.#run(command), TIMEOUT).catch((error) =>
-      Promise.reject(explained(error)),
+      Promise.reject(withAdvice(error)),
     );
 
     // A standalone server sends no time. It can be converted to a replica set, and back.
@@ -98,10 +98,10 @@ async function databaseOf(connection: MongooseConnection): Promise<MongoDatabase
 
 /** Mongoose repeats the error of its first attempt forever. It is still retried, because the application may reopen it. */
 function explainFirstAttempt(error: unknown): never {
-  const hasOwnAdvice = explained(error) !== error || clientAdvice(error);
+  const hasOwnAdvice = withAdvice(error) !== error || clientAdvice(error);
   if (hasOwnAdvice) throw error;
 
-  throw new AdapterError(describe(error), {
+  throw new AdapterError(formatError(error), {
     hint: "Check that it is running and the URL is correct. Mongoose does not retry its first connection, so await connection.asPromise() at startup",
   });
 }

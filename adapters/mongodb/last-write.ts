@@ -17,8 +17,8 @@ export class LastWrite {
   /** Undefined before the first write, and on a standalone server. */
   #time: ClusterTime | undefined;
   /** How often the time was forgotten, and how many of those an empty write has made up for. */
-  #forgotten = 0;
-  #recovered = 0;
+  #timesForgotten = 0;
+  #timesRecovered = 0;
 
   /** `writeNothing` sends a majority write that matches nothing, and reports it to `onConfirmed` like any other. */
   constructor(writeNothing: () => Promise<unknown>) {
@@ -39,20 +39,20 @@ export class LastWrite {
 
       // This may be another cluster or a restored backup, which would fail every read from now on.
       this.#time = undefined;
-      this.#forgotten++;
+      this.#timesForgotten++;
       return read(await this.#currentTime());
     }
   }
 
   /** A deposed primary is also behind. Only the real one can confirm a write, whose time then covers all earlier ones. */
   async #currentTime(): Promise<ClusterTime | undefined> {
-    while (this.#recovered < this.#forgotten) {
-      const forgotten = this.#forgotten;
+    while (this.#timesRecovered < this.#timesForgotten) {
+      const forgotten = this.#timesForgotten;
       // A user who may not write cannot renew a lock, but may still inspect one.
       await this.#writeNothing().catch((error) => {
         if (!isDenied(error)) throw error;
       });
-      this.#recovered = Math.max(this.#recovered, forgotten);
+      this.#timesRecovered = Math.max(this.#timesRecovered, forgotten);
     }
     return this.#time;
   }

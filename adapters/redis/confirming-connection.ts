@@ -1,14 +1,14 @@
-import { unreferenced, withTimeLimit } from "../support/timers.ts";
-import { closed } from "./errors.ts";
-import { confirmAll, type Tally } from "./replica-count.ts";
+import { unrefTimer, withTimeLimit } from "../support/timers.ts";
+import { clientClosedError } from "./errors.ts";
+import { type Tally, waitForAllReplicas } from "./replica-count.ts";
 import { type Database, type DatabaseSource, findDatabase, selectDatabase } from "./selected-database.ts";
-import { checkServer, confirm, type SendOnConnection, tooFewReplicas } from "./wait-command.ts";
+import { checkServer, type SendOnConnection, tooFewReplicasError, waitForReplicas } from "./wait-command.ts";
 
 /** How many replicas must confirm a request. */
 export type Replicas = number | "all";
 
 /** A connection to the primary that never reconnects or resends a command, and does not keep the process alive. */
-export interface Dedicated {
+export interface DedicatedConnection {
   /** Resolves when the connection is ready for commands. */
   opened: Promise<unknown>;
   send: SendOnConnection;
@@ -17,11 +17,11 @@ export interface Dedicated {
 }
 
 /** The application's client, from which connections are duplicated. */
-export interface Origin extends DatabaseSource {
+export interface ConnectionSource extends DatabaseSource {
   client: object;
   isClosed(): boolean;
   /** `ended` may be called more than once. */
-  connect(ended: (error?: unknown) => void): Dedicated;
+  connect(ended: (error?: unknown) => void): DedicatedConnection;
 }
 
 interface Emitter {
@@ -45,20 +45,20 @@ const IDLE_TIMEOUT = 30_000;
  * meantime form the next batch. A stalled replica then costs one timeout per batch instead of one per request.
  */
 export class ConfirmingConnection {
-  readonly #origin: Origin;
+  readonly #source: ConnectionSource;
   #requests: Request[] = [];
   #isSending = false;
-  #connection: Dedicated | undefined;
+  #connection: DedicatedConnection | undefined;
   /** The server's ID for the connection. */
   #id: unknown;
   /** The database that the application's connection has selected. */
   #database: Database | undefined;
   /** How many replicas `"all"` last required on this connection. */
-  #all = 0;
+  #requiredForAll = 0;
   #idleTimer: unknown;
 
-  constructor(origin: Origin) {
-    this.#origin = origin;
+  constructor(source: ConnectionSource) {
+    this.#source = source;
   }
 
   /** Resolves to the reply once `replicas` replicas have confirmed the command, unless that reply needs none. */
@@ -80,7 +80,7 @@ export class ConfirmingConnection {
     while (this.#requests.length) {
       const batch = this.#requests.splice(0);
       try {
-        if (this.#origin.isClosed()) throw closed();
+        if (this.#source.isClosed()) throw clientClosedError();
         const isUsable = await withTimeLimit(this.#sendBatch(this.#connection ?? (await this.#open()), batch));
         if (!isUsable) this.#close();
       } catch (error) {
@@ -91,11 +91,11 @@ export class ConfirmingConnection {
     }
 
     this.#isSending = false;
-    if (this.#connection) this.#idleTimer = unreferenced(setTimeout(this.#close, IDLE_TIMEOUT));
+    if (this.#connection) this.#idleTimer = unrefTimer(setTimeout(this.#close, IDLE_TIMEOUT));
   }
 
   /** Settles the requests, and resolves to whether the connection can be used again. */
-  async #sendBatch(connection: Dedicated, batch: Request[]): Promise<boolean> {
+  async #sendBatch(connection: DedicatedConnection, batch: Request[]): Promise<boolean> {
     const replies = batch.map(({ args }) => connection.send(args));
     const tally = this.#confirm(connection.send, batch);
 
@@ -112,33 +112,33 @@ export class ConfirmingConnection {
     });
 
     const [result] = await Promise.all([tally.catch(() => undefined), ...settled]);
-    return !isDemoted && !!result && result.confirmed >= mostRequired(batch, result.all);
+    return !isDemoted && !!result && result.confirmed >= maxRequiredReplicas(batch, result.all);
   }
 
   async #confirm(send: SendOnConnection, batch: Request[]): Promise<Tally> {
-    const wanted = mostRequired(batch, this.#all);
+    const wanted = maxRequiredReplicas(batch, this.#requiredForAll);
     if (!batch.some(({ replicas }) => replicas === "all")) {
-      return { confirmed: wanted && (await confirm(send, this.#id, wanted)), all: 0 };
+      return { confirmed: wanted && (await waitForReplicas(send, this.#id, wanted)), all: 0 };
     }
 
-    const tally = await confirmAll(send, this.#id, wanted);
-    this.#all = tally.all;
+    const tally = await waitForAllReplicas(send, this.#id, wanted);
+    this.#requiredForAll = tally.all;
     return tally;
   }
 
-  async #open(): Promise<Dedicated> {
+  async #open(): Promise<DedicatedConnection> {
     let failure: unknown;
-    const connection = this.#origin.connect((error) => {
+    const connection = this.#source.connect((error) => {
       failure ??= error;
       if (this.#connection === connection) this.#close();
     });
     this.#connection = connection;
-    (this.#origin.client as Emitter).on?.("end", this.#close);
+    (this.#source.client as Emitter).on?.("end", this.#close);
 
     // The error event has the reason. `connect()` may only report that the connection was closed.
     await withTimeLimit(connection.opened).catch((error) => Promise.reject(failure ?? error));
 
-    this.#database ??= await withTimeLimit(findDatabase(this.#origin));
+    this.#database ??= await withTimeLimit(findDatabase(this.#source));
     await withTimeLimit(selectDatabase(connection.send, this.#database));
     this.#id = await withTimeLimit(checkServer(connection.send));
     return connection;
@@ -147,19 +147,19 @@ export class ConfirmingConnection {
   readonly #close = (): void => {
     const connection = this.#connection;
     this.#connection = undefined;
-    this.#all = 0;
+    this.#requiredForAll = 0;
     clearTimeout(this.#idleTimer as number);
-    (this.#origin.client as Emitter).off?.("end", this.#close);
+    (this.#source.client as Emitter).off?.("end", this.#close);
     connection?.close();
   };
 }
 
-function mostRequired(batch: Request[], all: number): number {
+function maxRequiredReplicas(batch: Request[], all: number): number {
   return batch.reduce((most, { replicas }) => Math.max(most, replicas === "all" ? all : replicas), 0);
 }
 
 function assertConfirmed(replicas: Replicas, { confirmed, all, hint }: Tally): void {
   const required = replicas === "all" ? all : replicas;
   if (confirmed >= required) return;
-  throw tooFewReplicas(confirmed, required, replicas === "all" ? hint : undefined);
+  throw tooFewReplicasError(confirmed, required, replicas === "all" ? hint : undefined);
 }

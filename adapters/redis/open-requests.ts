@@ -1,8 +1,8 @@
 import { AdapterError, RETRY_WITHOUT_DELAY } from "../../src/backend/adapter-error.ts";
-import { NAMES } from "../../src/protocol/all.ts";
+import { NAME_BY_SOURCE } from "../../src/protocol/all.ts";
 import { DELETE_IF } from "../../src/protocol/delete-if.ts";
 import { SIGNATURES } from "../../src/protocol/signatures.ts";
-import { isDropped } from "../support/dropped.ts";
+import { isDroppedConnection } from "../support/dropped-connection.ts";
 
 /** The unsettled requests of one token. */
 export interface TokenRequests {
@@ -63,11 +63,11 @@ export class OpenRequests {
 }
 
 export function isReleaseScript(script: string): boolean {
-  const name = NAMES.get(script);
+  const name = NAME_BY_SOURCE.get(script);
   return name ? SIGNATURES[name].kind === "release" : script === DELETE_IF;
 }
 
-export function overtaken(): Error {
+export function overtakenByReleaseError(): Error {
   return new AdapterError("the request was not sent because its lock was released", {
     kind: "overtaken",
     definitive: true,
@@ -76,8 +76,8 @@ export function overtaken(): Error {
 }
 
 /** Replaces an error after which an overtaken request would be resent. The request may have been executed. */
-export function withoutResend(error: unknown, requests: TokenRequests | undefined): unknown {
+export function preventResendIfOvertaken(error: unknown, requests: TokenRequests | undefined): unknown {
   if (!requests?.isOvertaken) return error;
-  if (!isDropped(error)) return error;
+  if (!isDroppedConnection(error)) return error;
   return new AdapterError("the request was not resent because its lock was released", { kind: "overtaken" });
 }

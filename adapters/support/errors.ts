@@ -4,12 +4,12 @@ import { AdapterError } from "../../src/backend/adapter-error.ts";
  * The error for a client that is unusable until the application fixes it. Nothing was executed, and retrying will not
  * help.
  */
-export function unusable(text: string, hint: string): Error {
+export function setupError(text: string, hint: string): Error {
   return new AdapterError(text, { hint, definitive: true });
 }
 
-/** An error that waiting is not expected to fix. Unlike with `unusable`, the request may have been executed. */
-export function permanent(text: string, hint: string): Error {
+/** An error that waiting is not expected to fix. Unlike with `setupError`, the request may have been executed. */
+export function permanentError(text: string, hint: string): Error {
   return new AdapterError(text, { hint, kind: "permanent" });
 }
 

@@ -8,7 +8,7 @@ const LOOPBACK = /^http:\/\/(localhost|127\.[\d.]+|\[::1\])([:/]|$)/;
  */
 export const DEV_TOKEN = "local";
 
-export const START_DEV = 'Check that "holdfast dev" is running and the URL is correct';
+export const DEV_SERVER_HINT = 'Check that "holdfast dev" is running and the URL is correct';
 
 /** Whether this is a plain HTTP URL of this machine. */
 export function isLoopback(url: string): boolean {

@@ -1,17 +1,17 @@
-import { isDevServer, START_DEV } from "../../adapters/upstash/loopback.ts";
+import { DEV_SERVER_HINT, isDevServer } from "../../adapters/upstash/loopback.ts";
 import { type Database, isDatabase, type Server } from "./servers.ts";
 import { FROM_DEFAULT } from "./sources.ts";
 
-const DENIED: RegExp = /NOAUTH|WRONGPASS|Unauthorized/i;
+const REDIS_DENIED: RegExp = /NOAUTH|WRONGPASS|Unauthorized/i;
 /** Upstash refuses every command, including PING, once a database has used up its plan. */
 const PLAN_LIMIT = /ERR This database has (been suspended|reached)|ERR max .*requests? limit/;
-const DATABASE = /'select'|SELECT|DB index/;
-export const RUNNING = "Check that the server is running and the URL is correct (--redis, REDIS_URL)";
+const REDIS_SELECT_FAILED = /'select'|SELECT|DB index/;
+export const CHECK_REDIS_RUNNING = "Check that the server is running and the URL is correct (--redis, REDIS_URL)";
 
-const CAUSES: readonly (readonly [reason: RegExp, advice: string])[] = [
-  [DENIED, "Check the password or token"],
+const REDIS_CAUSES: readonly (readonly [reason: RegExp, advice: string])[] = [
+  [REDIS_DENIED, "Check the password or token"],
   [PLAN_LIMIT, "Upgrade the plan of this database, or raise its budget"],
-  [DATABASE, "Remove the database number from the URL, or grant this user +select"],
+  [REDIS_SELECT_FAILED, "Remove the database number from the URL, or grant this user +select"],
   [
     /self.signed certificate|unable to (verify the first|get (local )?issuer) certificate/,
     "The server's certificate is not signed by a trusted CA. Set NODE_EXTRA_CA_CERTS to the CA certificate file. If your provider has none, NODE_TLS_REJECT_UNAUTHORIZED=0 disables verification, including in COMMAND",
@@ -33,9 +33,9 @@ const POSTGRES_DENIED =
   /authentication failed|SASL|role ".*" (does not exist|is not permitted)|pg_hba|no PostgreSQL user/;
 const POSTGRES_DATABASE = /database ".*" does not exist|permission denied for database|no such database/;
 
-const DATABASE_RUNNING = "Check that the server is running and the URL is correct (--database)";
+const CHECK_DATABASE_RUNNING = "Check that the server is running and the URL is correct (--database)";
 
-const POSTGRES_CAUSES: typeof CAUSES = [
+const POSTGRES_CAUSES: typeof REDIS_CAUSES = [
   [
     /pg_hba|connection is insecure/,
     "If the server requires TLS, add ?sslmode=verify-full to the URL. Otherwise, check its pg_hba.conf",
@@ -44,7 +44,7 @@ const POSTGRES_CAUSES: typeof CAUSES = [
   [POSTGRES_DATABASE, "Check the database name, and that this user has the CONNECT privilege"],
   [/certificate|SSL|TLS/, "Check sslmode in the URL. To trust a custom CA, set NODE_EXTRA_CA_CERTS"],
   [/too many (clients|connections)|connection slots/, "Close unused connections, or raise the connection limit"],
-  [/$/, DATABASE_RUNNING],
+  [/$/, CHECK_DATABASE_RUNNING],
 ];
 
 const MYSQL_DENIED =
@@ -54,7 +54,7 @@ const MYSQL_EXPIRED = /password has expired|must (SET PASSWORD|reset your passwo
 const MYSQL_LOGIN = new RegExp([MYSQL_DENIED, MYSQL_LOCKED, MYSQL_EXPIRED].map(({ source }) => source).join("|"), "i");
 const MYSQL_DATABASE = /Unknown database|Access denied for user .* to database/;
 
-const MYSQL_CAUSES: typeof CAUSES = [
+const MYSQL_CAUSES: typeof REDIS_CAUSES = [
   [MYSQL_LOCKED, "Unlock the account"],
   [MYSQL_EXPIRED, "Change this user's password, which has expired"],
   [/insecure transport|RSA public key/, "To connect with TLS, add ?ssl={} to the URL"],
@@ -65,12 +65,12 @@ const MYSQL_CAUSES: typeof CAUSES = [
   [MYSQL_DATABASE, "Check the database name, and that this user has privileges on it"],
   [/certificate|SSL|TLS|secure connection/, "Check ssl in the URL. To trust a custom CA, set NODE_EXTRA_CA_CERTS"],
   [/Too many connections|max_user_connections/, "Close unused connections, or raise the connection limit"],
-  [/$/, DATABASE_RUNNING],
+  [/$/, CHECK_DATABASE_RUNNING],
 ];
 
 const MONGODB_DENIED = /authentication failed|bad auth/i;
 
-const MONGODB_CAUSES: typeof CAUSES = [
+const MONGODB_CAUSES: typeof REDIS_CAUSES = [
   [
     MONGODB_DENIED,
     "Check the username and password. If the user belongs to another database, add ?authSource=admin to the URL",
@@ -82,30 +82,32 @@ const MONGODB_CAUSES: typeof CAUSES = [
   [/certificate|SSL|TLS/, "Check tls in the URL. To trust a custom CA, add tlsCAFile"],
   [
     /$/,
-    `${DATABASE_RUNNING}. A replica set needs a primary, and this machine must reach its members by the names in its configuration`,
+    `${CHECK_DATABASE_RUNNING}. A replica set needs a primary, and this machine must reach its members by the names in its configuration`,
   ],
 ];
 
 /** How to recognize a backend's connection failures. */
-interface Failures {
+interface FailurePatterns {
   login: RegExp;
   database?: RegExp;
-  causes: typeof CAUSES;
+  causes: typeof REDIS_CAUSES;
 }
 
-const DATABASE_FAILURES: Readonly<Record<Database, Failures>> = {
+const DATABASE_FAILURES: Readonly<Record<Database, FailurePatterns>> = {
   postgres: { login: POSTGRES_DENIED, database: POSTGRES_DATABASE, causes: POSTGRES_CAUSES },
   mysql: { login: MYSQL_LOGIN, database: MYSQL_DATABASE, causes: MYSQL_CAUSES },
   mongodb: { login: MONGODB_DENIED, causes: MONGODB_CAUSES },
 };
 
-function failuresOf(kind: Server["kind"]): Failures {
-  return isDatabase(kind) ? DATABASE_FAILURES[kind] : { login: DENIED, database: DATABASE, causes: CAUSES };
+function failurePatternsOf(kind: Server["kind"]): FailurePatterns {
+  return isDatabase(kind)
+    ? DATABASE_FAILURES[kind]
+    : { login: REDIS_DENIED, database: REDIS_SELECT_FAILED, causes: REDIS_CAUSES };
 }
 
 /** Summarizes a connection failure. `reason` is the error message. */
-export function failureOf(reason: string, { kind }: Server): string {
-  const { login, database } = failuresOf(kind);
+export function summarizeFailure(reason: string, { kind }: Server): string {
+  const { login, database } = failurePatternsOf(kind);
   if (login.test(reason)) return "rejected the login";
   if (PLAN_LIMIT.test(reason)) return "refused the request";
   return database?.test(reason) ? "denied access to the database" : "is unreachable";
@@ -123,19 +125,21 @@ const NOT_LISTENING = /ECONNREFUSED|fetch failed|Unable to connect|error sending
 /** Suggests a fix for a connection failure. `reason` is the error message. */
 export function adviceFor(reason: string, server: Server): string {
   const { kind, label, from } = server;
-  const known = failuresOf(kind).causes.find(([pattern]) => pattern.test(reason));
+  const known = failurePatternsOf(kind).causes.find(([pattern]) => pattern.test(reason));
   if (known) return known[1];
 
-  if (isDevServer(server) && NOT_LISTENING.test(reason)) return START_DEV;
+  if (isDevServer(server) && NOT_LISTENING.test(reason)) return DEV_SERVER_HINT;
 
   if (!NO_HANDSHAKE.test(reason)) {
     return from === FROM_DEFAULT
-      ? `${RUNNING}. To use PostgreSQL, MySQL or MongoDB, add --database DATABASE_URL`
-      : RUNNING;
+      ? `${CHECK_REDIS_RUNNING}. To use PostgreSQL, MySQL or MongoDB, add --database DATABASE_URL`
+      : CHECK_REDIS_RUNNING;
   }
-  if (label.startsWith("redis:")) return `If this port expects TLS, use rediss:// instead of redis://. ${RUNNING}`;
+  if (label.startsWith("redis:")) {
+    return `If this port expects TLS, use rediss:// instead of redis://. ${CHECK_REDIS_RUNNING}`;
+  }
   if (label.startsWith("rediss:")) {
-    return `If this port does not use TLS, use redis:// instead of rediss://. ${RUNNING}`;
+    return `If this port does not use TLS, use redis:// instead of rediss://. ${CHECK_REDIS_RUNNING}`;
   }
-  return RUNNING;
+  return CHECK_REDIS_RUNNING;
 }

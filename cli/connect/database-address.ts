@@ -1,5 +1,5 @@
-import { usage } from "../exits.ts";
-import { databaseKind, ENCODED, type Server } from "./servers.ts";
+import { usageError } from "../exits.ts";
+import { databaseKind, PERCENT_ENCODE_HINT, type Server } from "./servers.ts";
 import { checkSource, optionSource, type ServerFlags, type Source } from "./sources.ts";
 
 /** Drivers accept multiple hosts, and credentials without a host, but `URL` parses neither. */
@@ -13,18 +13,23 @@ const SECRET_PARAMETERS = /(password\w*=|authMechanismProperties=|ssl=[^&]*(key|
  * Returns the server for `--database`. An environment variable is read only if it is named, because many projects with
  * a DATABASE_URL keep their locks in Redis.
  */
-export function databaseOf({ redis, database = [], table }: ServerFlags, env: NodeJS.ProcessEnv): Server | undefined {
+export function readDatabaseServer(
+  { redis, database = [], table }: ServerFlags,
+  env: NodeJS.ProcessEnv,
+): Server | undefined {
   const [given] = database;
   if (given === undefined) {
-    if (table !== undefined) throw usage("--table requires --database.");
+    if (table !== undefined) throw usageError("--table requires --database.");
     return undefined;
   }
 
-  if (redis.length > 0) throw usage("--database and --redis cannot be used together, because they do not share locks.");
-  if (database.length > 1) {
-    throw usage("--database can only be given once, because the CLI does not support a quorum of databases.");
+  if (redis.length > 0) {
+    throw usageError("--database and --redis cannot be used together, because they do not share locks.");
   }
-  return { ...read(optionSource("--database", given, env)), table };
+  if (database.length > 1) {
+    throw usageError("--database can only be given once, because the CLI does not support a quorum of databases.");
+  }
+  return { ...parseDatabaseUrl(optionSource("--database", given, env)), table };
 }
 
 /** Splits a database URL. The parts keep their delimiters, and are all empty if the URL is invalid. */
@@ -37,13 +42,13 @@ export function addressParts(url: string): Record<"scheme" | "login" | "hosts" |
  * The driver parses the URL itself, as it does in the application. Errors never include it, because any part may be a
  * password.
  */
-function read(source: Source): Server {
+function parseDatabaseUrl(source: Source): Server {
   const { text: url, from } = source;
   checkSource(source);
 
   const kind = databaseKind(url);
   if (!kind) {
-    throw usage(
+    throw usageError(
       `${from} is not a PostgreSQL, MySQL or MongoDB URL. --database accepts postgres://…, postgresql://…, mysql://…, mongodb://…, mongodb+srv://… or the name of an environment variable, such as DATABASE_URL. For SQLite and D1, use the library.`,
     );
   }
@@ -54,7 +59,7 @@ function read(source: Source): Server {
   const hasStrayAt = splitsLogin || (kind === "postgres" ? /^[^=]*@/ : /@/).test(query);
   // An unescaped /, # or ? would split the password, and its first part would be printed as the port.
   if (!scheme || hasStrayAt || !hosts.split(",").every((host) => HOST.test(host))) {
-    throw usage(`${from} is not a valid URL. ${ENCODED}.`);
+    throw usageError(`${from} is not a valid URL. ${PERCENT_ENCODE_HINT}.`);
   }
 
   // Include the delimiters, because the password is often "postgres", and redacting that word everywhere would reveal

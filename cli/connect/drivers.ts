@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { usage } from "../exits.ts";
+import { usageError } from "../exits.ts";
 
 function resolve(name: string, from: string): string | undefined {
   try {
@@ -23,14 +23,14 @@ export async function loadDriver<T>(drivers: Record<string, (driver: never) => T
       const file = resolve(name, from);
       if (!file) continue;
       const driver = await import(pathToFileURL(file).href).catch(({ message }: Error) => {
-        throw usage(`could not load the "${name}" package: ${message.split("\n")[0]}. Try reinstalling it.`);
+        throw usageError(`could not load the "${name}" package: ${message.split("\n")[0]}. Try reinstalling it.`);
       });
       return adapt((driver.default ?? driver) as never);
     }
   }
 
   const names = Object.keys(drivers);
-  throw usage(
+  throw usageError(
     `--database requires the "${names.join('" or "')}" package, which was not found from ${process.cwd()}. Run holdfast in your project directory, or run: npm install ${names[0]}`,
   );
 }

@@ -16,10 +16,10 @@ export interface FailoverOptions {
  * The old connection stays in use until the new one is ready. ioredis's `socketTimeout` and `reconnectOnError` close it
  * first, which without an offline queue fails the next renewal, and hides READONLY behind a connection error.
  */
-export function followingFailovers(first: Connection, options: FailoverOptions): Connection {
+export function withFailover(first: Connection, options: FailoverOptions): Connection {
   if (first.server.kind !== "tcp") return first;
 
-  const follower = new Follower(first, options);
+  const follower = new PrimaryTracker(first, options);
   const transport: Transport = {
     ...first.transport,
     set: (...args) => follower.send((current) => current.set(...args)),
@@ -29,7 +29,7 @@ export function followingFailovers(first: Connection, options: FailoverOptions):
   return { ...first, transport, close: () => follower.close() };
 }
 
-class Follower {
+class PrimaryTracker {
   readonly #options: FailoverOptions;
   /** For each request that has not settled, a function that sends it over the current connection. */
   readonly #pending = new Set<() => void>();

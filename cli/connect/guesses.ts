@@ -24,7 +24,7 @@ const NO_HOST = "The URL names no host, so the locks are on localhost. Add the h
  * Says where the locks are and why, if any part of the address is a guess. A wrong guess causes no error: the CLI would
  * acquire its lock in one place while the application holds it in another.
  */
-export function guessWarning(server: Server, configuration: Configuration): string | undefined {
+export function guessedAddressWarning(server: Server, configuration: Configuration): string | undefined {
   const guesses = [...sourceGuesses(server, configuration), ...urlGuesses(server, configuration.env)];
   if (guesses.length === 0) return undefined;
   return `using the locks on ${server.label} (from ${server.from}). ${guesses.join(" ")}`;

@@ -1,5 +1,5 @@
 import { mongodb } from "holdfast/mongodb";
-import { orUsage } from "../exits.ts";
+import { orUsageError } from "../exits.ts";
 import type { MongoConnection } from "./connection.ts";
 import { loadDriver } from "./drivers.ts";
 import type { Server } from "./servers.ts";
@@ -20,7 +20,7 @@ interface Driver {
 }
 
 /** How much longer than the driver to wait for a connection, in milliseconds, because its error names the cause. */
-const MARGIN = 500;
+const CONNECT_MARGIN = 500;
 
 /** Connects with the project's own driver, or with the one inside its Mongoose. */
 export async function connectMongo(server: Server, timeout: number): Promise<MongoConnection> {
@@ -31,10 +31,10 @@ export async function connectMongo(server: Server, timeout: number): Promise<Mon
   });
 
   const options = { appName: "holdfast", connectTimeoutMS: timeout, serverSelectionTimeoutMS: timeout };
-  const rejected = (reason: string) => `the driver rejected the URL in ${from}: ${reason}.`;
-  const client = orUsage(() => new MongoClient(url, options), rejected);
-  const db = orUsage(() => client.db(), rejected);
-  const transport = orUsage(
+  const rejectedUrlMessage = (reason: string) => `the driver rejected the URL in ${from}: ${reason}.`;
+  const client = orUsageError(() => new MongoClient(url, options), rejectedUrlMessage);
+  const db = orUsageError(() => client.db(), rejectedUrlMessage);
+  const transport = orUsageError(
     () => mongodb(db, { collection: table }),
     (reason) => `invalid --table ${JSON.stringify(table)}: ${reason}`,
   );
@@ -42,7 +42,7 @@ export async function connectMongo(server: Server, timeout: number): Promise<Mon
   return {
     server,
     transport,
-    ready: async () => void (await withTimeout(timeout + MARGIN, client.connect())),
+    ready: async () => void (await withTimeout(timeout + CONNECT_MARGIN, client.connect())),
     database: db.databaseName,
     command: async <Reply>(command: object, database?: string) =>
       withTimeout(timeout, client.db(database).command(command) as Promise<Reply>),

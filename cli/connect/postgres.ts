@@ -2,7 +2,7 @@ import type { Wakeups } from "holdfast";
 import { database, pgOptions } from "holdfast/database";
 import type pg from "pg";
 import type postgres from "postgres";
-import { orUsage } from "../exits.ts";
+import { orUsageError } from "../exits.ts";
 import type { PostgresConnection } from "./connection.ts";
 import { addressParts } from "./database-address.ts";
 import { loadDriver } from "./drivers.ts";
@@ -85,8 +85,8 @@ export async function connectPostgres(server: Server, timeout: number): Promise<
     postgres: (driver: typeof postgres) => () => postgresJsPool(driver, url, timeout),
   });
 
-  const pool = orUsage(createPool, (reason) => `the driver rejected the URL in ${from}: ${reason}.`);
-  const { wakeups, ...transport } = orUsage(
+  const pool = orUsageError(createPool, (reason) => `the driver rejected the URL in ${from}: ${reason}.`);
+  const { wakeups, ...transport } = orUsageError(
     () => database(pool.client, { table }),
     (reason) =>
       table === undefined ? reason : `invalid --table ${JSON.stringify(table)}: expected "schema.table" in lowercase.`,

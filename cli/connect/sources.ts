@@ -1,4 +1,4 @@
-import { usage } from "../exits.ts";
+import { usageError } from "../exits.ts";
 
 /** The unparsed options that select the backend. */
 export interface ServerFlags {
@@ -55,9 +55,9 @@ export function tokenSource(urlFrom: string, env: NodeJS.ProcessEnv): Source | u
 
 /** Throws a usage error if the value is missing or still has its quotes. */
 export function checkSource({ text, from }: Source): void {
-  if (!text) throw usage(`${from} is empty or not set. Export the variable, or load it with --env-file.`);
+  if (!text) throw usageError(`${from} is empty or not set. Export the variable, or load it with --env-file.`);
   if (/^["']/.test(text)) {
-    throw usage(
+    throw usageError(
       `${from} starts with a quotation mark. Remove the quotes (docker run --env-file keeps them in the value).`,
     );
   }

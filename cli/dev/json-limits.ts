@@ -8,11 +8,11 @@ const MAX_VALUES = 500_000;
 /** A pipeline has two levels. A few more only fail the command that has them. */
 const MAX_DEPTH = 16;
 
-const tooMany = (what: string, limit: number) =>
+const limitExceededError = (what: string, limit: number) =>
   new RestError(`ERR max request size exceeded. holdfast dev accepts ${limit} ${what} per request, so split it up`);
 
 export function checkCommandCount(count: number): void {
-  if (count > MAX_COMMANDS) throw tooMany("commands", MAX_COMMANDS);
+  if (count > MAX_COMMANDS) throw limitExceededError("commands", MAX_COMMANDS);
 }
 
 /** Throws at the first limit that the text exceeds, whether or not it is valid JSON. */
@@ -40,7 +40,7 @@ export function checkJsonLimits(json: string): void {
     }
 
     if (depth > MAX_DEPTH) throw new RestError("ERR failed to parse command: the JSON is nested too deeply");
-    if (values > MAX_VALUES) throw tooMany("arguments", MAX_VALUES);
+    if (values > MAX_VALUES) throw limitExceededError("arguments", MAX_VALUES);
     checkCommandCount(innerContainers);
   }
 }

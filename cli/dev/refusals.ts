@@ -1,14 +1,14 @@
 // The commands that `holdfast dev --redis` does not forward, because all requests share one connection.
-import { type Command, unknownCommand } from "./backend.ts";
+import { type Command, unknownCommandError } from "./backend.ts";
 
 const namesIn = (...lines: string[]): ReadonlySet<string> => new Set(lines.join(" ").split(" "));
 
-const BLOCKING = namesIn(
+const BLOCKING_COMMANDS = namesIn(
   "BLMOVE BLMOVEM BLMPOP BLPOP BRPOP BRPOPLPUSH BZMOVE BZMPOP BZPOPMAX BZPOPMIN",
   "WAIT WAITAOF",
 );
 
-const CHANGING_CONNECTION = namesIn(
+const CONNECTION_COMMANDS = namesIn(
   "ASKING AUTH CLIENT HELLO HIMPORT MONITOR QUIT READONLY READWRITE RESET SELECT",
   "DISCARD EXEC MULTI UNWATCH WATCH",
   "PSUBSCRIBE PUNSUBSCRIBE SSUBSCRIBE SUBSCRIBE SUNSUBSCRIBE UNSUBSCRIBE",
@@ -18,7 +18,7 @@ const CHANGING_CONNECTION = namesIn(
   "CONSTRUCTOR",
 );
 
-const MANAGING_SERVER = namesIn(
+const ADMIN_COMMANDS = namesIn(
   "ACL CLUSTER CONFIG DEBUG MIGRATE MODULE PFDEBUG PFSELFTEST SHUTDOWN SWAPDB",
   "BACKUP BGREWRITEAOF BGSAVE LASTSAVE SAVE",
   "FAILOVER PSYNC REPLCONF REPLICAOF ROLE SLAVEOF SYNC",
@@ -30,22 +30,27 @@ const COMMAND_NAME = /^[A-Z][A-Z\d_.]*$/;
 
 /** Throws unless the command leaves the connection and the server's configuration as they are. */
 export function checkForwardable(command: Command): void {
-  if (!COMMAND_NAME.test(command.name)) throw unknownCommand(command.name, "this is not the name of a Redis command");
+  if (!COMMAND_NAME.test(command.name)) {
+    throw unknownCommandError(command.name, "this is not the name of a Redis command");
+  }
 
   const effect = refusedEffect(command);
   if (!effect) return;
-  throw unknownCommand(command.name, `holdfast dev does not run commands that ${effect}. Use a Redis client instead`);
+  throw unknownCommandError(
+    command.name,
+    `holdfast dev does not run commands that ${effect}. Use a Redis client instead`,
+  );
 }
 
 function refusedEffect(command: Command): string | undefined {
-  if (blocks(command)) return "block its connection";
+  if (blocksConnection(command)) return "block its connection";
   if (changesConnection(command)) return "change its connection";
-  if (MANAGING_SERVER.has(command.name)) return "manage the server";
+  if (ADMIN_COMMANDS.has(command.name)) return "manage the server";
   return undefined;
 }
 
-function blocks({ name, args }: Command): boolean {
-  if (name !== "XREAD" && name !== "XREADGROUP") return BLOCKING.has(name);
+function blocksConnection({ name, args }: Command): boolean {
+  if (name !== "XREAD" && name !== "XREADGROUP") return BLOCKING_COMMANDS.has(name);
 
   // A group, a consumer or a stream may be named "block".
   for (let index = 0; index < args.length; index++) {
@@ -57,7 +62,7 @@ function blocks({ name, args }: Command): boolean {
 }
 
 function changesConnection({ name, args }: Command): boolean {
-  return name === "SCRIPT" ? isKeyword(args[0], "DEBUG") : CHANGING_CONNECTION.has(name);
+  return name === "SCRIPT" ? isKeyword(args[0], "DEBUG") : CONNECTION_COMMANDS.has(name);
 }
 
 /** Compares as Redis does: without case, and up to a null byte. */

@@ -1,7 +1,7 @@
 import { adviceFor } from "../connect/advice.ts";
-import { type Server, scrub } from "../connect/servers.ts";
+import { redactForeignText, type Server } from "../connect/servers.ts";
 import { errorText } from "../errors.ts";
-import { type Examination, type Finding, unreachable } from "./findings.ts";
+import { type Examination, type Finding, unreachableResult } from "./findings.ts";
 
 /**
  * Some checks, and the name and status of the finding that replaces theirs if the server rejects one of them. `run`
@@ -24,10 +24,10 @@ export async function examineDatabase(
       findings.push(...(await run(findings)));
     } catch (error) {
       const reason = errorText(error as Error);
-      const quoted = scrub(reason, [server]);
+      const quoted = redactForeignText(reason, [server]);
       if (!isServerError(error)) {
         const found = `the server stopped responding during the checks: ${quoted}`;
-        return unreachable(found, adviceFor(reason, server), findings);
+        return unreachableResult(found, adviceFor(reason, server), findings);
       }
       findings.push({ check, status, found: `could not be checked: ${quoted}` });
     }
@@ -36,7 +36,7 @@ export async function examineDatabase(
 }
 
 /** Returns the finding that replaces the test locks after a failed check, or if there is another `reason` to skip them. */
-export function skippedTrial(earlier: readonly Finding[], reason: string | undefined): Finding[] | undefined {
+export function skippedTrialFindings(earlier: readonly Finding[], reason: string | undefined): Finding[] | undefined {
   const isAlreadyReported = earlier.some(({ check }) => check === "locks");
   if (isAlreadyReported) return [];
 
@@ -45,7 +45,7 @@ export function skippedTrial(earlier: readonly Finding[], reason: string | undef
 }
 
 /** The only finding for a table of the application, which `doctor` must neither change nor advise changing. */
-export function otherTable(name: string): Finding {
+export function notALockTableFinding(name: string): Finding {
   return {
     check: "locks",
     status: "fail",

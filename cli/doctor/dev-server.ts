@@ -1,6 +1,6 @@
 import type { RedisConnection } from "../connect/connection.ts";
 import type { CheckOptions, Examination, Finding } from "./findings.ts";
-import { trial } from "./trial.ts";
+import { runTrial } from "./trial.ts";
 
 /** Checks `holdfast dev` with test locks alone, because its settings say nothing about production. */
 export async function examineDevServer(connection: RedisConnection, options: CheckOptions): Promise<Examination> {
@@ -13,6 +13,6 @@ export async function examineDevServer(connection: RedisConnection, options: Che
   };
 
   // In memory, the server has no DEL, so the test locks' fencing records are left to expire.
-  const findings = await trial({ ...options, transport: connection.transport, cleanUp: async () => {} });
+  const findings = await runTrial({ ...options, transport: connection.transport, cleanUp: async () => {} });
   return { reachable: true, findings: [identity, ...findings] };
 }

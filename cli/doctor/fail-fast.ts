@@ -2,7 +2,7 @@ import type { RedisConnection } from "../connect/connection.ts";
 import { errorText } from "../errors.ts";
 
 /** A connection that stops sending after the first command that gets no response. */
-export interface FailFast extends Pick<RedisConnection, "transport" | "command"> {
+export interface FailFastConnection extends Pick<RedisConnection, "transport" | "command"> {
   /** Why that command got no response, or undefined if all of them got one. */
   outage(): string | undefined;
   /**
@@ -12,14 +12,14 @@ export interface FailFast extends Pick<RedisConnection, "transport" | "command">
   sendAnyway(name: string, ...args: string[]): void;
 }
 
-export function failFast({ transport, command, isServerError }: RedisConnection): FailFast {
+export function withFailFast({ transport, command, isServerError }: RedisConnection): FailFastConnection {
   let outage: Error | undefined;
 
-  function unlessDown<Args extends unknown[]>(ask: (...args: Args) => Promise<unknown>) {
+  function unlessDown<Args extends unknown[]>(send: (...args: Args) => Promise<unknown>) {
     return async (...args: Args): Promise<unknown> => {
       if (outage) throw outage;
       try {
-        return await ask(...args);
+        return await send(...args);
       } catch (error) {
         if (isServerError(error)) throw error;
         // `definitive` tells the library not to retry.

@@ -13,10 +13,14 @@ export interface Hello {
 }
 
 export function judgeServer(hello: Hello, version: string): Finding[] {
-  return [{ check: "version", status: "ok", found: `MongoDB ${version}` }, primary(hello), ...replicas(hello)];
+  return [
+    { check: "version", status: "ok", found: `MongoDB ${version}` },
+    judgePrimary(hello),
+    ...judgeReplicas(hello),
+  ];
 }
 
-function primary({ isWritablePrimary }: Hello): Finding {
+function judgePrimary({ isWritablePrimary }: Hello): Finding {
   const check = "primary";
   if (isWritablePrimary) return { check, status: "ok", found: "this server accepts writes" };
   return {
@@ -27,7 +31,7 @@ function primary({ isWritablePrimary }: Hello): Finding {
   };
 }
 
-function replicas({ setName, arbiters = [] }: Hello): Finding[] {
+function judgeReplicas({ setName, arbiters = [] }: Hello): Finding[] {
   const check = "replicas";
   if (setName === undefined) return [];
   if (arbiters.length === 0) {

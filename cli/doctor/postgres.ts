@@ -1,13 +1,13 @@
 import { rowKeyOf } from "../../adapters/database/row-key.ts";
 import type { PostgresConnection } from "../connect/connection.ts";
-import { examineDatabase, skippedTrial } from "./database.ts";
+import { examineDatabase, skippedTrialFindings } from "./database.ts";
 import type { CheckOptions, Examination, Finding } from "./findings.ts";
 import { checkServer } from "./postgres-server.ts";
-import { checkTable, tableOf } from "./postgres-table.ts";
-import { timing } from "./timing.ts";
-import { trial } from "./trial.ts";
+import { checkTable, tableNameParts } from "./postgres-table.ts";
+import { checkTiming } from "./timing.ts";
+import { runTrial } from "./trial.ts";
 
-const NOW = "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS now";
+const SELECT_NOW = "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::float8 AS now";
 
 /** Both drivers copy the severity from the server's response. With any other than ERROR, the connection has failed. */
 function isServerError(error: unknown): boolean {
@@ -18,19 +18,19 @@ function isServerError(error: unknown): boolean {
 export function examinePostgres(connection: PostgresConnection, options: CheckOptions): Promise<Examination> {
   const { server, query } = connection;
 
-  async function tableAndLocks(findings: Finding[]): Promise<Finding[]> {
+  async function checkTableAndLocks(findings: Finding[]): Promise<Finding[]> {
     const table = await checkTable(connection);
     findings.push(...table.findings);
-    return skippedTrial(findings, table.noTrial) ?? testLocks();
+    return skippedTrialFindings(findings, table.noTrial) ?? testLocks();
   }
 
   const testLocks = () =>
-    trial({
+    runTrial({
       ...options,
       transport: connection.transport,
       // If the server rejects writes, the test lock's error says so more clearly.
       cleanUp: (key) =>
-        query(`DELETE FROM ${tableOf(server).quoted} WHERE key = $1::text`, rowKeyOf(key)).catch((error) => {
+        query(`DELETE FROM ${tableNameParts(server).quoted} WHERE key = $1::text`, rowKeyOf(key)).catch((error) => {
           if (!isServerError(error)) throw error;
         }),
       notifications: {
@@ -41,10 +41,10 @@ export function examinePostgres(connection: PostgresConnection, options: CheckOp
       },
     });
 
-  const serverTime = async () => Number((await query<{ now: number }>(NOW))[0]?.now);
+  const serverTime = async () => Number((await query<{ now: number }>(SELECT_NOW))[0]?.now);
   return examineDatabase(server, isServerError, [
-    ["round trip", "note", () => timing(serverTime, options.ttl)],
+    ["round trip", "note", () => checkTiming(serverTime, options.ttl)],
     ["settings", "note", () => checkServer(connection)],
-    ["locks", "fail", tableAndLocks],
+    ["locks", "fail", checkTableAndLocks],
   ]);
 }

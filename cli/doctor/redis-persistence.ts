@@ -11,9 +11,9 @@ const NO_RESTART =
   "If you have just turned on appendonly, do not restart Redis until a rewrite has succeeded, or it can lose all data";
 
 /** `settings` holds the CONFIG GET results, if the user has permission to run it. */
-export function persistence(info: Info, settings: Info): Finding {
-  const durability = failedWrite(info) ?? configuredDurability(info, settings);
-  const rewrite = unfinishedRewrite(info);
+export function judgePersistence(info: Info, settings: Info): Finding {
+  const durability = judgeLastWrite(info) ?? judgeDurability(info, settings);
+  const rewrite = judgeRewrite(info);
   if (!rewrite) return durability;
   if (durability.status === "ok") return rewrite;
 
@@ -25,7 +25,7 @@ export function persistence(info: Info, settings: Info): Finding {
   };
 }
 
-function failedWrite(info: Info): Finding | undefined {
+function judgeLastWrite(info: Info): Finding | undefined {
   const hasFailed = info.get("rdb_last_bgsave_status") === "err" || info.get("aof_last_write_status") === "err";
   if (!hasFailed) return undefined;
 
@@ -33,7 +33,7 @@ function failedWrite(info: Info): Finding | undefined {
   return { check, status: "warn", found, advice: "Check the server's log and disk" };
 }
 
-function unfinishedRewrite(info: Info): Finding | undefined {
+function judgeRewrite(info: Info): Finding | undefined {
   if (info.get("aof_enabled") !== "1") return undefined;
 
   if (info.get("aof_last_bgrewrite_status") === "err") {
@@ -46,16 +46,16 @@ function unfinishedRewrite(info: Info): Finding | undefined {
   return { check, status: "note", found: "the append-only file is being rewritten", advice: NO_RESTART };
 }
 
-function configuredDurability(info: Info, settings: Info): Finding {
+function judgeDurability(info: Info, settings: Info): Finding {
   if (!info.has("aof_enabled")) {
     return { check, status: "note", found: "the server does not report its persistence settings" };
   }
 
-  if (info.get("aof_enabled") === "1") return withAppendOnlyFile(settings.get("appendfsync"));
-  return withoutAppendOnlyFile(settings.get("save"));
+  if (info.get("aof_enabled") === "1") return judgeAppendOnlyFile(settings.get("appendfsync"));
+  return judgeWithoutAppendOnlyFile(settings.get("save"));
 }
 
-function withAppendOnlyFile(fsync: string | undefined): Finding {
+function judgeAppendOnlyFile(fsync: string | undefined): Finding {
   if (fsync === "always") {
     return { check, status: "ok", found: "every write is synced to disk before it is acknowledged" };
   }
@@ -69,7 +69,7 @@ function withAppendOnlyFile(fsync: string | undefined): Finding {
   };
 }
 
-function withoutAppendOnlyFile(save: string | undefined): Finding {
+function judgeWithoutAppendOnlyFile(save: string | undefined): Finding {
   const found =
     save === ""
       ? "none: a restart loses all locks, even those that are still held"

@@ -4,7 +4,7 @@ import type { Finding } from "./findings.ts";
 const TRIPS = 5;
 
 /** Measures the round-trip time, and estimates clock skew from the fastest round trip. Times are in milliseconds. */
-export async function timing(serverTime: () => Promise<number>, ttl: number): Promise<Finding[]> {
+export async function checkTiming(serverTime: () => Promise<number>, ttl: number): Promise<Finding[]> {
   const trips: number[] = [];
   let best = { trip: Infinity, ahead: 0 };
   for (let turn = 0; turn < TRIPS; turn++) {
@@ -15,11 +15,11 @@ export async function timing(serverTime: () => Promise<number>, ttl: number): Pr
     if (trip < best.trip) best = { trip, ahead: time - (Date.now() - trip / 2) };
   }
 
-  return [roundTrip(trips, ttl), clock(best.ahead, best.trip)];
+  return [judgeRoundTrip(trips, ttl), judgeClockSkew(best.ahead, best.trip)];
 }
 
 /** `ahead` is how many milliseconds the server's clock is ahead of the local one, accurate to half a round trip. */
-export function clock(ahead: number, trip: number): Finding {
+export function judgeClockSkew(ahead: number, trip: number): Finding {
   const check = "clock";
   const size = Math.abs(ahead);
   const direction = ahead > 0 ? "ahead of" : "behind";
@@ -30,7 +30,7 @@ export function clock(ahead: number, trip: number): Finding {
   return { check, status: "warn", found, advice };
 }
 
-export function roundTrip(trips: readonly number[], ttl: number): Finding {
+export function judgeRoundTrip(trips: readonly number[], ttl: number): Finding {
   const sorted = [...trips].sort((a, b) => a - b);
   const [middle = 0, slowest = 0] = [sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
   const found = `median ${middle.toFixed(1)} ms, max ${slowest.toFixed(1)} ms (${sorted.length} samples)`;

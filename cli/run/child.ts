@@ -6,7 +6,7 @@ import { tryRelease } from "../release.ts";
 import { onEverySignal, TERMINAL_SIGNALS } from "../signals.ts";
 import { type Group, groupOf } from "./group.ts";
 import { inForeground, ownSession } from "./processes.ts";
-import { type Cause, type Deadline, deadlineIn, endGroup, margin, until } from "./terminate.ts";
+import { type Cause, type Deadline, deadlineIn, killMargin, terminateGroup, timeUntil } from "./terminate.ts";
 import { startWatchdog, type WatchdogClient } from "./watchdog-client.ts";
 
 /**
@@ -18,7 +18,7 @@ const POLL_INTERVAL = 500;
 const SETTLE_TIME = 250;
 
 /** How the command exited. */
-export interface Ended {
+export interface CommandResult {
   code: number | null;
   signal: NodeJS.Signals | null;
   /** The library's reason for the loss, if the lock was lost. */
@@ -28,7 +28,7 @@ export interface Ended {
 }
 
 /** A command to run under a lease, with callbacks for events on either. */
-export interface Work {
+export interface SupervisorOptions {
   command: readonly string[];
   /** Milliseconds between SIGTERM and SIGKILL. */
   grace: number;
@@ -51,10 +51,10 @@ export interface Work {
   onWatchdogLost(): void;
 }
 
-type ExitStatus = Pick<Ended, "code" | "signal">;
+type ExitStatus = Pick<CommandResult, "code" | "signal">;
 
 /** A command that has been spawned. */
-interface Spawned {
+interface SpawnedCommand {
   exited: Promise<ExitStatus>;
   group: Group;
   watchdog: WatchdogClient;
@@ -63,15 +63,15 @@ interface Spawned {
 }
 
 /** Runs a command while the lease is held. Resolves when all of its processes have exited. */
-export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
-  const { command, grace, ttl, leads, env } = work;
-  const reserve = margin(ttl);
+export async function runUnderLease(lease: Lease, options: SupervisorOptions): Promise<CommandResult> {
+  const { command, grace, ttl, leads, env } = options;
+  const reserve = killMargin(ttl);
   const deadline = deadlineIn(lease.remaining());
 
   // Do everything that can fail before spawning, because a later failure would leave the command running without the
   // lock.
   const session = leads ? 0 : ownSession();
-  const watchdog = startWatchdog(() => work.onWatchdogLost());
+  const watchdog = startWatchdog(() => options.onWatchdogLost());
   const mark = `HOLDFAST_TOKEN=${lease.token}`;
   const watched = { leads, mark, session, grace, margin: reserve };
   // Sent before spawning, because this process may be suspended or killed immediately afterwards.
@@ -83,7 +83,7 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
   if (pid === undefined) {
     const [error] = await once(child, "error");
     watchdog.send({ over: true });
-    work.interrupted.ignore();
+    options.interrupted.ignore();
     throw error;
   }
 
@@ -93,13 +93,13 @@ export async function runUnder(lease: Lease, work: Work): Promise<Ended> {
   const group = groupOf({ pid, leads, mark, session });
   watchdog.send({ command: { ...watched, pid } });
 
-  return new Supervisor(lease, work, { exited, group, watchdog, deadline }).run();
+  return new Supervisor(lease, options, { exited, group, watchdog, deadline }).run();
 }
 
 /** Forwards signals to a running command, terminates it if the lock is lost, and releases the lock afterwards. */
 class Supervisor {
   readonly #lease: Lease;
-  readonly #work: Work;
+  readonly #options: SupervisorOptions;
   readonly #exited: Promise<ExitStatus>;
   readonly #group: Group;
   readonly #watchdog: WatchdogClient;
@@ -112,16 +112,16 @@ class Supervisor {
   /** Set once termination has begun. Resolves to whether all of the command's processes are gone. */
   #termination: Promise<boolean> | undefined;
 
-  constructor(lease: Lease, work: Work, { exited, group, watchdog, deadline }: Spawned) {
+  constructor(lease: Lease, options: SupervisorOptions, { exited, group, watchdog, deadline }: SpawnedCommand) {
     this.#lease = lease;
-    this.#work = work;
+    this.#options = options;
     this.#exited = exited;
     this.#group = group;
     this.#watchdog = watchdog;
     this.#deadline = deadline;
   }
 
-  async run(): Promise<Ended> {
+  async run(): Promise<CommandResult> {
     const stopWatchingLease = this.#watchLease();
     const stopForwarding = this.#forwardSignals();
 
@@ -130,10 +130,10 @@ class Supervisor {
       this.#checkDeadline();
       this.#hasExited = true;
       const wasHeldAtExit = !this.#loss && this.#lease.held;
-      if (status.code === 0) await this.#settle();
+      if (status.code === 0) await this.#waitForLeftovers();
 
       // Leftover processes must not keep running without the lock.
-      if (!this.#termination && this.#group.left()) this.#work.onLeftBehind(status);
+      if (!this.#termination && this.#group.left()) this.#options.onLeftBehind(status);
       let areAllGone = true;
       if (this.#termination || this.#group.left()) areAllGone = await this.#terminate("exited");
 
@@ -148,15 +148,15 @@ class Supervisor {
   }
 
   /** Waits briefly for processes that end with the command, such as the `tee` of `exec > >(tee log)`. */
-  async #settle(): Promise<void> {
-    const { grace } = this.#work;
+  async #waitForLeftovers(): Promise<void> {
+    const { grace } = this.#options;
     const end = deadlineIn(Math.min(SETTLE_TIME, grace, this.#timeUntilKill() - grace));
-    while (!this.#loss && until(end) > 0 && this.#group.left()) await sleep(10);
+    while (!this.#loss && timeUntil(end) > 0 && this.#group.left()) await sleep(10);
   }
 
   /** Watches for the loss of the lock until the returned function is called. */
   #watchLease(): () => void {
-    this.#work.onRenewed(() => this.#onRenewed());
+    this.#options.onRenewed(() => this.#onRenewed());
 
     const { signal } = this.#lease;
     const onAbort = () => this.#onLost((signal.reason as { reason?: string }).reason ?? "expired");
@@ -172,7 +172,7 @@ class Supervisor {
 
   /** Takes over from the listener of the wait, and forwards signals until the returned function is called. */
   #forwardSignals(): () => void {
-    const { leads, interrupted } = this.#work;
+    const { leads, interrupted } = this.#options;
     const stopListening = onEverySignal(leads, (received) => {
       // A command that shares our foreground process group already gets the terminal's signals.
       if (leads || !TERMINAL_SIGNALS.has(received) || !inForeground()) this.#group.pass(received);
@@ -202,13 +202,13 @@ class Supervisor {
     clearTimeout(this.#deadlineTimer);
     if (this.#loss || this.#hasExited) return;
 
-    const timeUntilGrace = this.#timeUntilKill() - this.#work.grace;
+    const timeUntilGrace = this.#timeUntilKill() - this.#options.grace;
     if (timeUntilGrace <= 0) this.#onLost("expired");
     else this.#deadlineTimer = setTimeout(() => this.#checkDeadline(), Math.min(timeUntilGrace, POLL_INTERVAL));
   }
 
   #timeUntilKill(): number {
-    return until(this.#deadline) - margin(this.#work.ttl);
+    return timeUntil(this.#deadline) - killMargin(this.#options.ttl);
   }
 
   #onLost(reason: string): void {
@@ -216,30 +216,30 @@ class Supervisor {
     this.#loss = { reason, isLate: this.#hasExited };
     if (this.#hasExited) return;
 
-    this.#work.onLost(reason);
+    this.#options.onLost(reason);
     void this.#terminate("lost");
   }
 
   #terminate(cause: Cause): Promise<boolean> {
     this.#watchdog.send({ ending: true });
-    this.#termination ??= endGroup(this.#group, this.#work.grace, () => this.#timeUntilKill(), cause);
+    this.#termination ??= terminateGroup(this.#group, this.#options.grace, () => this.#timeUntilKill(), cause);
     return this.#termination;
   }
 
   /** The lease was held according to the local clock, but the backend may disagree. */
-  async #releaseHeld(status: ExitStatus): Promise<Ended> {
-    const wasHeld = await tryRelease(this.#lease, this.#work.timeout);
-    if (wasHeld === undefined) this.#work.onUnreleased();
+  async #releaseHeld(status: ExitStatus): Promise<CommandResult> {
+    const wasHeld = await tryRelease(this.#lease, this.#options.timeout);
+    if (wasHeld === undefined) this.#options.onUnreleased();
     if (wasHeld === false) return { ...status, lost: this.#loss?.reason ?? "deleted", late: true };
     return status;
   }
 
   /** The lock no longer protects anything, so this releases it, unless it has already expired. */
   async #releaseLost(): Promise<void> {
-    const timeLeft = until(this.#deadline);
+    const timeLeft = timeUntil(this.#deadline);
     if (timeLeft <= 0) return;
 
-    const wasHeld = await tryRelease(this.#lease, Math.min(this.#work.timeout, timeLeft));
-    if (wasHeld === undefined) this.#work.onUnreleased();
+    const wasHeld = await tryRelease(this.#lease, Math.min(this.#options.timeout, timeLeft));
+    if (wasHeld === undefined) this.#options.onUnreleased();
   }
 }

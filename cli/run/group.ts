@@ -1,4 +1,4 @@
-import { type Process, processes, startedWith } from "./processes.ts";
+import { hasEnvironmentEntry, listProcesses, type Process } from "./processes.ts";
 
 /** Identifies the processes that belong to the command. */
 export interface Membership {
@@ -39,7 +39,7 @@ function addDescendants(found: Set<number>, list: readonly Process[]): Set<numbe
 
 export function groupOf({ pid, leads, mark, session }: Membership): Group {
   function members(): Process[] {
-    const all = processes();
+    const all = listProcesses();
     // `ps` failed, which does not mean that the command exited. The command and its own group can be signaled without a
     // process list.
     if (all.length === 0) return kill(leads ? -pid : pid, 0) ? [{ pid, parent: 0, group: pid, session }] : [];
@@ -47,7 +47,7 @@ export function groupOf({ pid, leads, mark, session }: Membership): Group {
     const mine = all.filter((one) => one.session === session);
     const found = addDescendants(new Set([pid]), mine);
     // Orphans are recognized by their environment.
-    return mine.filter((one) => one.pid !== process.pid && (found.has(one.pid) || startedWith(one.pid, mark)));
+    return mine.filter((one) => one.pid !== process.pid && (found.has(one.pid) || hasEnvironmentEntry(one.pid, mark)));
   }
 
   const send = (signal: NodeJS.Signals) => {
@@ -76,7 +76,7 @@ export function groupOf({ pid, leads, mark, session }: Membership): Group {
     left: () => members().length > 0,
     hasStrays() {
       const inside = new Set(members().map((one) => one.pid));
-      return addDescendants(new Set(inside), processes()).size > inside.size;
+      return addDescendants(new Set(inside), listProcesses()).size > inside.size;
     },
   };
 }

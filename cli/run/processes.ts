@@ -10,11 +10,11 @@ export interface Process {
 }
 
 /** Lists all running processes. Without /proc, sessions are unknown, so all processes count as one session. */
-export function processes(): Process[] {
-  return process.platform === "linux" ? fromProc() : fromPs();
+export function listProcesses(): Process[] {
+  return process.platform === "linux" ? listFromProc() : listFromPs();
 }
 
-function fromProc(): Process[] {
+function listFromProc(): Process[] {
   return readdirSync("/proc").flatMap((entry) => {
     const pid = Number(entry);
     if (!(pid > 0)) return [];
@@ -31,7 +31,7 @@ function fromProc(): Process[] {
 }
 
 /** Lists processes with `ps`, for systems without /proc. Returns an empty list if `ps` is missing or fails. */
-export function fromPs(): Process[] {
+export function listFromPs(): Process[] {
   // One -o per column, because FreeBSD treats everything after the first = as a header, including commas.
   const columns = ["pid=", "ppid=", "pgid=", "stat="].flatMap((column) => ["-o", column]);
   const { stdout } = spawnSync("ps", ["-A", ...columns], { encoding: "utf8" });
@@ -45,7 +45,7 @@ export function fromPs(): Process[] {
 }
 
 /** Whether a process was started with this environment entry. False if its environment cannot be read. */
-export function startedWith(pid: number, variable: string): boolean {
+export function hasEnvironmentEntry(pid: number, variable: string): boolean {
   try {
     return readFileSync(`/proc/${pid}/environ`, "utf8").split("\0").includes(variable);
   } catch {
@@ -66,7 +66,7 @@ export function inForeground(): boolean {
 
 /** The session ID of this process, or 0 if unknown. */
 export function ownSession(): number {
-  return processes().find(({ pid }) => pid === process.pid)?.session ?? 0;
+  return listProcesses().find(({ pid }) => pid === process.pid)?.session ?? 0;
 }
 
 /** Whether the command could use a terminal, even if only through /dev/tty. */

@@ -21,12 +21,12 @@ export function deadlineIn(ms: number): Deadline {
 }
 
 /** Milliseconds until the deadline, by whichever clock reaches it first. */
-export function until({ mono, wall }: Deadline): number {
+export function timeUntil({ mono, wall }: Deadline): number {
   return Math.min(mono - monotonic(), wall - Date.now());
 }
 
 /** How long before the deadline all processes must be gone, because timers fire late on a busy machine. */
-export function margin(ttl: number): number {
+export function killMargin(ttl: number): number {
   return Math.min(ttl / 10, 100);
 }
 
@@ -34,24 +34,30 @@ export function margin(ttl: number): number {
 const HEAD_START = 100;
 
 /**
- * How long the watchdog should wait when `left` milliseconds remain. It gives `run` a head start, taken out of the
+ * How long the watchdog should wait when `timeLeft` milliseconds remain. It gives `run` a head start, taken out of the
  * grace period. If `run` has `begun` terminating the command, only the final SIGKILL is left to do. A short grace
  * period never delays that.
  */
-export function watchdogDelay(left: number, grace: number, begun: boolean): number {
-  return left - (begun ? 0 : Math.max(0, grace - HEAD_START));
+export function watchdogDelay(timeLeft: number, grace: number, begun: boolean): number {
+  return timeLeft - (begun ? 0 : Math.max(0, grace - HEAD_START));
 }
 
 /** Why a group is terminated: its lock is lost, or the command has exited and left processes behind. */
 export type Cause = "lost" | "exited";
 
 /**
- * Terminates a group with SIGTERM, then sends SIGKILL after `grace`, or earlier if `left` reaches zero. Resolves once
- * every process has exited or cannot be killed. The result is true if nothing that the group started is still running.
+ * Terminates a group with SIGTERM, then sends SIGKILL after `grace`, or earlier if `timeLeft` reaches zero. Resolves
+ * once every process has exited or cannot be killed. The result is true if nothing that the group started is still
+ * running.
  */
-export async function endGroup(group: Group, grace: number, left: () => number, cause: Cause): Promise<boolean> {
+export async function terminateGroup(
+  group: Group,
+  grace: number,
+  timeLeft: () => number,
+  cause: Cause,
+): Promise<boolean> {
   const graceEnd = deadlineIn(grace);
-  if (Math.min(grace, left()) > 0) {
+  if (Math.min(grace, timeLeft()) > 0) {
     if (cause === "lost") group.send("SIGTERM");
     else group.terminateOnce();
     // A suspended process cannot handle SIGTERM.
@@ -59,7 +65,7 @@ export async function endGroup(group: Group, grace: number, left: () => number, 
   }
 
   for (;;) {
-    const rest = Math.min(until(graceEnd), left());
+    const rest = Math.min(timeUntil(graceEnd), timeLeft());
     if (rest <= 0) break;
     if (!group.left()) return true;
     await sleep(Math.min(rest, POLL_INTERVAL));
@@ -71,6 +77,6 @@ export async function endGroup(group: Group, grace: number, left: () => number, 
   do {
     group.send("SIGKILL");
     await sleep(5);
-  } while (group.left() && until(end) > 0);
+  } while (group.left() && timeUntil(end) > 0);
   return !strays && !group.left();
 }

@@ -3,8 +3,8 @@
 import { createInterface } from "node:readline";
 import type { Membership } from "./group.ts";
 import { groupOf } from "./group.ts";
-import { processes, startedWith } from "./processes.ts";
-import { type Deadline, endGroup, until, watchdogDelay } from "./terminate.ts";
+import { hasEnvironmentEntry, listProcesses } from "./processes.ts";
+import { type Deadline, terminateGroup, timeUntil, watchdogDelay } from "./terminate.ts";
 
 /** The command to terminate. */
 export interface WatchedCommand extends Omit<Membership, "pid"> {
@@ -43,10 +43,10 @@ let done = false;
  */
 function pidOf({ pid, leads, mark }: WatchedCommand): number | undefined {
   if (pid) return pid;
-  return processes().find((one) => (!leads || one.group === one.pid) && startedWith(one.pid, mark))?.pid;
+  return listProcesses().find((one) => (!leads || one.group === one.pid) && hasEnvironmentEntry(one.pid, mark))?.pid;
 }
 
-async function end(): Promise<void> {
+async function terminateCommand(): Promise<void> {
   if (done || !command || !deadline) return;
   const pid = pidOf(command);
   if (pid === undefined) return;
@@ -54,18 +54,23 @@ async function end(): Promise<void> {
   done = true;
   clearTimeout(timer);
   const { grace, margin } = command;
-  await endGroup(groupOf({ ...command, pid }), grace, () => (deadline ? until(deadline) - margin : 0), "lost");
+  await terminateGroup(
+    groupOf({ ...command, pid }),
+    grace,
+    () => (deadline ? timeUntil(deadline) - margin : 0),
+    "lost",
+  );
   process.exit();
 }
 
-function watch(): void {
+function watchDeadline(): void {
   clearTimeout(timer);
   if (done || over || !command || !deadline) return;
 
-  const rest = watchdogDelay(until(deadline) - command.margin, command.grace, ending === true);
-  if (rest <= 0) void end();
+  const rest = watchdogDelay(timeUntil(deadline) - command.margin, command.grace, ending === true);
+  if (rest <= 0) void terminateCommand();
   // Keep polling past the deadline until the command exists, because `run` may have been suspended before spawning it.
-  if (!done) timer = setTimeout(watch, Math.max(1, Math.min(rest > 0 ? rest : POLL_INTERVAL, POLL_INTERVAL)));
+  if (!done) timer = setTimeout(watchDeadline, Math.max(1, Math.min(rest > 0 ? rest : POLL_INTERVAL, POLL_INTERVAL)));
 }
 
 const lines = createInterface({ input: process.stdin });
@@ -77,9 +82,9 @@ lines.on("line", (line) => {
   over ??= message.over;
 
   if (over && !done) process.exit();
-  watch();
+  watchDeadline();
 });
 lines.on("close", () => {
-  void end();
+  void terminateCommand();
   if (!done) process.exit();
 });

@@ -42,7 +42,7 @@ export async function rejection(promise: Promise<unknown>, what: string): Promis
 }
 
 /** Asserts that a quorum rejects a call that needs a single backend. */
-export async function refusedByQuorum(call: Promise<unknown>): Promise<void> {
+export async function assertRefusedByQuorum(call: Promise<unknown>): Promise<void> {
   await fails(call, "OPTIONS", "acquire() on a quorum");
 }
 

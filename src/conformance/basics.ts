@@ -5,7 +5,7 @@ import { tap } from "./tap.ts";
 import { sleep, stopwatch, until } from "./time.ts";
 
 /** Mutual exclusion, expiry and extension. */
-export function basics(scenario: Scenario, timed: TimedScenario): void {
+export function testBasics(scenario: Scenario, timed: TimedScenario): void {
   scenario("the backend and the lease both report the lock's TTL", async ({ locks, others }) => {
     const elapsed = stopwatch();
     const before = Date.now();

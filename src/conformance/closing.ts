@@ -5,7 +5,7 @@ import { tap } from "./tap.ts";
 import { sleep, until } from "./time.ts";
 
 /** `close`, with and without a grace period. */
-export function closing(scenario: Scenario, timed: TimedScenario): void {
+export function testClosing(scenario: Scenario, timed: TimedScenario): void {
   scenario("close rejects pending waits and cleans up after them", async ({ transport, open, others, isFree }) => {
     const holder = await others.acquire("a");
     const locks = open(transport);

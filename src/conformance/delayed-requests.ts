@@ -1,11 +1,11 @@
 import { atLeast, atMost, equal, fails, ok } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import type { Pass, Request } from "./tap.ts";
-import { asIs, first, tap } from "./tap.ts";
+import type { Interceptor, Request } from "./tap.ts";
+import { asIs, onFirstRequest, tap } from "./tap.ts";
 import { sleep, stopwatch, until } from "./time.ts";
 
 /** Holds requests back until `arrive` executes them, so that later requests overtake them. */
-function delayed(): { pass: Pass; arrive: () => Promise<void> } {
+function holdRequestsBack(): { pass: Interceptor; arrive: () => Promise<void> } {
   const waiting: Request[] = [];
   return {
     pass: (request) => {
@@ -19,7 +19,7 @@ function delayed(): { pass: Pass; arrive: () => Promise<void> } {
 }
 
 /** Requests that arrive out of order. */
-export function stragglers(scenario: Scenario): void {
+export function testDelayedRequests(scenario: Scenario): void {
   scenario(
     "a shorter extend that arrives after a longer one does not lower the TTL",
     async ({ transport, open, others }) => {
@@ -55,8 +55,8 @@ export function stragglers(scenario: Scenario): void {
 
   scenario("a release that overtakes its acquire leaves nothing behind", async (fixture) => {
     const { transport, open, others, isFree, waitUntil, cleanedUp } = fixture;
-    const late = delayed();
-    const tapped = tap(transport, first(late.pass));
+    const late = holdRequestsBack();
+    const tapped = tap(transport, onFirstRequest(late.pass));
     const options = { wait: "200ms", ttl: "60s", waitUntil };
     await fails(open(tapped.transport).acquire("a", options), "BACKEND", "acquire() without a response");
     await cleanedUp();
@@ -72,12 +72,12 @@ export function stragglers(scenario: Scenario): void {
   });
 
   scenario("a delayed cleanup does not release the lock that a retry acquired", async ({ transport, open }) => {
-    const late = delayed();
-    const executedUnanswered: Pass = async (request) => {
+    const late = holdRequestsBack();
+    const executedUnanswered: Interceptor = async (request) => {
       await request();
       return new Promise(() => {});
     };
-    const tapped = tap(transport, first(executedUnanswered, late.pass));
+    const tapped = tap(transport, onFirstRequest(executedUnanswered, late.pass));
     const locks = open(tapped.transport);
 
     await fails(locks.acquire("a", { wait: "200ms", ttl: "500ms" }), "BACKEND", "acquire() without a response");
@@ -94,7 +94,7 @@ export function stragglers(scenario: Scenario): void {
     "a reply that arrives after the TTL does not count as an acquisition",
     async ({ transport, open, others }) => {
       const tapped = tap(transport);
-      tapped.pass = first(async (request) => {
+      tapped.pass = onFirstRequest(async (request) => {
         const elapsed = stopwatch();
         const reply = await request();
         // A command times out after the TTL. A reply just before that is also too late, because of the margin for clock
@@ -116,7 +116,7 @@ export function stragglers(scenario: Scenario): void {
 
   scenario("a slow answer reduces the lease's remaining time", async ({ transport, open }) => {
     const tapped = tap(transport);
-    tapped.pass = first(async (request) => {
+    tapped.pass = onFirstRequest(async (request) => {
       const reply = await request();
       await sleep(500);
       return reply;

@@ -2,7 +2,7 @@ import type { Lease, Transport } from "../index.ts";
 import { equal, fails, ok, rejection } from "./assert.ts";
 import type { Fixture, Scenario, TimedScenario } from "./fixture.ts";
 import { unlessSlowerThan } from "./pace.ts";
-import { replyLost, tap, twice } from "./tap.ts";
+import { executeTwice, loseReply, tap } from "./tap.ts";
 import { sleep, stopwatch, until } from "./time.ts";
 
 const FAIR = { fair: true, wait: "1m" } as const;
@@ -22,7 +22,7 @@ function withLongestEntry(transport: Transport): Transport {
 }
 
 /** A tap that responds only to the first request, and a promise that resolves when it has. */
-function respondsOnce(transport: Transport) {
+function tapRespondingOnce(transport: Transport) {
   let tell = () => {};
   const answered = new Promise<void>((resolve) => {
     tell = resolve;
@@ -54,15 +54,15 @@ async function queueWaiters({ transport, other, open, locks }: Fixture, length: 
 }
 
 /** With `fair: true`, waiters join a wait queue in the backend. A quorum has no queue, so it rejects the option. */
-export function fair(add: Scenario, addTimed: TimedScenario): void {
-  const refused = async ({ locks }: Fixture) => {
+export function testFairness(add: Scenario, addTimed: TimedScenario): void {
+  const expectRefusal = async ({ locks }: Fixture) => {
     await fails(locks.acquire("a", FAIR), "OPTIONS", "acquire() with fair: true on a quorum");
     await fails(locks.tryAcquire("a", FAIR), "OPTIONS", "tryAcquire() with fair: true on a quorum");
   };
   const scenario: Scenario = (name, run) =>
-    add(name, (fixture) => (fixture.isQuorum ? refused(fixture) : run(fixture)));
+    add(name, (fixture) => (fixture.isQuorum ? expectRefusal(fixture) : run(fixture)));
   const timed: TimedScenario = (name, run) =>
-    addTimed(name, (fixture, ms) => (fixture.isQuorum ? refused(fixture) : run(fixture, ms)));
+    addTimed(name, (fixture, ms) => (fixture.isQuorum ? expectRefusal(fixture) : run(fixture, ms)));
 
   timed("waiters on two clients acquire the lock in FIFO order", async (fixture) => {
     const elapsed = stopwatch();
@@ -143,7 +143,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
       const elapsed = stopwatch();
 
       // This waiter receives nothing after its first reply, so it never learns that the lock was handed to it.
-      const { tapped, answered } = respondsOnce(withLongestEntry(transport));
+      const { tapped, answered } = tapRespondingOnce(withLongestEntry(transport));
       const deaf = open(tapped.transport, { ...FAIR, owner: "deaf", commandTimeout: "1s" }).acquire("a", {
         wait: "2s",
       });
@@ -174,7 +174,7 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
     const { transport, locks, others, open } = fixture;
     const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
 
-    const { tapped, answered } = respondsOnce(transport);
+    const { tapped, answered } = tapRespondingOnce(transport);
     const dead = open(tapped.transport, { ...FAIR, commandTimeout: "1s" }).acquire("a");
     dead.catch(() => {});
     await answered;
@@ -188,8 +188,8 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
   });
 
   for (const [what, pass] of [
-    ["every request is executed twice", twice],
-    ["every third reply is lost", everyThirdLost],
+    ["every request is executed twice", executeTwice],
+    ["every third reply is lost", loseEveryThirdReply],
   ] as const) {
     timed(`the order is preserved when ${what}`, async ({ transport, other, open, locks }) => {
       const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
@@ -222,6 +222,6 @@ export function fair(add: Scenario, addTimed: TimedScenario): void {
   }
 }
 
-function everyThirdLost(request: () => Promise<unknown>, number: number): Promise<unknown> {
-  return number % 3 === 1 ? replyLost(request, number) : request();
+function loseEveryThirdReply(request: () => Promise<unknown>, number: number): Promise<unknown> {
+  return number % 3 === 1 ? loseReply(request, number) : request();
 }

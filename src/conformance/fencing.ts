@@ -3,7 +3,7 @@ import type { Scenario } from "./fixture.ts";
 import { until } from "./time.ts";
 
 /** Each acquisition of a lock gets a larger fencing token than the one before. */
-export function fencing(scenario: Scenario): void {
+export function testFencing(scenario: Scenario): void {
   scenario("fencing tokens increase with every acquisition, across clients", async ({ locks, others }) => {
     let last = 0;
     for (let turn = 0; turn < 12; turn++) {

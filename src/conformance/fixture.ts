@@ -49,7 +49,7 @@ export type TimedScenario = (
 const DEFAULTS: LocksOptions = { retry: { min: 10, max: 120 }, wait: "1m", commandTimeout: "1m" };
 
 /** Runs one test, and closes all locks that it created. */
-export async function perform(
+export async function runWithFixture(
   run: (fixture: Fixture) => Promise<void>,
   make: (transport: Transport) => Transport | Quorum,
   transport: Transport,

@@ -6,31 +6,31 @@
 
 import type { Transport } from "../index.ts";
 import type { Quorum } from "../quorum.ts";
-import { basics } from "./basics.ts";
-import { closing } from "./closing.ts";
-import { stragglers } from "./delayed-requests.ts";
-import { fair as fairness } from "./fair.ts";
-import { fencing } from "./fencing.ts";
+import { testBasics } from "./basics.ts";
+import { testClosing } from "./closing.ts";
+import { testDelayedRequests } from "./delayed-requests.ts";
+import { testFairness } from "./fair.ts";
+import { testFencing } from "./fencing.ts";
 import type { Fixture, Scenario, TimedScenario } from "./fixture.ts";
-import { perform } from "./fixture.ts";
-import { loss } from "./loss.ts";
-import { lostReplies } from "./lost-replies.ts";
-import { malformed } from "./malformed.ts";
-import { names } from "./names.ts";
-import { notifications } from "./notifications.ts";
-import { operators } from "./operators.ts";
-import { neighbours } from "./other-libraries.ts";
+import { runWithFixture } from "./fixture.ts";
+import { testLoss } from "./loss.ts";
+import { testLostReplies } from "./lost-replies.ts";
+import { testMalformedReplies } from "./malformed.ts";
+import { testNames } from "./names.ts";
+import { testNotifications } from "./notifications.ts";
+import { testOperatorMethods } from "./operators.ts";
+import { testOtherLibraries } from "./other-libraries.ts";
 import { atEachPace } from "./pace.ts";
-import { port } from "./port.ts";
-import { type Commands, raw } from "./raw.ts";
-import { refusals } from "./refusals.ts";
-import { release } from "./release.ts";
-import { keeping } from "./renewal.ts";
-import { replays } from "./replays.ts";
-import { sharing } from "./sharing.ts";
-import { evictedFlights, flights } from "./single-flight.ts";
-import { waiting } from "./waiting.ts";
-import { wrapping } from "./wrapping.ts";
+import { type Commands, testWithRawCommands } from "./raw-commands.ts";
+import { testInvalidOptions } from "./refusals.ts";
+import { testRelease } from "./release.ts";
+import { testRenewal } from "./renewal.ts";
+import { testReplays } from "./replays.ts";
+import { testSharing } from "./sharing.ts";
+import { testEvictedFlights, testSingleFlight } from "./single-flight.ts";
+import { testTransport } from "./transport.ts";
+import { testWaiting } from "./waiting.ts";
+import { testWrapping } from "./wrapping.ts";
 
 export type { Commands };
 
@@ -71,27 +71,27 @@ export interface ConformanceOptions {
 }
 
 const THEMES: readonly (readonly [title: string, theme: (scenario: Scenario, timed: TimedScenario) => void])[] = [
-  ["port", port],
-  ["port", (_, timed) => notifications(timed)],
-  ["names", names],
-  ["refusals", refusals],
-  ["basics", basics],
-  ["waiting", waiting],
-  ["fair", fairness],
-  ["keeping", keeping],
-  ["loss", loss],
-  ["release", release],
-  ["closing", closing],
-  ["fencing", fencing],
-  ["sharing", sharing],
-  ["single flight", flights],
-  ["operators", operators],
-  ["wrapping", wrapping],
-  ["neighbours", neighbours],
-  ["replays", replays],
-  ["stragglers", stragglers],
-  ["lost replies", lostReplies],
-  ["malformed replies", malformed],
+  ["port", testTransport],
+  ["port", (_, timed) => testNotifications(timed)],
+  ["names", testNames],
+  ["refusals", testInvalidOptions],
+  ["basics", testBasics],
+  ["waiting", testWaiting],
+  ["fair", testFairness],
+  ["keeping", testRenewal],
+  ["loss", testLoss],
+  ["release", testRelease],
+  ["closing", testClosing],
+  ["fencing", testFencing],
+  ["sharing", testSharing],
+  ["single flight", testSingleFlight],
+  ["operators", testOperatorMethods],
+  ["wrapping", testWrapping],
+  ["neighbours", testOtherLibraries],
+  ["replays", testReplays],
+  ["stragglers", testDelayedRequests],
+  ["lost replies", testLostReplies],
+  ["malformed replies", testMalformedReplies],
 ];
 
 /**
@@ -149,7 +149,7 @@ export function conformance({
 
   /** Every run of a test gets its own prefix. */
   async function withFixture(scenario: (fixture: Fixture) => Promise<void>): Promise<void> {
-    return perform(scenario, compose, await one(), await two(), `${run()}${++count}:`, fair);
+    return runWithFixture(scenario, compose, await one(), await two(), `${run()}${++count}:`, fair);
   }
 
   function register(title: string, theme: (scenario: Scenario, timed: TimedScenario) => void): void {
@@ -162,8 +162,8 @@ export function conformance({
 
   for (const [title, theme] of THEMES) register(title, theme);
   if (!commands) return;
-  register("keys", (scenario) => raw(scenario, commands));
-  register("keys", (_, timed) => evictedFlights(timed, commands));
+  register("keys", (scenario) => testWithRawCommands(scenario, commands));
+  register("keys", (_, timed) => testEvictedFlights(timed, commands));
 }
 
 function once<T>(make: () => T): () => T {

@@ -1,11 +1,11 @@
 import { equal, fails, ok, rejection } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
-import { beforeExpiry, inTime, releaseInTime } from "./pace.ts";
-import { asIs, requestLost, tap, unanswered } from "./tap.ts";
-import { aborted, sleep } from "./time.ts";
+import { assumeInTime, beforeExpiry, releaseInTime } from "./pace.ts";
+import { asIs, loseRequest, neverRespond, tap } from "./tap.ts";
+import { sleep, untilAborted } from "./time.ts";
 
 /** How a holder finds out that it has lost its lock. */
-export function loss(scenario: Scenario, timed: TimedScenario): void {
+export function testLoss(scenario: Scenario, timed: TimedScenario): void {
   timed("a forced release aborts the signal once", async ({ locks, others }, ms) => {
     const lease = await locks.acquire("a", { ttl: ms(3000), renew: true });
     let fired = 0;
@@ -13,7 +13,7 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
 
     await beforeExpiry(lease, async () => {
       equal(await others.forceRelease("a"), true, "forceRelease()");
-      await aborted(lease.signal, "the signal did not abort after a forced release");
+      await untilAborted(lease.signal, "the signal did not abort after a forced release");
       const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
       equal(error.reason, "taken", "the loss reason");
     });
@@ -31,7 +31,7 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
 
     await beforeExpiry(lease, async () => {
       await remove(lease);
-      await aborted(signal, "the signal did not abort after a deletion");
+      await untilAborted(signal, "the signal did not abort after a deletion");
       const error = await fails(Promise.reject(signal.reason), "LOST", "the signal's reason");
       equal(error.reason, "deleted", "the loss reason");
     });
@@ -76,7 +76,7 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
 
   scenario("request rejects with the result when the callback outlasts the lock", async ({ locks }) => {
     const request = locks.request("a", { ttl: "1s", renew: false }, async ({ signal }) => {
-      await aborted(signal, "the signal did not abort at the deadline");
+      await untilAborted(signal, "the signal did not abort at the deadline");
       return "done";
     });
 
@@ -106,17 +106,17 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
   );
 
   for (const [what, pass] of [
-    ["hang", unanswered],
-    ["fail", requestLost],
+    ["hang", neverRespond],
+    ["fail", loseRequest],
   ] as const) {
     timed(`renewals that ${what} lose the lock at the deadline`, async ({ transport, open, others }, ms) => {
       const tapped = tap(transport);
       const lease = await open(tapped.transport).acquire("a", { ttl: ms(1500), renew: true });
 
       tapped.pass = pass;
-      await aborted(lease.signal, "the signal did not abort");
+      await untilAborted(lease.signal, "the signal did not abort");
       const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
-      inTime(error.reason !== "expired", "the lease expired before a renewal had failed");
+      assumeInTime(error.reason !== "expired", "the lease expired before a renewal had failed");
       equal(error.reason, "unreachable", "the loss reason");
 
       tapped.pass = asIs;
@@ -129,7 +129,7 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
     const tapped = tap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: ms(2000), renew: true });
     const sent = tapped.requests.length;
-    tapped.pass = (request, number) => (number === sent + 1 ? requestLost : asIs)(request, number);
+    tapped.pass = (request, number) => (number === sent + 1 ? loseRequest : asIs)(request, number);
 
     await sleep(ms(2300));
     await beforeExpiry(lease, async () => {
@@ -141,7 +141,7 @@ export function loss(scenario: Scenario, timed: TimedScenario): void {
 
   timed("renewal stops and the signal aborts at maxHold", async ({ locks }, ms) => {
     const lease = await locks.acquire("a", { ttl: ms(1500), renew: true, maxHold: ms(2000) });
-    await aborted(lease.signal, "the signal did not abort at maxHold");
+    await untilAborted(lease.signal, "the signal did not abort at maxHold");
     const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
     await beforeExpiry(lease, () => equal(error.reason, "max-hold", "the loss reason"));
     equal(lease.held, false, "held");

@@ -1,21 +1,21 @@
 import { atLeast, equal, fails } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import type { Pass } from "./tap.ts";
-import { asIs, first, replyLost, requestLost, tap } from "./tap.ts";
+import type { Interceptor } from "./tap.ts";
+import { asIs, loseReply, loseRequest, onFirstRequest, tap } from "./tap.ts";
 
-const LOSSES: readonly (readonly [what: string, pass: Pass])[] = [
-  ["the reply", replyLost],
-  ["the request", requestLost],
+const LOSSES: readonly (readonly [what: string, pass: Interceptor])[] = [
+  ["the reply", loseReply],
+  ["the request", loseRequest],
 ];
 
 /** A retry recovers from one lost request or reply, whether or not the request was executed. */
-export function lostReplies(scenario: Scenario): void {
+export function testLostReplies(scenario: Scenario): void {
   for (const [what, lost] of LOSSES) {
     for (const fence of [true, false]) {
       const how = `${what} is lost, ${fence ? "with" : "without"} fencing`;
 
       scenario(`acquire succeeds although ${how}`, async ({ transport, open, others, fair, isTaken, isFree }) => {
-        const tapped = tap(transport, first(lost));
+        const tapped = tap(transport, onFirstRequest(lost));
         const lease = await open(tapped.transport, { fence }).acquire("a", { owner: "me", wait: "1m" });
         await isTaken("a", "after acquire()");
         const [holder] = (await others.query("a")).holders;
@@ -29,7 +29,7 @@ export function lostReplies(scenario: Scenario): void {
 
       scenario(`tryAcquire leaves nothing behind when ${how}`, async (fixture) => {
         const { transport, open, isFree, waitUntil, cleanedUp } = fixture;
-        const tapped = tap(transport, first(lost));
+        const tapped = tap(transport, onFirstRequest(lost));
         const call = open(tapped.transport, { fence }).tryAcquire("a", { waitUntil });
         await fails(call, "BACKEND", "tryAcquire() without a response");
         await cleanedUp();
@@ -63,7 +63,7 @@ export function lostReplies(scenario: Scenario): void {
 
       // Lose every third, because forceRelease sends requests in pairs and would never finish if every other one were
       // lost.
-      const everyThird: Pass = (request, number) => (number % 3 === 1 ? lost : asIs)(request, number);
+      const everyThird: Interceptor = (request, number) => (number % 3 === 1 ? lost : asIs)(request, number);
       const operator = open(tap(transport, everyThird).transport);
       equal((await operator.query("a")).holders[0]?.owner, "me", "the owner from query()");
       equal(await operator.forceRelease("a"), true, "forceRelease()");
@@ -72,7 +72,7 @@ export function lostReplies(scenario: Scenario): void {
     });
 
     scenario(`request succeeds although every other time ${what} is lost`, async ({ transport, open, isFree }) => {
-      const everyOther: Pass = (request, number) => (number % 2 ? lost : asIs)(request, number);
+      const everyOther: Interceptor = (request, number) => (number % 2 ? lost : asIs)(request, number);
       const locks = open(tap(transport, everyOther).transport);
       for (let turn = 0; turn < 3; turn++) {
         equal(await locks.request("a", { wait: "1m" }, () => turn), turn, "what request() resolves to");

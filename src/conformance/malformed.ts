@@ -1,9 +1,9 @@
 import { equal, fails, ok } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import { asIs, first, type Pass, tap } from "./tap.ts";
+import { asIs, type Interceptor, onFirstRequest, tap } from "./tap.ts";
 
 /** Ways in which proxies and clients are known to mangle a reply. */
-const MANGLED: Record<string, (reply: unknown) => unknown> = {
+const MANGLERS: Record<string, (reply: unknown) => unknown> = {
   undefined: () => undefined,
   null: () => null,
   true: () => true,
@@ -28,18 +28,18 @@ const MANGLED: Record<string, (reply: unknown) => unknown> = {
 
 const NOT_OK: readonly unknown[] = [undefined, true, false, 0, 1, "", "ok", "QUEUED", "Aborted", "+OK", ["OK"], [], {}];
 
-const mangled =
-  (mangle: (reply: unknown) => unknown): Pass =>
+const mangleReplies =
+  (mangle: (reply: unknown) => unknown): Interceptor =>
   async (request) =>
     mangle(await request());
 
 /** A malformed reply never counts as an acquisition. */
-export function malformed(scenario: Scenario): void {
-  for (const [what, mangle] of Object.entries(MANGLED)) {
+export function testMalformedReplies(scenario: Scenario): void {
+  for (const [what, mangle] of Object.entries(MANGLERS)) {
     scenario(
       `${what}: tryAcquire rejects and leaves nothing behind`,
       async ({ transport, open, isFree, waitUntil, cleanedUp }) => {
-        const tapped = tap(transport, first(mangled(mangle)));
+        const tapped = tap(transport, onFirstRequest(mangleReplies(mangle)));
         await fails(
           open(tapped.transport).tryAcquire("a", { waitUntil }),
           "BACKEND",
@@ -48,7 +48,7 @@ export function malformed(scenario: Scenario): void {
         await cleanedUp();
         await isFree("a", "after the cleanup");
 
-        const impatient = open(tap(transport, mangled(mangle)).transport, { commandTimeout: "300ms" });
+        const impatient = open(tap(transport, mangleReplies(mangle)).transport, { commandTimeout: "300ms" });
         await fails(impatient.query("a"), "BACKEND", `query() with a malformed reply (${what})`);
       },
     );
@@ -58,7 +58,7 @@ export function malformed(scenario: Scenario): void {
     "tryAcquire rejects if set returns neither OK nor null",
     async ({ transport, open, isFree, waitUntil, cleanedUp }) => {
       for (const answer of NOT_OK) {
-        const tapped = tap(transport, first(mangled(() => answer)));
+        const tapped = tap(transport, onFirstRequest(mangleReplies(() => answer)));
         const call = open(tapped.transport, { fence: false }).tryAcquire("a", { waitUntil });
         await fails(call, "BACKEND", `tryAcquire() when set() returns ${JSON.stringify(answer)}`);
         await cleanedUp();
@@ -68,7 +68,7 @@ export function malformed(scenario: Scenario): void {
   );
 
   scenario("a wait continues with the same token after a malformed reply", async ({ transport, open, isFree }) => {
-    const tapped = tap(transport, first(mangled(() => "<html>")));
+    const tapped = tap(transport, onFirstRequest(mangleReplies(() => "<html>")));
     const lease = await open(tapped.transport).acquire("a", { wait: "1m" });
     equal(await lease.verify(), true, "verify()");
     equal(await lease.release(), true, "release()");
@@ -78,7 +78,7 @@ export function malformed(scenario: Scenario): void {
   scenario("a wait that gets only malformed replies fails with a backend error", async ({ transport, open }) => {
     const tapped = tap(
       transport,
-      mangled(() => ["busy"]),
+      mangleReplies(() => ["busy"]),
     );
     const locks = open(tapped.transport, { commandTimeout: "1s" });
     await fails(locks.acquire("a", { wait: "200ms" }), "BACKEND", "acquire() with malformed replies");

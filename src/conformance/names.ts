@@ -22,7 +22,7 @@ const NAMES: readonly (readonly [what: string, name: string])[] = [
   ["1,024 bytes of multibyte characters", `${"鎖".repeat(341)}x`],
 ];
 
-const REFUSED: readonly (readonly [what: string, name: unknown])[] = [
+const INVALID_NAMES: readonly (readonly [what: string, name: unknown])[] = [
   ["that is empty", ""],
   ["of 1,025 bytes", "x".repeat(1025)],
   ["of 1,026 bytes in 342 characters", "鎖".repeat(342)],
@@ -31,7 +31,7 @@ const REFUSED: readonly (readonly [what: string, name: unknown])[] = [
 ];
 
 /** A lock name can be any string of 1 to 1,024 bytes. */
-export function names(scenario: Scenario): void {
+export function testNames(scenario: Scenario): void {
   for (const [what, name] of NAMES) {
     scenario(`a name can consist of ${what}`, async ({ locks, others, isTaken, isFree }) => {
       const lease = await locks.acquire(name, { ttl: "20s" });
@@ -50,7 +50,7 @@ export function names(scenario: Scenario): void {
     });
   }
 
-  for (const [what, name] of REFUSED) {
+  for (const [what, name] of INVALID_NAMES) {
     scenario(`a name ${what} is rejected without sending a request`, async ({ transport, open }) => {
       const tapped = tap(transport);
       const locks = open(tapped.transport);

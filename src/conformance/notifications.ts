@@ -10,7 +10,7 @@ import { until } from "./time.ts";
 const SUBSCRIBE_TIMEOUT = 2000;
 
 /** Waiters fall back to polling, so the other tests pass even if `listen` never works. */
-export function notifications(timed: TimedScenario): void {
+export function testNotifications(timed: TimedScenario): void {
   timed("a waiter acquires a released lock, and listen, if implemented, notifies it", async (fixture) => {
     const { wakeups } = fixture.transport;
     if (!wakeups) return handOver(fixture);

@@ -1,4 +1,4 @@
-import { atLeast, atMost, equal, fails, ok, refusedByQuorum } from "./assert.ts";
+import { assertRefusedByQuorum, atLeast, atMost, equal, fails, ok } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { beforeExpiry, unlessSlowerThan } from "./pace.ts";
 import { sleep } from "./time.ts";
@@ -6,7 +6,7 @@ import { sleep } from "./time.ts";
 const WRONG = `t${"0123456789-_abcdefghij"}`;
 
 /** Handing over leases, inspecting locks and force-releasing them. */
-export function operators(scenario: Scenario, timed: TimedScenario): void {
+export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): void {
   scenario("handOver transfers a lease to another process", async ({ locks, others, isTaken, isFree }) => {
     const lease = await locks.acquire("a", { ttl: "20s", owner: "me" });
     const { fence } = lease;
@@ -148,7 +148,7 @@ export function operators(scenario: Scenario, timed: TimedScenario): void {
   });
 
   scenario("forceRelease by owner frees only that owner's permits", async ({ locks, others, isQuorum, isFree }) => {
-    if (isQuorum) return refusedByQuorum(locks.acquire("a", { limit: 3 }));
+    if (isQuorum) return assertRefusedByQuorum(locks.acquire("a", { limit: 3 }));
 
     const permit = (owner: string) => locks.acquire("a", { limit: 3, owner, ttl: "1m" });
     const leases = [await permit("stuck"), await permit("stuck"), await permit("healthy")];

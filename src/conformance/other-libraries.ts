@@ -7,7 +7,7 @@ import { until } from "./time.ts";
 const TOKENS = ["6f1d0e2c-3b1a-4f0e-9f53-2d7c8c9c1a55", "12345", "true", "null", "[1]", '{"a":1}', " "];
 
 /** holdfast and any library that locks the same key with `SET key value NX PX` exclude each other. */
-export function neighbours(scenario: Scenario, timed: TimedScenario): void {
+export function testOtherLibraries(scenario: Scenario, timed: TimedScenario): void {
   for (const token of TOKENS) {
     scenario(
       `another library's lock with the value ${JSON.stringify(token)} excludes holdfast`,

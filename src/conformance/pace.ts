@@ -6,7 +6,7 @@ import { stopwatch } from "./time.ts";
 const PACES = [1, 3, 9];
 
 /** The machine was too slow to set up a scenario, so the run proved nothing. */
-class TooSlow extends Error {}
+class TooSlowError extends Error {}
 
 /** Runs a test, and repeats it with longer durations only if it was too slow. Any other failure is final. */
 export async function atEachPace(run: (ms: (normal: number) => number) => Promise<void>): Promise<void> {
@@ -15,7 +15,7 @@ export async function atEachPace(run: (ms: (normal: number) => number) => Promis
     try {
       return await run((normal) => normal * pace);
     } catch (error) {
-      if (!(error instanceof TooSlow)) throw error;
+      if (!(error instanceof TooSlowError)) throw error;
       reasons.push(`at ${pace}x: ${error.message}`);
     }
   }
@@ -23,15 +23,15 @@ export async function atEachPace(run: (ms: (normal: number) => number) => Promis
 }
 
 /** Abandons the run unless the scenario was set up in time. Never use it for a safety property. */
-export function inTime(condition: unknown, message: string): asserts condition {
-  if (!condition) throw new TooSlow(message);
+export function assumeInTime(condition: unknown, message: string): asserts condition {
+  if (!condition) throw new TooSlowError(message);
 }
 
 /** Runs steps that can only be expected to succeed for the next `limit` ms. A failure before then is final. */
 export function unlessSlowerThan<T>(limit: number, steps: () => T | Promise<T>): Promise<T> {
   const elapsed = stopwatch();
   // Timers can fire slightly early, and a backend rounds times to milliseconds.
-  return unless(() => elapsed() >= limit - 5, steps);
+  return abandonIfTooSlow(() => elapsed() >= limit - 5, steps);
 }
 
 /**
@@ -39,12 +39,15 @@ export function unlessSlowerThan<T>(limit: number, steps: () => T | Promise<T>):
  * one after the backend has dropped the lock early.
  */
 export function beforeExpiry<T>(lease: Lease, steps: () => T | Promise<T>): Promise<T> {
-  return unless(() => (lease.signal.aborted ? isExpiry(lease.signal.reason) : Date.now() >= lease.expiresAt), steps);
+  return abandonIfTooSlow(
+    () => (lease.signal.aborted ? isExpiry(lease.signal.reason) : Date.now() >= lease.expiresAt),
+    steps,
+  );
 }
 
 /** Abandons the run if `request` rejects because its lease reached the deadline. */
 export function unlessExpired<T>(request: Promise<T>): Promise<T> {
-  return unless(isExpiry, () => request);
+  return abandonIfTooSlow(isExpiry, () => request);
 }
 
 /** Releases a lease with a short `ttl`. That is also its command timeout, which a quorum shortens further. */
@@ -52,12 +55,12 @@ export function releaseInTime(lease: Lease, ttl: number): Promise<boolean> {
   return unlessSlowerThan(ttl / 2, () => lease.release());
 }
 
-async function unless<T>(wasTooSlow: (error: unknown) => boolean, steps: () => T | Promise<T>): Promise<T> {
+async function abandonIfTooSlow<T>(wasTooSlow: (error: unknown) => boolean, steps: () => T | Promise<T>): Promise<T> {
   try {
     return await steps();
   } catch (error) {
     if (!wasTooSlow(error)) throw error;
-    throw new TooSlow(error instanceof Error ? error.message : String(error));
+    throw new TooSlowError(error instanceof Error ? error.message : String(error));
   }
 }
 

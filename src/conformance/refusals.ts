@@ -3,7 +3,7 @@ import { equal, fails, includes } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
 import { tap } from "./tap.ts";
 
-const DURATIONS: readonly unknown[] = [
+const INVALID_DURATIONS: readonly unknown[] = [
   -1,
   0.5,
   Number.NaN,
@@ -17,12 +17,12 @@ const DURATIONS: readonly unknown[] = [
   {},
 ];
 
-const REFUSED: Record<string, readonly unknown[]> = {
-  ttl: [...DURATIONS, 0, 30, 999, "19ms", Number.POSITIVE_INFINITY, 86_400_001, "25h"],
-  wait: DURATIONS,
-  commandTimeout: [...DURATIONS, 0, Number.POSITIVE_INFINITY],
-  maxHold: [...DURATIONS, 0, "29s"],
-  minHold: [...DURATIONS, Number.POSITIVE_INFINITY, "25h"],
+const INVALID_OPTIONS: Record<string, readonly unknown[]> = {
+  ttl: [...INVALID_DURATIONS, 0, 30, 999, "19ms", Number.POSITIVE_INFINITY, 86_400_001, "25h"],
+  wait: INVALID_DURATIONS,
+  commandTimeout: [...INVALID_DURATIONS, 0, Number.POSITIVE_INFINITY],
+  maxHold: [...INVALID_DURATIONS, 0, "29s"],
+  minHold: [...INVALID_DURATIONS, Number.POSITIVE_INFINITY, "25h"],
   maxAttempts: [0, -1, 1.5, Number.NaN, "3"],
   retry: ["100ms", 100, { min: -1 }, { max: Number.NaN }, { factor: 0.5 }, { jitter: 2 }, { delay: 5 }],
   renew: [1, "yes"],
@@ -34,8 +34,8 @@ const REFUSED: Record<string, readonly unknown[]> = {
 };
 
 /** Invalid options are rejected before anything is sent. */
-export function refusals(scenario: Scenario): void {
-  for (const [option, values] of Object.entries(REFUSED)) {
+export function testInvalidOptions(scenario: Scenario): void {
+  for (const [option, values] of Object.entries(INVALID_OPTIONS)) {
     scenario(`an invalid ${option} option is rejected without sending a request`, async ({ transport, open }) => {
       const tapped = tap(transport);
       const locks = open(tapped.transport);
@@ -58,7 +58,7 @@ export function refusals(scenario: Scenario): void {
 
   scenario("an undefined option uses its default", async ({ locks }) => {
     const nothing = Object.fromEntries(
-      Object.keys(REFUSED)
+      Object.keys(INVALID_OPTIONS)
         .filter((key) => key !== "tll")
         .map((key) => [key, undefined]),
     );

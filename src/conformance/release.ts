@@ -1,11 +1,11 @@
 import { atMost, equal, fails, ok } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { unlessSlowerThan } from "./pace.ts";
-import { requestLost, tap } from "./tap.ts";
+import { loseRequest, tap } from "./tap.ts";
 import { sleep, stopwatch, until } from "./time.ts";
 
 /** Releasing a lock, and `minHold`. */
-export function release(scenario: Scenario, timed: TimedScenario): void {
+export function testRelease(scenario: Scenario, timed: TimedScenario): void {
   scenario("a released lock is free", async ({ locks, others, isFree }) => {
     const lease = await locks.acquire("a");
     equal(await lease.release(), true, "release()");
@@ -45,7 +45,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
     const cut = open(tapped.transport, { onEvent: ({ type, during }) => type === "failed" && failures.push(during) });
     const lost = await cut.acquire("b");
 
-    tapped.pass = refused;
+    tapped.pass = refuseRequest;
     await lost[Symbol.asyncDispose]();
     equal(failures.join(), "release", "the failures reported to onEvent");
     equal(await locks.forceRelease("b"), true, "forceRelease()");
@@ -54,7 +54,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
   scenario("a failed release does not replace the result of request", async ({ transport, open, locks }) => {
     const tapped = tap(transport);
     const result = await open(tapped.transport).request("a", () => {
-      tapped.pass = refused;
+      tapped.pass = refuseRequest;
       return "done";
     });
     equal(result, "done", "what request() resolves to");
@@ -64,7 +64,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
   scenario("release rejects if its outcome is unknown", async ({ transport, open }) => {
     const tapped = tap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: "1s" });
-    tapped.pass = requestLost;
+    tapped.pass = loseRequest;
     await fails(lease.release(), "BACKEND", "release() without a connection");
   });
 
@@ -120,7 +120,7 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
     const elapsed = stopwatch();
     await open(tapped.transport).acquire("a", { ttl: "200ms", minHold: ms(2000) });
 
-    tapped.pass = refused;
+    tapped.pass = refuseRequest;
     await sleep(300);
     await unlessSlowerThan(ms(2000) - elapsed(), () => isTaken("a", "within minHold"));
     atMost((await locks.query("a")).remaining, ms(2000), "milliseconds left");
@@ -129,6 +129,6 @@ export function release(scenario: Scenario, timed: TimedScenario): void {
 }
 
 /** Fails with a definitive error, so that the library does not retry. */
-async function refused(): Promise<never> {
+async function refuseRequest(): Promise<never> {
   throw Object.assign(new Error("conformance: refused"), { definitive: true });
 }

@@ -3,10 +3,10 @@ import { atLeast, atMost, equal, ok, rejection } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { beforeExpiry, releaseInTime, unlessExpired, unlessSlowerThan } from "./pace.ts";
 import { tap } from "./tap.ts";
-import { aborted, sleep, stopwatch, until } from "./time.ts";
+import { sleep, stopwatch, until, untilAborted } from "./time.ts";
 
 /** `request` and automatic renewal. */
-export function keeping(scenario: Scenario, timed: TimedScenario): void {
+export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
   scenario("request returns the callback's result and releases the lock", async ({ locks, isTaken, isFree }) => {
     const result = { any: "value" };
     let lease: Lease | undefined;
@@ -69,7 +69,7 @@ export function keeping(scenario: Scenario, timed: TimedScenario): void {
   timed("acquire renews only with renew: true", async ({ locks, isTaken }, ms) => {
     const renewed = await locks.acquire("a", { ttl: ms(1200), renew: true });
     const left = await locks.acquire("b", { ttl: ms(1200) });
-    await aborted(left.signal, "the signal of a lease without renewal did not abort");
+    await untilAborted(left.signal, "the signal of a lease without renewal did not abort");
     equal(left.held, false, "held without renewal");
 
     await sleep(ms(300));

@@ -1,20 +1,20 @@
 import { atMost, equal, fails, ok } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import { byScript, type Request, tap, twice } from "./tap.ts";
+import { executeTwice, type Request, tap, withoutDeleteIf } from "./tap.ts";
 import { sleep } from "./time.ts";
 
 /**
  * Networks, proxies and runtimes can duplicate a request. Executing it again, immediately or much later, changes
  * nothing.
  */
-export function replays(scenario: Scenario): void {
+export function testReplays(scenario: Scenario): void {
   for (const fence of [true, false]) {
     const how = fence ? "with fencing" : "without fencing";
 
     scenario(
       `results are the same when every request is executed twice, ${how}`,
       async ({ transport, open, others, fair, isTaken, isFree }) => {
-        const locks = open(tap(transport, twice).transport, { fence });
+        const locks = open(tap(transport, executeTwice).transport, { fence });
         const lease = await locks.acquire("a", { ttl: "20s", owner: "me" });
         const seen = await others.query("a");
         equal(seen.holders[0]?.owner, "me", "the owner in the backend");
@@ -56,7 +56,7 @@ export function replays(scenario: Scenario): void {
 
     scenario(`late duplicates do not affect the next holder, ${how}`, async ({ transport, open, others, fair }) => {
       const requests: Request[] = [];
-      for (const carrier of [transport, byScript(transport)]) {
+      for (const carrier of [transport, withoutDeleteIf(transport)]) {
         const tapped = tap(carrier);
         const old = await open(tapped.transport, { fence }).acquire("a", { ttl: "4m" });
         await old.extend("6m");

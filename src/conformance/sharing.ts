@@ -1,8 +1,8 @@
-import { equal, fails, ok, refusedByQuorum } from "./assert.ts";
+import { assertRefusedByQuorum, equal, fails, ok } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
 
 /** Semaphores, read-write locks, `steal` and multi-key locks. */
-export function sharing(scenario: Scenario): void {
+export function testSharing(scenario: Scenario): void {
   scenario(
     "limit, shared mode and steal work on one server and are rejected by a quorum",
     async ({ locks, isQuorum }) => {
@@ -18,7 +18,7 @@ export function sharing(scenario: Scenario): void {
   scenario(
     "a semaphore enforces its limit, and its holders share one fencing token",
     async ({ locks, others, isQuorum }) => {
-      if (isQuorum) return refusedByQuorum(locks.acquire("x", { limit: 3 }));
+      if (isQuorum) return assertRefusedByQuorum(locks.acquire("x", { limit: 3 }));
 
       let inside = 0;
       let most = 0;
@@ -47,7 +47,7 @@ export function sharing(scenario: Scenario): void {
   scenario(
     "readers share the lock, and a writer holds it exclusively",
     async ({ locks, others, isTaken, isFree, isQuorum }) => {
-      if (isQuorum) return refusedByQuorum(locks.acquire("x", { mode: "shared" }));
+      if (isQuorum) return assertRefusedByQuorum(locks.acquire("x", { mode: "shared" }));
 
       const first = await locks.acquire("x", { mode: "shared" });
       const second = await others.acquire("x", { mode: "shared" });
@@ -72,7 +72,7 @@ export function sharing(scenario: Scenario): void {
   );
 
   scenario("steal immediately takes the lock from one or many holders", async ({ locks, others, isQuorum }) => {
-    if (isQuorum) return refusedByQuorum(locks.acquire("x", { steal: true }));
+    if (isQuorum) return assertRefusedByQuorum(locks.acquire("x", { steal: true }));
 
     const old = [await locks.acquire("x", { limit: 2 }), await locks.acquire("x", { limit: 2 })];
     const first = await others.acquire("x", { steal: true });
@@ -86,7 +86,7 @@ export function sharing(scenario: Scenario): void {
   scenario(
     "a multi-key lock acquires all of its names or none",
     async ({ locks, others, isTaken, isFree, isQuorum }) => {
-      if (isQuorum) return refusedByQuorum(locks.acquire(["{x}1", "{y}2"]));
+      if (isQuorum) return assertRefusedByQuorum(locks.acquire(["{x}1", "{y}2"]));
 
       const both = await locks.acquire(["{x}1", "{y}2"]);
       for (const name of ["{x}1", "{y}2"]) await isTaken(name, "while both are held");

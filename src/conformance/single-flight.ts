@@ -2,15 +2,15 @@ import type { Wakeups } from "../index.ts";
 import { deleteResult, singleFlight } from "../single-flight.ts";
 import { equal, ok } from "./assert.ts";
 import type { Fixture, Scenario, TimedScenario } from "./fixture.ts";
-import { inTime } from "./pace.ts";
-import type { Commands } from "./raw.ts";
+import { assumeInTime } from "./pace.ts";
+import type { Commands } from "./raw-commands.ts";
 import { tap } from "./tap.ts";
 import { sleep, stopwatch, until } from "./time.ts";
 
 const KEEP = { keep: "10m" } as const;
 
 /** A computation that returns its run number. The first two runs block until `end` is called. */
-function runs(): { run: () => Promise<number>; begun: () => number; end: () => void } {
+function createCountedComputation(): { run: () => Promise<number>; begun: () => number; end: () => void } {
   let count = 0;
   let ended = 0;
   async function run(): Promise<number> {
@@ -32,9 +32,9 @@ function withoutHeartbeat(wakeups: Wakeups): Wakeups {
 }
 
 /** One caller computes the result, and the others share it. */
-export function flights(scenario: Scenario, timed: TimedScenario): void {
+export function testSingleFlight(scenario: Scenario, timed: TimedScenario): void {
   scenario("one caller computes, and concurrent and later callers get its result", async ({ locks, others }) => {
-    const { run, begun, end } = runs();
+    const { run, begun, end } = createCountedComputation();
     const calls = [locks, others, locks, others].map((each) => inBackground(singleFlight(each, "x", KEEP, run)));
     await until(begun, "no computation started");
 
@@ -45,12 +45,12 @@ export function flights(scenario: Scenario, timed: TimedScenario): void {
   });
 
   timed("fresh: callers ignore a run that started earlier, and share the next one", async (fixture, ms) => {
-    await servesLater(fixture, ms(200), async () => {});
+    await assertNextRunIsShared(fixture, ms(200), async () => {});
   });
 
   timed("a caller that stops waiting does not keep the others from being notified", async (fixture, ms) => {
     const { transport, open, others } = fixture;
-    const { run, begun, end } = runs();
+    const { run, begun, end } = createCountedComputation();
     const { wakeups } = transport;
     // Without heartbeats or an expiring lock, only a notification can end a wait in time.
     const options = { ...KEEP, ttl: "5m", wait: "5m" } as const;
@@ -76,7 +76,7 @@ export function flights(scenario: Scenario, timed: TimedScenario): void {
     await computing;
     const elapsed = stopwatch();
     await until(() => isSettled || elapsed() > ms(300), "the clock stopped");
-    inTime(isSettled, "the callers that kept waiting were not notified");
+    assumeInTime(isSettled, "the callers that kept waiting were not notified");
     equal((await staying).join(), "1,1", "the results of the callers that kept waiting");
   });
 
@@ -104,32 +104,36 @@ export function flights(scenario: Scenario, timed: TimedScenario): void {
 }
 
 /** Tests `fresh` when Redis evicts the lock's record during a computation. */
-export function evictedFlights(timed: TimedScenario, commands: Commands): void {
+export function testEvictedFlights(timed: TimedScenario, commands: Commands): void {
   timed("fresh: callers ignore an earlier run even if the lock's record is evicted", async (fixture, ms) => {
-    await servesLater(fixture, ms(200), async () => {
+    await assertNextRunIsShared(fixture, ms(200), async () => {
       ok(await commands(["DEL", `fence.7t5:${fixture.prefix}x`]), "there was no record");
     });
   });
 }
 
-async function servesLater({ locks, others }: Fixture, ask: number, meanwhile: () => Promise<void>): Promise<void> {
-  const { run, begun, end } = runs();
+async function assertNextRunIsShared(
+  { locks, others }: Fixture,
+  timeToSend: number,
+  meanwhile: () => Promise<void>,
+): Promise<void> {
+  const { run, begun, end } = createCountedComputation();
   const options = { ...KEEP, fresh: true };
-  const under = inBackground(singleFlight(locks, "x", options, run));
+  const firstCall = inBackground(singleFlight(locks, "x", options, run));
   await until(begun, "no computation started");
   await meanwhile();
 
   const later = [others, locks, others].map((each) => inBackground(singleFlight(each, "x", options, run)));
   // Give each of them time to send its first request.
-  await sleep(ask);
+  await sleep(timeToSend);
 
   end();
-  equal(await under, 1, "the result of the first caller");
+  equal(await firstCall, 1, "the result of the first caller");
 
   await until(() => begun() === 2, "no second computation started");
   end();
   const results = await Promise.all(later);
   ok(!results.includes(1), "a caller got the result of a run that had started before its call");
   // A caller whose first request arrives during the second run rightly waits for a third.
-  inTime(results.join() === "2,2,2", `the callers did not share the second run, but got ${results.join()}`);
+  assumeInTime(results.join() === "2,2,2", `the callers did not share the second run, but got ${results.join()}`);
 }

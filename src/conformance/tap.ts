@@ -4,7 +4,7 @@ import type { Transport } from "../index.ts";
 export type Request = () => Promise<unknown>;
 
 /** Decides what happens to a request. The default sends it and returns the reply. `number` starts at 1. */
-export type Pass = (request: Request, number: number) => Promise<unknown>;
+export type Interceptor = (request: Request, number: number) => Promise<unknown>;
 
 /** A transport wrapper that records requests and injects faults. */
 export interface Tap {
@@ -13,43 +13,43 @@ export interface Tap {
   readonly requests: Request[];
   /** Every key that a request has used. */
   readonly keys: Set<string>;
-  pass: Pass;
+  pass: Interceptor;
 }
 
-export const asIs: Pass = (request) => request();
+export const asIs: Interceptor = (request) => request();
 
 /** The request hangs forever. */
-export const unanswered: Pass = () => new Promise(() => {});
+export const neverRespond: Interceptor = () => new Promise(() => {});
 
 /** The request is executed, but its reply is lost. */
-export const replyLost: Pass = async (request) => {
+export const loseReply: Interceptor = async (request) => {
   await request();
   throw new Error("conformance: the reply was lost");
 };
 
 /** The request never arrives. */
-export const requestLost: Pass = async () => {
+export const loseRequest: Interceptor = async () => {
   throw new Error("conformance: the request was lost");
 };
 
 /** Executes the request twice and returns the second reply, like a proxy or runtime that retries. */
-export const twice: Pass = async (request) => {
+export const executeTwice: Interceptor = async (request) => {
   await request();
   return request();
 };
 
 /** Applies `pass` to the first request and `later` to all others. */
-export function first(pass: Pass, later: Pass = asIs): Pass {
+export function onFirstRequest(pass: Interceptor, later: Interceptor = asIs): Interceptor {
   return (request, number) => (number === 1 ? pass : later)(request, number);
 }
 
 /** Removes `deleteIf` from a transport, so that it always releases with the script. */
-export function byScript({ deleteIf, ...transport }: Transport): Transport {
+export function withoutDeleteIf({ deleteIf, ...transport }: Transport): Transport {
   return transport;
 }
 
 /** Wraps a transport in a `Tap`. */
-export function tap(inner: Transport, pass: Pass = asIs): Tap {
+export function tap(inner: Transport, pass: Interceptor = asIs): Tap {
   const requests: Request[] = [];
   const keys = new Set<string>();
 

@@ -14,9 +14,9 @@ export function stopwatch(): () => number {
 }
 
 /** Polls until the condition is true, and fails with the message `what` on timeout. */
-export async function until(happened: () => unknown, what: string): Promise<void> {
+export async function until(condition: () => unknown, what: string): Promise<void> {
   const elapsed = stopwatch();
-  while (!(await happened())) {
+  while (!(await condition())) {
     ok(elapsed() < TIMEOUT, `timed out after ${TIMEOUT} ms: ${what}`);
     // Back off, because each check may send a request.
     await sleep(Math.min(100, 5 + elapsed() / 5));
@@ -24,6 +24,6 @@ export async function until(happened: () => unknown, what: string): Promise<void
 }
 
 /** Resolves when the signal has aborted. */
-export async function aborted(signal: AbortSignal, what: string): Promise<void> {
+export async function untilAborted(signal: AbortSignal, what: string): Promise<void> {
   await until(() => signal.aborted, what);
 }

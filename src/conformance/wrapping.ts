@@ -2,7 +2,7 @@ import { equal, fails, ok, rejection } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
 
 /** `wrap` and `withOptions`. */
-export function wrapping(scenario: Scenario): void {
+export function testWrapping(scenario: Scenario): void {
   scenario(
     "a wrapped function runs under the lock, with the same this and arguments",
     async ({ locks, isTaken, isFree }) => {

@@ -3,7 +3,7 @@
  * `Symbol.asyncDispose`, and esbuild compiles `await using` to a registered symbol instead. The first key is then
  * "undefined", which is also what an explicit `lease[Symbol.asyncDispose]()` looks up.
  */
-export function disposable<Dispose>(dispose: Dispose): { [Symbol.asyncDispose]: Dispose } {
+export function asyncDisposeMembers<Dispose>(dispose: Dispose): { [Symbol.asyncDispose]: Dispose } {
   const compiledKey: symbol = Symbol.asyncDispose ?? Symbol.for("Symbol.asyncDispose");
   return { [Symbol.asyncDispose]: dispose, [compiledKey]: dispose };
 }

@@ -11,10 +11,18 @@ import type {
   WaitUntil,
 } from "../api/options.ts";
 import type { Signal } from "../api/signal.ts";
-import { fits } from "../protocol/keys.ts";
+import { isWellFormedWithin } from "../protocol/keys.ts";
 import { DEFAULT_RETRY } from "./backoff.ts";
 import { DAY } from "./duration.ts";
-import { inRange, readDuration, readObject, readTtl, rejectIfAmbiguous, rejectOption, whole } from "./validation.ts";
+import {
+  asWholeNumber,
+  checkRange,
+  readDuration,
+  readObject,
+  readTtl,
+  rejectIfAmbiguous,
+  rejectOption,
+} from "./validation.ts";
 
 /** The options that the application passed, validated and with durations in milliseconds. */
 export interface RawOptions {
@@ -51,7 +59,7 @@ function readRetry(retry: unknown): NonNullable<RawOptions["retry"]> {
 
   for (const [name, value] of Object.entries(merged)) {
     const least = name === "factor" ? 1 : name === "max" ? min : 0;
-    inRange(`retry.${name}`, value, value, least, name === "jitter" ? 1 : DAY, "a number");
+    checkRange(`retry.${name}`, value, value, least, name === "jitter" ? 1 : DAY, "a number");
   }
   return merged;
 }
@@ -83,30 +91,30 @@ function isUnboundMethod(waitUntil: (promise: Promise<unknown>) => unknown): boo
   }
 }
 
-type Read = (value: never, name: string) => unknown;
+type OptionParser = (value: never, name: string) => unknown;
 
 const durationBetween =
-  (min: number, max: number): Read =>
+  (min: number, max: number): OptionParser =>
   (value, name) =>
     readDuration(name, value, min, max);
 
 /** Validates an option that needs no conversion. */
-const checked =
-  (right: (value: never) => unknown, expected: string): Read =>
+const createValidator =
+  (isValid: (value: never) => unknown, expected: string): OptionParser =>
   (value, name) =>
-    right(value) ? value : rejectOption(name, value, expected);
+    isValid(value) ? value : rejectOption(name, value, expected);
 
-const readBoolean = checked((value) => typeof value === "boolean", "a boolean");
+const readBoolean = createValidator((value) => typeof value === "boolean", "a boolean");
 
 /** The parsers for options that every call accepts. The type requires an entry for each documented option. */
-const OPTIONS: Record<keyof AcquireOptions, Read> = {
+const OPTIONS: Record<keyof AcquireOptions, OptionParser> = {
   ttl: readTtl,
   wait: durationBetween(0, Infinity),
   maxOutage(value, name) {
     rejectIfAmbiguous(name, value);
     return readDuration(name, value, 1, Infinity);
   },
-  maxAttempts: (value, name) => inRange(name, value, whole(value), 1, Infinity, "an integer"),
+  maxAttempts: (value, name) => checkRange(name, value, asWholeNumber(value), 1, Infinity, "an integer"),
   retry: readRetry,
   commandTimeout: durationBetween(1, DAY),
   renew: readBoolean,
@@ -119,39 +127,39 @@ const OPTIONS: Record<keyof AcquireOptions, Read> = {
   },
   fair: readBoolean,
   fence: readBoolean,
-  owner: checked((value) => fits(value, 256), "a well-formed string of at most 256 bytes"),
-  signal: checked(
+  owner: createValidator((value) => isWellFormedWithin(value, 256), "a well-formed string of at most 256 bytes"),
+  signal: createValidator(
     (value: Signal | null) =>
       value === null || (typeof value.aborted === "boolean" && typeof value.addEventListener === "function"),
     "an AbortSignal",
   ),
   waitUntil: readWaitUntil,
-  mode: checked((value) => value === "exclusive" || value === "shared", '"exclusive" or "shared"'),
-  limit: (value, name) => inRange(name, value, whole(value), 1, Infinity, "an integer"),
+  mode: createValidator((value) => value === "exclusive" || value === "shared", '"exclusive" or "shared"'),
+  limit: (value, name) => checkRange(name, value, asWholeNumber(value), 1, Infinity, "an integer"),
   steal: readBoolean,
 };
 
 /** Options that only some functions accept. */
 const METHOD_OPTIONS: Record<
   Exclude<keyof (RequestOptions & SkipOption & LocksOptions), keyof AcquireOptions>,
-  Read
+  OptionParser
 > = {
   ifAvailable: readBoolean,
   skipIfHeld: readBoolean,
-  prefix: checked((value) => fits(value, 1024), "a well-formed string of at most 1024 bytes"),
+  prefix: createValidator((value) => isWellFormedWithin(value, 1024), "a well-formed string of at most 1024 bytes"),
   clock: (value) => value,
-  onEvent: checked((value) => typeof value === "function", "a function"),
+  onEvent: createValidator((value) => typeof value === "function", "a function"),
 };
 
 const OPTION_NAMES = /* @__PURE__ */ Object.keys(OPTIONS);
 
-const NOTHING: RawOptions = {};
+const NO_OPTIONS: RawOptions = {};
 
-/** Validates a call's options. `more` lists extra options that this call accepts. */
-export function readOptions(options: unknown, more: readonly string[] = []): RawOptions {
-  if (options === undefined) return NOTHING;
+/** Validates a call's options. `extraNames` lists extra options that this call accepts. */
+export function readOptions(options: unknown, extraNames: readonly string[] = []): RawOptions {
+  if (options === undefined) return NO_OPTIONS;
 
-  const given = readObject(options, "options", [...OPTION_NAMES, ...more]) as Record<string, unknown>;
+  const given = readObject(options, "options", [...OPTION_NAMES, ...extraNames]) as Record<string, unknown>;
   for (const name in given) {
     const read = OPTIONS[name as keyof typeof OPTIONS] ?? METHOD_OPTIONS[name as keyof typeof METHOD_OPTIONS];
     if (read) given[name] = read(given[name] as never, name);

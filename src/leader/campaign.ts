@@ -7,7 +7,7 @@ import { Hold } from "../core/hold/hold.ts";
 import type { Settings } from "../core/settings.ts";
 import type { Keys } from "../protocol/keys.ts";
 import type { LeaderOptions, Task } from "./options.ts";
-import { pause } from "./pause.ts";
+import { pauseUnlessAborted } from "./pause.ts";
 import { ServiceRun } from "./service.ts";
 import { Term } from "./term.ts";
 
@@ -41,7 +41,7 @@ export async function campaign(context: Context, candidate: Candidate): Promise<
     hasJoined = true;
 
     if (grant) await serveTerm(context, Hold.granted(context, acquisition, grant), candidate);
-    await pause(context.clock, rejoinDelay, leave);
+    await pauseUnlessAborted(context.clock, rejoinDelay, leave);
   }
 }
 

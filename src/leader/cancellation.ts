@@ -1,6 +1,6 @@
 import { isLockError } from "../api/errors.ts";
 import type { Signal } from "../api/signal.ts";
-import { originalOf } from "../core/hold/lost.ts";
+import { restoreAbortReason } from "../core/hold/lost-error.ts";
 
 /**
  * How clients name the error of an aborted request: `AbortError`, `CanceledError`, `APIUserAbortError`, `ERR_ABORTED`.
@@ -15,14 +15,14 @@ const MAX_CAUSES = 8;
 export function isCancellation(error: unknown, signal: Signal): boolean {
   if (!signal.aborted) return false;
 
-  const causes = withCauses(error);
+  const causes = causeChainOf(error);
   if (causes.some((cause) => isReasonOf(signal, cause))) return true;
   // Node.js wraps a request's own timeout in an `AbortError`.
   if (causes.some(isTimeout)) return false;
   return causes.some(looksCanceled);
 }
 
-function withCauses(error: unknown): unknown[] {
+function causeChainOf(error: unknown): unknown[] {
   const causes = [error];
   while (causes.length < MAX_CAUSES) causes.push(Object(causes.at(-1)).cause);
   return causes;
@@ -39,7 +39,7 @@ function isReasonOf(signal: Signal, error: unknown): boolean {
 /** workerd rejects an aborted `fetch` with a clone of the reason, or with an error that describes it. */
 function isCopyOfReason(signal: Signal, error: unknown): boolean {
   const { reason } = signal;
-  if (reason instanceof Error) return originalOf(error, signal) === reason;
+  if (reason instanceof Error) return restoreAbortReason(error, signal) === reason;
   if (Object(reason) !== reason) return Object(error).message === String(reason);
   if (error instanceof Error) return /^(#<\w+>|\[object \w+])$/.test(error.message);
   return error instanceof Object && Object.keys(error).join() === Object.keys(Object(reason)).join();

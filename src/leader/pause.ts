@@ -4,7 +4,7 @@ import { onAbort } from "../core/send/abort-listeners.ts";
 import { Cancellation, sleep } from "../core/send/timers-and-cancellation.ts";
 
 /** Resolves after `ms`, or as soon as the signal aborts. */
-export async function pause(clock: Clock, ms: number, signal: Signal): Promise<void> {
+export async function pauseUnlessAborted(clock: Clock, ms: number, signal: Signal): Promise<void> {
   const cancellation = new Cancellation();
   const stopListening = onAbort(signal, () => cancellation.cancel(signal.reason));
   await sleep(clock, ms, cancellation).catch(() => {});

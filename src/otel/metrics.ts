@@ -18,10 +18,10 @@ export interface Metrics {
  * Histogram bucket boundaries, in seconds. Waits mostly use the conventional boundaries for request durations, while
  * holds need longer ones.
  */
-const WAITS = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10, 30, 60];
-const HOLDS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600];
+const WAIT_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10, 30, 60];
+const HOLD_BUCKETS = [0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600];
 
-export function metricsOf(meter: Meter): Metrics {
+export function createMetrics(meter: Meter): Metrics {
   const histogram = (name: string, description: string, explicitBucketBoundaries: number[]) =>
     meter.createHistogram(name, { description, unit: "s", advice: { explicitBucketBoundaries } });
   const counter = (name: string, unit: string, description: string) => meter.createCounter(name, { description, unit });
@@ -29,9 +29,9 @@ export function metricsOf(meter: Meter): Metrics {
   const waits = histogram(
     "holdfast.wait.duration",
     "Time spent waiting for a lock, whether or not it was acquired.",
-    WAITS,
+    WAIT_BUCKETS,
   );
-  const holds = histogram("holdfast.hold.duration", "Time for which a lock was held.", HOLDS);
+  const holds = histogram("holdfast.hold.duration", "Time for which a lock was held.", HOLD_BUCKETS);
 
   const upDown = (name: string) =>
     meter.createUpDownCounter(name, { description: "Locks currently held.", unit: "{hold}" });

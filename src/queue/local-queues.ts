@@ -1,6 +1,6 @@
 import type { Timer } from "../api/clock.ts";
 import { MAX_SKIPPED } from "../protocol/formats.ts";
-import { HOLDERS } from "../protocol/keys.ts";
+import { HOLDERS_PREFIX } from "../protocol/keys.ts";
 import type { Channel, Channels } from "./channel.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 
@@ -21,7 +21,7 @@ interface LocalQueue {
  * lock, and Redis may have it ahead of an exclusive waiter that is first here.
  */
 const queueKeyOf = ({ caller: { keys, settings } }: QueueEntry): string =>
-  settings.limit > 1 ? HOLDERS + keys.lock : keys.lock;
+  settings.limit > 1 ? HOLDERS_PREFIX + keys.lock : keys.lock;
 
 /**
  * The queue entries that share an address, and therefore a subscription. Normally these are all the entries in a
@@ -107,7 +107,7 @@ export class LocalQueues {
   onReleased(lock: string): void {
     if (this.#byLock.size === 0) return;
 
-    for (const queue of [this.#byLock.get(lock), this.#byLock.get(HOLDERS + lock)]) {
+    for (const queue of [this.#byLock.get(lock), this.#byLock.get(HOLDERS_PREFIX + lock)]) {
       if (queue?.isBehindExpired) queue.first.caller.wake();
     }
   }

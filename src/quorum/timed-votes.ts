@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../api/clock.ts";
-import { responseTimeout } from "../backend/failures.ts";
-import { responseTimer } from "../core/send/timers-and-cancellation.ts";
+import { timeoutFailure } from "../backend/failures.ts";
+import { startResponseTimer } from "../core/send/timers-and-cancellation.ts";
 import type { Vote } from "./votes.ts";
 
 /** When to stop waiting for a minority of the servers. Durations are in milliseconds. */
@@ -23,8 +23,8 @@ export class TimedVotes {
     const { wait, maxRoundTrip = Infinity } = patience;
     const sentAt = clock.monotonic();
     const timedOut = new Promise<Vote>((resolve) => {
-      this.#timer = responseTimer(clock, wait, () => {
-        if (this.#responses >= majority) resolve({ failure: responseTimeout(wait) });
+      this.#timer = startResponseTimer(clock, wait, () => {
+        if (this.#responses >= majority) resolve({ failure: timeoutFailure(wait) });
       });
     });
 

@@ -30,7 +30,7 @@ export class ClientStream {
   #resume: (() => void) | undefined;
   /** Undefined once a disconnect was reported, or no longer matters. */
   #onDisconnect: (() => void) | undefined;
-  #stall: Timer | undefined;
+  #stallTimer: Timer | undefined;
 
   constructor(clock: Clock, onDisconnect: () => void) {
     this.#clock = clock;
@@ -87,7 +87,7 @@ export class ClientStream {
   /** From now on, the client may take as long as it likes. */
   ignoreDisconnect(): void {
     this.#onDisconnect = undefined;
-    this.#stall?.cancel();
+    this.#stallTimer?.cancel();
   }
 
   #disconnect(reason: unknown): void {
@@ -113,9 +113,9 @@ export class ClientStream {
   }
 
   #restartStallTimer(): void {
-    this.#stall?.cancel();
+    this.#stallTimer?.cancel();
     if (!this.#chunks.length || !this.#onDisconnect) return;
-    this.#stall = this.#clock.timer(STALL_TIMEOUT, () =>
+    this.#stallTimer = this.#clock.timer(STALL_TIMEOUT, () =>
       this.#disconnect(new Error(`The response was cut off because the client read nothing for ${STALL_TIMEOUT} ms.`)),
     );
   }

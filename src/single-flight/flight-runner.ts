@@ -4,6 +4,6 @@ import { CORE_SCRIPTS, FLIGHT_SCRIPTS, type FlightScript } from "../protocol/all
 const SOURCES = { ...CORE_SCRIPTS, ...FLIGHT_SCRIPTS };
 
 /** A runner for the single-flight scripts on the same adapter. The store's own may come from another copy of the package. */
-export function flightRunner({ transport, clock }: Pick<Runner, "transport" | "clock">): Runner<FlightScript> {
+export function createFlightRunner({ transport, clock }: Pick<Runner, "transport" | "clock">): Runner<FlightScript> {
   return new Runner<FlightScript>(transport, clock, SOURCES);
 }

@@ -1,16 +1,16 @@
 import type { Reply } from "../backend/reply.ts";
-import { malformed } from "../backend/reply.ts";
+import { malformedReplyError } from "../backend/reply.ts";
 import type { Runner } from "../backend/runner.ts";
-import type { Attempt, Caller, SendRequest, Wait } from "../backend/store.ts";
+import type { Attempt, Caller, SendRequest, StoreWait } from "../backend/store.ts";
 import type { FlightScript } from "../protocol/all.ts";
 import { FLIGHT_ENDED } from "../protocol/formats.ts";
-import { channelOf, flightKeysOf } from "../protocol/keys.ts";
+import { flightChannelOf, flightKeysOf } from "../protocol/keys.ts";
 import type { OutcomeOf } from "../protocol/signatures.ts";
 import type { Tag } from "../protocol/token.ts";
 import type { BackendStore } from "../queue/backend-store.ts";
 import type { Channel } from "../queue/channel.ts";
 import type { Flight } from "./flight.ts";
-import { flightRunner } from "./flight-runner.ts";
+import { createFlightRunner } from "./flight-runner.ts";
 
 type FlightReply = Reply<OutcomeOf<"flight-acquire">>;
 
@@ -32,7 +32,7 @@ const QUEUE_AFTER_MESSAGES = 2;
  * If computations keep storing nothing, each message would cost every waiter a request and serve only one. So such a
  * waiter also joins the lock's wait queue, where it sleeps until it gets the lock or a result is stored.
  */
-export class FlightWaiter implements Wait {
+export class FlightWaiter implements StoreWait {
   readonly #store: BackendStore;
   readonly #runner: Runner<FlightScript>;
   readonly #flight: Flight;
@@ -45,12 +45,12 @@ export class FlightWaiter implements Wait {
   /** How many computations have ended during this wait. */
   #messages = 0;
   /** Set once the caller has to join the wait queue. */
-  #queue: Wait | undefined;
+  #queue: StoreWait | undefined;
 
   constructor(caller: Caller, store: BackendStore, flight: Flight) {
     this.#caller = caller;
     this.#store = store;
-    this.#runner = flightRunner(store.runner);
+    this.#runner = createFlightRunner(store.runner);
     this.#flight = flight;
   }
 
@@ -96,7 +96,7 @@ export class FlightWaiter implements Wait {
 
     // Listen before sending, because a message may arrive before the response.
     if (waits && this.tag && settings.fair !== false) {
-      this.#channel ??= this.#store.channels.listen(channelOf(keys.lock), this.#onMessage);
+      this.#channel ??= this.#store.channels.listen(flightChannelOf(keys.lock), this.#onMessage);
     }
     this.#wasNotified = false;
 
@@ -116,7 +116,7 @@ export class FlightWaiter implements Wait {
     this.#expectsMessage = false;
 
     if (outcome === "kept" || outcome === "failed") return endWithoutLock(answer);
-    if (outcome === "granted" && !fence) throw malformed([outcome]);
+    if (outcome === "granted" && !fence) throw malformedReplyError([outcome]);
     if (outcome === "granted" || outcome === "spent") return { ...answer, outcome };
     return this.#onBusy(answer, { wantsTimeLeft });
   }

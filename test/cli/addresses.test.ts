@@ -4,7 +4,7 @@ import { pipeline } from "node:stream";
 import { createServer as createTlsServer } from "node:tls";
 import { Redis } from "ioredis";
 import { beforeAll, expect, test } from "vitest";
-import { serversOf } from "../../cli/connect/redis-address.ts";
+import { readRedisServers } from "../../cli/connect/redis-address.ts";
 import { selfSigned } from "./certificate.ts";
 import { closedLater, freshFile, holdfast, ownRedis, runInSharedProcess, startsProcesses } from "./support.ts";
 
@@ -41,8 +41,8 @@ test.for([
   [{ REDIS_URL: `unix://:a/${SECRET}@/redis.sock` }, "%2F for /"],
   [{ REDIS_URL: `unix://:a@/${SECRET}@/redis.sock` }, "%2F for /"],
 ] as const)("the error for %j states the cause without leaking secrets", ([env, cause]) => {
-  expect(() => serversOf([], env)).toThrow(cause);
-  expect(() => serversOf([], env)).not.toThrow(SECRET);
+  expect(() => readRedisServers([], env)).toThrow(cause);
+  expect(() => readRedisServers([], env)).not.toThrow(SECRET);
 });
 
 test.for([
@@ -55,7 +55,7 @@ test.for([
   ["unix:/redis.sock", { path: "/redis.sock" }],
   ["redis+unix://me:p%40ss@/redis.sock?db=2", { path: "/redis.sock", username: "me", password: "p@ss", db: 2 }],
 ] as const)("the client parses %s as %j", ([address, options]) => {
-  const [server] = serversOf([address], {});
+  const [server] = readRedisServers([address], {});
   expect(new Redis(server?.url as string, { lazyConnect: true }).options).toMatchObject(options);
 });
 
@@ -105,7 +105,7 @@ test("--redis reads a variable that it names, with the token that belongs to it"
     KV_REST_API_TOKEN: "kv",
     UPSTASH_REDIS_REST_TOKEN: "other",
   };
-  expect(serversOf(["LOCKS"], env)).toMatchObject([{ url: "redis://a", from: "LOCKS" }, { url: "redis://b" }]);
-  expect(serversOf(["KV_REST_API_URL"], env)).toMatchObject([{ url: "https://kv", token: "kv" }]);
-  expect(() => serversOf(["MISSING"], env)).toThrow("MISSING is empty or not set");
+  expect(readRedisServers(["LOCKS"], env)).toMatchObject([{ url: "redis://a", from: "LOCKS" }, { url: "redis://b" }]);
+  expect(readRedisServers(["KV_REST_API_URL"], env)).toMatchObject([{ url: "https://kv", token: "kv" }]);
+  expect(() => readRedisServers(["MISSING"], env)).toThrow("MISSING is empty or not set");
 });

@@ -4,7 +4,7 @@ import { EventEmitter } from "node:events";
 import type { Lease } from "holdfast";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Group } from "../../cli/run/group.ts";
-import { until } from "../../cli/run/terminate.ts";
+import { timeUntil } from "../../cli/run/terminate.ts";
 import type { WatchdogMessage } from "../../cli/run/watchdog.ts";
 
 const TTL = 30_000;
@@ -82,7 +82,7 @@ async function startRun(grace = GRACE) {
   const received = mockCommand();
   const messages: WatchdogMessage[] = [];
   mock("../../cli/run/watchdog-client.ts", { startWatchdog: () => ({ send: messages.push.bind(messages) }) });
-  const { runUnder } = await import("../../cli/run/child.ts");
+  const { runUnderLease } = await import("../../cli/run/child.ts");
 
   const suspendTimers = suspendableTimers();
   let expiresAt = REMAINING;
@@ -98,7 +98,7 @@ async function startRun(grace = GRACE) {
     verify: async () => {},
     release: async () => true,
   };
-  const ended = runUnder(lease as unknown as Lease, {
+  const ended = runUnderLease(lease as unknown as Lease, {
     command: ["virtual"],
     grace,
     ttl: TTL,
@@ -138,7 +138,7 @@ async function startRun(grace = GRACE) {
       return expiresAt;
     },
     /** The times at which the deadlines that were sent to the watchdog pass. */
-    deadlines: () => messages.flatMap(({ deadline }) => (deadline ? Date.now() + until(deadline) : [])),
+    deadlines: () => messages.flatMap(({ deadline }) => (deadline ? Date.now() + timeUntil(deadline) : [])),
     /** Lets the lease expire, and resolves to the result of `run`. */
     async finish() {
       await vi.advanceTimersByTimeAsync(2 * TTL);

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { memoryBackend } from "../../cli/dev/memory-backend.ts";
+import { createMemoryBackend } from "../../cli/dev/memory-backend.ts";
 import { createLocks, type Transport } from "../../src/index.ts";
 import { virtualClock } from "../../src/testing.ts";
 import { countHoldersAfterLateExtension, READS_BEFORE_EXPIRY } from "../support/virtual/last-millisecond.ts";
 
 test.for(READS_BEFORE_EXPIRY)("a lock that expires during an extension has one holder: %d", async (reads) => {
-  const backend = memoryBackend();
+  const backend = createMemoryBackend();
   const transport: Transport = {
     set: (key, value, { px }) => backend.run({ name: "SET", args: [key, value, "NX", "PX", `${px}`] }),
     eval: (script, keys, args) => backend.run({ name: "EVAL", args: [script, `${keys.length}`, ...keys, ...args] }),

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { databaseOf } from "../../cli/connect/database-address.ts";
-import { guessWarning } from "../../cli/connect/guesses.ts";
-import { serversOf } from "../../cli/connect/redis-address.ts";
+import { readDatabaseServer } from "../../cli/connect/database-address.ts";
+import { guessedAddressWarning } from "../../cli/connect/guesses.ts";
+import { readRedisServers } from "../../cli/connect/redis-address.ts";
 import type { Server } from "../../cli/connect/servers.ts";
 import { SECRET } from "./project.ts";
 import { ownRedis, runInSharedProcess, startsProcesses } from "./support.ts";
@@ -17,8 +17,8 @@ const DEV_AS_KV: Env = { KV_REST_API_URL: "http://127.0.0.1:8079", KV_REST_API_T
 /** Connects to nothing, so it is safe for the default address. The variable `DB` is passed to `--database`. */
 function warningFor(env: Env, ...redis: string[]): string | undefined {
   const flags = env.DB ? { redis, database: ["DB"] } : { redis };
-  const server = databaseOf(flags, env) ?? (serversOf(redis, env)[0] as Server);
-  return guessWarning(server, { flags, env, file: new Map() });
+  const server = readDatabaseServer(flags, env) ?? (readRedisServers(redis, env)[0] as Server);
+  return guessedAddressWarning(server, { flags, env, file: new Map() });
 }
 
 test.for<[Env, RegExp]>([

@@ -1,7 +1,7 @@
 import { execSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { processes, startedWith } from "../../cli/run/processes.ts";
+import { hasEnvironmentEntry, listProcesses } from "../../cli/run/processes.ts";
 import {
   COMMAND,
   fresh,
@@ -46,7 +46,9 @@ test.concurrent.for([
   const { finished, pid: run } = startOn("freebsd", words, { PATH });
   const pids = await pidsIn(`${file}.pid`, 1);
   // The watchdog still sees Linux, so it would terminate the command using /proc.
-  const watchdog = processes().find(({ pid, parent }) => parent === run && !startedWith(pid, `PATH=${PATH}`));
+  const watchdog = listProcesses().find(
+    ({ pid, parent }) => parent === run && !hasEnvironmentEntry(pid, `PATH=${PATH}`),
+  );
   process.kill(watchdog?.pid as number, "SIGKILL");
   await shared().send("DEL", PREFIX + name);
   await untilGone(pids);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { serversOf } from "../../cli/connect/redis-address.ts";
-import { scrub } from "../../cli/connect/servers.ts";
+import { readRedisServers } from "../../cli/connect/redis-address.ts";
+import { redactForeignText } from "../../cli/connect/servers.ts";
 import { serveHttp } from "../support/network/http.ts";
 import { closedLater, ownRedis, runInSharedProcess, startsProcesses } from "./support.ts";
 
@@ -89,5 +89,5 @@ test.for([
   ["getaddrinfo ENOTFOUND redis.other", "getaddrinfo ENOTFOUND <secret>.other"],
   ["WRONGPASS invalid username-password pair: redis", "WRONGPASS invalid username-password pair: <secret>"],
 ] as const)("if the password is the hostname, %j is printed as %j", ([text, printed]) => {
-  expect(scrub(text, serversOf(["redis://:redis@redis:6379"], {}))).toBe(printed);
+  expect(redactForeignText(text, readRedisServers(["redis://:redis@redis:6379"], {}))).toBe(printed);
 });

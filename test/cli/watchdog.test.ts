@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { processes } from "../../cli/run/processes.ts";
+import { listProcesses } from "../../cli/run/processes.ts";
 import { deadlineIn } from "../../cli/run/terminate.ts";
 import {
   fresh,
@@ -26,7 +26,7 @@ import {
 startsProcesses();
 
 const WATCHDOG = fileURLToPath(new URL("../../dist/cli/watchdog.js", import.meta.url));
-const of = (pid: number) => processes().find((one) => one.pid === pid);
+const of = (pid: number) => listProcesses().find((one) => one.pid === pid);
 
 test.concurrent.for([[], ["--foreground"]])(
   "the command gets its own session unless it runs in the foreground, and the watchdog always does: %s",
@@ -40,7 +40,7 @@ test.concurrent.for([[], ["--foreground"]])(
       parent: running.pid,
       ...(mode[0] ? { group, session } : { group: pid, session: pid }),
     });
-    const others = processes().filter((one) => one.parent === running.pid && one.pid !== pid);
+    const others = listProcesses().filter((one) => one.parent === running.pid && one.pid !== pid);
     expect(others.map((watchdog) => watchdog.session === watchdog.pid)).toEqual([true]);
     running.child.stdin?.end("go on\n");
     expect((await running.finished).code).toBe(0);
@@ -66,7 +66,7 @@ async function held() {
   const file = freshFile();
   const running = start(["run", name, ...HERE, "--ttl", "10m", "--grace", "1m", "--", ...graceful(file)]);
   const [command] = (await pidsIn(`${file}.pid`, 1)) as [number];
-  const watchdog = processes().find(({ pid, parent }) => parent === running.pid && pid !== command)?.pid as number;
+  const watchdog = listProcesses().find(({ pid, parent }) => parent === running.pid && pid !== command)?.pid as number;
   return { running, name, file, command, watchdog };
 }
 

@@ -1,6 +1,6 @@
 // What the Upstash adapter assumes. It falls back silently if one is false, so the conformance suite passes anyway.
 import assert from "node:assert/strict";
-import { rest, type UpstashOptions } from "../../adapters/upstash/rest.ts";
+import { createRestSender, type UpstashOptions } from "../../adapters/upstash/rest.ts";
 import { subscribe } from "../../adapters/upstash-subscribe.ts";
 import { SCAN } from "../../src/protocol/lock-scripts.ts";
 import { until } from "../support/until.ts";
@@ -11,7 +11,7 @@ export interface Check {
 }
 
 export function assumptions(database: UpstashOptions, prefix: string): Check[] {
-  const send = rest(database);
+  const send = createRestSender(database);
   const key = `${prefix}assumption`;
   const setKey = () => send(["SET", key, "value", "PX", "60000"]);
   const runKeyLocked = (script: string) => send(["EVAL", `#!lua flags=allow-key-locking\n${script}`, "1", key]);

@@ -1,10 +1,10 @@
 // The rules that make a statement safe on MySQL, whichever driver sends it. The conformance suite passes without them.
 import { AdapterError } from "../../../src/backend/adapter-error.ts";
-import { unusable } from "../../support/errors.ts";
+import { setupError } from "../../support/errors.ts";
 import { withTimeLimit } from "../../support/timers.ts";
 import { hexOf } from "../dialect.ts";
 import { codeOf } from "../errors.ts";
-import { atMost, type Client, type Query } from "../query.ts";
+import { type Client, limitConcurrency, type Query } from "../query.ts";
 import { isReadOnly } from "./errors.ts";
 
 /** What a MySQL driver has to provide. */
@@ -52,7 +52,7 @@ export function mysqlClient(driver: Driver): Client {
     const session = await driver.checkOut();
     try {
       if (!session.isUntouched) await checkSession(session);
-      const sql = inline(text, values);
+      const sql = inlineParameters(text, values);
       if (sql.length > SMALL_STATEMENT) await checkSize(session, sql);
       const rows = rowsOf(await send(session, sql));
       session.release({ isClean: true });
@@ -69,7 +69,7 @@ export function mysqlClient(driver: Driver): Client {
 
   const { database, connections } = driver;
   // Statements wait here, because the pool's own queue may be limited or disabled.
-  return { dialect: "mysql", database, query: atMost(connections, query), sharesProcess: true, connections };
+  return { dialect: "mysql", database, query: limitConcurrency(connections, query), sharesProcess: true, connections };
 }
 
 /**
@@ -83,7 +83,7 @@ function needsNewConnection(error: unknown): boolean {
 }
 
 /** Hex literals mean the same in every character set and SQL mode, and need no prepared statement. */
-function inline(text: string, [...values]: string[]): string {
+function inlineParameters(text: string, [...values]: string[]): string {
   return text.replace(/`[^`]*`|\?/g, (match) => (match === "?" ? `x'${hexOf(values.shift() as string)}'` : match));
 }
 
@@ -102,10 +102,10 @@ async function checkSession(session: Session): Promise<void> {
   const isAutocommitOff = warningCount > 0 || !(serverStatus & Status.autocommit);
   if (isAutocommitOff) {
     const advice = `${OWN_POOL}, with "SET autocommit = 1" on each connection and without "resetOnRelease"`;
-    throw unusable("autocommit is off on this connection", advice);
+    throw setupError("autocommit is off on this connection", advice);
   }
   if (serverStatus & Status.inTransaction) {
-    throw unusable("a connection was returned to the pool with an open transaction", OWN_POOL);
+    throw setupError("a connection was returned to the pool with an open transaction", OWN_POOL);
   }
 }
 

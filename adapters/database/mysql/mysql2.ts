@@ -25,15 +25,15 @@ const PLAIN_ROWS = {
 };
 
 /** One for each pool, so that listeners do not accumulate if many transports share it. */
-const watched = new WeakMap<Mysql2Pool, WatchedPool>();
+const watchedPools = new WeakMap<Mysql2Pool, WatchedPool>();
 
 /** Returns the driver, if the client is a pool from mysql2 or mysql2/promise. */
-export function mysql2(client: unknown): Driver | undefined {
+export function mysql2DriverOf(client: unknown): Driver | undefined {
   const pool = [client, Object(client).pool].find((each) => methodCheck(each)("getConnection", "promise", "escapeId"));
   if (!pool) return undefined;
 
-  const driver = watched.get(pool) ?? new WatchedPool(pool);
-  watched.set(pool, driver);
+  const driver = watchedPools.get(pool) ?? new WatchedPool(pool);
+  watchedPools.set(pool, driver);
   return driver;
 }
 

@@ -1,6 +1,15 @@
-import { describe } from "../../../src/backend/redact.ts";
-import { unusable } from "../../support/errors.ts";
-import { type Advice, codeOf, type Errors, Hint, OVER_HTTP, textOf, unsupported, withAdvice } from "../errors.ts";
+import { formatError } from "../../../src/backend/redact.ts";
+import { setupError } from "../../support/errors.ts";
+import {
+  type Advice,
+  codeAndMessageOf,
+  codeOf,
+  type DialectErrors,
+  Hint,
+  HTTP_ADVICE,
+  unsupportedVersionHint,
+  withAdvice,
+} from "../errors.ts";
 
 const PERMISSIONS = "this role USAGE on the schema, and SELECT, INSERT, UPDATE and DELETE on the lock table";
 const POOLER = "Check the database name and the pooler's settings";
@@ -22,13 +31,13 @@ const ADVICE: readonly Advice[] = [
   [/^08P01 (no such user|.*authentication failed)/i, Hint.login, "permanent"],
   [/^08P01 SSL required/, "Enable TLS in the client", "permanent"],
   [/^08P01 unsupported startup|^(42704|22023|55P02) .*parameter/, "Check the connection parameters", "permanent"],
-  ...OVER_HTTP,
+  ...HTTP_ADVICE,
   // These usually mean a mistake, but a host may also send them while it creates, resumes or moves a database.
   [/^08P01 bouncer config error/, POOLER, "transient"],
   [/tenant.*user.*not found/i, Hint.login, "transient"],
   // These belong to the classes below, but come from a race with another session, a pooler or a failover.
   [/^(23505|3F000|42P0[135]) |^0A000 .*(cached plan|during recovery)/, "Try again later", "transient"],
-  [/^(0A|2[23]|3F|42|54)\w{3} /, unsupported("PostgreSQL"), "permanent"],
+  [/^(0A|2[23]|3F|42|54)\w{3} /, unsupportedVersionHint("PostgreSQL"), "permanent"],
 ];
 
 const WHERE_TO_CREATE: Record<string, string> = {
@@ -36,7 +45,7 @@ const WHERE_TO_CREATE: Record<string, string> = {
   42501: "as a role that has permission",
 };
 
-export const errors: Errors = {
+export const errors: DialectErrors = {
   // A deadlock, or a strict default isolation level.
   isBusy: (error) => /^(40001|40P01)$/.test(codeOf(error)),
   isMissing: (error) => /^(42P01|3F000)$/.test(codeOf(error)),
@@ -45,7 +54,7 @@ export const errors: Errors = {
   creationRefusal(error, schema) {
     const where = WHERE_TO_CREATE[codeOf(error)];
     if (!where) return undefined;
-    return unusable(describe(error), `Create the lock table ${where}:\n\n${schema}\nThen grant ${PERMISSIONS}`);
+    return setupError(formatError(error), `Create the lock table ${where}:\n\n${schema}\nThen grant ${PERMISSIONS}`);
   },
   explain: (error) => withAdvice(error, ADVICE),
 };
@@ -53,7 +62,7 @@ export const errors: Errors = {
 /** Whether the connection dropped between two statements. pg does not keep the reason. */
 export function isDisconnected(error: unknown): boolean {
   try {
-    return /^(25P03|CONNECTION_CLOSED) |is not queryable/.test(textOf(error));
+    return /^(25P03|CONNECTION_CLOSED) |is not queryable/.test(codeAndMessageOf(error));
   } catch {
     // The application's callback can throw anything, such as an error that is its own cause or has a symbol as its code.
     return false;

@@ -3,7 +3,7 @@ import { type CreateSubscriber, subscriptionsOf } from "../../support/subscripti
 import { withTimeLimit } from "../../support/timers.ts";
 
 /** A pg pool, which has what is needed to open a dedicated connection. */
-export interface Notifying {
+export interface PoolWithClientClass {
   options: unknown;
   Client: new (
     options: unknown,
@@ -17,23 +17,23 @@ export interface Notifying {
 }
 
 /** postgres.js, which manages its own LISTEN connection and calls `onListen` each time it has connected. */
-export interface Listening {
+export interface ListenClient {
   listen(channel: string, onMessage: (text: string) => void, onListen: () => void): Promise<{ unlisten(): unknown }>;
 }
 
 type SendQuery = (text: string, values: string[]) => Promise<unknown>;
 
-const ECHO = "holdfast:echo";
+const ECHO_CHANNEL = "holdfast:echo";
 
 /** The timeout for the echo, and how long waiters poll if it does not arrive, in milliseconds. */
-const ECHO_LIMIT = 1500;
+const ECHO_TIMEOUT = 1500;
 const POLL_FOR = 600_000;
 
 const NO_ECHO = "LISTEN receives no notifications on this connection";
 const HINT = "Behind a transaction pooler, pass { wakeups: false } or connect the locks directly to PostgreSQL";
 
-export function overPg(pool: Notifying, send: SendQuery): Wakeups {
-  return withEcho(pool, send, ({ message, ended }) => {
+export function createPgWakeups(pool: PoolWithClientClass, send: SendQuery): Wakeups {
+  return createEchoTestedWakeups(pool, send, ({ message, ended }) => {
     const connection = new pool.Client(pool.options);
     connection.on("notification", ({ channel, payload }) => message(channel, payload));
     connection.on("error", ended);
@@ -55,9 +55,9 @@ export function overPg(pool: Notifying, send: SendQuery): Wakeups {
   });
 }
 
-export function overPostgresJs(sql: Listening, send: SendQuery): Wakeups {
-  return withEcho(sql, send, ({ message }) => {
-    const channels = new Map<string, ReturnType<Listening["listen"]>>();
+export function createPostgresJsWakeups(sql: ListenClient, send: SendQuery): Wakeups {
+  return createEchoTestedWakeups(sql, send, ({ message }) => {
+    const channels = new Map<string, ReturnType<ListenClient["listen"]>>();
 
     async function unsubscribe(channel: string): Promise<void> {
       const listening = channels.get(channel);
@@ -89,7 +89,7 @@ export function overPostgresJs(sql: Listening, send: SendQuery): Wakeups {
  * Behind a pooler that shares connections, LISTEN succeeds but receives nothing. So each connection must receive an
  * echo first.
  */
-function withEcho(client: object, send: SendQuery, connect: CreateSubscriber): Wakeups {
+function createEchoTestedWakeups(client: object, send: SendQuery, connect: CreateSubscriber): Wakeups {
   let pollUntil = 0;
   const open: CreateSubscriber = ({ message, ended }) => {
     if (Date.now() < pollUntil) throw new Error(NO_ECHO);
@@ -101,17 +101,17 @@ function withEcho(client: object, send: SendQuery, connect: CreateSubscriber): W
     const subscriber = connect({
       ended,
       message(channel, text) {
-        if (channel !== ECHO) message(channel, text);
+        if (channel !== ECHO_CHANNEL) message(channel, text);
         else if (text) onEcho();
       },
     });
 
     async function test(): Promise<void> {
       await subscriber.opened;
-      await subscriber.subscribe(ECHO);
+      await subscriber.subscribe(ECHO_CHANNEL);
       // Sent over another connection, because even behind a pooler this one may receive its own notifications.
-      await send(`NOTIFY "${ECHO}", 'echo'`, []);
-      await withTimeLimit(echoed, ECHO_LIMIT).catch(() => {
+      await send(`NOTIFY "${ECHO_CHANNEL}", 'echo'`, []);
+      await withTimeLimit(echoed, ECHO_TIMEOUT).catch(() => {
         pollUntil = Date.now() + POLL_FOR;
         throw new Error(NO_ECHO);
       });

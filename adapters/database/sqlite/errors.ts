@@ -1,5 +1,13 @@
 import { SPENDING_CAP } from "../../support/errors.ts";
-import { type Advice, type Errors, Hint, OVER_HTTP, textOf, unsupported, withAdvice } from "../errors.ts";
+import {
+  type Advice,
+  codeAndMessageOf,
+  type DialectErrors,
+  Hint,
+  HTTP_ADVICE,
+  unsupportedVersionHint,
+  withAdvice,
+} from "../errors.ts";
 
 /** node:sqlite has one code for all errors, and SQLite's own as a number. */
 const CODES: Record<number, string> = {
@@ -24,12 +32,12 @@ const ADVICE: readonly Advice[] = [
   [/free tier daily/, "Wait until midnight UTC or upgrade to the paid plan", "permanent"],
   [SPENDING_CAP.pattern, SPENDING_CAP.hint, "permanent"],
   [/maximum (DB size|account storage)|\bSQLITE_FULL/, "Delete some data or raise the storage limit", "permanent"],
-  ...OVER_HTTP,
+  ...HTTP_ADVICE,
   // Turso also sends this while it moves a database.
   [/^BLOCKED /, Hint.quotas, "transient"],
-  [/\b(SQLITE_(CONSTRAINT\w*|MISMATCH|AUTH)|SQL_(PARSE|INPUT)_ERROR)\b/, unsupported("SQLite"), "permanent"],
+  [/\b(SQLITE_(CONSTRAINT\w*|MISMATCH|AUTH)|SQL_(PARSE|INPUT)_ERROR)\b/, unsupportedVersionHint("SQLite"), "permanent"],
   // SQLITE_ERROR is the code for anything without one of its own, and a replica can look corrupt while it syncs.
-  [/\bSQLITE_ERROR\b/, unsupported("SQLite"), "transient"],
+  [/\bSQLITE_ERROR\b/, unsupportedVersionHint("SQLite"), "transient"],
   [
     /\bSQLITE_CORRUPT/,
     "If this persists, keep a copy of the database files, because a restore discards newer writes. Then restore a backup",
@@ -37,9 +45,9 @@ const ADVICE: readonly Advice[] = [
   ],
 ];
 
-const sqliteText = (error: unknown): string => textOf(error, CODES[Object(error).errcode % 256]);
+const sqliteText = (error: unknown): string => codeAndMessageOf(error, CODES[Object(error).errcode % 256]);
 
-export const errors: Errors = {
+export const errors: DialectErrors = {
   isBusy: (error) => BUSY.test(sqliteText(error)),
   isMissing: (error) => /no such table/.test(sqliteText(error)),
   explain: (error) => withAdvice(error, ADVICE, sqliteText(error)),

@@ -5,7 +5,7 @@ import type { Attempt } from "../../backend/store.ts";
 import { atLeastShortestDelay, backoff } from "../backoff.ts";
 import { isRetriedSingleAttempt } from "../settings.ts";
 import type { Acquisition } from "./acquisition.ts";
-import { type AttemptResult, isReleasedByQuorum, isSpent, mayLookLikeHolder } from "./attempt-result.ts";
+import { type AttemptResult, isReleasedByQuorum, isTokenSpent, mayLookLikeHolder } from "./attempt-result.ts";
 import { timeoutError } from "./timeout-error.ts";
 
 /** How many attempts a call that does not wait makes in quick succession while a quorum's votes are split. */
@@ -54,7 +54,7 @@ async function sleepWhileWaiting(caller: Acquisition, result: AttemptResult, now
   outage.onRetry();
 
   // A spent token says nothing about the lock, so try a new one immediately.
-  if (isSpent(result)) return;
+  if (isTokenSpent(result)) return;
 
   // The backend is overloaded, so callers must not return together, and a notification must not wake them.
   if (result.failure?.retryAfter) {
@@ -90,7 +90,7 @@ async function tryOnce(caller: Acquisition): Promise<Attempt | undefined> {
   // The lock counts as held, because its holder may be on a server that did not respond. The event says that it may not be.
   if (result.kind === "split") {
     caller.onHeld(result.reply);
-    caller.outage.record(splitVote());
+    caller.outage.record(splitVoteFailure());
     caller.outage.report();
   }
   return endWithoutGrant(caller);
@@ -108,7 +108,7 @@ async function tryThroughOutage(caller: Acquisition): Promise<Attempt | undefine
 
       // A split vote is an outage here, because its tokens may be left over from callers' failed attempts.
       if (result.kind === "split") {
-        outage.record(splitVote());
+        outage.record(splitVoteFailure());
         splitVotes++;
       }
       if (mayLookLikeHolder(result, context.store)) mayFindOwnToken = true;
@@ -158,7 +158,7 @@ function delayBeforeNextVote(caller: Acquisition, result: AttemptResult, splitVo
   return caller.context.clock.monotonic() + 2 * pause < caller.schedule.endsAt ? pause : undefined;
 }
 
-function splitVote(): Failure {
+function splitVoteFailure(): Failure {
   return {
     ...classify("the votes were split, and no caller was seen with a majority"),
     hint: "Check that every server of the quorum is running, or let the call wait for the lock",

@@ -16,7 +16,7 @@ export type AttemptResult =
   | { kind: "failed"; failure: Failure; reply?: undefined };
 
 /** Whether the token is used up and needs no further cleanup. */
-export function isSpent({ kind, reply }: AttemptResult): boolean {
+export function isTokenSpent({ kind, reply }: AttemptResult): boolean {
   if (kind === "late") return true;
   // A quorum may have found an earlier token instead, so `isReleasedByQuorum` decides about this one.
   return kind === "spent" && !isFromQuorum(reply);

@@ -24,11 +24,11 @@ export class RequestOrder {
 
     this.#queued++;
     this.#previous = turn;
-    turn.then(this.#ended, this.#ended);
+    turn.then(this.#onSettled, this.#onSettled);
     return turn;
   }
 
-  readonly #ended = (): void => {
+  readonly #onSettled = (): void => {
     if (--this.#queued === 0) this.#previous = undefined;
   };
 }

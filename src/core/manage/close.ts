@@ -4,7 +4,7 @@ import type { PendingWork } from "../pending-work.ts";
 import { withTimeout } from "../send/timers-and-cancellation.ts";
 
 /** Waits up to `ms` milliseconds for all pending work, including work that starts in the meantime. */
-async function settle(work: PendingWork, clock: Clock, ms: number): Promise<void> {
+async function waitForAll(work: PendingWork, clock: Clock, ms: number): Promise<void> {
   const until = clock.monotonic() + ms;
   for (let left = ms; work.size && left > 0; left = until - clock.monotonic()) {
     const over = () => Promise.allSettled([...work].map((each) => each.settled()));
@@ -12,7 +12,7 @@ async function settle(work: PendingWork, clock: Clock, ms: number): Promise<void
   }
 }
 
-async function end(work: PendingWork): Promise<void> {
+async function endAll(work: PendingWork): Promise<void> {
   await Promise.all([...work].map((each) => each.end()));
 }
 
@@ -22,13 +22,13 @@ export async function close(
   grace: number,
   limit: number,
 ): Promise<void> {
-  await end(waits);
-  await settle(waits, clock, limit);
+  await endAll(waits);
+  await waitForAll(waits, clock, limit);
   store.close?.();
 
-  await settle(holds, clock, grace);
-  await end(holds);
+  await waitForAll(holds, clock, grace);
+  await endAll(holds);
 
-  await settle(cleanUps, clock, limit);
-  await end(cleanUps);
+  await waitForAll(cleanUps, clock, limit);
+  await endAll(cleanUps);
 }

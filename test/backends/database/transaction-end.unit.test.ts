@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { lend } from "../../../adapters/database/postgres/guarded-transactions/pg.ts";
+import { lendForTransaction } from "../../../adapters/database/postgres/guarded-transactions/pg.ts";
 
 test.each([
   ["COMMIT", true],
@@ -10,7 +10,7 @@ test.each([
   ["/* a */ SELECT 1 /* b */ commit", false],
   ["ROLLBACK /* a */ TO SAVEPOINT one", false],
 ])("whether %j ends a guarded transaction is %s", async (statement, isEnd) => {
-  const { lent, hasEnded } = lend({ query: async (_: string) => ({}) }, "query");
+  const { lent, hasEnded } = lendForTransaction({ query: async (_: string) => ({}) }, "query");
   await lent.query(statement);
   expect(hasEnded()).toBe(isEnd);
 });

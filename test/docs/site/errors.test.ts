@@ -3,7 +3,7 @@ import { Redis } from "ioredis";
 import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { memory } from "../../../adapters/memory.ts";
-import { lostError } from "../../../src/core/hold/lost.ts";
+import { lostError } from "../../../src/core/hold/lost-error.ts";
 import { createLocks } from "../../../src/index.ts";
 import { read } from "../../support/docs/markdown.ts";
 import { rejection } from "../../support/outcome.ts";

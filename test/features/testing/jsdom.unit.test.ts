@@ -2,7 +2,7 @@ import { runInNewContext } from "node:vm";
 import { build } from "esbuild";
 import { expect, onTestFinished, test } from "vitest";
 import { FLIGHT_CHANNEL, HASH_BASE, HASH_MODULUS } from "../../../src/protocol/formats.ts";
-import { channelOf, fits } from "../../../src/protocol/keys.ts";
+import { flightChannelOf, isWellFormedWithin } from "../../../src/protocol/keys.ts";
 import * as program from "./in-jsdom.ts";
 
 const { outputFiles } = await build({
@@ -52,7 +52,7 @@ test.for([0, 0x7f, 0x80, 0x7ff, 0x800, 0xffff, 0x10000, 0x10ffff])(
     const bytes = new TextEncoder().encode(name);
     const hash = bytes.reduce((total, byte) => (total * HASH_BASE + byte) % HASH_MODULUS, 0);
 
-    expect(channelOf(name)).toBe(FLIGHT_CHANNEL + hash);
-    expect([fits(name, bytes.length), fits(name, bytes.length - 1)]).toEqual([true, false]);
+    expect(flightChannelOf(name)).toBe(FLIGHT_CHANNEL + hash);
+    expect([isWellFormedWithin(name, bytes.length), isWellFormedWithin(name, bytes.length - 1)]).toEqual([true, false]);
   },
 );

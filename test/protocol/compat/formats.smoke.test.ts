@@ -4,7 +4,7 @@ import { expect, inject, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks } from "../../../src/index.ts";
 import * as formats from "../../../src/protocol/formats.ts";
-import { AUXILIARY, channelOf } from "../../../src/protocol/keys.ts";
+import { AUXILIARY_PREFIXES, flightChannelOf } from "../../../src/protocol/keys.ts";
 import { KEPT, RESERVED } from "../../../src/protocol/token.ts";
 
 test("the stored formats are those that released versions read", () => {
@@ -37,8 +37,8 @@ test("the stored formats are those that released versions read", () => {
     HASH_MODULUS: 2 ** 31 - 1,
   });
   expect({ KEPT, RESERVED }).toEqual({ KEPT: ".", RESERVED: "?" });
-  expect(AUXILIARY).toEqual(["fence.7t5:", "queue.b0v5:", "result.qdb:", "shared.nla:"]);
-  expect(channelOf("ab")).toBe(`holdfast:flight.${97 * 257 + 98}`);
+  expect(AUXILIARY_PREFIXES).toEqual(["fence.7t5:", "queue.b0v5:", "result.qdb:", "shared.nla:"]);
+  expect(flightChannelOf("ab")).toBe(`holdfast:flight.${97 * 257 + 98}`);
 });
 
 test.each([undefined, false])("Redis stores a fencing token and the last eight token ids; fair: %s", async (fair) => {

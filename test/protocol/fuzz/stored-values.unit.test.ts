@@ -1,7 +1,7 @@
 // The readers of the two stored values that are not parsed whole.
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { membersIn, SortedSet } from "../../../adapters/js-scripts/sorted-set.ts";
+import { membersInJson, SortedSet } from "../../../adapters/js-scripts/sorted-set.ts";
 import {
   emptyValueOf,
   failureValueOf,
@@ -18,7 +18,7 @@ test("the members of a serialized set are read in order, whatever characters the
     const set = new SortedSet();
     for (const [member, score] of pairs) set.set(member, score);
 
-    expect([...membersIn(JSON.stringify(set))]).toEqual(set.slice(0).map(([member]) => member));
+    expect([...membersInJson(JSON.stringify(set))]).toEqual(set.slice(0).map(([member]) => member));
   });
 });
 

@@ -2,7 +2,7 @@
  * In-memory fakes for the third-party packages that the examples import. The adapters are real, the servers are not.
  */
 
-import { RUNS } from "../../../adapters/durable-object/operations.ts";
+import { PORT_BY_OPERATION } from "../../../adapters/durable-object/operations.ts";
 import type { LocksNamespace } from "../../../adapters/durable-object.ts";
 import { MemoryData } from "../../../adapters/memory/data.ts";
 import { memory } from "../../../adapters/memory.ts";
@@ -88,7 +88,7 @@ export function waitUntil(promise: Promise<unknown>): void {
 export function objects(): LocksNamespace {
   const data = new MemoryData(Date.now);
   async function fetch(url: string, { body = "" } = {}): Promise<{ status: number; json(): Promise<unknown> }> {
-    const run = RUNS.get(new URL(url).pathname.slice(1));
+    const run = PORT_BY_OPERATION.get(new URL(url).pathname.slice(1));
     if (!run) throw new Error("no sockets here");
     const [keys, args] = JSON.parse(body);
     return { status: 200, json: async () => run(data, keys, args) };

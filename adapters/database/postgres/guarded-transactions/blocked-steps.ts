@@ -1,14 +1,14 @@
 // What steps do while a guarded transaction blocks grants.
 
 import { AdapterError } from "../../../../src/backend/adapter-error.ts";
-import { QUEUE, RECORD } from "../../../../src/protocol/keys.ts";
+import { QUEUE_PREFIX, RECORD_PREFIX } from "../../../../src/protocol/keys.ts";
 import { KEPT } from "../../../../src/protocol/token.ts";
-import { Draft, LOCK, type Script } from "../../../engine/draft.ts";
+import { Draft, LOCK_ENTRY_PREFIX, type Script } from "../../../engine/draft.ts";
 import { type Change, HOUR, type State } from "../../../engine/row.ts";
 import type { BlockedAttempt, StepResult } from "../../../engine/store.ts";
 import { QueueScript } from "../../../js-scripts/queue-scripts.ts";
 import type { SqlStore } from "../../dialect.ts";
-import { parseColumns } from "../../results.ts";
+import { pickColumns } from "../../results.ts";
 import { rowKeyOf } from "../../row-key.ts";
 
 /** The SQL for the sessions that block a free lock. Both statements take its key. */
@@ -63,12 +63,12 @@ function runBlocked(draft: Draft, lock: string, script: Script): StepResult {
   const wasHeld = draft.isHeld;
   const blocked = draft.runUnlessItGrants(
     script,
-    wasHeld ? { [QUEUE]: ["", 0] } : { [LOCK]: [KEPT, draft.now + BLOCKED_TTL] },
+    wasHeld ? { [QUEUE_PREFIX]: ["", 0] } : { [LOCK_ENTRY_PREFIX]: [KEPT, draft.now + BLOCKED_TTL] },
   );
 
   if (wasHeld && !draft.isHeld) {
     // Nothing announces the end of a guarded transaction, so the first waiter has to start polling.
-    const queue = new QueueScript(draft, [lock, RECORD + lock, QUEUE + lock], NO_CALLER);
+    const queue = new QueueScript(draft, [lock, RECORD_PREFIX + lock, QUEUE_PREFIX + lock], NO_CALLER);
     queue.wake(queue.first());
   }
   return blocked ?? { error: blockedError() };
@@ -90,7 +90,7 @@ async function terminateStalled(
 
   let hasTerminated = false;
   for (const blocker of await table.sendIfAllowed(sql.blockers, [rowKeyOf(lock)])) {
-    const [progress = "", stalledFor, ttl] = parseColumns(blocker, "progress", "stalled", "ttl").map(String);
+    const [progress = "", stalledFor, ttl] = pickColumns(blocker, "progress", "stalled", "ttl").map(String);
     const since = earlier[progress] ?? now - Number(stalledFor);
     sightings[progress] = since;
     if (now - since > Number(ttl)) {

@@ -1,5 +1,5 @@
-import { type Dialect, hexOf, quoted } from "../../dialect.ts";
-import { advisoryLock, GUARD_MARK, NOW, type PgTable } from "../sql.ts";
+import { type Dialect, hexOf, quoteNames } from "../../dialect.ts";
+import { advisoryLock, GUARD_MARK, type PgTable, STATEMENT_START_MS } from "../sql.ts";
 import type { BlockerSql } from "./blocked-steps.ts";
 
 /** The guard sets this until its transaction ends. */
@@ -36,7 +36,7 @@ const LIMIT_IDLE_TIME = `FOREACH setting IN ARRAY ARRAY['idle_in_transaction_ses
     EXCEPTION WHEN undefined_object OR invalid_parameter_value THEN NULL; END;
   END LOOP;`;
 
-export function guardOf(target: PgTable): Pick<Dialect, "guard"> & BlockerSql {
+export function buildGuardSql(target: PgTable): Pick<Dialect, "guard"> & BlockerSql {
   const { name, table } = target;
   const rows = `FROM ${table} WHERE key = ANY (keys)`;
 
@@ -89,11 +89,11 @@ FROM pg_stat_activity AS session LEFT JOIN pg_stat_progress_copy USING (pid),
 WHERE session.datname = current_database() AND wait_event IN ('ClientRead', 'ClientWrite')
   AND (state = 'active' OR state LIKE 'idle in transaction%') AND ttl IS NOT NULL
   AND ${advisoryLock(target, "$1::text")} IN (SELECT (classid::bigint << 32) | objid::bigint ${advisoryLocks} AND objsubid = 1)
-  AND NOT EXISTS (SELECT FROM ${table} WHERE key = $1::text AND expires >= ${NOW})`;
+  AND NOT EXISTS (SELECT FROM ${table} WHERE key = $1::text AND expires >= ${STATEMENT_START_MS})`;
 
   return {
     guard({ keys, names, fence, ttl }) {
-      const refusal = `Lost lock ${quoted(names)} in ${name}: another caller has claimed it, or the table was dropped`;
+      const refusal = `Lost lock ${quoteNames(names)} in ${name}: another caller has claimed it, or the table was dropped`;
       return `${block}; /* lease in ${name}: ${hexOf(JSON.stringify({ keys, fence, ttl, refusal }))} */`;
     },
     blockers,

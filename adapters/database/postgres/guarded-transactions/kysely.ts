@@ -1,4 +1,4 @@
-import { lend, type SendStatement, surviveErrors } from "./pg.ts";
+import { ignoreErrorEvents, lendForTransaction, type SendStatement } from "./pg.ts";
 
 /** Kysely, bound to one connection. */
 export interface BoundKysely {
@@ -10,36 +10,37 @@ interface KyselyConnection {
 }
 
 /** Forwards server messages and socket events to a pg client. */
-interface Wire {
+interface PgProtocolEmitter {
   emit(event: string, ...args: unknown[]): boolean;
 }
 
 /** Wraps raw SQL as a compiled Kysely query. */
-export const compiled = (sql: string): object => ({
+export const toCompiledQuery = (sql: string): object => ({
   sql,
   parameters: [],
   queryId: { queryId: "holdfast" },
   query: { kind: "RawNode", sqlFragments: [sql], parameters: [] },
 });
 
-/** Does for Kysely's connection what `borrow` does for pg's. */
-export async function protect(kysely: BoundKysely): Promise<void> {
+/** Does for Kysely's connection what `withPooledConnection` does for pg's. */
+export async function confineKyselyConnection(kysely: BoundKysely): Promise<void> {
   const executor = kysely.getExecutor();
   const provide = executor.provideConnection.bind(executor);
-  executor.provideConnection = (use) => provide((connection) => use(lend(connection, "executeQuery").lent));
-  await provide(surviveErrorsBehind);
+  executor.provideConnection = (use) =>
+    provide((connection) => use(lendForTransaction(connection, "executeQuery").lent));
+  await provide(ignoreHiddenClientErrors);
 }
 
-const probed = new WeakSet<KyselyConnection>();
+const probedConnections = new WeakSet<KyselyConnection>();
 
 /**
  * Kysely keeps the pg client in a private field and does not listen for its errors, so this sends a probe as a
  * statement. pg treats the probe as a cursor that failed to start, and passes it the client's wire. Other drivers just
  * run its SQL.
  */
-async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> {
-  if (probed.has(connection)) return;
-  probed.add(connection);
+async function ignoreHiddenClientErrors(connection: KyselyConnection): Promise<void> {
+  if (probedConnections.has(connection)) return;
+  probedConnections.add(connection);
 
   const text = "SELECT 1";
   const probe = Object.assign(Object(text), {
@@ -47,10 +48,10 @@ async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> 
     // pg-native passes its client to `submit`, and sends the next statement only if the probe has this state.
     state: "error",
     submit(to: unknown) {
-      surviveErrors(to);
+      ignoreErrorEvents(to);
       return new Error("a probe is not sent");
     },
-    handleError(_: Error, wire: Wire) {
+    handleError(_: Error, wire: PgProtocolEmitter) {
       surviveDisconnect(wire);
       probe.callback(null, { rows: [] });
     },
@@ -58,14 +59,14 @@ async function surviveErrorsBehind(connection: KyselyConnection): Promise<void> 
     callback() {},
   });
 
-  await connection.executeQuery(compiled(probe)).catch(() => {});
+  await connection.executeQuery(toCompiledQuery(probe)).catch(() => {});
 }
 
 /**
  * When the connection drops, a client without an error listener throws from these events. The next statement reports
  * the error.
  */
-function surviveDisconnect(wire: Wire): void {
+function surviveDisconnect(wire: PgProtocolEmitter): void {
   const emit = wire.emit.bind(wire);
   wire.emit = (event, ...args) => {
     try {

@@ -17,33 +17,36 @@ export interface Loan<Connection> {
   hasEnded(): boolean;
 }
 
-const ENDED =
+const TRANSACTION_ENDED =
   "This transaction has ended. Await every statement inside the callback and remove any COMMIT or ROLLBACK, or run the statements under the lock without transaction().";
 
 /** A tracer may add comments around the statement. */
 const COMMENTS = String.raw`(?:\s|/\*(?:(?!\*/)[^])*\*/|--.*(?:\n|$))*`;
-const END = /* @__PURE__ */ new RegExp(`^${COMMENTS}(?:commit|rollback)${COMMENTS}$`, "i");
+const END_STATEMENT = /* @__PURE__ */ new RegExp(`^${COMMENTS}(?:commit|rollback)${COMMENTS}$`, "i");
 
 const ignore = () => {};
 
 /** pg emits an error when a connection drops, which crashes the process unless someone listens. The next statement reports it. */
-export function surviveErrors(emitter: unknown): void {
+export function ignoreErrorEvents(emitter: unknown): void {
   Object(emitter).off?.("error", ignore).on("error", ignore);
 }
 
 /** The error for a statement that would run unguarded. */
-export const ended = (): Error => Object.assign(new Error(ENDED), { code: "HF002" });
+export const transactionEndedError = (): Error => Object.assign(new Error(TRANSACTION_ENDED), { code: "HF002" });
 
 /**
  * Wraps a connection for one transaction, and rejects statements after the commit or rollback. When one branch of a
  * Promise.all fails, the others continue, and their statements would run unguarded.
  */
-export function lend<Connection extends object>(connection: Connection, method: keyof Connection): Loan<Connection> {
+export function lendForTransaction<Connection extends object>(
+  connection: Connection,
+  method: keyof Connection,
+): Loan<Connection> {
   let state: "open" | "ending" | "ended" = "open";
   const send: SendStatement = (statement, ...more) => {
     const { text, sql } = Object(statement);
-    const isEnd = END.test(text ?? sql ?? statement);
-    if (!isEnd && state !== "open") return Promise.reject(ended());
+    const isEnd = END_STATEMENT.test(text ?? sql ?? statement);
+    if (!isEnd && state !== "open") return Promise.reject(transactionEndedError());
 
     const reply = (connection[method] as SendStatement)(statement, ...more);
     if (!isEnd) return reply;
@@ -67,17 +70,20 @@ export function lend<Connection extends object>(connection: Connection, method: 
 }
 
 /** Checks out a connection from the pool, and closes it afterwards if its transaction may still be open. */
-export async function borrow(pool: PgPool, work: (lent: PgConnection) => Promise<unknown>): Promise<unknown> {
+export async function withPooledConnection(
+  pool: PgPool,
+  work: (lent: PgConnection) => Promise<unknown>,
+): Promise<unknown> {
   const connection = await new Promise<PgConnection>((resolve, reject) =>
     // Uses a callback because, if the connection drops right after authentication, pg emits the error before the pool's
     // promise would resolve.
     pool.connect((error, connection) => {
-      surviveErrors(connection);
+      ignoreErrorEvents(connection);
       return error ? reject(error) : resolve(connection);
     }),
   );
 
-  const { lent, hasEnded } = lend(connection, "query");
+  const { lent, hasEnded } = lendForTransaction(connection, "query");
   try {
     return await work(lent);
   } finally {

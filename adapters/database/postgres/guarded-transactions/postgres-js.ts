@@ -1,7 +1,7 @@
 // postgres.js 3 keeps sending a transaction's statements after it has ended. If the connection dropped, they run
 // unguarded on the next connection, or crash the process if there is none yet. Version 4 rejects them itself.
 import { LockOptionsError } from "../../../../src/api/errors.ts";
-import { ended } from "./pg.ts";
+import { transactionEndedError } from "./pg.ts";
 
 interface Statement extends PromiseLike<unknown> {
   /** Passes the statement to the connection. Each transaction, savepoint and file has its own. */
@@ -30,14 +30,14 @@ interface Sql {
 }
 
 const CHECKS: unique symbol = /* @__PURE__ */ Symbol("holdfast");
-const END = /^(commit|rollback|prepare transaction ')$/;
-const UNKNOWN = "transaction() cannot guard this version of postgres.js. Update to version 4, or use pg.";
+const END_STATEMENT = /^(commit|rollback|prepare transaction ')$/;
+const UNSUPPORTED_VERSION = "transaction() cannot guard this version of postgres.js. Update to version 4, or use pg.";
 
 /**
  * Makes a postgres.js 3 transaction reject statements once it has ended or its connection has dropped. Ignores other
  * clients.
  */
-export async function confine(tx: unknown): Promise<void> {
+export async function confineToTransaction(tx: unknown): Promise<void> {
   // Version 4 added `begin` to a transaction.
   if (!Object(tx).savepoint || Object(tx).begin) return;
 
@@ -45,14 +45,14 @@ export async function confine(tx: unknown): Promise<void> {
   const checks = checksOf(connection);
   const { reserved } = connection;
   let end: Error | undefined;
-  const refusal = () => end ?? (connection.reserved === reserved ? undefined : ended());
+  const refusal = () => end ?? (connection.reserved === reserved ? undefined : transactionEndedError());
 
   function check(statement: Statement): Error | undefined {
     const { reject, strings } = statement;
     const refused = refusal();
     if (refused) return refused;
 
-    if (END.test(`${strings[0]}`)) end = ended();
+    if (END_STATEMENT.test(`${strings[0]}`)) end = transactionEndedError();
     statement.reject = (error) => {
       // The socket has failed but not closed yet. If a rollback were sent now, the connection would wait forever for a
       // reply.
@@ -94,7 +94,7 @@ function connectionOf(sql: Sql): Promise<Connection> {
       return true;
     }
     // An empty statement takes no snapshot, and the next one need not wait for its reply.
-    sql.unsafe("", [], { onexecute }).then(() => reject(new LockOptionsError(UNKNOWN)), reject);
+    sql.unsafe("", [], { onexecute }).then(() => reject(new LockOptionsError(UNSUPPORTED_VERSION)), reject);
   });
 }
 

@@ -2,7 +2,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { Pool, QueryConfig } from "pg";
 import { onTestFinished, vi } from "vitest";
-import { NOW, TIME } from "../../../../adapters/database/postgres/sql.ts";
+import { NOW_MICROS, STATEMENT_START_MS } from "../../../../adapters/database/postgres/sql.ts";
 
 interface VirtualPool {
   pool: Pool;
@@ -20,7 +20,10 @@ export function inVirtualTime(pool: Pool, { roundTrip }: { roundTrip: number }):
   pool.query = (async ({ text, values }: QueryConfig) => {
     await new Promise((resolve) => setTimeout(resolve, roundTrip));
     const now = Date.now();
-    const response = query(text.replaceAll(TIME, `${now * 1000}::bigint`).replaceAll(NOW, `${now}::bigint`), values);
+    const response = query(
+      text.replaceAll(NOW_MICROS, `${now * 1000}::bigint`).replaceAll(STATEMENT_START_MS, `${now}::bigint`),
+      values,
+    );
     responses.push(response);
     return response;
   }) as never;

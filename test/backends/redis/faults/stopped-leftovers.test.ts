@@ -3,7 +3,7 @@
 import { Redis } from "ioredis";
 import { afterAll, expect, inject, test } from "vitest";
 import type { LocksOptions } from "../../../../src/index.ts";
-import { HOLDERS, QUEUE } from "../../../../src/protocol/keys.ts";
+import { HOLDERS_PREFIX, QUEUE_PREFIX } from "../../../../src/protocol/keys.ts";
 import { failsWith, noUnhandledRejections, outcome } from "../../../support/outcome.ts";
 import { Run } from "./stopped-run.ts";
 import { arriveAfterCleanup } from "./stopped-scenarios.ts";
@@ -45,7 +45,7 @@ test("a reader does not overtake a writer whose wait queue has no TTL", async ()
   await using run = new Run(redis);
   await run.locks(SHARED).acquire("a");
   await stopWithoutRepeat(run, WRITES_TO_ENTRY, { fair: true });
-  expect(await ttlOf(run, QUEUE)).toBe(NO_TTL);
+  expect(await ttlOf(run, QUEUE_PREFIX)).toBe(NO_TTL);
 
   expect(await run.locks(SHARED).tryAcquire("a")).toBeFalsy();
 });
@@ -56,7 +56,7 @@ test("a wait queue stays without a TTL while the lock is uncontended", async () 
 
   for (const options of [{}, { fair: true }, SHARED]) await run.locks(options).request("a", () => {});
 
-  expect(await ttlOf(run, QUEUE)).toBe(NO_TTL);
+  expect(await ttlOf(run, QUEUE_PREFIX)).toBe(NO_TTL);
 });
 
 test("a wait queue gets its missing TTL when the next caller is queued", async () => {
@@ -66,7 +66,7 @@ test("a wait queue gets its missing TTL when the next caller is queued", async (
 
   const waiting = outcome(run.locks({ fair: true }).request("a", () => {}));
   await run.untilQueued(1);
-  expect(await ttlOf(run, QUEUE)).toBeGreaterThan(0);
+  expect(await ttlOf(run, QUEUE_PREFIX)).toBeGreaterThan(0);
 
   await holder.release();
   await waiting;
@@ -77,10 +77,10 @@ test("a set of holders stays without a TTL until the lock is next shared", async
   await stopWithoutRepeat(run, WRITES_TO_HOLDER, SHARED);
 
   await run.locks().request("a", () => {});
-  expect(await ttlOf(run, HOLDERS)).toBe(NO_TTL);
+  expect(await ttlOf(run, HOLDERS_PREFIX)).toBe(NO_TTL);
 
   await run.locks(SHARED).request("a", () => {});
-  expect(await ttlOf(run, HOLDERS)).toBeGreaterThan(0);
+  expect(await ttlOf(run, HOLDERS_PREFIX)).toBeGreaterThan(0);
 });
 
 test("a request that is stopped after its own cleanup leaves the lock held until its TTL ends", async () => {

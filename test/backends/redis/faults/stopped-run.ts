@@ -10,7 +10,7 @@ import {
   type SharedLease,
   type Wakeups,
 } from "../../../../src/index.ts";
-import { AUXILIARY, HOLDERS } from "../../../../src/protocol/keys.ts";
+import { AUXILIARY_PREFIXES, HOLDERS_PREFIX } from "../../../../src/protocol/keys.ts";
 import { quorum } from "../../../../src/quorum.ts";
 import { outcome } from "../../../support/outcome.ts";
 import { until } from "../../../support/until.ts";
@@ -71,7 +71,8 @@ export class Run {
   async expectHeld(lease: Lease | SharedLease, name: string = lease.name): Promise<void> {
     expect(await outcome(this.locks().tryAcquire(name)), "another caller").not.toMatchObject({ value: { held: true } });
 
-    const keys = lease.mode === "shared" ? [this.prefix + name, HOLDERS + this.prefix + name] : [this.prefix + name];
+    const keys =
+      lease.mode === "shared" ? [this.prefix + name, HOLDERS_PREFIX + this.prefix + name] : [this.prefix + name];
     for (const key of keys) expect(await this.redis.pttl(key), `the TTL of ${key}`).toBeGreaterThan(lease.remaining());
   }
 
@@ -85,7 +86,7 @@ export class Run {
     await Promise.all(this.#opened.splice(0).map((locks) => locks.close()));
 
     const lockKeys = ["a", "b"].flatMap((name) => ["", ...SUFFIXES].map((suffix) => this.prefix + name + suffix));
-    const keys = lockKeys.flatMap((key) => ["", ...AUXILIARY].map((auxiliary) => auxiliary + key));
+    const keys = lockKeys.flatMap((key) => ["", ...AUXILIARY_PREFIXES].map((auxiliary) => auxiliary + key));
     const ttls = await Promise.all(keys.map((key) => this.redis.pttl(key)));
     await this.redis.del(`${this.prefix}counter`, ...keys);
     return keys.filter((_, index) => ttls[index] === -1);

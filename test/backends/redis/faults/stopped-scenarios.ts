@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import type { Lease, Locks, LocksOptions } from "../../../../src/index.ts";
 import { MAX_LISTED } from "../../../../src/protocol/formats.ts";
-import { HOLDERS, RECORD, RESULT } from "../../../../src/protocol/keys.ts";
+import { HOLDERS_PREFIX, RECORD_PREFIX, RESULT_PREFIX } from "../../../../src/protocol/keys.ts";
 import { RESERVED } from "../../../../src/protocol/token.ts";
 import { deleteResult, singleFlight } from "../../../../src/single-flight.ts";
 import { outcome } from "../../../support/outcome.ts";
@@ -100,7 +100,7 @@ async function keepForMinHold(run: Run, options: LocksOptions): Promise<void> {
   const { held, kept } = await run.locks().query("a");
   expect(held || kept).toBe(true);
   // The lock key alone does not keep a permit.
-  if (options.limit) expect(await run.redis.zcount(`${HOLDERS}${run.prefix}a`, Date.now(), "+inf")).toBe(1);
+  if (options.limit) expect(await run.redis.zcount(`${HOLDERS_PREFIX}${run.prefix}a`, Date.now(), "+inf")).toBe(1);
 }
 
 /** A single attempt is not repeated, so only its cleanup follows a stop. */
@@ -124,7 +124,7 @@ async function computeOnce(first: Locks, second: Locks): Promise<void> {
 /** A caller gives up while its request is in transit, and its cleanup overtakes that request. */
 export async function arriveAfterCleanup(run: Run): Promise<void> {
   const controller = new AbortController();
-  const isCleanedUp = async () => (await run.redis.exists(`${RECORD}${run.prefix}a`)) === 1;
+  const isCleanedUp = async () => (await run.redis.exists(`${RECORD_PREFIX}${run.prefix}a`)) === 1;
   const executed = run.server.delayNextRequest(async () => {
     controller.abort();
     await until(isCleanedUp, "the token was not released");
@@ -185,7 +185,7 @@ export const SCENARIOS: Record<string, Scenario> = {
 
   async "the deletion of a stored failure"(run) {
     const options = { ...KEEP, onFailure: "fail" } as const;
-    const readStored = () => run.redis.get(`${RESULT}${run.prefix}a`);
+    const readStored = () => run.redis.get(`${RESULT_PREFIX}${run.prefix}a`);
     await outcome(singleFlight(run.locks(), "a", options, () => Promise.reject(new Error("failed"))));
 
     expect(await singleFlight(run.locks(), "a", options, readStored), "the stored failure").toBeNull();
@@ -310,7 +310,7 @@ export const SCENARIOS: Record<string, Scenario> = {
 
 /** This scenario has too many writes to stop after each of them. */
 export async function replaceManyLostHolders(run: Run): Promise<void> {
-  const key = `${HOLDERS}${run.prefix}a`;
+  const key = `${HOLDERS_PREFIX}${run.prefix}a`;
   const expiry = Date.now() + 300_000;
   const holders = Array.from({ length: MAX_LISTED + 1 }, (_, index) => [expiry, `t${index}:*`]);
   await run.redis.zadd(key, ...holders.flat());

@@ -2,7 +2,7 @@
 import type { Redis } from "ioredis";
 import { type Fetch, upstash } from "../../../../adapters/upstash.ts";
 import type { Transport } from "../../../../src/index.ts";
-import { NAMES, SCRIPTS } from "../../../../src/protocol/all.ts";
+import { NAME_BY_SOURCE, SCRIPTS } from "../../../../src/protocol/all.ts";
 
 const STOPPED = "execution timed out";
 const WRITE = /'(SET|DEL|PEXPIRE|ZADD|ZREM|ZREMRANGEBYSCORE|PUBLISH)'/;
@@ -104,7 +104,10 @@ export class StoppingUpstash {
       const [, lineIndex] = new RegExp(`${STOPPED} at (\\d+)`).exec(message) ?? [];
       if (!lineIndex) return [400, { error: message }];
 
-      this.stops.push({ script: NAMES.get(script) as string, line: WRITING_LINES[Number(lineIndex)] as string });
+      this.stops.push({
+        script: NAME_BY_SOURCE.get(script) as string,
+        line: WRITING_LINES[Number(lineIndex)] as string,
+      });
       await this.onStop?.();
       return [400, { error: `ERR Error running script: ${STOPPED}` }];
     }

@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ConfirmingConnection, type Dedicated } from "../../../../adapters/redis/confirming-connection.ts";
+import { ConfirmingConnection, type DedicatedConnection } from "../../../../adapters/redis/confirming-connection.ts";
 import { outcome } from "../../../support/outcome.ts";
 
 const HELLO = { id: 1, mode: "standalone", role: "master" };
 
 /** A connection that stops responding after a request for "stall", and fails its pending commands when it is closed. */
-function connection(): Dedicated & { isOpen: boolean } {
+function connection(): DedicatedConnection & { isOpen: boolean } {
   const pending: ((error: Error) => void)[] = [];
   return {
     isOpen: true,

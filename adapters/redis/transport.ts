@@ -1,6 +1,12 @@
 import type { Transport } from "../../src/api/transport.ts";
-import { readRefusal, unconnected } from "./errors.ts";
-import { isReleaseScript, OpenRequests, overtaken, type TokenRequests, withoutResend } from "./open-requests.ts";
+import { clusterNotReadyError, translateClientError } from "./errors.ts";
+import {
+  isReleaseScript,
+  OpenRequests,
+  overtakenByReleaseError,
+  preventResendIfOvertaken,
+  type TokenRequests,
+} from "./open-requests.ts";
 
 /**
  * Sends one command. `key` is the command's first key, for clients that route by key. A function that delays the command
@@ -40,7 +46,7 @@ async function hashInBackground(script: string): Promise<void> {
  * first, and then uses EVALSHA for as long as the server has it. Pass `openRequests` if a token's release can take
  * another path than its other requests.
  */
-export function scripted(
+export function createRedisTransport(
   client: object,
   send: SendCommand,
   openRequests: OpenRequests = new OpenRequests(),
@@ -60,7 +66,7 @@ export function scripted(
       try {
         return await send(["SET", key, token, "NX", "PX", String(px)], key, timeout, requests);
       } catch (error) {
-        throw withoutResend(readRefusal(error), requests);
+        throw preventResendIfOvertaken(translateClientError(error), requests);
       } finally {
         openRequests.end(requests);
       }
@@ -83,11 +89,11 @@ export function scripted(
           sentScripts.delete(script);
         }
 
-        if (requests?.isOvertaken) throw overtaken();
+        if (requests?.isOvertaken) throw overtakenByReleaseError();
         onSourceSent(script);
         return await send(["EVAL", script, ...rest], keys[0], timeout, requests);
       } catch (error) {
-        throw withoutResend(readRefusal(error), requests);
+        throw preventResendIfOvertaken(translateClientError(error), requests);
       } finally {
         if (requests) openRequests.end(requests);
       }
@@ -98,6 +104,6 @@ export function scripted(
 /**
  * Returns the transports for a cluster's primaries. An unconnected client knows none, so it gets one that always fails.
  */
-export function primaries(known: Transport[]): Transport[] {
-  return known.length ? known : [scripted({}, () => Promise.reject(unconnected()))];
+export function primariesOrPlaceholder(primaries: Transport[]): Transport[] {
+  return primaries.length ? primaries : [createRedisTransport({}, () => Promise.reject(clusterNotReadyError()))];
 }

@@ -2,7 +2,7 @@ import type { LostReason } from "../../api/errors.ts";
 import { LockLostError } from "../../api/errors.ts";
 import type { Signal } from "../../api/signal.ts";
 
-const EXPLAINED: Record<LostReason, string> = {
+const EXPLANATIONS: Record<LostReason, string> = {
   expired: 'it expired. Increase "ttl", enable "renew", or avoid blocking the event loop',
   unreachable: "it expired because it could not be renewed",
   deleted: "its key disappeared. Check for eviction, a failover, a DEL or a dropped lock table",
@@ -21,14 +21,14 @@ interface Details {
 
 /** Creates the error for a lease that has ended. */
 export function lostError(lockName: string, reason: LostReason, { result, why, cause }: Details = {}): LockLostError {
-  const text = `Lost lock ${JSON.stringify(lockName)}: ${why ?? EXPLAINED[reason]}.`;
+  const text = `Lost lock ${JSON.stringify(lockName)}: ${why ?? EXPLANATIONS[reason]}.`;
   const error = new LockLostError(text, { lockName, reason, ...(!!cause && { cause }) });
   // The result may be a secret, and loggers print an error's enumerable properties.
   return Object.defineProperty(error, "result", { value: result, writable: true, configurable: true });
 }
 
 /** Creates the error for a callback that returned `result` although its lock was lost. */
-export function lostWithResult({ lockName, reason, cause }: LockLostError, result: unknown): LockLostError {
+export function lostErrorWithResult({ lockName, reason, cause }: LockLostError, result: unknown): LockLostError {
   return lostError(lockName as string, reason, { result, cause });
 }
 
@@ -36,7 +36,7 @@ export function lostWithResult({ lockName, reason, cause }: LockLostError, resul
  * Returns the reason of a lease's signal if `thrown` is a copy of it, and otherwise `thrown`. workerd rejects an aborted
  * `fetch` with a copy, and for older compatibility dates it moves the name into the message.
  */
-export function originalOf(thrown: unknown, signal: Signal): unknown {
+export function restoreAbortReason(thrown: unknown, signal: Signal): unknown {
   if (!signal.aborted) return thrown;
 
   const reason = signal.reason as Error;

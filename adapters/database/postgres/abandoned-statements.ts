@@ -1,8 +1,8 @@
 import { AdapterError } from "../../../src/backend/adapter-error.ts";
-import { isDropped } from "../../support/dropped.ts";
+import { isDroppedConnection } from "../../support/dropped-connection.ts";
 import { codeOf } from "../errors.ts";
-import { atMost, type Query } from "../query.ts";
-import { parseColumns, parseRows } from "../results.ts";
+import { limitConcurrency, type Query } from "../query.ts";
+import { parseRows, pickColumns } from "../results.ts";
 
 /** A statement that got no response, so PostgreSQL may still be running it. Times are from `performance.now()`. */
 interface Statement {
@@ -14,7 +14,7 @@ interface Statement {
 }
 
 /** Leaves out sessions that wait for their client, because they can outlive a broken connection for hours. */
-const RUNNING = `SELECT query AS text, (extract(epoch FROM now() - query_start) * 1000)::text AS age,
+const SELECT_RUNNING = `SELECT query AS text, (extract(epoch FROM now() - query_start) * 1000)::text AS age,
   coalesce(wait_event, 'CPU') AS event
 FROM pg_stat_activity
 WHERE datname = current_database() AND state = 'active' AND wait_event_type IS DISTINCT FROM 'Client'`;
@@ -23,22 +23,22 @@ WHERE datname = current_database() AND state = 'active' AND wait_event_type IS D
 const OPENING_LENGTH = 80;
 
 /** How far the server's clock may drift from ours during a statement, in milliseconds. */
-const DRIFT = 1000;
+const MAX_CLOCK_DRIFT = 1000;
 
 /** A connection that drops sooner than this, in milliseconds, was already dead. Later, a proxy may have given up. */
 const DEAD_WITHIN = 1000;
 
 /** The SQLSTATE with which a statement ends. Poolers use class 08 when they give up on one. */
-const ENDED = /^(?!08)\d\w{4}$/;
+const FINAL_SQLSTATE = /^(?!08)\d\w{4}$/;
 
 /** The SQLSTATE classes of a server that does not show `pg_stat_activity`. */
-const HIDDEN = /^(42|0A)/;
+const ACTIVITY_HIDDEN_SQLSTATE = /^(42|0A)/;
 
 /** Whether the server may still be running a statement that failed after `elapsed` milliseconds. */
 function mayStillRun(error: unknown, elapsed: number): boolean {
-  if (ENDED.test(codeOf(error))) return false;
+  if (FINAL_SQLSTATE.test(codeOf(error))) return false;
   // A dead connection delivered nothing, and the same statement from a concurrent call would be mistaken for this one.
-  if (isDropped(error)) return elapsed >= DEAD_WITHIN;
+  if (isDroppedConnection(error)) return elapsed >= DEAD_WITHIN;
   return true;
 }
 
@@ -56,7 +56,7 @@ export class AbandonedStatements {
 
   constructor(send: Query, connections: number) {
     this.#send = send;
-    this.query = atMost(connections, (text, values) => this.#run(text, values));
+    this.query = limitConcurrency(connections, (text, values) => this.#run(text, values));
   }
 
   async #run(text: string, values: string[]): Promise<unknown> {
@@ -80,13 +80,13 @@ export class AbandonedStatements {
   async #forgetFinished(): Promise<void> {
     const statements = [...this.#statements.keys()];
     const askedAt = performance.now();
-    const rows = await this.#send(RUNNING, []).catch((error) =>
-      HIDDEN.test(codeOf(error)) ? [] : Promise.reject(error),
+    const rows = await this.#send(SELECT_RUNNING, []).catch((error) =>
+      ACTIVITY_HIDDEN_SQLSTATE.test(codeOf(error)) ? [] : Promise.reject(error),
     );
-    const sessions = parseRows(rows).map((row) => parseColumns(row, "text", "age", "event").map(String));
+    const sessions = parseRows(rows).map((row) => pickColumns(row, "text", "age", "event").map(String));
 
     for (const statement of statements) {
-      const [youngest, oldest] = [askedAt - statement.failedAt, performance.now() - statement.sentAt + DRIFT];
+      const [youngest, oldest] = [askedAt - statement.failedAt, performance.now() - statement.sentAt + MAX_CLOCK_DRIFT];
       const opening = statement.text.slice(0, OPENING_LENGTH);
       const [, , event] =
         sessions.find(([text = "", age]) => {

@@ -1,5 +1,5 @@
 /** The longest delay before the first reconnect, in milliseconds. It doubles with each attempt, up to `MAX_PAUSE`. */
-const PAUSE = 250;
+const FIRST_PAUSE = 250;
 const MAX_PAUSE = 30_000;
 
 /**
@@ -15,7 +15,10 @@ export type OpenStream = (
  * Subscribes over a connection of its own, and resolves to a function that unsubscribes. Rejects if the first connection
  * fails. When a later one drops, this reconnects and emits an empty message to signal that messages may have been lost.
  */
-export async function reconnecting(onMessage: (message: string) => void, connect: OpenStream): Promise<() => void> {
+export async function subscribeWithReconnect(
+  onMessage: (message: string) => void,
+  connect: OpenStream,
+): Promise<() => void> {
   let isStopped = false;
   /** Closes the connection or ends the pause. */
   let interrupt = () => {};
@@ -32,7 +35,7 @@ export async function reconnecting(onMessage: (message: string) => void, connect
 
   function pause(failures: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = setTimeout(resolve, Math.min(PAUSE * 2 ** failures, MAX_PAUSE) * (1 - Math.random() / 2));
+      const timer = setTimeout(resolve, Math.min(FIRST_PAUSE * 2 ** failures, MAX_PAUSE) * (1 - Math.random() / 2));
       interrupt = () => resolve(clearTimeout(timer));
     });
   }

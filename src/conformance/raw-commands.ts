@@ -10,7 +10,7 @@ const COMPARE_AND_DELETE =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
 
 /** Inspects the backend directly, bypassing the library. */
-export function raw(scenario: Scenario, commands: Commands): void {
+export function testWithRawCommands(scenario: Scenario, commands: Commands): void {
   scenario("the key is the prefix plus the name, and its value is the token", async ({ locks, prefix }) => {
     for (const fence of [true, false]) {
       const lease = await locks.acquire("a", { fence, owner: "me" });

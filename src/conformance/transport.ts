@@ -8,7 +8,7 @@ const put = (transport: Transport, key: string, px: number, value = "somebody") 
   transport.set(key, value, { nx: true, px });
 
 /** Tests the transport's methods in isolation. A failure here usually explains failures in the other groups. */
-export function port(scenario: Scenario): void {
+export function testTransport(scenario: Scenario): void {
   scenario(
     'set returns "OK" for a new key and null for an existing one',
     async ({ transport, other, prefix, locks }) => {

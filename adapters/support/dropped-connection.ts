@@ -1,6 +1,6 @@
 // Recognizes a connection that was open and then dropped, and a restart that the service announces. Each pattern is
 // anchored, because a server's own error can quote a network error.
-import { clientAdvice } from "../../src/backend/permanent.ts";
+import { clientAdvice } from "../../src/backend/client-errors.ts";
 
 /** The codes of Node.js, undici, Bun, postgres.js and mysql2, then those with which a server ends a session. */
 const CODES =
@@ -21,13 +21,13 @@ const MESSAGES: readonly RegExp[] = [
 ];
 
 /** From workerd and `fetch` wrappers, which give no cause, and so do not tell a dropped connection from a refused one. */
-const UNEXPLAINED = /^(Network connection lost|fetch failed)/;
+const MESSAGE_WITHOUT_CAUSE = /^(Network connection lost|fetch failed)/;
 
 /** MongoDB keeps its connections open during an election, and fails their commands with these codes instead. */
 const ELECTION_CODES: readonly number[] = [91, 134, 189, 10107, 11600, 11602, 13435, 13436];
 
 /** Whether this error or one of its causes reports a dropped connection. */
-export function isDropped(error: unknown, depth = 3): boolean {
+export function isDroppedConnection(error: unknown, depth = 3): boolean {
   // Neon's driver has `sourceError` instead of `cause`.
   const { name, code, message, sourceError, cause = sourceError } = Object(error);
   if (typeof code === "string" && CODES.test(code)) return true;
@@ -39,6 +39,6 @@ export function isDropped(error: unknown, depth = 3): boolean {
   if (name === "TypeError") return !clientAdvice(error);
   if (MESSAGES.some((pattern) => pattern.test(message))) return true;
 
-  if (!cause) return UNEXPLAINED.test(message);
-  return depth > 0 && isDropped(cause, depth - 1);
+  if (!cause) return MESSAGE_WITHOUT_CAUSE.test(message);
+  return depth > 0 && isDroppedConnection(cause, depth - 1);
 }

@@ -4,26 +4,26 @@ import { stateOf } from "../../../../src/core/hold/lease-state.ts";
 import { USE_ONE_VERSION } from "../../../../src/core/internals-revision.ts";
 import { rejectOption } from "../../../../src/core/validation.ts";
 import { limitOf } from "../../../../src/protocol/token.ts";
-import type { Guarded } from "../../dialect.ts";
+import type { GuardedLease } from "../../dialect.ts";
 import { rowKeyOf } from "../../row-key.ts";
 
 /** Reads what a guard needs from a lease, or throws if it cannot be guarded. SQLite's guard uses this too. */
-export function guardedBy(lease: SharedLease): Guarded {
-  const leased = stateOf(lease);
+export function toGuardedLease(lease: SharedLease): GuardedLease {
+  const state = stateOf(lease);
   if (typeof lease?.release !== "function") rejectOption("lease", lease, "a lease from request, acquire or restore");
-  if (!leased) {
+  if (!state) {
     throw new LockOptionsError(`This lease was created by an incompatible version of holdfast. ${USE_ONE_VERSION}`);
   }
 
   // The other backends of the quorum can grant the lock without this one.
-  if (leased.isOfQuorum) {
+  if (state.isOfQuorum) {
     throw new LockOptionsError("A quorum lease cannot be guarded. Acquire the lock in this database alone.", {
       lockName: lease.name,
     });
   }
 
   // All holders share one fencing token, so a stale holder would pass even after its permit went to another.
-  const limit = limitOf(leased.token);
+  const limit = limitOf(state.token);
   if (limit > 1 && limit < Infinity) {
     throw new LockOptionsError(
       'A lease with a "limit" cannot be guarded. Acquire the lock exclusively, or with mode: "shared" and no limit.',
@@ -32,6 +32,6 @@ export function guardedBy(lease: SharedLease): Guarded {
   }
 
   const { name, names = [name], fence } = lease;
-  const prefix = leased.keys.lock.slice(0, -leased.keys.name.length);
-  return { keys: names.map((each) => rowKeyOf(prefix + each)).sort(), name, names, fence, ttl: leased.ttl };
+  const prefix = state.keys.lock.slice(0, -state.keys.name.length);
+  return { keys: names.map((each) => rowKeyOf(prefix + each)).sort(), name, names, fence, ttl: state.ttl };
 }

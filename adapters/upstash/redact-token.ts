@@ -4,7 +4,7 @@ import { classifyRedis } from "../../src/backend/redis-errors.ts";
 const MIN_RANDOM_LENGTH = 12;
 
 /** Removes the REST token from text in which a server or a custom `fetch` may have echoed it. */
-export function withoutToken(text: string, token: string): string {
+export function redactToken(text: string, token: string): string {
   if (token === "") return text;
 
   const spellings = [token, encodeURIComponent(token)].map((spelling) => spelling.replace(/\W/g, "\\$&")).join("|");
