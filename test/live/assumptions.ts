@@ -1,6 +1,7 @@
 // What the Upstash adapter assumes. It falls back silently if one is false, so the conformance suite passes anyway.
 import assert from "node:assert/strict";
-import { createRestSender, type UpstashOptions } from "../../adapters/upstash/rest.ts";
+import type { UpstashOptions } from "../../adapters/upstash/options.ts";
+import { createRestSender } from "../../adapters/upstash/rest.ts";
 import { subscribe } from "../../adapters/upstash-subscribe.ts";
 import { SCAN } from "../../src/protocol/lock-scripts.ts";
 import { until } from "../support/until.ts";

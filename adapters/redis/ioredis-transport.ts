@@ -1,0 +1,83 @@
+// Sends the commands of the ioredis adapter.
+
+import type { Transport } from "../../src/api/transport.ts";
+import { Backlog } from "./backlog.ts";
+import { clientClosedError } from "./errors.ts";
+import {
+  type ConnectionState,
+  connectionOptionsOf,
+  type IoredisClient,
+  type IoredisCluster,
+  isCluster,
+} from "./ioredis-client.ts";
+import { openDedicatedConnection } from "./ioredis-connections.ts";
+import { withReplicas } from "./replicas.ts";
+import { createWriteBatcher, type HasSocket } from "./write-batcher.ts";
+
+/** ioredis lowercases every command name to look it up, which is faster if the name is already lowercase. */
+const LOWERCASE_COMMANDS: Record<string, string> = { SET: "set", EVAL: "eval", EVALSHA: "evalsha" };
+
+/** Sends over the client's own connection. transport.ts builds the commands. */
+export function createClientTransport(client: IoredisClient & HasSocket): Transport {
+  const batchNextWrite = createWriteBatcher(client);
+  function send(args: string[]): Promise<unknown> {
+    if (client.status === "end") return Promise.reject(clientClosedError());
+
+    args[0] = LOWERCASE_COMMANDS[args[0] as string] as string;
+    batchNextWrite();
+    const command = args as [string];
+    if (isCluster(client) && client.options?.enableAutoPipelining) return callInOwnPipeline(client, command);
+    return client.call(...command);
+  }
+  return backlogOf(client).transport(send);
+}
+
+/** Before ioredis 5.11, auto-pipelining on a cluster mistakes a script's hash for a key and picks the wrong node. */
+async function callInOwnPipeline(cluster: IoredisCluster, command: [string]): Promise<unknown> {
+  const pipeline = cluster.pipeline();
+  pipeline.call(...command);
+
+  const results = await pipeline.exec();
+  const [error, reply] = results?.[0] ?? [new Error("the cluster did not respond")];
+  if (error) throw error;
+  return reply;
+}
+
+/** Sends writes over a second connection, on which it waits for the replicas. */
+export function createConfirmingTransport(
+  client: IoredisClient & ConnectionState,
+  replicas: number | "all",
+): Transport {
+  return withReplicas(createClientTransport(client), replicas, {
+    client,
+    isClosed: () => client.status === "end",
+    send: (args) => client.call(...(args as [string])),
+    configuredDatabase: connectionOptionsOf(client).db,
+    getRecordedDatabase: () => client.condition?.select,
+    connect: (ended) => openDedicatedConnection(client, ended),
+  });
+}
+
+interface Emitter {
+  on?(event: "ready" | "close", listener: () => void): unknown;
+  off?(event: "ready" | "close", listener: () => void): unknown;
+}
+
+/** The commands that are held back while this client connects. */
+export function backlogOf(client: IoredisClient & HasSocket & Emitter): Backlog {
+  return Backlog.of(client, {
+    isConnecting: () => !!client.status && client.status !== "ready" && client.status !== "end",
+    commandTimeout: connectionOptionsOf(client).commandTimeout,
+    failsWholeQueue: (error) => Object(error).name === "MaxRetriesPerRequestError",
+    watch(onReady, onError) {
+      // Reads the error from the socket, because an `error` listener would stop ioredis from logging unhandled errors.
+      const onClose = () => onError(client.stream?.errored);
+      client.on?.("ready", onReady);
+      client.on?.("close", onClose);
+      return () => {
+        client.off?.("ready", onReady);
+        client.off?.("close", onClose);
+      };
+    },
+  });
+}

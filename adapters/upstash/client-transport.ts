@@ -1,0 +1,75 @@
+// The transport for `upstash(client)`, which sends its commands through `@upstash/redis`.
+
+import type { Transport } from "../../src/api/transport.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
+import { nonce } from "../support/cache-busting.ts";
+import { withDeleteIf } from "../support/delete-if.ts";
+import { withResend } from "../support/resend.ts";
+import { isConnectionError } from "./connection-errors.ts";
+import { withKeyLocking } from "./key-locking.ts";
+import { DROP_NONCE } from "./script-prefixes.ts";
+
+/** The members of an `@upstash/redis` client that the adapter uses. */
+export interface UpstashClient {
+  /** Sends `SET key value NX PX px`, where `px` is in milliseconds. */
+  set(key: string, value: string, options: { nx: true; px: number }): Promise<unknown>;
+  /** Sends `EVAL script keys.length ...keys ...args`. */
+  eval(script: string, keys: string[], args: string[]): Promise<unknown>;
+  /** @deprecated Never called, because in versions 1.33 to 1.35 it executes the application's pipeline. */
+  exec?(command: [name: string, ...args: string[]]): Promise<unknown>;
+}
+
+const OTHER_CLIENTS_METHODS = ["sendCommand", "customCommand", "send"];
+
+/** Also true for a mock or another library's client, so that `checkClient` can say what is wrong with it. */
+export function looksLikeClient(argument: object): argument is UpstashClient {
+  const client = argument as Partial<UpstashClient> | undefined;
+  if (typeof client?.set !== "function") return false;
+  return typeof client.eval === "function" || !("url" in client);
+}
+
+export function createClientTransport(client: UpstashClient): Transport {
+  checkClient(client);
+
+  // The client would pass a timeout on to Redis as another argument.
+  const baseTransport: Transport = {
+    set: (key, value, options) => client.set(key, value, options).then(undefined, explainPipelineError),
+    eval: (script, keys, args) => client.eval(script, keys, args).then(undefined, explainPipelineError),
+  };
+
+  // The client tries to parse each string of a response as JSON, which is slow when it fails. `deleteIf` returns a number.
+  const transport = withDeleteIf(withNonce(withKeyLocking(baseTransport)));
+  return withResend(transport, { shouldResend: isConnectionError });
+}
+
+function checkClient(client: UpstashClient): void {
+  if (typeof client.eval !== "function") {
+    throw new TypeError('upstash(): this client has no eval(). If it is a mock, use memory() from "holdfast/memory".');
+  }
+
+  // Other clients have `set` and `eval` with different signatures. node-redis would ignore `nx` and grant the lock to
+  // every caller.
+  if (OTHER_CLIENTS_METHODS.some((method) => method in client)) {
+    throw new TypeError("upstash() expects { url, token } or an @upstash/redis client.");
+  }
+}
+
+/**
+ * The client takes no headers per request, so an extra argument keeps a script from being answered by a framework's
+ * cache. `set` is unique already, because it contains a new token.
+ */
+function withNonce(transport: Transport): Transport {
+  return {
+    ...transport,
+    eval: (script, keys, args) => transport.eval(DROP_NONCE + script, keys, [...args, nonce()]),
+  };
+}
+
+/** Upstash reports its rate limit with HTTP 200. The client then expects a pipeline's results, and discards the error. */
+function explainPipelineError(error: unknown): never {
+  if (!/\.map is not a function/.test(Object(error).message)) throw error;
+  throw new AdapterError("the response had an error instead of results, as it does under a rate limit", {
+    kind: "rate-limited",
+    hint: "Send fewer requests. To see the error, use upstash({ url, token }) instead of the client",
+  });
+}
