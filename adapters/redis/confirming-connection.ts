@@ -20,8 +20,8 @@ export interface DedicatedConnection {
 export interface ConnectionSource extends DatabaseSource {
   client: object;
   isClosed(): boolean;
-  /** `ended` may be called more than once. */
-  connect(ended: (error?: unknown) => void): DedicatedConnection;
+  /** `onEnded` may be called more than once. */
+  connect(onEnded: (error?: unknown) => void): DedicatedConnection;
 }
 
 interface Emitter {
@@ -112,17 +112,17 @@ export class ConfirmingConnection {
     });
 
     const [result] = await Promise.all([tally.catch(() => undefined), ...settled]);
-    return !isDemoted && !!result && result.confirmed >= maxRequiredReplicas(batch, result.all);
+    return !isDemoted && !!result && result.confirmed >= maxRequiredReplicas(batch, result.requiredForAll);
   }
 
   async #confirm(send: SendOnConnection, batch: Request[]): Promise<Tally> {
     const wanted = maxRequiredReplicas(batch, this.#requiredForAll);
     if (!batch.some(({ replicas }) => replicas === "all")) {
-      return { confirmed: wanted && (await waitForReplicas(send, this.#id, wanted)), all: 0 };
+      return { confirmed: wanted && (await waitForReplicas(send, this.#id, wanted)), requiredForAll: 0 };
     }
 
     const tally = await waitForAllReplicas(send, this.#id, wanted);
-    this.#requiredForAll = tally.all;
+    this.#requiredForAll = tally.requiredForAll;
     return tally;
   }
 
@@ -158,8 +158,8 @@ function maxRequiredReplicas(batch: Request[], all: number): number {
   return batch.reduce((most, { replicas }) => Math.max(most, replicas === "all" ? all : replicas), 0);
 }
 
-function assertConfirmed(replicas: Replicas, { confirmed, all, hint }: Tally): void {
-  const required = replicas === "all" ? all : replicas;
+function assertConfirmed(replicas: Replicas, { confirmed, requiredForAll, hint }: Tally): void {
+  const required = replicas === "all" ? requiredForAll : replicas;
   if (confirmed >= required) return;
   throw tooFewReplicasError(confirmed, required, replicas === "all" ? hint : undefined);
 }

@@ -54,7 +54,7 @@ export function createConfirmingTransport(
     send: (args) => client.call(...(args as [string])),
     configuredDatabase: connectionOptionsOf(client).db,
     getRecordedDatabase: () => client.condition?.select,
-    connect: (ended) => openDedicatedConnection(client, ended),
+    connect: (onEnded) => openDedicatedConnection(client, onEnded),
   });
 }
 

@@ -33,11 +33,11 @@ const NO_ECHO = "LISTEN receives no notifications on this connection";
 const HINT = "Behind a transaction pooler, pass { wakeups: false } or connect the locks directly to PostgreSQL";
 
 export function createPgWakeups(pool: PoolWithClientClass, send: SendQuery): Wakeups {
-  return createEchoTestedWakeups(pool, send, ({ message, ended }) => {
+  return createEchoTestedWakeups(pool, send, ({ onMessage, onEnded }) => {
     const connection = new pool.Client(pool.options);
-    connection.on("notification", ({ channel, payload }) => message(channel, payload));
-    connection.on("error", ended);
-    connection.on("end", () => ended(new Error("the connection was closed")));
+    connection.on("notification", ({ channel, payload }) => onMessage(channel, payload));
+    connection.on("error", onEnded);
+    connection.on("end", () => onEnded(new Error("the connection was closed")));
 
     let last = connection.connect().then(() => connection.unref?.()) as Promise<unknown>;
     // pg expects one statement at a time on a connection.
@@ -56,7 +56,7 @@ export function createPgWakeups(pool: PoolWithClientClass, send: SendQuery): Wak
 }
 
 export function createPostgresJsWakeups(sql: ListenClient, send: SendQuery): Wakeups {
-  return createEchoTestedWakeups(sql, send, ({ message }) => {
+  return createEchoTestedWakeups(sql, send, ({ onMessage }) => {
     const channels = new Map<string, ReturnType<ListenClient["listen"]>>();
 
     async function unsubscribe(channel: string): Promise<void> {
@@ -71,11 +71,11 @@ export function createPostgresJsWakeups(sql: ListenClient, send: SendQuery): Wak
         let hasConnected = false;
         function onListen(): void {
           // After a reconnect, an empty message signals that notifications may have been lost.
-          if (hasConnected) message(channel, "");
+          if (hasConnected) onMessage(channel, "");
           hasConnected = true;
         }
 
-        const listening = sql.listen(channel, (text) => message(channel, text), onListen);
+        const listening = sql.listen(channel, (text) => onMessage(channel, text), onListen);
         channels.set(channel, listening);
         return listening;
       },
@@ -91,7 +91,7 @@ export function createPostgresJsWakeups(sql: ListenClient, send: SendQuery): Wak
  */
 function createEchoTestedWakeups(client: object, send: SendQuery, connect: CreateSubscriber): Wakeups {
   let pollUntil = 0;
-  const open: CreateSubscriber = ({ message, ended }) => {
+  const open: CreateSubscriber = ({ onMessage, onEnded }) => {
     if (Date.now() < pollUntil) throw new Error(NO_ECHO);
 
     let onEcho = () => {};
@@ -99,9 +99,9 @@ function createEchoTestedWakeups(client: object, send: SendQuery, connect: Creat
       onEcho = resolve;
     });
     const subscriber = connect({
-      ended,
-      message(channel, text) {
-        if (channel !== ECHO_CHANNEL) message(channel, text);
+      onEnded,
+      onMessage(channel, text) {
+        if (channel !== ECHO_CHANNEL) onMessage(channel, text);
         else if (text) onEcho();
       },
     });

@@ -37,7 +37,7 @@ const LIMIT_IDLE_TIME = `FOREACH setting IN ARRAY ARRAY['idle_in_transaction_ses
   END LOOP;`;
 
 export function buildGuardSql(target: PgTable): Pick<Dialect, "guard"> & BlockerSql {
-  const { name, table } = target;
+  const { name, quotedName: table } = target;
   const rows = `FROM ${table} WHERE key = ANY (keys)`;
 
   // Above read committed the snapshot may predate the last grant. FOR SHARE then fails with 40001, and the exception
