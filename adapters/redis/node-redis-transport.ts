@@ -1,0 +1,107 @@
+// Sends the commands of the node-redis adapter.
+
+import type { Transport } from "../../src/api/transport.ts";
+import { AdapterError } from "../../src/backend/adapter-error.ts";
+import { Backlog } from "./backlog.ts";
+import { clientClosedError } from "./errors.ts";
+import {
+  type AnyNodeRedisClient,
+  isCluster,
+  isSentinel,
+  type NodeRedisClient,
+  type NodeRedisCluster,
+  type NodeRedisSentinel,
+  STRING_REPLIES,
+} from "./node-redis-client.ts";
+import { openDedicatedConnection } from "./node-redis-connections.ts";
+import { withReplicas } from "./replicas.ts";
+import { routingKey } from "./slot.ts";
+import { createRedisTransport, primariesOrPlaceholder, type SendCommand } from "./transport.ts";
+
+/** Sends over the client's own connections. transport.ts builds the commands. */
+export function createClientTransport(client: AnyNodeRedisClient): Transport {
+  if (isCluster(client)) return createClusterTransport(client);
+  return backlogOf(client).transport(withClosedCheck(client, senderOf(client)));
+}
+
+function senderOf(client: NodeRedisClient | NodeRedisSentinel): (args: string[]) => Promise<unknown> {
+  return isSentinel(client)
+    ? (args) => client.sendCommand(false, args, STRING_REPLIES)
+    : (args) => client.sendCommand(args, STRING_REPLIES);
+}
+
+function createClusterTransport(cluster: NodeRedisCluster): Transport {
+  const send = async (args: string[], key: string | undefined) => {
+    try {
+      return await cluster.sendCommand(key === undefined ? undefined : routingKey(key), false, args, STRING_REPLIES);
+    } catch (error) {
+      // The client gives up on redirections while the nodes disagree about a slot, as they do during a failover.
+      const { message } = Object(error);
+      if (/^(MOVED|ASK) /.test(message)) {
+        throw new AdapterError(`too many redirections: ${message}`, { hint: "Try again later" });
+      }
+      // The client throws a `TypeError` while it does not know which node owns the slot.
+      throw Object(error).name === "TypeError" ? new AdapterError(message) : error;
+    }
+  };
+
+  return {
+    ...createRedisTransport(cluster, withClosedCheck(cluster, send)),
+    nodes: () => {
+      const transports = cluster.masters.map((node) => {
+        // `nodeClient` returns a promise in version 4, and the client itself later. It connects on first use.
+        const getNodeClient = async () => cluster.nodeClient(node) as Promise<NodeRedisClient>;
+        return createRedisTransport(node, async (args) => (await getNodeClient()).sendCommand(args, STRING_REPLIES));
+      });
+      return primariesOrPlaceholder(transports);
+    },
+  };
+}
+
+/** Rejects commands while the client is closed, because some versions would fail with a misleading error. */
+function withClosedCheck(client: { isOpen?: boolean }, send: SendCommand): SendCommand {
+  return (args, key) => (client.isOpen === false ? Promise.reject(clientClosedError()) : send(args, key));
+}
+
+/** Sends writes over a second connection, on which it waits for the replicas. */
+export function createConfirmingTransport(
+  client: NodeRedisClient | NodeRedisSentinel,
+  replicas: number | "all",
+): Transport {
+  return withReplicas(createClientTransport(client), replicas, {
+    client,
+    isClosed: () => client.isOpen === false,
+    send: senderOf(client),
+    // node-redis keeps its record of `select()` private.
+    configuredDatabase: (client as { options?: { database?: number } }).options?.database,
+    connect: (onEnded) => openDedicatedConnection(client, onEnded),
+  });
+}
+
+/** The members with which a client reports the state of its connection. */
+interface Emitter {
+  constructor: {
+    /** This event of the client's `EventEmitter` observes errors without marking them as handled. */
+    errorMonitor: symbol;
+  };
+  isOpen: boolean;
+  /** A pool lacks it, and bounds its own queue. */
+  isReady?: boolean;
+  options?: { commandOptions?: { timeout?: number } };
+  on(event: "ready" | symbol, listener: (error: unknown) => void): Emitter;
+  off(event: "ready" | symbol, listener: (error: unknown) => void): Emitter;
+}
+
+/** The commands that are held back while this client connects. */
+export function backlogOf(client: object): Backlog {
+  const emitter = client as unknown as Emitter;
+  const { errorMonitor } = emitter.constructor;
+  return Backlog.of(client, {
+    isConnecting: () => !!errorMonitor && emitter.isOpen && emitter.isReady === false,
+    commandTimeout: emitter.options?.commandOptions?.timeout,
+    watch(onReady, onError) {
+      emitter.on("ready", onReady).on(errorMonitor, onError);
+      return () => emitter.off("ready", onReady).off(errorMonitor, onError);
+    },
+  });
+}
