@@ -1,0 +1,48 @@
+// What the clients share that run SQLite inside the process.
+import { setupError } from "../../support/errors.ts";
+import { type Client, type Connection, type Query, withEventLoopYield } from "../query.ts";
+import { sqlLiteral } from "./dialect.ts";
+
+export interface SyncDatabase extends Connection {
+  prepare(text: string): { all(...values: string[]): unknown; run(): unknown };
+  exec(script: string): unknown;
+  sync?(): unknown;
+}
+
+/** Runs several statements, without parameters or results. */
+export type Exec = (script: string) => Promise<unknown>;
+
+export const isRead = (text: string): boolean => text.startsWith("SELECT");
+export const embeddedClient = (query: Query): Client => ({
+  dialect: "sqlite",
+  query: withEventLoopYield(query),
+  sharesProcess: true,
+});
+
+export function prepareSync(db: SyncDatabase, text: string): ReturnType<SyncDatabase["prepare"]> {
+  const statement = db.prepare(text);
+  if (!(statement instanceof Promise)) return statement;
+  statement.catch(() => {});
+  throw setupError(
+    "this client prepares statements asynchronously",
+    "Use node:sqlite, better-sqlite3 or @libsql/client",
+  );
+}
+
+export const inlineParameters = (text: string, [...values]: string[]): string =>
+  text.replace(/\?/g, () => sqlLiteral(values.shift() as string));
+
+export async function writeByScript(exec: Exec, script: string): Promise<unknown[]> {
+  return (await execAndTestCondition(exec, script, "changes() > 0")) ? [{ outcome: "written" }] : [];
+}
+
+/** A script returns no rows, so it reports a false condition by overflowing. */
+export async function execAndTestCondition(exec: Exec, script: string, condition: string): Promise<boolean> {
+  try {
+    await exec(`${script}; SELECT abs((1 << 63) + (${condition}))`);
+    return true;
+  } catch (error) {
+    if (/integer overflow/.test(`${error}`)) return false;
+    throw error;
+  }
+}
