@@ -60,7 +60,7 @@ export function parseRow(row: unknown): Row & { isApplied: boolean } {
     version: parseInteger(version),
     reservedAt: parseInteger(revision),
     fence: parseInteger(fence),
-    lives: Number(Object(row).lives),
+    lives: Number((row as { lives?: unknown }).lives),
     state: parseState(state),
     isApplied: parseInteger(applied) === 1,
   };

@@ -19,6 +19,20 @@ export interface MongooseConnection {
   asPromise(): Promise<unknown>;
 }
 
+/** The members of a `Db` that the adapter reads. They are not in the public type, so that any database still matches it. */
+export interface DatabaseInternals {
+  client?: DriverClient;
+  /** Older drivers have no public `client`. */
+  s?: { client?: DriverClient };
+}
+
+interface DriverClient {
+  options?: { directConnection?: boolean; maxPoolSize?: number };
+}
+
+/** The fields that the adapter reads in the response to any command, or to `hello`. */
+type ServerResponse = { operationTime?: unknown; isWritablePrimary?: boolean } | undefined;
+
 /** How long a command may take, in milliseconds. The driver would wait on a silent connection for minutes. */
 export const TIMEOUT = 10_000;
 
@@ -59,7 +73,7 @@ export class Client {
     );
 
     // A standalone server sends no time. It can be converted to a replica set, and back.
-    const hasTime = !!Object(response).operationTime;
+    const hasTime = !!(response as ServerResponse)?.operationTime;
     if (hasTime) this.#isStandalone = false;
     else if (this.#hadTime) this.#isStandalone = undefined;
     this.#hadTime = hasTime;
@@ -77,10 +91,11 @@ export class Client {
   async #run(command: object): Promise<unknown> {
     const db = "asPromise" in this.#client ? await databaseOf(this.#client) : this.#client;
     // Over a direct connection, the driver ignores the read preference and lets a secondary respond.
-    if ("aggregate" in command && Object(db).client?.options?.directConnection && !this.#isStandalone) {
-      const { isWritablePrimary } = Object(await db.command({ hello: 1 }, OPTIONS));
+    const isDirect = (db as DatabaseInternals).client?.options?.directConnection;
+    if ("aggregate" in command && isDirect && !this.#isStandalone) {
+      const hello = (await db.command({ hello: 1 }, OPTIONS)) as ServerResponse;
       const hint = 'Connect to the whole replica set, without "directConnection"';
-      if (!isWritablePrimary) throw new AdapterError("this server is not the primary", { hint });
+      if (!hello?.isWritablePrimary) throw new AdapterError("this server is not the primary", { hint });
     }
     return db.command(command, OPTIONS);
   }

@@ -95,9 +95,16 @@ function send(session: Session, sql: string): Promise<Result> {
   });
 }
 
+/** MySQL's response to a statement that returns no rows. */
+interface OkPacket {
+  serverStatus?: number;
+  warningStatus?: number;
+}
+
 /** In a transaction, a rollback would undo an acquisition, and a paused process would keep the row locked. */
 async function checkSession(session: Session): Promise<void> {
-  const { serverStatus, warningStatus: warningCount } = Object(await send(session, SESSION_CHECK));
+  const packet = (await send(session, SESSION_CHECK)) as OkPacket | undefined;
+  const { serverStatus = 0, warningStatus: warningCount = 0 } = packet ?? {};
 
   const isAutocommitOff = warningCount > 0 || !(serverStatus & Status.autocommit);
   if (isAutocommitOff) {

@@ -27,6 +27,13 @@ interface Sql {
   unsafe(text: string, values?: [], options?: { onexecute(connection: Connection): boolean }): Statement;
   file(...args: unknown[]): Statement;
   savepoint(...args: unknown[]): Promise<unknown>;
+  /** Version 4 added this. */
+  begin?: unknown;
+}
+
+function isVersion3Transaction(tx: unknown): tx is Sql {
+  const { savepoint, begin }: Partial<Sql> = tx ?? {};
+  return !!savepoint && !begin;
 }
 
 const CHECKS: unique symbol = /* @__PURE__ */ Symbol("holdfast");
@@ -38,10 +45,9 @@ const UNSUPPORTED_VERSION = "transaction() cannot guard this version of postgres
  * clients.
  */
 export async function confineToTransaction(tx: unknown): Promise<void> {
-  // Version 4 added `begin` to a transaction.
-  if (!Object(tx).savepoint || Object(tx).begin) return;
+  if (!isVersion3Transaction(tx)) return;
 
-  const connection = await connectionOf(tx as Sql);
+  const connection = await connectionOf(tx);
   const checks = checksOf(connection);
   const { reserved } = connection;
   let end: Error | undefined;
