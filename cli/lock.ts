@@ -19,19 +19,24 @@ export function ttlOf(text: string): string {
   return /^\d+$/.test(text.trim()) ? `${text.trim()}ms` : text;
 }
 
-export async function lock(common: GlobalOptions, name: string, ms: string, options: LockOptions): Promise<Exit> {
-  return inSession({ ...common, argumentNames: { ttl: "MS" } }, async (session) => {
+export async function lock(
+  globalOptions: GlobalOptions,
+  name: string,
+  ms: string,
+  options: LockOptions,
+): Promise<Exit> {
+  return inSession({ ...globalOptions, argumentNames: { ttl: "MS" } }, async (session) => {
     const { output, open } = session;
     const { owner, fence } = options;
     const acquireOptions = { ttl: ttlOf(ms), wait: durationOption(options.wait), ...parseSharingFlags(options) };
     warnIfShort(output, options.wait, "--wait");
     const locks = await open({ ...acquireOptions, owner, fence }, [name]);
 
-    const interrupted = listenForInterrupt();
+    const interruptListener = listenForInterrupt();
     let lease: Lease | undefined;
     try {
-      lease = await locks.acquire(name, { signal: interrupted.signal });
-      interrupted.signal.throwIfAborted();
+      lease = await locks.acquire(name, { signal: interruptListener.signal });
+      interruptListener.signal.throwIfAborted();
       await printToken(lease, output.json, fence);
 
       output.note(`acquired lock "${escapeControls(name)}" until ${new Date(lease.expiresAt).toISOString()}`);
@@ -48,7 +53,7 @@ export async function lock(common: GlobalOptions, name: string, ms: string, opti
       if (error instanceof StdoutError) throw new CliError(code, error.message);
       throw error;
     } finally {
-      interrupted.ignore();
+      interruptListener.stopListening();
     }
   });
 }

@@ -21,7 +21,7 @@ export async function tryRelease(lease: Lease, timeout: number): Promise<boolean
       .catch(() => {})
       .then(() => lease.release());
 
-  const { signal, ignore } = listenForInterrupt();
+  const { signal, stopListening } = listenForInterrupt();
   let timer: NodeJS.Timeout | undefined;
   try {
     return await new Promise((resolve) => {
@@ -35,7 +35,7 @@ export async function tryRelease(lease: Lease, timeout: number): Promise<boolean
     });
   } finally {
     clearTimeout(timer);
-    ignore();
+    stopListening();
   }
 }
 

@@ -19,7 +19,7 @@ interface ResetOptions {
 
 /** What the steps of a reset share. */
 interface Context {
-  common: GlobalOptions;
+  globalOptions: GlobalOptions;
   session: Session;
   locks: Locks;
 }
@@ -163,9 +163,9 @@ async function releaseShownPermits(
 }
 
 /** Says how to roll back the guarded transactions that may block a lock. Only PostgreSQL has them. */
-function suggestRollback({ common, session }: Context, name: string, problem: string): void {
+function suggestRollback({ globalOptions, session }: Context, name: string, problem: string): void {
   if (session.servers[0]?.kind !== "postgres") return;
-  session.output.note(`${problem}. To roll that back, run:${rollbackSql(common, name)}`);
+  session.output.note(`${problem}. To roll that back, run:${rollbackSql(globalOptions, name)}`);
 }
 
 /** Releases the locks one at a time, reports each outcome, and returns their names by outcome. */
@@ -188,11 +188,11 @@ async function releaseAll(context: Context, shown: readonly LockSnapshot[]): Pro
 
 /** Reads the named locks, or all of them if there are no names, and says why some may be missing. */
 async function findLocks(
-  { common, session, locks }: Context,
+  { globalOptions, session, locks }: Context,
   names: readonly string[],
 ): Promise<{ inUse: LockSnapshot[]; freeNames: string[] }> {
   const wantsAll = names.length === 0;
-  const warning = wantsAll ? shardsWarning(session, common.prefix) : undefined;
+  const warning = wantsAll ? shardsWarning(session, globalOptions.prefix) : undefined;
   const snapshots = await (wantsAll ? listAll(locks) : Promise.all(names.map((name) => locks.query(name))));
   const freeNames = snapshots.filter((lock) => !isInUse(lock)).map(({ name }) => name);
 
@@ -203,42 +203,44 @@ async function findLocks(
   return { inUse: snapshots.filter(isInUse), freeNames };
 }
 
-function checkUsage(common: GlobalOptions, names: readonly string[], { all, yes }: ResetOptions): void {
+function checkUsage(globalOptions: GlobalOptions, names: readonly string[], { all, yes }: ResetOptions): void {
   const namesOrAll = "specify either lock names or --all, but not both.";
   if (all && names.length > 0) throw usageError(namesOrAll);
   if (!all && names.length === 0) throw usageError(namesOrAll);
 
-  if (all && common.prefix === "") {
-    const where = common.database ? "the table" : "Redis";
+  if (all && globalOptions.prefix === "") {
+    const where = globalOptions.database ? "the table" : "Redis";
     throw usageError(`--all requires a prefix, because it would otherwise reset everything in ${where}.`);
   }
 
-  const canPrompt = !common.json && !common.quiet;
+  const canPrompt = !globalOptions.json && !globalOptions.quiet;
   if (!yes && !canPrompt) throw usageError("cannot ask for confirmation with --json or --quiet. Add --yes.");
 }
 
-export async function reset(common: GlobalOptions, names: string[], options: ResetOptions): Promise<Exit> {
-  checkUsage(common, names, options);
+export async function reset(globalOptions: GlobalOptions, names: string[], options: ResetOptions): Promise<Exit> {
+  checkUsage(globalOptions, names, options);
 
-  return inSession(common, async (session) => {
+  return inSession(globalOptions, async (session) => {
     const { output } = session;
-    const context: Context = { common, session, locks: await session.open({}, names) };
+    const context: Context = { globalOptions, session, locks: await session.open({}, names) };
     const { inUse, freeNames } = await findLocks(context, names);
 
     // A lock table contains no application data.
-    const warnings = common.database ? [] : inUse.flatMap((snapshot) => dataWarning(snapshot, common.prefix) ?? []);
+    const warnings = globalOptions.database
+      ? []
+      : inUse.flatMap((snapshot) => dataWarning(snapshot, globalOptions.prefix) ?? []);
     if (inUse.length > 0 && !options.yes) await confirm(inUse, warnings);
 
     const { freed, changed } = await releaseAll(context, inUse);
 
     if (freed.length + changed.length === 0) {
-      output.note(`no locks to release ${escapeControls(describeSearchScope(common.prefix, session.servers))}`);
+      output.note(`no locks to release ${escapeControls(describeSearchScope(globalOptions.prefix, session.servers))}`);
     }
     for (const name of freeNames) {
       const problem = `if callers cannot acquire "${escapeControls(name)}" although it is free, a guarded transaction has outlasted its lease`;
       suggestRollback(context, name, problem);
     }
-    output.result("", { prefix: common.prefix, freed, ...(changed.length > 0 && { changed }) });
+    output.result("", { prefix: globalOptions.prefix, freed, ...(changed.length > 0 && { changed }) });
     return { code: EXIT.done };
   });
 }

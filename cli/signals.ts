@@ -55,10 +55,10 @@ function listen(signals: readonly NodeJS.Signals[], listener: (signal: NodeJS.Si
 }
 
 /** Returns an abort signal that fires with `InterruptedError` when the process receives a termination signal. */
-export function listenForInterrupt(): { signal: AbortSignal; ignore(): void } {
+export function listenForInterrupt(): { signal: AbortSignal; stopListening(): void } {
   const controller = new AbortController();
-  const ignore = listen(TERMINATING_SIGNALS, (signal) => controller.abort(new InterruptedError(signal)));
-  return { signal: controller.signal, ignore };
+  const stopListening = listen(TERMINATING_SIGNALS, (signal) => controller.abort(new InterruptedError(signal)));
+  return { signal: controller.signal, stopListening };
 }
 
 /**

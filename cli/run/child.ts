@@ -22,9 +22,9 @@ export interface CommandResult {
   code: number | null;
   signal: NodeJS.Signals | null;
   /** The library's reason for the loss, if the lock was lost. */
-  lost?: string;
+  lossReason?: string;
   /** Whether the command exited before holdfast detected the loss. */
-  late?: boolean;
+  isLossDetectedAfterExit?: boolean;
 }
 
 /** A command to run under a lease, with callbacks for events on either. */
@@ -40,7 +40,7 @@ export interface SupervisorOptions {
   leads: boolean;
   env: NodeJS.ProcessEnv;
   /** The signal listener that was installed while waiting for the lock. */
-  interrupted: { ignore(): void };
+  interruptListener: { stopListening(): void };
   /** Sets the function to call after each renewal. */
   onRenewed(renewed: () => void): void;
   onLost(reason: string): void;
@@ -83,7 +83,7 @@ export async function runUnderLease(lease: Lease, options: SupervisorOptions): P
   if (pid === undefined) {
     const [error] = await once(child, "error");
     watchdog.send({ over: true });
-    options.interrupted.ignore();
+    options.interruptListener.stopListening();
     throw error;
   }
 
@@ -108,7 +108,7 @@ class Supervisor {
   #deadlineTimer: NodeJS.Timeout | undefined;
   #hasExited = false;
   /** Why the lock was lost, and whether the command had already exited by then. */
-  #loss: { reason: string; isLate: boolean } | undefined;
+  #loss: { reason: string; isDetectedAfterExit: boolean } | undefined;
   /** Set once termination has begun. Resolves to whether all of the command's processes are gone. */
   #termination: Promise<boolean> | undefined;
 
@@ -139,7 +139,11 @@ class Supervisor {
 
       if (wasHeldAtExit) return await this.#releaseHeld(status);
       if (areAllGone) await this.#releaseLost();
-      return { ...status, lost: this.#loss?.reason ?? "expired", late: this.#loss?.isLate ?? true };
+      return {
+        ...status,
+        lossReason: this.#loss?.reason ?? "expired",
+        isLossDetectedAfterExit: this.#loss?.isDetectedAfterExit ?? true,
+      };
     } finally {
       stopWatchingLease();
       stopForwarding();
@@ -172,16 +176,16 @@ class Supervisor {
 
   /** Takes over from the listener of the wait, and forwards signals until the returned function is called. */
   #forwardSignals(): () => void {
-    const { leads, interrupted } = this.#options;
-    const stopListening = onEverySignal(leads, (received) => {
+    const { leads, interruptListener } = this.#options;
+    const stopForwarding = onEverySignal(leads, (received) => {
       // A command that shares our foreground process group already gets the terminal's signals.
       if (leads || !TERMINAL_SIGNALS.has(received) || !inForeground()) this.#group.pass(received);
       // This process may have been suspended for a long time.
       this.#checkDeadline();
     });
 
-    interrupted.ignore();
-    return stopListening;
+    interruptListener.stopListening();
+    return stopForwarding;
   }
 
   #onRenewed(): void {
@@ -213,7 +217,7 @@ class Supervisor {
 
   #onLost(reason: string): void {
     if (this.#loss) return;
-    this.#loss = { reason, isLate: this.#hasExited };
+    this.#loss = { reason, isDetectedAfterExit: this.#hasExited };
     if (this.#hasExited) return;
 
     this.#options.onLost(reason);
@@ -230,7 +234,9 @@ class Supervisor {
   async #releaseHeld(status: ExitStatus): Promise<CommandResult> {
     const wasHeld = await tryRelease(this.#lease, this.#options.timeout);
     if (wasHeld === undefined) this.#options.onUnreleased();
-    if (wasHeld === false) return { ...status, lost: this.#loss?.reason ?? "deleted", late: true };
+    if (wasHeld === false) {
+      return { ...status, lossReason: this.#loss?.reason ?? "deleted", isLossDetectedAfterExit: true };
+    }
     return status;
   }
 

@@ -105,7 +105,7 @@ async function startRun(grace = GRACE) {
     timeout: 1000,
     leads: true,
     env: {},
-    interrupted: { ignore() {} },
+    interruptListener: { stopListening() {} },
     onRenewed: (listener) => (renewed = listener),
     onLost() {},
     onLeftBehind() {},
@@ -160,7 +160,7 @@ describe("run", () => {
 
   test("ends the grace period before the first lease expires", async () => {
     const run = await startRun();
-    expect(await run.finish()).toMatchObject({ signal: "SIGKILL", lost: "expired" });
+    expect(await run.finish()).toMatchObject({ signal: "SIGKILL", lossReason: "expired" });
     expect(run.received).toEqual({ SIGTERM: REMAINING - MARGIN - GRACE, SIGKILL: REMAINING - MARGIN });
   });
 
@@ -182,7 +182,7 @@ describe("run", () => {
     const run = await startRun();
     await advanceTo(1234);
     run.lose("deleted");
-    expect(await run.finish()).toMatchObject({ lost: "deleted" });
+    expect(await run.finish()).toMatchObject({ lossReason: "deleted" });
     expect(run.received).toEqual({ SIGTERM: 1234, SIGKILL: 1234 + GRACE });
   });
 
