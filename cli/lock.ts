@@ -1,10 +1,10 @@
 import type { Lease } from "holdfast";
 import { durationOption } from "./durations.ts";
 import { CliError, EXIT, type Exit, exitOfSignal } from "./exits.ts";
+import { type GlobalOptions, parseSharingFlags, type SharingFlags, warnIfShort } from "./flags.ts";
 import { escapeControls, jsonOf } from "./output.ts";
 import { releaseUnused } from "./release.ts";
-import type { GlobalOptions, SharingFlags } from "./session.ts";
-import { inSession, parseSharingFlags, warnIfShort } from "./session.ts";
+import { inSession } from "./session.ts";
 import { InterruptedError, listenForInterrupt } from "./signals.ts";
 
 /** The unparsed options of `lock`. */

@@ -4,10 +4,10 @@ import { advisoryPrefix } from "../adapters/database/postgres/sql.ts";
 import { rowKeyOf } from "../adapters/database/row-key.ts";
 import { DEFAULT_POSTGRES_TABLE } from "../adapters/support/default-tables.ts";
 import { CliError, EXIT, type Exit, usageError } from "./exits.ts";
+import type { GlobalOptions } from "./flags.ts";
 import { describeSearchScope, hasWildcard, isInUse, listAll, matchesPattern } from "./lookup.ts";
 import { escapeControls } from "./output.ts";
-import type { GlobalOptions, Session } from "./session.ts";
-import { inSession } from "./session.ts";
+import { inSession, type Session } from "./session.ts";
 import { shardsWarning } from "./shards.ts";
 import { formatLockTable } from "./status.ts";
 

@@ -1,0 +1,59 @@
+import type { LocksOptions } from "holdfast";
+import type { Server } from "./connect/servers.ts";
+import type { ServerFlags } from "./connect/sources.ts";
+import { parseMilliseconds } from "./durations.ts";
+import { CliError, EXIT, usageError } from "./exits.ts";
+import { type Output, warn } from "./output.ts";
+
+/** The options that every subcommand accepts. */
+export interface GlobalOptions extends ServerFlags {
+  replicas?: string;
+  maxTtl?: string | undefined;
+  envFile?: string[];
+  prefix: string;
+  timeout: string;
+  json?: boolean;
+  quiet?: boolean;
+  /** What messages call the library options that this subcommand takes as arguments, and not as flags. */
+  argumentNames?: Record<string, string>;
+  /** The version of Redis's protocol, if this subcommand needs a particular one. */
+  protocol?: Server["protocol"];
+}
+
+/** The unparsed options for semaphores and shared locks. */
+export interface SharingFlags {
+  limit?: string;
+  shared?: boolean;
+}
+
+const LONGEST_MAX_TTL = 30 * 86_400_000;
+
+/**
+ * Warns about a small bare number, in case the user meant seconds. Without `flag` it is the MS argument, whose unit is
+ * in its name, so `--quiet` suppresses the warning.
+ */
+export function warnIfShort(output: Output, text: string, flag?: string): void {
+  const ms = Number(text);
+  if (!(ms > 0 && ms < 1000)) return;
+  const message = `${ms} means ${ms} ms. For seconds, use ${ms}s.`;
+  if (flag) warn(output, `${flag} ${message}`);
+  else output.note(message);
+}
+
+/** Converts `--limit` and `--shared` to library options. */
+export function parseSharingFlags({ limit, shared }: SharingFlags): Pick<LocksOptions, "limit" | "mode"> {
+  if (limit !== undefined && shared) throw new CliError(EXIT.usage, "--shared and --limit cannot be used together.");
+  if (limit !== undefined && !/^[1-9]\d*$/.test(limit)) {
+    throw new CliError(EXIT.usage, `invalid --limit ${JSON.stringify(limit)}: expected a positive integer.`);
+  }
+  return { limit: limit === undefined ? undefined : Number(limit), mode: shared ? "shared" : undefined };
+}
+
+/** Converts `--max-ttl` to the option of a quorum. */
+export function parseMaxTtl({ maxTtl }: GlobalOptions, servers: readonly Server[]): string | undefined {
+  if (maxTtl === undefined) return undefined;
+  if (servers.length === 1) {
+    throw usageError("--max-ttl requires a quorum. List all of its Redis servers, or remove it.");
+  }
+  return `${parseMilliseconds("--max-ttl", maxTtl, 0, LONGEST_MAX_TTL)}ms`;
+}
