@@ -133,9 +133,9 @@ class Supervisor {
       if (status.code === 0) await this.#waitForLeftovers();
 
       // Leftover processes must not keep running without the lock.
-      if (!this.#termination && this.#group.left()) this.#options.onLeftBehind(status);
+      if (!this.#termination && this.#group.hasRunningMembers()) this.#options.onLeftBehind(status);
       let areAllGone = true;
-      if (this.#termination || this.#group.left()) areAllGone = await this.#terminate("exited");
+      if (this.#termination || this.#group.hasRunningMembers()) areAllGone = await this.#terminate("exited");
 
       if (wasHeldAtExit) return await this.#releaseHeld(status);
       if (areAllGone) await this.#releaseLost();
@@ -155,7 +155,7 @@ class Supervisor {
   async #waitForLeftovers(): Promise<void> {
     const { grace } = this.#options;
     const end = deadlineIn(Math.min(SETTLE_TIME, grace, this.#timeUntilKill() - grace));
-    while (!this.#loss && timeUntil(end) > 0 && this.#group.left()) await sleep(10);
+    while (!this.#loss && timeUntil(end) > 0 && this.#group.hasRunningMembers()) await sleep(10);
   }
 
   /** Watches for the loss of the lock until the returned function is called. */
@@ -179,7 +179,7 @@ class Supervisor {
     const { leads, interruptListener } = this.#options;
     const stopForwarding = onEverySignal(leads, (received) => {
       // A command that shares our foreground process group already gets the terminal's signals.
-      if (leads || !TERMINAL_SIGNALS.has(received) || !inForeground()) this.#group.pass(received);
+      if (leads || !TERMINAL_SIGNALS.has(received) || !inForeground()) this.#group.signalProcessGroup(received);
       // This process may have been suspended for a long time.
       this.#checkDeadline();
     });

@@ -17,13 +17,13 @@ export interface Membership {
 /** The command and those of its descendants that have not detached. */
 export interface Group {
   /** Signals the process group, as a terminal would. */
-  pass(signal: NodeJS.Signals): void;
+  signalProcessGroup(signal: NodeJS.Signals): void;
   /** Signals every member. */
-  send(signal: NodeJS.Signals): void;
-  /** Sends SIGTERM to every member that is not already handling one from `pass`. */
+  signalAllMembers(signal: NodeJS.Signals): void;
+  /** Sends SIGTERM to every member that is not already handling one from `signalProcessGroup`. */
   terminateOnce(): void;
   /** Whether any member is still running. */
-  left(): boolean;
+  hasRunningMembers(): boolean;
   /** Whether a member has a child outside the group, such as the command of a nested `run`. */
   hasStrays(): boolean;
 }
@@ -50,30 +50,30 @@ export function groupOf({ pid, leads, mark, session }: Membership): Group {
     return mine.filter((one) => one.pid !== process.pid && (found.has(one.pid) || hasEnvironmentEntry(one.pid, mark)));
   }
 
-  const send = (signal: NodeJS.Signals) => {
+  const signalAllMembers = (signal: NodeJS.Signals) => {
     if (leads) kill(-pid, signal);
     for (const one of members()) if (!leads || one.group !== pid) kill(one.pid, signal);
   };
-  const isReachedByPass = (one: Process) => !leads || one.group === pid;
-  /** The members that `pass` has sent SIGTERM to. */
+  const isInProcessGroup = (one: Process) => !leads || one.group === pid;
+  /** The members that `signalProcessGroup` has sent SIGTERM to. */
   let signaled: Process[] = [];
 
   return {
-    pass(signal) {
-      if (signal === "SIGTERM") signaled = members().filter(isReachedByPass);
+    signalProcessGroup(signal) {
+      if (signal === "SIGTERM") signaled = members().filter(isInProcessGroup);
       if (leads) kill(-pid, signal);
-      else send(signal);
+      else signalAllMembers(signal);
     },
-    send,
+    signalAllMembers,
     terminateOnce() {
-      if (signaled.length === 0) return send("SIGTERM");
+      if (signaled.length === 0) return signalAllMembers("SIGTERM");
 
       const left = members();
       // What they have started since then is part of their shutdown.
-      const spared = addDescendants(new Set(signaled.map((one) => one.pid)), left.filter(isReachedByPass));
+      const spared = addDescendants(new Set(signaled.map((one) => one.pid)), left.filter(isInProcessGroup));
       for (const one of left) if (!spared.has(one.pid)) kill(one.pid, "SIGTERM");
     },
-    left: () => members().length > 0,
+    hasRunningMembers: () => members().length > 0,
     hasStrays() {
       const inside = new Set(members().map((one) => one.pid));
       return addDescendants(new Set(inside), listProcesses()).size > inside.size;

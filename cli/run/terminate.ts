@@ -58,16 +58,16 @@ export async function terminateGroup(
 ): Promise<boolean> {
   const graceEnd = deadlineIn(grace);
   if (Math.min(grace, timeLeft()) > 0) {
-    if (cause === "lost") group.send("SIGTERM");
+    if (cause === "lost") group.signalAllMembers("SIGTERM");
     else group.terminateOnce();
     // A suspended process cannot handle SIGTERM.
-    group.send("SIGCONT");
+    group.signalAllMembers("SIGCONT");
   }
 
   for (;;) {
     const rest = Math.min(timeUntil(graceEnd), timeLeft());
     if (rest <= 0) break;
-    if (!group.left()) return true;
+    if (!group.hasRunningMembers()) return true;
     await sleep(Math.min(rest, POLL_INTERVAL));
   }
 
@@ -75,8 +75,8 @@ export async function terminateGroup(
   const strays = group.hasStrays();
   const end = deadlineIn(KILL_TIMEOUT);
   do {
-    group.send("SIGKILL");
+    group.signalAllMembers("SIGKILL");
     await sleep(5);
-  } while (group.left() && timeUntil(end) > 0);
-  return !strays && !group.left();
+  } while (group.hasRunningMembers() && timeUntil(end) > 0);
+  return !strays && !group.hasRunningMembers();
 }

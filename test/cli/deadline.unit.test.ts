@@ -53,9 +53,9 @@ function mockCommand(): Partial<Record<NodeJS.Signals, number>> {
     if (signal === "SIGKILL") child.emit("exit", null, signal);
   }
   const group: Group = {
-    pass: send,
-    send,
-    left: () => !("SIGKILL" in received),
+    signalProcessGroup: send,
+    signalAllMembers: send,
+    hasRunningMembers: () => !("SIGKILL" in received),
     hasStrays: () => false,
     terminateOnce: () => send("SIGTERM"),
   };
