@@ -6,7 +6,7 @@ import { sleep, stopwatch, until } from "./time.ts";
 
 /** Mutual exclusion, expiry and extension. */
 export function testBasics(scenario: Scenario, timed: TimedScenario): void {
-  scenario("the backend and the lease both report the lock's TTL", async ({ locks, others }) => {
+  scenario("the backend and the lease both report the lock's TTL", async ({ locks, otherLocks }) => {
     const elapsed = stopwatch();
     const before = Date.now();
     const lease = await locks.acquire("a", { ttl: "20s" });
@@ -15,7 +15,7 @@ export function testBasics(scenario: Scenario, timed: TimedScenario): void {
     atMost(lease.remaining(), 20_000, "remaining()");
     equal(lease.held, true, "held");
 
-    const { held, remaining } = await others.query("a");
+    const { held, remaining } = await otherLocks.query("a");
     equal(held, true, "held, as seen by another client");
     atMost(remaining, 20_000, "milliseconds left in the backend");
     atLeast(remaining, 20_000 - elapsed() - 200, "milliseconds left in the backend");
@@ -27,30 +27,30 @@ export function testBasics(scenario: Scenario, timed: TimedScenario): void {
 
   scenario(
     "a lock has one holder, and locks with different names are independent",
-    async ({ locks, others, isTaken }) => {
+    async ({ locks, otherLocks, assertTaken }) => {
       const lease = await locks.acquire("a");
-      await isTaken("a", "by another client");
+      await assertTaken("a", "by another client");
       equal(await locks.tryAcquire("a"), null, "the same client, a second time");
 
-      const second = await others.acquire("b");
+      const second = await otherLocks.acquire("b");
       ok(second.token !== lease.token, "two leases have the same token");
       equal(await lease.release(), true, "release() of the first lock");
       equal(await second.verify(), true, "verify() of the second lock");
     },
   );
 
-  scenario("exactly one of many concurrent callers acquires the lock", async ({ locks, others }) => {
-    const calls = Array.from({ length: 16 }, (_, index) => (index % 2 ? locks : others).tryAcquire("a"));
+  scenario("exactly one of many concurrent callers acquires the lock", async ({ locks, otherLocks }) => {
+    const calls = Array.from({ length: 16 }, (_, index) => (index % 2 ? locks : otherLocks).tryAcquire("a"));
     const leases = (await Promise.all(calls)).filter((lease) => lease !== null);
     equal(leases.length, 1, "leases granted to 16 callers");
   });
 
-  scenario("competing callbacks run one at a time", async ({ locks, others }) => {
+  scenario("competing callbacks run one at a time", async ({ locks, otherLocks }) => {
     let inside = 0;
     let most = 0;
     let turns = 0;
     const callers = Array.from({ length: 10 }, async (_, index) =>
-      (index % 2 ? locks : others).request("a", { wait: "1m" }, async () => {
+      (index % 2 ? locks : otherLocks).request("a", { wait: "1m" }, async () => {
         most = Math.max(most, ++inside);
         await sleep(5);
         inside--;
@@ -63,52 +63,55 @@ export function testBasics(scenario: Scenario, timed: TimedScenario): void {
     equal(turns, 10, "completed callbacks");
   });
 
-  scenario("concurrent calls on one locks object do not mix up their leases", async ({ locks, isFree, isTaken }) => {
-    const names = Array.from({ length: 10 }, (_, index) => `n${index}`);
-    const leases = await Promise.all(names.map((name) => locks.acquire(name, { owner: `owner of ${name}` })));
-    for (const [index, name] of names.entries()) {
-      equal(leases[index]?.name, name, "a lease's name");
-      equal(leases[index]?.owner, `owner of ${name}`, "a lease's owner");
-      equal((await locks.query(name)).holders[0]?.owner, `owner of ${name}`, "the owner in the backend");
-    }
+  scenario(
+    "concurrent calls on one locks object do not mix up their leases",
+    async ({ locks, assertFree, assertTaken }) => {
+      const names = Array.from({ length: 10 }, (_, index) => `n${index}`);
+      const leases = await Promise.all(names.map((name) => locks.acquire(name, { owner: `owner of ${name}` })));
+      for (const [index, name] of names.entries()) {
+        equal(leases[index]?.name, name, "a lease's name");
+        equal(leases[index]?.owner, `owner of ${name}`, "a lease's owner");
+        equal((await locks.query(name)).holders[0]?.owner, `owner of ${name}`, "the owner in the backend");
+      }
 
-    equal(new Set(leases.map(({ token }) => token)).size, 10, "distinct tokens");
-    await leases[3]?.release();
-    await isFree("n3", "the released lock");
-    await isTaken("n4", "a lock that was not released");
-  });
+      equal(new Set(leases.map(({ token }) => token)).size, 10, "distinct tokens");
+      await leases[3]?.release();
+      await assertFree("n3", "the released lock");
+      await assertTaken("n4", "a lock that was not released");
+    },
+  );
 
-  scenario("an expired lock can be acquired, but only after its lease has ended", async ({ locks, others }) => {
+  scenario("an expired lock can be acquired, but only after its lease has ended", async ({ locks, otherLocks }) => {
     const first = await locks.acquire("a", { ttl: "1s" });
-    const second = await others.acquire("a");
+    const second = await otherLocks.acquire("a");
     equal(first.held, false, "the first lease's held after the second acquisition");
     equal(first.remaining(), 0, "remaining() of the first lease");
     equal(await second.verify(), true, "verify() of the second lease");
   });
 
-  timed("an expired lease does not affect the next holder", async ({ locks, others, isTaken }, ms) => {
+  timed("an expired lease does not affect the next holder", async ({ locks, otherLocks, assertTaken }, ms) => {
     const first = await locks.acquire("a", { ttl: ms(1000) });
-    const second = await others.acquire("a", { ttl: "20s" });
+    const second = await otherLocks.acquire("a", { ttl: "20s" });
 
     equal(await releaseInTime(first, ms(1000)), false, "release() of an expired lease");
     equal(await first.verify(), false, "verify() of an expired lease");
     const error = await fails(first.extend("60s"), "LOST", "extend() of an expired lease");
     equal(error.reason, "expired", "the loss reason");
 
-    await isTaken("a", "after the late release");
+    await assertTaken("a", "after the late release");
     equal(await second.verify(), true, "verify() of the next holder's lease");
-    atMost((await others.query("a")).remaining, 20_000, "milliseconds left of the next holder's lock");
+    atMost((await otherLocks.query("a")).remaining, 20_000, "milliseconds left of the next holder's lock");
   });
 
-  timed("a crashed holder's lock expires after its TTL", async ({ transport, locks, open, isTaken }, ms) => {
+  timed("a crashed holder's lock expires after its TTL", async ({ transport, locks, open, assertTaken }, ms) => {
     const tapped = tap(transport);
     const doomed = await open(tapped.transport).acquire("a", { ttl: ms(1000), renew: true });
 
     // Simulate a crash by dropping all further requests.
-    tapped.pass = async () => {
+    tapped.intercept = async () => {
       throw new Error("conformance: crashed");
     };
-    await beforeExpiry(doomed, () => isTaken("a", "right after the crash"));
+    await beforeExpiry(doomed, () => assertTaken("a", "right after the crash"));
 
     const { remaining } = await locks.query("a");
     atLeast(remaining, doomed.remaining(), "milliseconds left in the backend, compared with the lease");
@@ -116,28 +119,28 @@ export function testBasics(scenario: Scenario, timed: TimedScenario): void {
     equal(doomed.held, false, "the crashed lease's held");
   });
 
-  scenario("extend raises the TTL and never lowers it", async ({ locks, others }) => {
+  scenario("extend raises the TTL and never lowers it", async ({ locks, otherLocks }) => {
     const lease = await locks.acquire("a", { ttl: "15s" });
     const first = lease.expiresAt;
     atLeast(await lease.extend("60s"), first + 40_000, "what extend() resolves to");
-    const longer = (await others.query("a")).remaining;
+    const longer = (await otherLocks.query("a")).remaining;
     atLeast(longer, 40_000, "milliseconds left after extend(60s)");
 
     atLeast(await lease.extend("1s"), first + 40_000, "what a shorter extend() resolves to");
-    atLeast((await others.query("a")).remaining, 35_000, "milliseconds left after a shorter extend()");
-    atMost((await others.query("a")).remaining, 60_000, "milliseconds left");
+    atLeast((await otherLocks.query("a")).remaining, 35_000, "milliseconds left after a shorter extend()");
+    atMost((await otherLocks.query("a")).remaining, 60_000, "milliseconds left");
   });
 
-  scenario("the owner label is stored unchanged", async ({ locks, others }) => {
+  scenario("the owner label is stored unchanged", async ({ locks, otherLocks }) => {
     for (const owner of ["worker 7", "naïve ☃ 🔒", '{"json":[1]}', "12345", "two\nlines", "x".repeat(256)]) {
       const lease = await locks.acquire("a", { owner });
       equal(lease.owner, owner, "the lease's owner");
-      equal((await others.query("a")).holders[0]?.owner, owner, "the owner from query()");
+      equal((await otherLocks.query("a")).holders[0]?.owner, owner, "the owner from query()");
       equal(await lease.extend("40s").then(() => lease.release()), true, "release()");
     }
 
     const lease = await locks.acquire("a");
-    equal((await others.query("a")).holders[0]?.owner, undefined, "the owner of a lock without a label");
+    equal((await otherLocks.query("a")).holders[0]?.owner, undefined, "the owner of a lock without a label");
     await lease.release();
   });
 }

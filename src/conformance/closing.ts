@@ -6,17 +6,20 @@ import { sleep, until } from "./time.ts";
 
 /** `close`, with and without a grace period. */
 export function testClosing(scenario: Scenario, timed: TimedScenario): void {
-  scenario("close rejects pending waits and cleans up after them", async ({ transport, open, others, isFree }) => {
-    const holder = await others.acquire("a");
-    const locks = open(transport);
-    const waits = [locks.acquire("a"), locks.request("a", () => {}), locks.acquire("a", { wait: "1h" })];
-    const failures = waits.map((wait) => fails(wait, "CLOSED", "a wait during close()"));
+  scenario(
+    "close rejects pending waits and cleans up after them",
+    async ({ transport, open, otherLocks, assertFree }) => {
+      const holder = await otherLocks.acquire("a");
+      const locks = open(transport);
+      const waits = [locks.acquire("a"), locks.request("a", () => {}), locks.acquire("a", { wait: "1h" })];
+      const failures = waits.map((wait) => fails(wait, "CLOSED", "a wait during close()"));
 
-    await locks.close();
-    await Promise.all(failures);
-    await holder.release();
-    await isFree("a", "after the waits");
-  });
+      await locks.close();
+      await Promise.all(failures);
+      await holder.release();
+      await assertFree("a", "after the waits");
+    },
+  );
 
   scenario("calls after close reject without sending a request", async ({ transport, open }) => {
     const tapped = tap(transport);
@@ -36,7 +39,7 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
     equal(tapped.requests.length, 0, "requests sent");
   });
 
-  scenario("close aborts the signals of held leases and releases them", async ({ transport, open, isFree }) => {
+  scenario("close aborts the signals of held leases and releases them", async ({ transport, open, assertFree }) => {
     const locks = open(transport);
     const lease = await locks.acquire("a");
     const { signal } = lease;
@@ -46,7 +49,7 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
     const error = await fails(Promise.reject(signal.reason), "LOST", "the signal's reason");
     equal(error.reason, "closed", "the loss reason");
     equal(lease.held, false, "held");
-    await isFree("a", "after close()");
+    await assertFree("a", "after close()");
   });
 
   scenario("closing during a callback rejects with a loss that carries its result", async ({ transport, open }) => {
@@ -63,26 +66,29 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
     equal(error.result, "done", "result");
   });
 
-  timed("leases are still renewed during the grace period", async ({ transport, open, isTaken, isFree }, ms) => {
-    const locks = open(transport);
-    let closed: Promise<void> | undefined;
-    const result = locks.request("a", { ttl: ms(1500) }, async (lease) => {
-      // close() resolves as soon as no lock is held, so it does not wait for the whole hour.
-      closed = locks.close({ grace: "1h" });
-      await sleep(ms(1800));
-      await beforeExpiry(lease, async () => {
-        equal(lease.held, true, "held during the grace period, after its TTL");
-        await isTaken("a", "during the grace period");
+  timed(
+    "leases are still renewed during the grace period",
+    async ({ transport, open, assertTaken, assertFree }, ms) => {
+      const locks = open(transport);
+      let closed: Promise<void> | undefined;
+      const result = locks.request("a", { ttl: ms(1500) }, async (lease) => {
+        // close() resolves as soon as no lock is held, so it does not wait for the whole hour.
+        closed = locks.close({ grace: "1h" });
+        await sleep(ms(1800));
+        await beforeExpiry(lease, async () => {
+          equal(lease.held, true, "held during the grace period, after its TTL");
+          await assertTaken("a", "during the grace period");
+        });
+        return "done";
       });
-      return "done";
-    });
 
-    equal(await unlessExpired(result), "done", "what request() resolves to");
-    await closed;
-    await isFree("a", "after close()");
-  });
+      equal(await unlessExpired(result), "done", "what request() resolves to");
+      await closed;
+      await assertFree("a", "after close()");
+    },
+  );
 
-  scenario("leases end when the grace period is over", async ({ transport, open, isFree }) => {
+  scenario("leases end when the grace period is over", async ({ transport, open, assertFree }) => {
     const locks = open(transport);
     const lease = await locks.acquire("a");
     const { signal } = lease;
@@ -90,14 +96,14 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
     await locks.close({ grace: "200ms" });
     equal(signal.aborted, true, "signal.aborted");
     equal(lease.held, false, "held");
-    await isFree("a", "after close()");
+    await assertFree("a", "after close()");
   });
 
-  scenario("locks are disposable", async ({ transport, open, isFree }) => {
+  scenario("locks are disposable", async ({ transport, open, assertFree }) => {
     const locks = open(transport);
     await locks.acquire("a");
     await locks[Symbol.asyncDispose]();
-    await isFree("a", "after the disposal");
+    await assertFree("a", "after the disposal");
   });
 
   scenario("closing stops renewals", async ({ transport, open }) => {

@@ -5,10 +5,10 @@ import { asIs, onFirstRequest, tap } from "./tap.ts";
 import { sleep, stopwatch, until } from "./time.ts";
 
 /** Holds requests back until `arrive` executes them, so that later requests overtake them. */
-function holdRequestsBack(): { pass: Interceptor; arrive: () => Promise<void> } {
+function holdRequestsBack(): { intercept: Interceptor; arrive: () => Promise<void> } {
   const waiting: Request[] = [];
   return {
-    pass: (request) => {
+    intercept: (request) => {
       waiting.push(request);
       return new Promise(() => {});
     },
@@ -22,7 +22,7 @@ function holdRequestsBack(): { pass: Interceptor; arrive: () => Promise<void> } 
 export function testDelayedRequests(scenario: Scenario): void {
   scenario(
     "a shorter extend that arrives after a longer one does not lower the TTL",
-    async ({ transport, open, others }) => {
+    async ({ transport, open, otherLocks }) => {
       const tapped = tap(transport);
       const lease = await open(tapped.transport).acquire("a", { ttl: "20s" });
       await lease.extend("30s");
@@ -30,14 +30,14 @@ export function testDelayedRequests(scenario: Scenario): void {
 
       await lease.extend("60s");
       await shorter?.();
-      atLeast((await others.query("a")).remaining, 40_000, "milliseconds left");
+      atLeast((await otherLocks.query("a")).remaining, 40_000, "milliseconds left");
       equal(await lease.verify(), true, "verify()");
       atMost(lease.remaining(), 60_000, "remaining()");
     },
   );
 
   scenario("an extend that arrives after the release does not restore the lock", async (fixture) => {
-    const { transport, open, others, isFree } = fixture;
+    const { transport, open, otherLocks, assertFree } = fixture;
     const tapped = tap(transport);
     const lease = await open(tapped.transport).acquire("a");
     await lease.extend("60s");
@@ -45,30 +45,30 @@ export function testDelayedRequests(scenario: Scenario): void {
     await lease.release();
 
     await extend?.();
-    await isFree("a", "after the late extend");
+    await assertFree("a", "after the late extend");
 
-    const next = await others.acquire("a", { ttl: "20s" });
+    const next = await otherLocks.acquire("a", { ttl: "20s" });
     await extend?.();
-    atMost((await others.query("a")).remaining, 20_000, "milliseconds left of the next holder's lock");
+    atMost((await otherLocks.query("a")).remaining, 20_000, "milliseconds left of the next holder's lock");
     equal(await next.release(), true, "release() of the next holder");
   });
 
   scenario("a release that overtakes its acquire leaves nothing behind", async (fixture) => {
-    const { transport, open, others, isFree, waitUntil, cleanedUp } = fixture;
+    const { transport, open, otherLocks, assertFree, waitUntil, cleanedUp } = fixture;
     const late = holdRequestsBack();
-    const tapped = tap(transport, onFirstRequest(late.pass));
+    const tapped = tap(transport, onFirstRequest(late.intercept));
     const options = { wait: "200ms", ttl: "60s", waitUntil };
     await fails(open(tapped.transport).acquire("a", options), "BACKEND", "acquire() without a response");
     await cleanedUp();
 
     await late.arrive();
-    await isFree("a", "after the late acquire");
+    await assertFree("a", "after the late acquire");
 
-    const next = await others.acquire("a");
+    const next = await otherLocks.acquire("a");
     for (const request of tapped.requests) await request();
     equal(await next.verify(), true, "verify() of the next holder");
     await next.release();
-    await isFree("a", "after the next holder");
+    await assertFree("a", "after the next holder");
   });
 
   scenario("a delayed cleanup does not release the lock that a retry acquired", async ({ transport, open }) => {
@@ -77,13 +77,13 @@ export function testDelayedRequests(scenario: Scenario): void {
       await request();
       return new Promise(() => {});
     };
-    const tapped = tap(transport, onFirstRequest(executedUnanswered, late.pass));
+    const tapped = tap(transport, onFirstRequest(executedUnanswered, late.intercept));
     const locks = open(tapped.transport);
 
     await fails(locks.acquire("a", { wait: "200ms", ttl: "500ms" }), "BACKEND", "acquire() without a response");
     await until(() => tapped.requests.length > 1, "no cleanup was sent");
 
-    tapped.pass = asIs;
+    tapped.intercept = asIs;
     const lease = await locks.acquire("a", { ttl: "20s" });
     await late.arrive();
     equal(await lease.verify(), true, "verify() after the cleanup arrived");
@@ -92,9 +92,9 @@ export function testDelayedRequests(scenario: Scenario): void {
 
   scenario(
     "a reply that arrives after the TTL does not count as an acquisition",
-    async ({ transport, open, others }) => {
+    async ({ transport, open, otherLocks }) => {
       const tapped = tap(transport);
-      tapped.pass = onFirstRequest(async (request) => {
+      tapped.intercept = onFirstRequest(async (request) => {
         const elapsed = stopwatch();
         const reply = await request();
         // A command times out after the TTL. A reply just before that is also too late, because of the margin for clock
@@ -108,7 +108,7 @@ export function testDelayedRequests(scenario: Scenario): void {
       atMost(lease.remaining(), 2000, "remaining()");
       ok(tapped.requests.length > 1, "a reply was accepted although the lock had already expired");
 
-      const next = await others.acquire("a");
+      const next = await otherLocks.acquire("a");
       equal(lease.held, false, "held after another caller acquired the lock");
       equal(await next.verify(), true, "verify() of the next holder");
     },
@@ -116,7 +116,7 @@ export function testDelayedRequests(scenario: Scenario): void {
 
   scenario("a slow answer reduces the lease's remaining time", async ({ transport, open }) => {
     const tapped = tap(transport);
-    tapped.pass = onFirstRequest(async (request) => {
+    tapped.intercept = onFirstRequest(async (request) => {
       const reply = await request();
       await sleep(500);
       return reply;
@@ -128,12 +128,12 @@ export function testDelayedRequests(scenario: Scenario): void {
     equal(await lease.release(), true, "release()");
   });
 
-  scenario("a lease's own requests are sent one at a time", async ({ transport, open, isFree }) => {
+  scenario("a lease's own requests are sent one at a time", async ({ transport, open, assertFree }) => {
     const tapped = tap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: "20s" });
     let inFlight = 0;
     let most = 0;
-    tapped.pass = async (request) => {
+    tapped.intercept = async (request) => {
       most = Math.max(most, ++inFlight);
       await sleep(20);
       return request().finally(() => inFlight--);
@@ -143,6 +143,6 @@ export function testDelayedRequests(scenario: Scenario): void {
     await Promise.allSettled(calls);
     equal(await calls.at(-1), true, "release()");
     equal(most, 1, "requests in flight for one lease");
-    await isFree("a", "after the release");
+    await assertFree("a", "after the release");
   });
 }

@@ -32,14 +32,14 @@ function tapRespondingOnce(transport: Transport) {
 }
 
 /** Acquires a lock and queues `length` waiters behind it one at a time, alternating between the two clients. */
-async function queueWaiters({ transport, other, open, locks }: Fixture, length: number) {
+async function queueWaiters({ transport, otherTransport, open, locks }: Fixture, length: number) {
   const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
   const served: number[] = [];
   const waits: Promise<void>[] = [];
   for (let index = 0; index < length; index++) {
-    const tapped = tap(index % 2 ? other : transport);
+    const tapped = tap(index % 2 ? otherTransport : transport);
     let answered = false;
-    tapped.pass = async (request) => {
+    tapped.intercept = async (request) => {
       const reply = await request();
       answered = true;
       return reply;
@@ -80,7 +80,7 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
   });
 
   timed("tryAcquire neither joins the queue nor overtakes a waiter", async (fixture) => {
-    const { others, open, transport } = fixture;
+    const { otherLocks, open, transport } = fixture;
     const elapsed = stopwatch();
     const { holder, served, waits } = await queueWaiters(fixture, 1);
 
@@ -89,7 +89,7 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
     equal(tapped.requests.length, 1, "requests sent");
 
     await holder.release();
-    const lease = await others.tryAcquire("a", FAIR);
+    const lease = await otherLocks.tryAcquire("a", FAIR);
     if (lease) {
       await unlessSlowerThan(ENTRY_TTL - elapsed(), () =>
         equal(served.length, 1, "waiters served before tryAcquire() succeeded"),
@@ -108,7 +108,7 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
     left.catch(() => {});
     await sleep(100);
     const short = { fair: true, wait: "300ms", waitUntil: fixture.waitUntil } as const;
-    const late = rejection(fixture.others.acquire("a", short), "a short wait");
+    const late = rejection(fixture.otherLocks.acquire("a", short), "a short wait");
 
     controller.abort(reason);
     equal(await rejection(left, "acquire()"), reason, "what acquire() rejects with");
@@ -118,13 +118,13 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
     await holder.release();
     await Promise.all(waits);
     equal(served.length, 1, "waiters served");
-    const lease = await fixture.others.tryAcquire("a", FAIR);
+    const lease = await fixture.otherLocks.tryAcquire("a", FAIR);
     ok(lease, "tryAcquire() failed although the queue should be empty");
     await lease.release();
   });
 
-  scenario("fair and unfair callers exclude each other", async ({ locks, others }) => {
-    const unfair = await others.acquire("a", { fair: false });
+  scenario("fair and unfair callers exclude each other", async ({ locks, otherLocks }) => {
+    const unfair = await otherLocks.acquire("a", { fair: false });
     equal(await locks.tryAcquire("a", FAIR), null, "fair tryAcquire() of a lock held by an unfair caller");
 
     const wait = locks.acquire("a", FAIR);
@@ -132,13 +132,17 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
     equal(await unfair.release(), true, "release()");
     const lease = await wait;
     ok(lease.fence > unfair.fence, `fencing token ${lease.fence} is not larger than ${unfair.fence}`);
-    equal(await others.tryAcquire("a", { fair: false }), null, "unfair tryAcquire() of a lock held by a fair caller");
+    equal(
+      await otherLocks.tryAcquire("a", { fair: false }),
+      null,
+      "unfair tryAcquire() of a lock held by a fair caller",
+    );
     equal(await lease.release(), true, "release() of the waiter's lease");
   });
 
   timed(
     "a lock handed to a waiter shows up in query and can be force-released",
-    async ({ transport, locks, others, open }) => {
+    async ({ transport, locks, otherLocks, open }) => {
       const holder = await locks.acquire("a", FAIR);
       const elapsed = stopwatch();
 
@@ -153,25 +157,25 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
 
       await holder.release();
       const [{ held, holders }, rival] = await Promise.all([
-        others.query("a"),
-        others.tryAcquire("a", { fair: false }),
+        otherLocks.query("a"),
+        otherLocks.tryAcquire("a", { fair: false }),
       ]);
       await unlessSlowerThan(MAX_ENTRY_TTL - elapsed(), async () => {
         equal(held, true, "held");
         equal(holders[0]?.owner, "deaf", "the owner from query()");
         ok(holders[0]?.fence && holders[0].fence > holder.fence, "query() did not report a larger fencing token");
         equal(rival, null, "tryAcquire() of a lock that was handed over");
-        equal(await others.forceRelease("a"), true, "forceRelease()");
+        equal(await otherLocks.forceRelease("a"), true, "forceRelease()");
       });
 
-      const lease = await others.acquire("a", FAIR);
+      const lease = await otherLocks.acquire("a", FAIR);
       equal(await lease.release(), true, "release()");
       await ended;
     },
   );
 
   scenario("a dead waiter delays the next one by only a few seconds", async (fixture) => {
-    const { transport, locks, others, open } = fixture;
+    const { transport, locks, otherLocks, open } = fixture;
     const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
 
     const { tapped, answered } = tapRespondingOnce(transport);
@@ -179,7 +183,7 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
     dead.catch(() => {});
     await answered;
 
-    const wait = others.acquire("a", FAIR);
+    const wait = otherLocks.acquire("a", FAIR);
     await sleep(100);
     await holder.release();
     // The dead waiter's queue entry expires three seconds after its last heartbeat.
@@ -187,11 +191,11 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
     equal(await lease.release(), true, "release()");
   });
 
-  for (const [what, pass] of [
+  for (const [what, intercept] of [
     ["every request is executed twice", executeTwice],
     ["every third reply is lost", loseEveryThirdReply],
   ] as const) {
-    timed(`the order is preserved when ${what}`, async ({ transport, other, open, locks }) => {
+    timed(`the order is preserved when ${what}`, async ({ transport, otherTransport, open, locks }) => {
       const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
       const elapsed = stopwatch();
 
@@ -200,7 +204,7 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
       const inside = new Set<Lease>();
       const waits: Promise<void>[] = [];
       for (const index of [0, 1, 2, 3]) {
-        const tapped = tap(index % 2 ? other : transport, pass);
+        const tapped = tap(index % 2 ? otherTransport : transport, intercept);
         const wait = open(tapped.transport, { ...FAIR, commandTimeout: "5s" }).request("a", async (lease) => {
           inside.add(lease);
           equal([...inside].filter(({ held }) => held).length, 1, "concurrent holders");

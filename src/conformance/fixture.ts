@@ -7,7 +7,7 @@ import { ok } from "./assert.ts";
 export interface Fixture {
   readonly transport: Transport;
   /** A second transport for the same backend. */
-  readonly other: Transport;
+  readonly otherTransport: Transport;
   readonly prefix: string;
   /**
    * The default for the `fair` option. With a wait queue, every grant gets a fencing token, even with `fence: false`.
@@ -17,8 +17,8 @@ export interface Fixture {
   readonly isQuorum: boolean;
   /** Locks that use `transport`. */
   readonly locks: Locks;
-  /** Locks that use `other`. */
-  readonly others: Locks;
+  /** Locks that use `otherTransport`. */
+  readonly otherLocks: Locks;
   /** Creates locks over a transport, usually a tapped one, and closes them when the test ends. */
   open(transport: Transport, options?: LocksOptions): Locks;
   /** Pass this as the `waitUntil` option to collect a call's background cleanup. */
@@ -26,9 +26,9 @@ export interface Fixture {
   /** Resolves when all cleanups collected so far have finished. */
   cleanedUp(): Promise<void>;
   /** Asserts that the lock can be acquired now, and releases it again. */
-  isFree(name: string, what: string): Promise<void>;
+  assertFree(name: string, what: string): Promise<void>;
   /** Asserts that the lock cannot be acquired now. */
-  isTaken(name: string, what: string): Promise<void>;
+  assertTaken(name: string, what: string): Promise<void>;
   /** Deletes the key of a lock, as an application that does not use holdfast would. */
   remove(lease: Lease): Promise<void>;
 }
@@ -53,7 +53,7 @@ export async function runWithFixture(
   run: (fixture: Fixture) => Promise<void>,
   make: (transport: Transport) => Transport | Quorum,
   transport: Transport,
-  other: Transport,
+  otherTransport: Transport,
   prefix: string,
   fair: boolean,
 ): Promise<void> {
@@ -65,34 +65,34 @@ export async function runWithFixture(
     return locks;
   };
   const locks = open(transport);
-  const others = open(other);
+  const otherLocks = open(otherTransport);
 
   try {
     await run({
       transport,
-      other,
+      otherTransport,
       prefix,
       fair,
       isQuorum: "majority" in make(transport),
       locks,
-      others,
+      otherLocks,
       open,
       waitUntil: (promise) => void tasks.push(promise),
       async cleanedUp() {
         await Promise.all(tasks);
       },
-      async isFree(name, what) {
-        const lease = await others.tryAcquire(name);
+      async assertFree(name, what) {
+        const lease = await otherLocks.tryAcquire(name);
         ok(lease, `${what}: the lock ${JSON.stringify(name)} should be free, but is held`);
         await lease.release();
       },
-      async isTaken(name, what) {
-        const lease = await others.tryAcquire(name);
+      async assertTaken(name, what) {
+        const lease = await otherLocks.tryAcquire(name);
         ok(!lease, `${what}: the lock ${JSON.stringify(name)} should be held, but was acquired again`);
       },
       async remove({ name, token }) {
         // Without a fencing token, a release is a plain compare-and-delete.
-        ok(await others.restore({ name, token }, { fence: false }).release(), `the key of ${name} did not exist`);
+        ok(await otherLocks.restore({ name, token }, { fence: false }).release(), `the key of ${name} did not exist`);
       },
     });
   } finally {

@@ -6,13 +6,13 @@ import { sleep, untilAborted } from "./time.ts";
 
 /** How a holder finds out that it has lost its lock. */
 export function testLoss(scenario: Scenario, timed: TimedScenario): void {
-  timed("a forced release aborts the signal once", async ({ locks, others }, ms) => {
+  timed("a forced release aborts the signal once", async ({ locks, otherLocks }, ms) => {
     const lease = await locks.acquire("a", { ttl: ms(3000), renew: true });
     let fired = 0;
     lease.signal.addEventListener("abort", () => fired++);
 
     await beforeExpiry(lease, async () => {
-      equal(await others.forceRelease("a"), true, "forceRelease()");
+      equal(await otherLocks.forceRelease("a"), true, "forceRelease()");
       await untilAborted(lease.signal, "the signal did not abort after a forced release");
       const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
       equal(error.reason, "taken", "the loss reason");
@@ -38,20 +38,20 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
     equal(await lease.release(), false, "release()");
   });
 
-  scenario("a renewal never re-creates a key", async ({ locks, remove, isFree }) => {
+  scenario("a renewal never re-creates a key", async ({ locks, remove, assertFree }) => {
     const lease = await locks.acquire("a", { ttl: "20s" });
     await remove(lease);
     const error = await fails(lease.extend(), "LOST", "extend() of a deleted lock");
     equal(error.reason, "deleted", "the loss reason");
-    await isFree("a", "after extend()");
+    await assertFree("a", "after extend()");
   });
 
   scenario(
     "a lease is lost when its key is deleted and another caller acquires the lock",
-    async ({ locks, others, remove }) => {
+    async ({ locks, otherLocks, remove }) => {
       const lease = await locks.acquire("a", { ttl: "20s" });
       await remove(lease);
-      const next = await others.acquire("a");
+      const next = await otherLocks.acquire("a");
 
       equal(await lease.verify(), false, "verify() of the first lease");
       const error = await fails(lease.extend(), "LOST", "extend() of the first lease");
@@ -61,18 +61,21 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
     },
   );
 
-  scenario("request rejects with the result when the lock was lost during the callback", async ({ locks, others }) => {
-    const result = { any: "value" };
-    const request = locks.request("a", async () => {
-      await others.forceRelease("a");
-      return result;
-    });
+  scenario(
+    "request rejects with the result when the lock was lost during the callback",
+    async ({ locks, otherLocks }) => {
+      const result = { any: "value" };
+      const request = locks.request("a", async () => {
+        await otherLocks.forceRelease("a");
+        return result;
+      });
 
-    const error = await fails(request, "LOST", "request() whose lock was lost");
-    equal(error.reason, "taken", "the loss reason");
-    equal(error.result, result, "result");
-    equal(error.lockName, "a", "lockName");
-  });
+      const error = await fails(request, "LOST", "request() whose lock was lost");
+      equal(error.reason, "taken", "the loss reason");
+      equal(error.result, result, "result");
+      equal(error.lockName, "a", "lockName");
+    },
+  );
 
   scenario("request rejects with the result when the callback outlasts the lock", async ({ locks }) => {
     const request = locks.request("a", { ttl: "1s", renew: false }, async ({ signal }) => {
@@ -85,10 +88,10 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
     equal(error.result, "done", "result");
   });
 
-  scenario("the callback's own error is never replaced by a loss", async ({ locks, others }) => {
+  scenario("the callback's own error is never replaced by a loss", async ({ locks, otherLocks }) => {
     const own = new Error("the callback's");
     const request = locks.request("a", async () => {
-      await others.forceRelease("a");
+      await otherLocks.forceRelease("a");
       throw own;
     });
     equal(await rejection(request, "request()"), own, "what request() rejects with");
@@ -96,45 +99,45 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
 
   scenario(
     "a lease has ended and aborted its signal before another caller acquires the lock",
-    async ({ locks, others }) => {
+    async ({ locks, otherLocks }) => {
       const lease = await locks.acquire("a", { ttl: "1s" });
       const { signal } = lease;
-      await others.acquire("a");
+      await otherLocks.acquire("a");
       equal(lease.held, false, "held after another caller acquired the lock");
       ok(signal.aborted, "another caller acquired the lock before the signal aborted");
     },
   );
 
-  for (const [what, pass] of [
+  for (const [what, intercept] of [
     ["hang", neverRespond],
     ["fail", loseRequest],
   ] as const) {
-    timed(`renewals that ${what} lose the lock at the deadline`, async ({ transport, open, others }, ms) => {
+    timed(`renewals that ${what} lose the lock at the deadline`, async ({ transport, open, otherLocks }, ms) => {
       const tapped = tap(transport);
       const lease = await open(tapped.transport).acquire("a", { ttl: ms(1500), renew: true });
 
-      tapped.pass = pass;
+      tapped.intercept = intercept;
       await untilAborted(lease.signal, "the signal did not abort");
       const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
       assumeInTime(error.reason !== "expired", "the lease expired before a renewal had failed");
       equal(error.reason, "unreachable", "the loss reason");
 
-      tapped.pass = asIs;
-      await others.acquire("a");
+      tapped.intercept = asIs;
+      await otherLocks.acquire("a");
       equal(await releaseInTime(lease, ms(1500)), false, "release()");
     });
   }
 
-  timed("one failed renewal does not lose the lock", async ({ transport, open, isTaken }, ms) => {
+  timed("one failed renewal does not lose the lock", async ({ transport, open, assertTaken }, ms) => {
     const tapped = tap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: ms(2000), renew: true });
     const sent = tapped.requests.length;
-    tapped.pass = (request, number) => (number === sent + 1 ? loseRequest : asIs)(request, number);
+    tapped.intercept = (request, number) => (number === sent + 1 ? loseRequest : asIs)(request, number);
 
     await sleep(ms(2300));
     await beforeExpiry(lease, async () => {
       equal(lease.held, true, "held");
-      await isTaken("a", "after its first TTL");
+      await assertTaken("a", "after its first TTL");
       equal(await lease.release(), true, "release()");
     });
   });

@@ -3,7 +3,7 @@ import type { Scenario } from "./fixture.ts";
 import type { Interceptor } from "./tap.ts";
 import { asIs, loseReply, loseRequest, onFirstRequest, tap } from "./tap.ts";
 
-const LOSSES: readonly (readonly [what: string, pass: Interceptor])[] = [
+const LOSSES: readonly (readonly [what: string, intercept: Interceptor])[] = [
   ["the reply", loseReply],
   ["the request", loseRequest],
 ];
@@ -14,69 +14,75 @@ export function testLostReplies(scenario: Scenario): void {
     for (const fence of [true, false]) {
       const how = `${what} is lost, ${fence ? "with" : "without"} fencing`;
 
-      scenario(`acquire succeeds although ${how}`, async ({ transport, open, others, fair, isTaken, isFree }) => {
-        const tapped = tap(transport, onFirstRequest(lost));
-        const lease = await open(tapped.transport, { fence }).acquire("a", { owner: "me", wait: "1m" });
-        await isTaken("a", "after acquire()");
-        const [holder] = (await others.query("a")).holders;
-        equal(holder?.owner, "me", "the owner in the backend");
-        if (fence || !fair) equal(holder?.fence, fence ? lease.fence : undefined, "the fencing token in the backend");
+      scenario(
+        `acquire succeeds although ${how}`,
+        async ({ transport, open, otherLocks, fair, assertTaken, assertFree }) => {
+          const tapped = tap(transport, onFirstRequest(lost));
+          const lease = await open(tapped.transport, { fence }).acquire("a", { owner: "me", wait: "1m" });
+          await assertTaken("a", "after acquire()");
+          const [holder] = (await otherLocks.query("a")).holders;
+          equal(holder?.owner, "me", "the owner in the backend");
+          if (fence || !fair) equal(holder?.fence, fence ? lease.fence : undefined, "the fencing token in the backend");
 
-        equal(await lease.verify(), true, "verify()");
-        equal(await lease.release(), true, "release()");
-        await isFree("a", "after the release");
-      });
+          equal(await lease.verify(), true, "verify()");
+          equal(await lease.release(), true, "release()");
+          await assertFree("a", "after the release");
+        },
+      );
 
       scenario(`tryAcquire leaves nothing behind when ${how}`, async (fixture) => {
-        const { transport, open, isFree, waitUntil, cleanedUp } = fixture;
+        const { transport, open, assertFree, waitUntil, cleanedUp } = fixture;
         const tapped = tap(transport, onFirstRequest(lost));
         const call = open(tapped.transport, { fence }).tryAcquire("a", { waitUntil });
         await fails(call, "BACKEND", "tryAcquire() without a response");
         await cleanedUp();
-        await isFree("a", "after the cleanup");
+        await assertFree("a", "after the cleanup");
       });
 
-      scenario(`a lease's requests succeed although ${how}`, async ({ transport, open, others, isFree }) => {
+      scenario(`a lease's requests succeed although ${how}`, async ({ transport, open, otherLocks, assertFree }) => {
         const tapped = tap(transport);
         const lease = await open(tapped.transport, { fence }).acquire("a", { ttl: "20s" });
         const loseNext = () => {
           const next = tapped.requests.length + 1;
-          tapped.pass = (request, number) => (number === next ? lost : asIs)(request, number);
+          tapped.intercept = (request, number) => (number === next ? lost : asIs)(request, number);
         };
 
         loseNext();
         await lease.extend("60s");
         atLeast(lease.remaining(), 30_000, "remaining() after extend()");
-        atLeast((await others.query("a")).remaining, 30_000, "milliseconds left in the backend");
+        atLeast((await otherLocks.query("a")).remaining, 30_000, "milliseconds left in the backend");
 
         loseNext();
         equal(await lease.verify(), true, "verify()");
 
         loseNext();
         equal(await lease.release(), true, "release()");
-        await isFree("a", "after the release");
+        await assertFree("a", "after the release");
       });
     }
 
-    scenario(`query and forceRelease succeed although ${what} is lost`, async ({ transport, open, locks, isFree }) => {
-      await locks.acquire("a", { owner: "me" });
+    scenario(
+      `query and forceRelease succeed although ${what} is lost`,
+      async ({ transport, open, locks, assertFree }) => {
+        await locks.acquire("a", { owner: "me" });
 
-      // Lose every third, because forceRelease sends requests in pairs and would never finish if every other one were
-      // lost.
-      const everyThird: Interceptor = (request, number) => (number % 3 === 1 ? lost : asIs)(request, number);
-      const operator = open(tap(transport, everyThird).transport);
-      equal((await operator.query("a")).holders[0]?.owner, "me", "the owner from query()");
-      equal(await operator.forceRelease("a"), true, "forceRelease()");
-      equal((await operator.query("a")).held, false, "held after forceRelease()");
-      await isFree("a", "after forceRelease()");
-    });
+        // Lose every third, because forceRelease sends requests in pairs and would never finish if every other one were
+        // lost.
+        const everyThird: Interceptor = (request, number) => (number % 3 === 1 ? lost : asIs)(request, number);
+        const operator = open(tap(transport, everyThird).transport);
+        equal((await operator.query("a")).holders[0]?.owner, "me", "the owner from query()");
+        equal(await operator.forceRelease("a"), true, "forceRelease()");
+        equal((await operator.query("a")).held, false, "held after forceRelease()");
+        await assertFree("a", "after forceRelease()");
+      },
+    );
 
-    scenario(`request succeeds although every other time ${what} is lost`, async ({ transport, open, isFree }) => {
+    scenario(`request succeeds although every other time ${what} is lost`, async ({ transport, open, assertFree }) => {
       const everyOther: Interceptor = (request, number) => (number % 2 ? lost : asIs)(request, number);
       const locks = open(tap(transport, everyOther).transport);
       for (let turn = 0; turn < 3; turn++) {
         equal(await locks.request("a", { wait: "1m" }, () => turn), turn, "what request() resolves to");
-        await isFree("a", "after request()");
+        await assertFree("a", "after request()");
       }
     });
   }

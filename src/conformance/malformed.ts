@@ -38,7 +38,7 @@ export function testMalformedReplies(scenario: Scenario): void {
   for (const [what, mangle] of Object.entries(MANGLERS)) {
     scenario(
       `${what}: tryAcquire rejects and leaves nothing behind`,
-      async ({ transport, open, isFree, waitUntil, cleanedUp }) => {
+      async ({ transport, open, assertFree, waitUntil, cleanedUp }) => {
         const tapped = tap(transport, onFirstRequest(mangleReplies(mangle)));
         await fails(
           open(tapped.transport).tryAcquire("a", { waitUntil }),
@@ -46,7 +46,7 @@ export function testMalformedReplies(scenario: Scenario): void {
           `tryAcquire() with a malformed reply (${what})`,
         );
         await cleanedUp();
-        await isFree("a", "after the cleanup");
+        await assertFree("a", "after the cleanup");
 
         const impatient = open(tap(transport, mangleReplies(mangle)).transport, { commandTimeout: "300ms" });
         await fails(impatient.query("a"), "BACKEND", `query() with a malformed reply (${what})`);
@@ -56,23 +56,23 @@ export function testMalformedReplies(scenario: Scenario): void {
 
   scenario(
     "tryAcquire rejects if set returns neither OK nor null",
-    async ({ transport, open, isFree, waitUntil, cleanedUp }) => {
+    async ({ transport, open, assertFree, waitUntil, cleanedUp }) => {
       for (const answer of NOT_OK) {
         const tapped = tap(transport, onFirstRequest(mangleReplies(() => answer)));
         const call = open(tapped.transport, { fence: false }).tryAcquire("a", { waitUntil });
         await fails(call, "BACKEND", `tryAcquire() when set() returns ${JSON.stringify(answer)}`);
         await cleanedUp();
-        await isFree("a", "after the cleanup");
+        await assertFree("a", "after the cleanup");
       }
     },
   );
 
-  scenario("a wait continues with the same token after a malformed reply", async ({ transport, open, isFree }) => {
+  scenario("a wait continues with the same token after a malformed reply", async ({ transport, open, assertFree }) => {
     const tapped = tap(transport, onFirstRequest(mangleReplies(() => "<html>")));
     const lease = await open(tapped.transport).acquire("a", { wait: "1m" });
     equal(await lease.verify(), true, "verify()");
     equal(await lease.release(), true, "release()");
-    await isFree("a", "after the release");
+    await assertFree("a", "after the release");
   });
 
   scenario("a wait that gets only malformed replies fails with a backend error", async ({ transport, open }) => {
@@ -82,29 +82,29 @@ export function testMalformedReplies(scenario: Scenario): void {
     );
     const locks = open(tapped.transport, { commandTimeout: "1s" });
     await fails(locks.acquire("a", { wait: "200ms" }), "BACKEND", "acquire() with malformed replies");
-    tapped.pass = asIs;
+    tapped.intercept = asIs;
   });
 
-  scenario("a malformed reply neither extends nor loses a lease", async ({ transport, open, isTaken }) => {
+  scenario("a malformed reply neither extends nor loses a lease", async ({ transport, open, assertTaken }) => {
     const tapped = tap(transport);
     const lease = await open(tapped.transport, { commandTimeout: "1s" }).acquire("a", { ttl: "20s" });
     const deadline = lease.expiresAt;
 
-    tapped.pass = async () => "<html>";
+    tapped.intercept = async () => "<html>";
     await fails(lease.extend("60s"), "BACKEND", "extend() with malformed replies");
     await fails(lease.verify(), "BACKEND", "verify() with malformed replies");
     ok(Math.abs(lease.expiresAt - deadline) < 1000, "expiresAt changed");
     equal(lease.held, true, "held");
 
-    tapped.pass = asIs;
-    await isTaken("a", "after the malformed replies");
+    tapped.intercept = asIs;
+    await assertTaken("a", "after the malformed replies");
     equal(await lease.release(), true, "release()");
   });
 
   scenario("a release with malformed replies is not reported as successful", async ({ transport, open }) => {
     const tapped = tap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: "1s" });
-    tapped.pass = async () => ["freed"];
+    tapped.intercept = async () => ["freed"];
     await fails(lease.release(), "BACKEND", "release() with malformed replies");
   });
 }

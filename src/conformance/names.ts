@@ -33,20 +33,20 @@ const INVALID_NAMES: readonly (readonly [what: string, name: unknown])[] = [
 /** A lock name can be any string of 1 to 1,024 bytes. */
 export function testNames(scenario: Scenario): void {
   for (const [what, name] of NAMES) {
-    scenario(`a name can consist of ${what}`, async ({ locks, others, isTaken, isFree }) => {
+    scenario(`a name can consist of ${what}`, async ({ locks, otherLocks, assertTaken, assertFree }) => {
       const lease = await locks.acquire(name, { ttl: "20s" });
       equal(lease.name, name, "the lease's name");
-      await isTaken(name, "while it is held");
-      await isFree(`${[...name].slice(1).join("")}-`, "another name");
+      await assertTaken(name, "while it is held");
+      await assertFree(`${[...name].slice(1).join("")}-`, "another name");
 
-      const snapshot = await others.query(name);
+      const snapshot = await otherLocks.query(name);
       equal(snapshot.name, name, "the snapshot's name");
       equal(snapshot.holders[0]?.fence, lease.fence, "the fencing token from query()");
 
       await lease.extend("30s");
       equal(await lease.verify(), true, "verify()");
       equal(await lease.release(), true, "release()");
-      await isFree(name, "after the release");
+      await assertFree(name, "after the release");
     });
   }
 

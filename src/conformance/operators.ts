@@ -7,7 +7,7 @@ const WRONG = `t${"0123456789-_abcdefghij"}`;
 
 /** Handing over leases, inspecting locks and force-releasing them. */
 export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): void {
-  scenario("handOver transfers a lease to another process", async ({ locks, others, isTaken, isFree }) => {
+  scenario("handOver transfers a lease to another process", async ({ locks, otherLocks, assertTaken, assertFree }) => {
     const lease = await locks.acquire("a", { ttl: "20s", owner: "me" });
     const { fence } = lease;
     const serialized = JSON.parse(JSON.stringify(lease.handOver()));
@@ -15,9 +15,9 @@ export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): v
     equal(await lease.release(), false, "release() after handOver()");
     equal(await lease.verify(), false, "verify() after handOver()");
     await fails(lease.extend(), "LOST", "extend() after handOver()");
-    await isTaken("a", "after handOver()");
+    await assertTaken("a", "after handOver()");
 
-    const restored = others.restore(serialized);
+    const restored = otherLocks.restore(serialized);
     equal(restored.held, false, "held of a restored lease that was not verified");
     equal(restored.remaining(), 0, "remaining() of a restored lease that was not verified");
     equal(restored.signal.aborted, false, "signal.aborted");
@@ -32,23 +32,23 @@ export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): v
     await restored.extend("40s");
     atLeast((await locks.query("a")).remaining, 25_000, "milliseconds left after extend()");
     equal(await restored.release(), true, "release() of the restored lease");
-    await isFree("a", "after the release");
+    await assertFree("a", "after the release");
   });
 
-  scenario("a restored lease needs no verify before extend or release", async ({ locks, others, isFree }) => {
-    const first = others.restore((await locks.acquire("a", { ttl: "20s" })).handOver());
+  scenario("a restored lease needs no verify before extend or release", async ({ locks, otherLocks, assertFree }) => {
+    const first = otherLocks.restore((await locks.acquire("a", { ttl: "20s" })).handOver());
     await first.extend("40s");
     equal(first.held, true, "held after extend()");
 
     const second = locks.restore(first.handOver());
     equal(await second.release(), true, "release()");
-    await isFree("a", "after the release");
+    await assertFree("a", "after the release");
   });
 
-  timed("a restored lease can be renewed", async ({ locks, others, isTaken }, ms) => {
+  timed("a restored lease can be renewed", async ({ locks, otherLocks, assertTaken }, ms) => {
     // The lease counts the remaining TTL from before `verify` was sent, so a slow request uses it up twice as fast.
     const restored = await unlessSlowerThan(ms(900), async () => {
-      const lease = others.restore((await locks.acquire("a", { ttl: ms(2000) })).handOver(), { renew: true });
+      const lease = otherLocks.restore((await locks.acquire("a", { ttl: ms(2000) })).handOver(), { renew: true });
       equal(await lease.verify(), true, "verify()");
       return lease;
     });
@@ -56,15 +56,15 @@ export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): v
     await sleep(ms(2300));
     await beforeExpiry(restored, async () => {
       equal(restored.held, true, "held after its TTL");
-      await isTaken("a", "after its TTL");
+      await assertTaken("a", "after its TTL");
       equal(await restored.release(), true, "release()");
     });
   });
 
-  scenario("a wrong token cannot verify, extend or release a lock", async ({ locks, others }) => {
+  scenario("a wrong token cannot verify, extend or release a lock", async ({ locks, otherLocks }) => {
     const lease = await locks.acquire("a", { ttl: "2m" });
     for (const token of [WRONG, `${WRONG} me`, `${lease.token} me`]) {
-      const forged = () => others.restore({ name: "a", token });
+      const forged = () => otherLocks.restore({ name: "a", token });
       equal(await forged().verify(), false, "verify() with a wrong token");
       await fails(forged().extend("4m"), "LOST", "extend() with a wrong token");
       equal(await forged().release(), false, "release() with a wrong token");
@@ -72,7 +72,7 @@ export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): v
     }
 
     equal(await lease.verify(), true, "verify() of the holder");
-    atMost((await others.query("a")).remaining, 120_000, "milliseconds left");
+    atMost((await otherLocks.query("a")).remaining, 120_000, "milliseconds left");
     equal(await lease.release(), true, "release() of the holder");
   });
 
@@ -83,91 +83,104 @@ export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): v
     }
   });
 
-  scenario("query reports the holder without changing the lock", async ({ locks, others, isTaken }) => {
-    const free = await others.query("a");
+  scenario("query reports the holder without changing the lock", async ({ locks, otherLocks, assertTaken }) => {
+    const free = await otherLocks.query("a");
     equal(free.name, "a", "name");
     ok(!free.held && !free.kept && free.holders.length === 0, "query() did not report an unused lock as free");
 
     const lease = await locks.acquire("a", { ttl: "20s", owner: "me" });
-    const held = await others.query("a");
+    const held = await otherLocks.query("a");
     equal(held.held, true, "held");
     equal(held.holders.length, 1, "holders");
     equal(held.holders[0]?.owner, "me", "owner");
     equal(held.holders[0]?.fence, lease.fence, "fence");
 
     await sleep(20);
-    ok((await others.query("a")).remaining < held.remaining, "query() extended the lock");
-    await isTaken("a", "after query()");
-  });
-
-  scenario("list returns every lock under the prefix exactly once", async ({ prefix, transport, other, open }) => {
-    // The prefix contains the special characters of Redis glob patterns.
-    const locks = open(transport, { prefix: `${prefix}[a-c]*?^\\` });
-    const look = open(other, { prefix: `${prefix}[a-c]*?^\\` });
-
-    const names = Array.from({ length: 24 }, (_, index) => `${index} {${index}}`);
-    await Promise.all(names.map((name) => locks.acquire(name, { owner: `owner ${name}`, ttl: "5m" })));
-    const kept = await locks.acquire("kept", { minHold: "5m" });
-    await kept.release();
-    await (await locks.acquire("free")).release();
-    await open(transport, { prefix: `${prefix}b*?^\\` }).acquire("elsewhere");
-
-    const found = new Map<string, string | undefined>();
-    for await (const { name, holders, held } of look.list()) {
-      ok(!found.has(name), `list() returned ${JSON.stringify(name)} twice`);
-      equal(held, name !== "kept", `held of ${JSON.stringify(name)}`);
-      found.set(name, holders[0]?.owner);
-    }
-
-    equal([...found.keys()].sort().join(), [...names, "kept"].sort().join(), "the names from list()");
-    for (const name of names) equal(found.get(name), `owner ${name}`, "an owner from list()");
-    await look.forceRelease("kept");
-  });
-
-  scenario("forceRelease frees a lock and returns whether it was held", async ({ locks, others, isFree }) => {
-    const lease = await locks.acquire("a");
-    equal(await others.forceRelease("a"), true, "forceRelease() of a held lock");
-    equal(await others.forceRelease("a"), false, "forceRelease() of a free lock");
-    equal(await lease.verify(), false, "verify() of the old holder");
-    equal(await lease.release(), false, "release() of the old holder");
-    await isFree("a", "after forceRelease()");
-  });
-
-  scenario("forceRelease with a condition only frees the holder that matches it", async ({ locks, others, isFree }) => {
-    const old = await locks.acquire("a", { owner: "old", ttl: "1m", minHold: "1m" });
-    equal(await others.forceRelease("a", { fence: old.fence }), true, "forceRelease() by fencing token");
-
-    const next = await locks.acquire("a", { owner: "next", ttl: "1m" });
-    for (const holder of [{ owner: "old" }, { fence: old.fence }, { owner: "next", fence: old.fence }]) {
-      equal(await others.forceRelease("a", holder), false, `forceRelease() with ${JSON.stringify(holder)}`);
-    }
-    equal(await next.verify(), true, "verify() of the next holder");
-
-    equal(await others.forceRelease("a", { owner: "next" }), true, "forceRelease() by owner");
-    await isFree("a", "after forceRelease()");
-  });
-
-  scenario("forceRelease by owner frees only that owner's permits", async ({ locks, others, isQuorum, isFree }) => {
-    if (isQuorum) return assertRefusedByQuorum(locks.acquire("a", { limit: 3 }));
-
-    const permit = (owner: string) => locks.acquire("a", { limit: 3, owner, ttl: "1m" });
-    const leases = [await permit("stuck"), await permit("stuck"), await permit("healthy")];
-    const fence = leases[0]?.fence ?? 0;
-
-    equal(await others.forceRelease("a", { owner: "stuck", fence: fence + 1 }), false, "another fencing token");
-    equal(await others.forceRelease("a", { owner: "stuck" }), true, "forceRelease() by owner");
-    equal(await others.forceRelease("a", { owner: "stuck" }), false, "the second forceRelease()");
-    equal(`${await Promise.all(leases.map((lease) => lease.verify()))}`, "false,false,true", "verify() of the holders");
-
-    equal(await others.forceRelease("a", { fence }), true, "forceRelease() by fencing token");
-    await isFree("a", "after forceRelease()");
+    ok((await otherLocks.query("a")).remaining < held.remaining, "query() extended the lock");
+    await assertTaken("a", "after query()");
   });
 
   scenario(
+    "list returns every lock under the prefix exactly once",
+    async ({ prefix, transport, otherTransport, open }) => {
+      // The prefix contains the special characters of Redis glob patterns.
+      const locks = open(transport, { prefix: `${prefix}[a-c]*?^\\` });
+      const look = open(otherTransport, { prefix: `${prefix}[a-c]*?^\\` });
+
+      const names = Array.from({ length: 24 }, (_, index) => `${index} {${index}}`);
+      await Promise.all(names.map((name) => locks.acquire(name, { owner: `owner ${name}`, ttl: "5m" })));
+      const kept = await locks.acquire("kept", { minHold: "5m" });
+      await kept.release();
+      await (await locks.acquire("free")).release();
+      await open(transport, { prefix: `${prefix}b*?^\\` }).acquire("elsewhere");
+
+      const found = new Map<string, string | undefined>();
+      for await (const { name, holders, held } of look.list()) {
+        ok(!found.has(name), `list() returned ${JSON.stringify(name)} twice`);
+        equal(held, name !== "kept", `held of ${JSON.stringify(name)}`);
+        found.set(name, holders[0]?.owner);
+      }
+
+      equal([...found.keys()].sort().join(), [...names, "kept"].sort().join(), "the names from list()");
+      for (const name of names) equal(found.get(name), `owner ${name}`, "an owner from list()");
+      await look.forceRelease("kept");
+    },
+  );
+
+  scenario("forceRelease frees a lock and returns whether it was held", async ({ locks, otherLocks, assertFree }) => {
+    const lease = await locks.acquire("a");
+    equal(await otherLocks.forceRelease("a"), true, "forceRelease() of a held lock");
+    equal(await otherLocks.forceRelease("a"), false, "forceRelease() of a free lock");
+    equal(await lease.verify(), false, "verify() of the old holder");
+    equal(await lease.release(), false, "release() of the old holder");
+    await assertFree("a", "after forceRelease()");
+  });
+
+  scenario(
+    "forceRelease with a condition only frees the holder that matches it",
+    async ({ locks, otherLocks, assertFree }) => {
+      const old = await locks.acquire("a", { owner: "old", ttl: "1m", minHold: "1m" });
+      equal(await otherLocks.forceRelease("a", { fence: old.fence }), true, "forceRelease() by fencing token");
+
+      const next = await locks.acquire("a", { owner: "next", ttl: "1m" });
+      for (const holder of [{ owner: "old" }, { fence: old.fence }, { owner: "next", fence: old.fence }]) {
+        equal(await otherLocks.forceRelease("a", holder), false, `forceRelease() with ${JSON.stringify(holder)}`);
+      }
+      equal(await next.verify(), true, "verify() of the next holder");
+
+      equal(await otherLocks.forceRelease("a", { owner: "next" }), true, "forceRelease() by owner");
+      await assertFree("a", "after forceRelease()");
+    },
+  );
+
+  scenario(
+    "forceRelease by owner frees only that owner's permits",
+    async ({ locks, otherLocks, isQuorum, assertFree }) => {
+      if (isQuorum) return assertRefusedByQuorum(locks.acquire("a", { limit: 3 }));
+
+      const permit = (owner: string) => locks.acquire("a", { limit: 3, owner, ttl: "1m" });
+      const leases = [await permit("stuck"), await permit("stuck"), await permit("healthy")];
+      const fence = leases[0]?.fence ?? 0;
+
+      equal(await otherLocks.forceRelease("a", { owner: "stuck", fence: fence + 1 }), false, "another fencing token");
+      equal(await otherLocks.forceRelease("a", { owner: "stuck" }), true, "forceRelease() by owner");
+      equal(await otherLocks.forceRelease("a", { owner: "stuck" }), false, "the second forceRelease()");
+      equal(
+        `${await Promise.all(leases.map((lease) => lease.verify()))}`,
+        "false,false,true",
+        "verify() of the holders",
+      );
+
+      equal(await otherLocks.forceRelease("a", { fence }), true, "forceRelease() by fencing token");
+      await assertFree("a", "after forceRelease()");
+    },
+  );
+
+  scenario(
     "after forceRelease a waiter acquires the lock, and the stale holder cannot release it",
-    async ({ locks, others }) => {
+    async ({ locks, otherLocks }) => {
       const old = await locks.acquire("a", { ttl: "60s" });
-      const wait = others.acquire("a", { wait: "1m" });
+      const wait = otherLocks.acquire("a", { wait: "1m" });
       await sleep(30);
 
       equal(await locks.forceRelease("a"), true, "forceRelease()");

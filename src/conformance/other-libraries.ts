@@ -11,8 +11,8 @@ export function testOtherLibraries(scenario: Scenario, timed: TimedScenario): vo
   for (const token of TOKENS) {
     scenario(
       `another library's lock with the value ${JSON.stringify(token)} excludes holdfast`,
-      async ({ other, prefix, locks, isTaken, waitUntil, cleanedUp }) => {
-        equal(await other.set(`${prefix}a`, token, { nx: true, px: 20_000 }), "OK", "their SET NX PX");
+      async ({ otherTransport, prefix, locks, assertTaken, waitUntil, cleanedUp }) => {
+        equal(await otherTransport.set(`${prefix}a`, token, { nx: true, px: 20_000 }), "OK", "their SET NX PX");
         equal(await locks.tryAcquire("a"), null, "tryAcquire()");
         equal(await locks.tryAcquire("a", { fence: false }), null, "tryAcquire() with fence: false");
         const error = await fails(locks.acquire("a", { maxAttempts: 2, waitUntil }), "TIMEOUT", "acquire()");
@@ -23,7 +23,7 @@ export function testOtherLibraries(scenario: Scenario, timed: TimedScenario): vo
         equal(held, true, "held");
         equal(holders[0]?.owner, undefined, "owner");
         equal(holders[0]?.fence, undefined, "fence");
-        await isTaken("a", "after our attempts");
+        await assertTaken("a", "after our attempts");
 
         ok(await locks.forceRelease("a"), "forceRelease() found nothing");
         equal((await locks.query("a")).held, false, "held after forceRelease()");
@@ -34,8 +34,8 @@ export function testOtherLibraries(scenario: Scenario, timed: TimedScenario): vo
   for (const fence of [true, false]) {
     scenario(
       `holdfast excludes another library, ${fence ? "with" : "without"} fencing`,
-      async ({ other, prefix, locks }) => {
-        const theirs = () => other.set(`${prefix}a`, "theirs", { nx: true, px: 20_000 });
+      async ({ otherTransport, prefix, locks }) => {
+        const theirs = () => otherTransport.set(`${prefix}a`, "theirs", { nx: true, px: 20_000 });
         const lease = await locks.acquire("a", { fence });
         equal(await theirs(), null, "their SET NX PX while we hold the lock");
 
@@ -51,16 +51,16 @@ export function testOtherLibraries(scenario: Scenario, timed: TimedScenario): vo
     );
   }
 
-  scenario("acquire waits for another library's lock to expire", async ({ other, prefix, locks }) => {
-    await other.set(`${prefix}a`, "theirs", { nx: true, px: 300 });
+  scenario("acquire waits for another library's lock to expire", async ({ otherTransport, prefix, locks }) => {
+    await otherTransport.set(`${prefix}a`, "theirs", { nx: true, px: 300 });
     const lease = await locks.acquire("a", { wait: "1m", ttl: "20s" });
     equal(await lease.verify(), true, "verify()");
     atLeast(lease.remaining(), 5000, "remaining()");
   });
 
-  timed("an expired lease does not release another library's lock", async ({ other, prefix, locks }, ms) => {
+  timed("an expired lease does not release another library's lock", async ({ otherTransport, prefix, locks }, ms) => {
     const lease = await locks.acquire("a", { ttl: ms(1000) });
-    const theirs = () => other.set(`${prefix}a`, "theirs", { nx: true, px: 20_000 });
+    const theirs = () => otherTransport.set(`${prefix}a`, "theirs", { nx: true, px: 20_000 });
     await until(async () => (await theirs()) === "OK", "our lock did not expire");
     equal(await releaseInTime(lease, ms(1000)), false, "release() of our lease");
     equal((await locks.query("a")).held, true, "held");

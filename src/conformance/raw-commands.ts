@@ -65,7 +65,7 @@ export function testWithRawCommands(scenario: Scenario, commands: Commands): voi
     }
   });
 
-  scenario("scripts are sent again after SCRIPT FLUSH", async ({ locks, isFree }) => {
+  scenario("scripts are sent again after SCRIPT FLUSH", async ({ locks, assertFree }) => {
     async function useEveryScript(beforeStep: () => unknown): Promise<void> {
       await beforeStep();
       const lease = await locks.acquire("a");
@@ -85,23 +85,30 @@ export function testWithRawCommands(scenario: Scenario, commands: Commands): voi
     await useEveryScript(() => {});
     await useEveryScript(() => {});
     await useEveryScript(() => commands(["SCRIPT", "FLUSH"]));
-    await isFree("a", "at the end");
+    await assertFree("a", "at the end");
   });
 
-  scenario("another library's compare-and-delete frees its own lock, not ours", async ({ locks, prefix, isTaken }) => {
-    const key = `${prefix}a`;
-    const free = (token: string) => commands(["EVAL", COMPARE_AND_DELETE, "1", key, token]);
+  scenario(
+    "another library's compare-and-delete frees its own lock, not ours",
+    async ({ locks, prefix, assertTaken }) => {
+      const key = `${prefix}a`;
+      const free = (token: string) => commands(["EVAL", COMPARE_AND_DELETE, "1", key, token]);
 
-    equal(await commands(["SET", key, "theirs", "NX", "PX", "20000"]), "OK", "their SET NX PX");
-    equal(await locks.tryAcquire("a"), null, "tryAcquire() while they have the lock");
-    equal(await free("theirs"), 1, "their compare-and-delete");
+      equal(await commands(["SET", key, "theirs", "NX", "PX", "20000"]), "OK", "their SET NX PX");
+      equal(await locks.tryAcquire("a"), null, "tryAcquire() while they have the lock");
+      equal(await free("theirs"), 1, "their compare-and-delete");
 
-    const lease = await locks.acquire("a");
-    equal(await commands(["SET", key, "theirs", "NX", "PX", "20000"]), null, "their SET NX PX while we have the lock");
-    equal(await free("theirs"), 0, "their compare-and-delete while we have the lock");
-    await isTaken("a", "after their attempts");
-    equal(await lease.release(), true, "release()");
-  });
+      const lease = await locks.acquire("a");
+      equal(
+        await commands(["SET", key, "theirs", "NX", "PX", "20000"]),
+        null,
+        "their SET NX PX while we have the lock",
+      );
+      equal(await free("theirs"), 0, "their compare-and-delete while we have the lock");
+      await assertTaken("a", "after their attempts");
+      equal(await lease.release(), true, "release()");
+    },
+  );
 
   scenario("a key that an operator deletes makes the holder lose the lock", async ({ locks, prefix }) => {
     const lease = await locks.acquire("a");

@@ -6,23 +6,23 @@ import { sleep, stopwatch, until } from "./time.ts";
 
 /** Releasing a lock, and `minHold`. */
 export function testRelease(scenario: Scenario, timed: TimedScenario): void {
-  scenario("a released lock is free", async ({ locks, others, isFree }) => {
+  scenario("a released lock is free", async ({ locks, otherLocks, assertFree }) => {
     const lease = await locks.acquire("a");
     equal(await lease.release(), true, "release()");
-    const { held, kept, holders, remaining } = await others.query("a");
+    const { held, kept, holders, remaining } = await otherLocks.query("a");
     ok(!held && !kept && holders.length === 0 && remaining === 0, "query() did not report a released lock as free");
-    await isFree("a", "after the release");
+    await assertFree("a", "after the release");
   });
 
-  scenario("release is idempotent", async ({ locks, others }) => {
+  scenario("release is idempotent", async ({ locks, otherLocks }) => {
     const lease = await locks.acquire("a");
     equal((await Promise.all([lease.release(), lease.release()])).join(), "true,true", "two concurrent releases");
-    const next = await others.acquire("a");
+    const next = await otherLocks.acquire("a");
     equal(await lease.release(), true, "a third release");
     equal(await next.verify(), true, "verify() of the next holder's lease");
   });
 
-  scenario("a released lease cannot be extended or verified", async ({ transport, open, isFree }) => {
+  scenario("a released lease cannot be extended or verified", async ({ transport, open, assertFree }) => {
     const tapped = tap(transport);
     const lease = await open(tapped.transport).acquire("a");
     await lease.release();
@@ -31,13 +31,13 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
     await fails(lease.extend(), "LOST", "extend() after the release");
     equal(await lease.verify(), false, "verify() after the release");
     equal(tapped.requests.length, sent, "requests sent after the release");
-    await isFree("a", "after the release");
+    await assertFree("a", "after the release");
   });
 
-  scenario("a lease is disposable, and its disposal never throws", async ({ transport, open, locks, isFree }) => {
+  scenario("a lease is disposable, and its disposal never throws", async ({ transport, open, locks, assertFree }) => {
     const lease = await locks.acquire("a");
     await lease[Symbol.asyncDispose]();
-    await isFree("a", "after the disposal");
+    await assertFree("a", "after the disposal");
     await lease[Symbol.asyncDispose]();
 
     const failures: (string | undefined)[] = [];
@@ -45,7 +45,7 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
     const cut = open(tapped.transport, { onEvent: ({ type, during }) => type === "failed" && failures.push(during) });
     const lost = await cut.acquire("b");
 
-    tapped.pass = refuseRequest;
+    tapped.intercept = refuseRequest;
     await lost[Symbol.asyncDispose]();
     equal(failures.join(), "release", "the failures reported to onEvent");
     equal(await locks.forceRelease("b"), true, "forceRelease()");
@@ -54,7 +54,7 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
   scenario("a failed release does not replace the result of request", async ({ transport, open, locks }) => {
     const tapped = tap(transport);
     const result = await open(tapped.transport).request("a", () => {
-      tapped.pass = refuseRequest;
+      tapped.intercept = refuseRequest;
       return "done";
     });
     equal(result, "done", "what request() resolves to");
@@ -64,13 +64,13 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
   scenario("release rejects if its outcome is unknown", async ({ transport, open }) => {
     const tapped = tap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: "1s" });
-    tapped.pass = loseRequest;
+    tapped.intercept = loseRequest;
     await fails(lease.release(), "BACKEND", "release() without a connection");
   });
 
   for (const fence of [true, false]) {
     timed(`minHold keeps the lock after the release, ${fence ? "with" : "without"} fencing`, async (fixture, ms) => {
-      const { transport, open, others, isTaken } = fixture;
+      const { transport, open, otherLocks, assertTaken } = fixture;
       const tapped = tap(transport);
       const locks = open(tapped.transport, { minHold: ms(2500), fence });
 
@@ -80,49 +80,49 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
       equal(await lease.release(), true, "release()");
       const releases = tapped.requests.slice(sent);
 
-      const kept = await others.query("a");
+      const kept = await otherLocks.query("a");
       equal(kept.held, false, "held");
       atMost(kept.remaining, ms(2500), "milliseconds left");
       await unlessSlowerThan(ms(2500) - elapsed(), async () => {
         equal(kept.kept, true, "kept");
-        await isTaken("a", "within minHold");
+        await assertTaken("a", "within minHold");
         equal(await locks.tryAcquire("a"), null, "tryAcquire() of the same caller");
       });
 
-      const copy = () => others.restore({ name: "a", token: lease.token });
+      const copy = () => otherLocks.restore({ name: "a", token: lease.token });
       equal(await copy().verify(), false, "verify() of a kept lock");
       await fails(copy().extend("60s"), "LOST", "extend() of a kept lock");
 
       await sleep(150);
       for (const request of releases) await request();
       atMost(
-        (await others.query("a")).remaining,
+        (await otherLocks.query("a")).remaining,
         Math.max(0, kept.remaining - 100),
         "milliseconds left after a duplicate release",
       );
 
-      const next = await others.acquire("a", { ttl: "20s" });
+      const next = await otherLocks.acquire("a", { ttl: "20s" });
       for (const request of releases) await request();
       equal(await next.verify(), true, "verify() of the next holder after another duplicate release");
-      atMost((await others.query("a")).remaining, 20_000, "milliseconds left of the next holder's lock");
+      atMost((await otherLocks.query("a")).remaining, 20_000, "milliseconds left of the next holder's lock");
     });
   }
 
-  scenario("a release after minHold frees the lock immediately", async ({ locks, isFree }) => {
+  scenario("a release after minHold frees the lock immediately", async ({ locks, assertFree }) => {
     const lease = await locks.acquire("a", { minHold: "100ms", ttl: "20s" });
     await sleep(120);
     equal(await lease.release(), true, "release()");
-    await isFree("a", "after minHold");
+    await assertFree("a", "after minHold");
   });
 
-  timed("minHold keeps the lock after its holder crashes", async ({ transport, open, locks, isTaken }, ms) => {
+  timed("minHold keeps the lock after its holder crashes", async ({ transport, open, locks, assertTaken }, ms) => {
     const tapped = tap(transport);
     const elapsed = stopwatch();
     await open(tapped.transport).acquire("a", { ttl: "200ms", minHold: ms(2000) });
 
-    tapped.pass = refuseRequest;
+    tapped.intercept = refuseRequest;
     await sleep(300);
-    await unlessSlowerThan(ms(2000) - elapsed(), () => isTaken("a", "within minHold"));
+    await unlessSlowerThan(ms(2000) - elapsed(), () => assertTaken("a", "within minHold"));
     atMost((await locks.query("a")).remaining, ms(2000), "milliseconds left");
     await until(async () => !(await locks.query("a")).held, "the lock did not expire");
   });

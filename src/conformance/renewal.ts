@@ -7,36 +7,39 @@ import { sleep, stopwatch, until, untilAborted } from "./time.ts";
 
 /** `request` and automatic renewal. */
 export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
-  scenario("request returns the callback's result and releases the lock", async ({ locks, isTaken, isFree }) => {
-    const result = { any: "value" };
-    let lease: Lease | undefined;
-    const returned = await locks.request("a", async (held) => {
-      lease = held;
-      equal(held.held, true, "held in the callback");
-      await isTaken("a", "while the callback runs");
-      return result;
-    });
+  scenario(
+    "request returns the callback's result and releases the lock",
+    async ({ locks, assertTaken, assertFree }) => {
+      const result = { any: "value" };
+      let lease: Lease | undefined;
+      const returned = await locks.request("a", async (held) => {
+        lease = held;
+        equal(held.held, true, "held in the callback");
+        await assertTaken("a", "while the callback runs");
+        return result;
+      });
 
-    equal(returned, result, "what request() resolves to");
-    equal(lease?.held, false, "held after the callback");
-    equal(lease?.signal.aborted, false, "signal.aborted after the release");
-    await isFree("a", "after the callback");
+      equal(returned, result, "what request() resolves to");
+      equal(lease?.held, false, "held after the callback");
+      equal(lease?.signal.aborted, false, "signal.aborted after the release");
+      await assertFree("a", "after the callback");
 
-    equal(await locks.request("a", () => 42), 42, "what request() resolves to for a callback that is not async");
-    equal(await locks.request("a", () => undefined), undefined, "what request() resolves to for no value");
-  });
+      equal(await locks.request("a", () => 42), 42, "what request() resolves to for a callback that is not async");
+      equal(await locks.request("a", () => undefined), undefined, "what request() resolves to for no value");
+    },
+  );
 
-  scenario("request rethrows the callback's error and releases the lock", async ({ locks, isFree }) => {
+  scenario("request rethrows the callback's error and releases the lock", async ({ locks, assertFree }) => {
     const error = new Error("the callback's");
     const thrown = locks.request("a", () => {
       throw error;
     });
     equal(await rejection(thrown, "request()"), error, "what request() rejects with when the callback throws");
-    await isFree("a", "after the callback threw");
+    await assertFree("a", "after the callback threw");
 
     const rejected = locks.request("a", async () => Promise.reject("no error object"));
     equal(await rejection(rejected, "request()"), "no error object", "what request() rejects with");
-    await isFree("a", "after the callback rejected");
+    await assertFree("a", "after the callback rejected");
   });
 
   scenario("options passed to request override the defaults", async ({ open, transport }) => {
@@ -46,27 +49,30 @@ export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
     await locks.request("a", { ttl: "40s" }, (lease) => atLeast(lease.remaining(), 30_000, "remaining()"));
   });
 
-  timed("a lock is renewed for as long as the callback runs", async ({ transport, open, isTaken, isFree }, ms) => {
-    const events: LockEvent["type"][] = [];
-    const locks = open(transport, { onEvent: ({ type }) => events.push(type) });
+  timed(
+    "a lock is renewed for as long as the callback runs",
+    async ({ transport, open, assertTaken, assertFree }, ms) => {
+      const events: LockEvent["type"][] = [];
+      const locks = open(transport, { onEvent: ({ type }) => events.push(type) });
 
-    const request = locks.request("a", { ttl: ms(1000) }, async (lease) => {
-      const { fence } = lease;
-      await sleep(ms(2050));
-      await beforeExpiry(lease, async () => {
-        equal(lease.held, true, "held after two TTLs");
-        equal(lease.signal.aborted, false, "signal.aborted");
-        equal(lease.fence, fence, "the fencing token after renewals");
-        await isTaken("a", "after two TTLs");
+      const request = locks.request("a", { ttl: ms(1000) }, async (lease) => {
+        const { fence } = lease;
+        await sleep(ms(2050));
+        await beforeExpiry(lease, async () => {
+          equal(lease.held, true, "held after two TTLs");
+          equal(lease.signal.aborted, false, "signal.aborted");
+          equal(lease.fence, fence, "the fencing token after renewals");
+          await assertTaken("a", "after two TTLs");
+        });
       });
-    });
 
-    await unlessExpired(request);
-    atLeast(events.filter((type) => type === "renewed").length, 2, "renewals in two TTLs");
-    await isFree("a", "after the callback");
-  });
+      await unlessExpired(request);
+      atLeast(events.filter((type) => type === "renewed").length, 2, "renewals in two TTLs");
+      await assertFree("a", "after the callback");
+    },
+  );
 
-  timed("acquire renews only with renew: true", async ({ locks, isTaken }, ms) => {
+  timed("acquire renews only with renew: true", async ({ locks, assertTaken }, ms) => {
     const renewed = await locks.acquire("a", { ttl: ms(1200), renew: true });
     const left = await locks.acquire("b", { ttl: ms(1200) });
     await untilAborted(left.signal, "the signal of a lease without renewal did not abort");
@@ -75,7 +81,7 @@ export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
     await sleep(ms(300));
     await beforeExpiry(renewed, async () => {
       equal(renewed.held, true, "held with renewal");
-      await isTaken("a", "after its TTL");
+      await assertTaken("a", "after its TTL");
       equal(await renewed.release(), true, "release()");
     });
   });
@@ -104,10 +110,10 @@ export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
     equal(tapped.requests.length, after, "requests sent later");
   });
 
-  timed("nothing is sent after a release with a renewal in flight", async ({ transport, open, isFree }, ms) => {
+  timed("nothing is sent after a release with a renewal in flight", async ({ transport, open, assertFree }, ms) => {
     const tapped = tap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: ms(1200), renew: true });
-    tapped.pass = async (request) => {
+    tapped.intercept = async (request) => {
       await sleep(100);
       return request();
     };
@@ -116,7 +122,7 @@ export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
     await releaseInTime(lease, ms(1200));
 
     const after = tapped.requests.length;
-    await isFree("a", "after the release");
+    await assertFree("a", "after the release");
     await sleep(ms(700));
     equal(tapped.requests.length, after, "requests sent later");
   });

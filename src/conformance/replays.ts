@@ -13,48 +13,48 @@ export function testReplays(scenario: Scenario): void {
 
     scenario(
       `results are the same when every request is executed twice, ${how}`,
-      async ({ transport, open, others, fair, isTaken, isFree }) => {
+      async ({ transport, open, otherLocks, fair, assertTaken, assertFree }) => {
         const locks = open(tap(transport, executeTwice).transport, { fence });
         const lease = await locks.acquire("a", { ttl: "20s", owner: "me" });
-        const seen = await others.query("a");
+        const seen = await otherLocks.query("a");
         equal(seen.holders[0]?.owner, "me", "the owner in the backend");
         if (fence || !fair) {
           equal(seen.holders[0]?.fence, fence ? lease.fence : undefined, "the fencing token in the backend");
         }
         equal(await locks.tryAcquire("a"), null, "tryAcquire() of a held lock");
-        await isTaken("a", "after acquire()");
+        await assertTaken("a", "after acquire()");
 
         await lease.extend("40s");
         equal(await lease.verify(), true, "verify()");
         equal((await locks.query("a")).held, true, "held");
         equal(await lease.release(), true, "release()");
-        await isFree("a", "after release()");
+        await assertFree("a", "after release()");
 
         equal(await locks.request("a", () => "done"), "done", "request()");
-        await isFree("a", "after request()");
+        await assertFree("a", "after request()");
 
-        await others.acquire("a");
+        await otherLocks.acquire("a");
         equal(await locks.forceRelease("a"), true, "forceRelease()");
         equal(await locks.forceRelease("a"), false, "forceRelease() of a free lock");
-        await isFree("a", "after forceRelease()");
+        await assertFree("a", "after forceRelease()");
       },
     );
 
-    scenario(`a duplicate acquire does not extend the lock, ${how}`, async ({ transport, open, others }) => {
+    scenario(`a duplicate acquire does not extend the lock, ${how}`, async ({ transport, open, otherLocks }) => {
       const tapped = tap(transport);
       const lease = await open(tapped.transport, { fence }).acquire("a", { ttl: "20s" });
-      const before = await others.query("a");
+      const before = await otherLocks.query("a");
 
       await sleep(200);
       for (const request of [...tapped.requests]) await request();
-      const after = await others.query("a");
+      const after = await otherLocks.query("a");
       atMost(after.remaining, before.remaining - 150, "milliseconds left after the duplicate");
       equal(after.holders[0]?.fence, before.holders[0]?.fence, "the fencing token after the duplicate");
       equal(await lease.verify(), true, "verify()");
       equal(await lease.release(), true, "release()");
     });
 
-    scenario(`late duplicates do not affect the next holder, ${how}`, async ({ transport, open, others, fair }) => {
+    scenario(`late duplicates do not affect the next holder, ${how}`, async ({ transport, open, otherLocks, fair }) => {
       const requests: Request[] = [];
       for (const carrier of [transport, withoutDeleteIf(transport)]) {
         const tapped = tap(carrier);
@@ -64,11 +64,11 @@ export function testReplays(scenario: Scenario): void {
         requests.push(...tapped.requests);
       }
 
-      const next = await others.acquire("a", { ttl: "2m", fence });
+      const next = await otherLocks.acquire("a", { ttl: "2m", fence });
       for (const request of [...requests, ...[...requests].reverse(), ...requests]) await request();
 
       equal(await next.verify(), true, "verify() of the next holder");
-      const { holders, remaining } = await others.query("a");
+      const { holders, remaining } = await otherLocks.query("a");
       if (fence || !fair) equal(holders[0]?.fence, fence ? next.fence : undefined, "the next holder's fencing token");
       atMost(remaining, 120_000, "milliseconds left of the next holder's lock");
       equal(await next.release(), true, "release() of the next holder");
@@ -77,7 +77,7 @@ export function testReplays(scenario: Scenario): void {
 
   scenario(
     "replaying all requests of a released lease does not reacquire the lock",
-    async ({ transport, open, others, isFree }) => {
+    async ({ transport, open, otherLocks, assertFree }) => {
       const tapped = tap(transport);
       const lease = await open(tapped.transport).acquire("a", { ttl: "60s" });
       await lease.extend("90s");
@@ -85,15 +85,15 @@ export function testReplays(scenario: Scenario): void {
 
       for (const request of [...tapped.requests, ...[...tapped.requests].reverse()]) {
         await request();
-        equal((await others.query("a")).held, false, "held after a late duplicate");
+        equal((await otherLocks.query("a")).held, false, "held after a late duplicate");
       }
-      await isFree("a", "after the late duplicates");
+      await assertFree("a", "after the late duplicates");
     },
   );
 
   scenario(
     "replaying the requests of many released leases does not reacquire the lock",
-    async ({ transport, open, isFree }) => {
+    async ({ transport, open, assertFree }) => {
       const tapped = tap(transport);
       const locks = open(tapped.transport);
       let last = 0;
@@ -105,7 +105,7 @@ export function testReplays(scenario: Scenario): void {
       }
 
       for (const request of [...tapped.requests].reverse()) await request();
-      await isFree("a", "after the late duplicates");
+      await assertFree("a", "after the late duplicates");
       const next = await locks.acquire("a");
       ok(next.fence > last, "the fencing token did not increase after the late duplicates");
     },
@@ -113,27 +113,27 @@ export function testReplays(scenario: Scenario): void {
 
   scenario(
     "a late duplicate of forceRelease does not affect the next holder",
-    async ({ transport, open, locks, others }) => {
-      await others.acquire("a");
+    async ({ transport, open, locks, otherLocks }) => {
+      await otherLocks.acquire("a");
       const tapped = tap(transport);
       equal(await open(tapped.transport).forceRelease("a"), true, "forceRelease()");
 
       const next = await locks.acquire("a");
       for (const request of [...tapped.requests, ...[...tapped.requests].reverse()]) await request();
       equal(await next.verify(), true, "verify() of the next holder");
-      equal((await others.query("a")).holders[0]?.fence, next.fence, "the next holder's fencing token");
+      equal((await otherLocks.query("a")).holders[0]?.fence, next.fence, "the next holder's fencing token");
     },
   );
 
   scenario("replaying an acquire that timed out does not acquire the lock", async (fixture) => {
-    const { transport, open, others, isFree, waitUntil, cleanedUp } = fixture;
-    const holder = await others.acquire("a");
+    const { transport, open, otherLocks, assertFree, waitUntil, cleanedUp } = fixture;
+    const holder = await otherLocks.acquire("a");
     const tapped = tap(transport);
     await fails(open(tapped.transport).acquire("a", { maxAttempts: 2, waitUntil }), "TIMEOUT", "acquire()");
     await cleanedUp();
 
     await holder.release();
     for (const request of tapped.requests) await request();
-    await isFree("a", "after replaying an acquire that timed out");
+    await assertFree("a", "after replaying an acquire that timed out");
   });
 }

@@ -17,7 +17,7 @@ export function testSharing(scenario: Scenario): void {
 
   scenario(
     "a semaphore enforces its limit, and its holders share one fencing token",
-    async ({ locks, others, isQuorum }) => {
+    async ({ locks, otherLocks, isQuorum }) => {
       if (isQuorum) return assertRefusedByQuorum(locks.acquire("x", { limit: 3 }));
 
       let inside = 0;
@@ -26,7 +26,7 @@ export function testSharing(scenario: Scenario): void {
       const stay = await locks.acquire("x", { limit: 3, ttl: "1m", owner: "stays" });
 
       await Promise.all(
-        [locks, others, locks, others, locks, others].map((its) =>
+        [locks, otherLocks, locks, otherLocks, locks, otherLocks].map((its) =>
           its.request("x", { limit: 3, wait: "30s" }, async ({ fence }) => {
             most = Math.max(most, ++inside);
             fences.add(fence);
@@ -38,7 +38,7 @@ export function testSharing(scenario: Scenario): void {
 
       ok(most <= 2, `${most} callers held the 2 remaining permits at the same time`);
       equal([...fences].join(), `${stay.fence}`, "their fencing tokens");
-      const { holders, held } = await others.query("x");
+      const { holders, held } = await otherLocks.query("x");
       equal(JSON.stringify([held, holders.map(({ owner }) => owner)]), '[true,["stays"]]', "the final holders");
       equal(await stay.release(), true, "release()");
     },
@@ -46,24 +46,24 @@ export function testSharing(scenario: Scenario): void {
 
   scenario(
     "readers share the lock, and a writer holds it exclusively",
-    async ({ locks, others, isTaken, isFree, isQuorum }) => {
+    async ({ locks, otherLocks, assertTaken, assertFree, isQuorum }) => {
       if (isQuorum) return assertRefusedByQuorum(locks.acquire("x", { mode: "shared" }));
 
       const first = await locks.acquire("x", { mode: "shared" });
-      const second = await others.acquire("x", { mode: "shared" });
-      await isTaken("x", "with two readers");
+      const second = await otherLocks.acquire("x", { mode: "shared" });
+      await assertTaken("x", "with two readers");
 
       equal(await first.release(), true, "release() of the first");
-      await isTaken("x", "with one reader");
+      await assertTaken("x", "with one reader");
       equal(await second.verify(), true, "verify() of the second");
       await second.extend("1m");
       equal(await second.release(), true, "release() of the second");
-      await isFree("x", "after both");
+      await assertFree("x", "after both");
 
       const writer = await locks.acquire("x");
       ok(writer.fence > first.fence, "the writer's fencing token is not larger than that of the earlier readers");
       equal(
-        await others.tryAcquire("x", { mode: "shared" }),
+        await otherLocks.tryAcquire("x", { mode: "shared" }),
         null,
         "shared tryAcquire() while a writer holds the lock",
       );
@@ -71,11 +71,11 @@ export function testSharing(scenario: Scenario): void {
     },
   );
 
-  scenario("steal immediately takes the lock from one or many holders", async ({ locks, others, isQuorum }) => {
+  scenario("steal immediately takes the lock from one or many holders", async ({ locks, otherLocks, isQuorum }) => {
     if (isQuorum) return assertRefusedByQuorum(locks.acquire("x", { steal: true }));
 
     const old = [await locks.acquire("x", { limit: 2 }), await locks.acquire("x", { limit: 2 })];
-    const first = await others.acquire("x", { steal: true });
+    const first = await otherLocks.acquire("x", { steal: true });
     const second = await locks.acquire("x", { steal: true });
 
     ok(second.fence > first.fence && first.fence > (old[0]?.fence ?? 0), "the fencing tokens did not increase");
@@ -85,18 +85,18 @@ export function testSharing(scenario: Scenario): void {
 
   scenario(
     "a multi-key lock acquires all of its names or none",
-    async ({ locks, others, isTaken, isFree, isQuorum }) => {
+    async ({ locks, otherLocks, assertTaken, assertFree, isQuorum }) => {
       if (isQuorum) return assertRefusedByQuorum(locks.acquire(["{x}1", "{y}2"]));
 
       const both = await locks.acquire(["{x}1", "{y}2"]);
-      for (const name of ["{x}1", "{y}2"]) await isTaken(name, "while both are held");
-      equal(await others.tryAcquire(["{w}0", "{x}1"]), null, "tryAcquire() of an overlapping set of names");
-      await isFree("{w}0", "after that attempt");
+      for (const name of ["{x}1", "{y}2"]) await assertTaken(name, "while both are held");
+      equal(await otherLocks.tryAcquire(["{w}0", "{x}1"]), null, "tryAcquire() of an overlapping set of names");
+      await assertFree("{w}0", "after that attempt");
 
       await both.extend("1m");
       equal(await both.verify(), true, "verify()");
       equal(await both.release(), true, "release()");
-      for (const name of ["{x}1", "{y}2"]) await isFree(name, "after the release");
+      for (const name of ["{x}1", "{y}2"]) await assertFree(name, "after the release");
     },
   );
 }

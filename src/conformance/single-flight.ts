@@ -33,14 +33,16 @@ function withoutHeartbeat(wakeups: Wakeups): Wakeups {
 
 /** One caller computes the result, and the others share it. */
 export function testSingleFlight(scenario: Scenario, timed: TimedScenario): void {
-  scenario("one caller computes, and concurrent and later callers get its result", async ({ locks, others }) => {
+  scenario("one caller computes, and concurrent and later callers get its result", async ({ locks, otherLocks }) => {
     const { run, begun, end } = createCountedComputation();
-    const calls = [locks, others, locks, others].map((each) => inBackground(singleFlight(each, "x", KEEP, run)));
+    const calls = [locks, otherLocks, locks, otherLocks].map((each) =>
+      inBackground(singleFlight(each, "x", KEEP, run)),
+    );
     await until(begun, "no computation started");
 
     end();
     equal((await Promise.all(calls)).join(), "1,1,1,1", "the results");
-    equal(await singleFlight(others, "x", KEEP, run), 1, "the result of a later call");
+    equal(await singleFlight(otherLocks, "x", KEEP, run), 1, "the result of a later call");
     equal(begun(), 1, "computations");
   });
 
@@ -49,14 +51,14 @@ export function testSingleFlight(scenario: Scenario, timed: TimedScenario): void
   });
 
   timed("a caller that stops waiting does not keep the others from being notified", async (fixture, ms) => {
-    const { transport, open, others } = fixture;
+    const { transport, open, otherLocks } = fixture;
     const { run, begun, end } = createCountedComputation();
     const { wakeups } = transport;
     // Without heartbeats or an expiring lock, only a notification can end a wait in time.
     const options = { ...KEEP, ttl: "5m", wait: "5m" } as const;
     const quiet = Object.assign(tap(transport).transport, wakeups && { wakeups: withoutHeartbeat(wakeups) });
 
-    const computing = inBackground(singleFlight(others, "x", options, run));
+    const computing = inBackground(singleFlight(otherLocks, "x", options, run));
     await until(begun, "no computation started");
 
     // `fair: false` would turn notifications off.
@@ -80,7 +82,7 @@ export function testSingleFlight(scenario: Scenario, timed: TimedScenario): void
     equal((await staying).join(), "1,1", "the results of the callers that kept waiting");
   });
 
-  scenario("accept: a rejected result is recomputed once and never returned", async ({ locks, others }) => {
+  scenario("accept: a rejected result is recomputed once and never returned", async ({ locks, otherLocks }) => {
     await singleFlight(locks, "x", KEEP, () => "revoked");
 
     let refreshed = 0;
@@ -90,13 +92,13 @@ export function testSingleFlight(scenario: Scenario, timed: TimedScenario): void
       return `new ${++refreshed}`;
     };
 
-    const calls = [locks, others, locks, others].map((each) => singleFlight(each, "x", options, refresh));
+    const calls = [locks, otherLocks, locks, otherLocks].map((each) => singleFlight(each, "x", options, refresh));
     equal((await Promise.all(calls)).join(), "new 1,new 1,new 1,new 1", "the results");
   });
 
-  scenario("deleteResult: the next caller computes", async ({ locks, others }) => {
+  scenario("deleteResult: the next caller computes", async ({ locks, otherLocks }) => {
     await singleFlight(locks, "x", KEEP, () => "old");
-    await deleteResult(others, "x");
+    await deleteResult(otherLocks, "x");
     // The deletion takes effect after a millisecond.
     await sleep(20);
     equal(await singleFlight(locks, "x", KEEP, () => "new"), "new", "the result after deleteResult()");
@@ -113,7 +115,7 @@ export function testEvictedFlights(timed: TimedScenario, commands: Commands): vo
 }
 
 async function assertNextRunIsShared(
-  { locks, others }: Fixture,
+  { locks, otherLocks }: Fixture,
   timeToSend: number,
   meanwhile: () => Promise<void>,
 ): Promise<void> {
@@ -123,7 +125,7 @@ async function assertNextRunIsShared(
   await until(begun, "no computation started");
   await meanwhile();
 
-  const later = [others, locks, others].map((each) => inBackground(singleFlight(each, "x", options, run)));
+  const later = [otherLocks, locks, otherLocks].map((each) => inBackground(singleFlight(each, "x", options, run)));
   // Give each of them time to send its first request.
   await sleep(timeToSend);
 

@@ -13,7 +13,7 @@ export interface Tap {
   readonly requests: Request[];
   /** Every key that a request has used. */
   readonly keys: Set<string>;
-  pass: Interceptor;
+  intercept: Interceptor;
 }
 
 export const asIs: Interceptor = (request) => request();
@@ -38,9 +38,9 @@ export const executeTwice: Interceptor = async (request) => {
   return request();
 };
 
-/** Applies `pass` to the first request and `later` to all others. */
-export function onFirstRequest(pass: Interceptor, later: Interceptor = asIs): Interceptor {
-  return (request, number) => (number === 1 ? pass : later)(request, number);
+/** Applies `intercept` to the first request and `later` to all others. */
+export function onFirstRequest(intercept: Interceptor, later: Interceptor = asIs): Interceptor {
+  return (request, number) => (number === 1 ? intercept : later)(request, number);
 }
 
 /** Removes `deleteIf` from a transport, so that it always releases with the script. */
@@ -49,14 +49,14 @@ export function withoutDeleteIf({ deleteIf, ...transport }: Transport): Transpor
 }
 
 /** Wraps a transport in a `Tap`. */
-export function tap(inner: Transport, pass: Interceptor = asIs): Tap {
+export function tap(inner: Transport, intercept: Interceptor = asIs): Tap {
   const requests: Request[] = [];
   const keys = new Set<string>();
 
   async function send(touched: string[], request: Request): Promise<unknown> {
     for (const key of touched) keys.add(key);
     requests.push(request);
-    return tapped.pass(request, requests.length);
+    return tapped.intercept(request, requests.length);
   }
 
   const transport: Transport = {
@@ -68,6 +68,6 @@ export function tap(inner: Transport, pass: Interceptor = asIs): Tap {
   if (inner.advice) transport.advice = inner.advice;
   if (inner.nodes) transport.nodes = () => inner.nodes?.() ?? [];
 
-  const tapped: Tap = { transport, requests, keys, pass };
+  const tapped: Tap = { transport, requests, keys, intercept };
   return tapped;
 }

@@ -11,10 +11,10 @@ const put = (transport: Transport, key: string, px: number, value = "somebody") 
 export function testTransport(scenario: Scenario): void {
   scenario(
     'set returns "OK" for a new key and null for an existing one',
-    async ({ transport, other, prefix, locks }) => {
+    async ({ transport, otherTransport, prefix, locks }) => {
       equal(await put(transport, `${prefix}a`, 20_000), "OK", "set() of a new key");
       equal(await put(transport, `${prefix}a`, 20_000, "another"), null, "set() of an existing key");
-      equal(await put(other, `${prefix}a`, 20_000), null, "set() of an existing key by a second client");
+      equal(await put(otherTransport, `${prefix}a`, 20_000), null, "set() of an existing key by a second client");
       equal(await put(transport, `${prefix}b`, 20_000), "OK", "set() of a second new key");
       for (const name of ["a", "b"]) await locks.forceRelease(name);
     },
@@ -41,7 +41,7 @@ export function testTransport(scenario: Scenario): void {
 
   scenario(
     "set stores the value unchanged, and eval reads it back",
-    async ({ transport, other, prefix, locks, open }) => {
+    async ({ transport, otherTransport, prefix, locks, open }) => {
       for (const [index, label] of [
         "plain",
         ' "quoted" \\ ',
@@ -53,7 +53,7 @@ export function testTransport(scenario: Scenario): void {
         const name = String(index);
         const token = `t${"0123456789-_abcdefghij"} ${label}`;
         await put(transport, prefix + name, 20_000, token);
-        const snapshot = await open(other).query(name);
+        const snapshot = await open(otherTransport).query(name);
         equal(snapshot.holders[0]?.owner, label, "the label inside a value that was set");
         ok(
           await locks.restore({ name, token }).release(),
@@ -106,15 +106,15 @@ export function testTransport(scenario: Scenario): void {
   });
 
   scenario("deleteIf, if implemented, deletes the key only if the value matches", async (fixture) => {
-    const { transport, prefix, isTaken, isFree } = fixture;
+    const { transport, prefix, assertTaken, assertFree } = fixture;
     // A wrong reply fails the test. An error does not, because the library then falls back to the script.
     const deleteIf = async (value: string) => transport.deleteIf?.(`${prefix}a`, value).catch(() => undefined);
 
     const lease = await fixture.locks.acquire("a");
     ok((await deleteIf("somebody")) !== 1, "deleteIf() of another value returned 1");
     ok((await deleteIf(lease.token.slice(0, -1))) !== 1, "deleteIf() of a prefix of the value returned 1");
-    await isTaken("a", "deleteIf() of another value");
-    if ((await deleteIf(lease.token)) === 1) await isFree("a", "deleteIf() returned 1");
-    else await isTaken("a", "deleteIf() did not return 1");
+    await assertTaken("a", "deleteIf() of another value");
+    if ((await deleteIf(lease.token)) === 1) await assertFree("a", "deleteIf() returned 1");
+    else await assertTaken("a", "deleteIf() did not return 1");
   });
 }

@@ -5,12 +5,12 @@ import type { Scenario } from "./fixture.ts";
 export function testWrapping(scenario: Scenario): void {
   scenario(
     "a wrapped function runs under the lock, with the same this and arguments",
-    async ({ locks, isTaken, isFree }) => {
+    async ({ locks, assertTaken, assertFree }) => {
       const account = {
         balance: 40,
         add: locks.wrap(
           async function (this: { balance: number }, first: number, second: string) {
-            await isTaken("sum", "while the function runs");
+            await assertTaken("sum", "while the function runs");
             return `${this.balance + first}${second}`;
           },
           { name: "sum" },
@@ -18,15 +18,15 @@ export function testWrapping(scenario: Scenario): void {
       };
 
       equal(await account.add(2, "!"), "42!", "what the wrapped function resolves to");
-      await isFree("sum", "after the function");
+      await assertFree("sum", "after the function");
     },
   );
 
-  scenario("a wrapped function's lock can be named after its arguments", async ({ locks, isTaken, isFree }) => {
+  scenario("a wrapped function's lock can be named after its arguments", async ({ locks, assertTaken, assertFree }) => {
     const refresh = locks.wrap(
       async (user: number, region: string) => {
-        await isTaken(`token:${user}:${region}`, "while the function runs");
-        await isFree("token:8:eu", "another call's lock");
+        await assertTaken(`token:${user}:${region}`, "while the function runs");
+        await assertFree("token:8:eu", "another call's lock");
         return user;
       },
       { name: (user, region) => `token:${user}:${region}`, ttl: "20s" },
@@ -47,11 +47,11 @@ export function testWrapping(scenario: Scenario): void {
     await Promise.all([once(), once(), once()]);
   });
 
-  scenario("a wrapped function's error is rethrown", async ({ locks, isFree }) => {
+  scenario("a wrapped function's error is rethrown", async ({ locks, assertFree }) => {
     const error = new Error("the function's");
     const failing = locks.wrap(() => Promise.reject(error), { name: "a" });
     equal(await rejection(failing(), "the wrapped function"), error, "what the wrapped function rejects with");
-    await isFree("a", "after the error");
+    await assertFree("a", "after the error");
   });
 
   scenario("wrap validates its options and the computed name", async ({ locks }) => {
@@ -60,7 +60,7 @@ export function testWrapping(scenario: Scenario): void {
     await fails(nameless(), "OPTIONS", "a wrapped function whose name is empty");
   });
 
-  scenario("withOptions changes the defaults of the same locks", async ({ open, transport, others }) => {
+  scenario("withOptions changes the defaults of the same locks", async ({ open, transport, otherLocks }) => {
     const locks = open(transport, { owner: "outer", ttl: "20s" });
     const inner = locks.withOptions({ owner: "inner" });
 
@@ -73,6 +73,6 @@ export function testWrapping(scenario: Scenario): void {
 
     await inner.close();
     await fails(locks.acquire("a"), "CLOSED", "acquire() after either was closed");
-    equal((await others.query("a")).held, false, "held");
+    equal((await otherLocks.query("a")).held, false, "held");
   });
 }
