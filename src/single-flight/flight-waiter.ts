@@ -92,7 +92,7 @@ export class FlightWaiter implements StoreWait {
   async #readOrAcquire(send: SendRequest): Promise<Attempt> {
     const caller = this.#caller;
     const { keys, settings, token, wantsTimeLeft, waits } = caller;
-    const { sharesFailures, after, failuresAfter } = this.#flight;
+    const { sharesFailures, resultsAfter, failuresAfter } = this.#flight;
 
     // Listen before sending, because a message may arrive before the response.
     if (waits && this.tag && settings.fair !== false) {
@@ -106,7 +106,7 @@ export class FlightWaiter implements StoreWait {
       ttl: settings.ttl,
       recordTtl: settings.recordTtl,
       wantsTimeLeft,
-      resultsAfter: after,
+      resultsAfter,
       failuresAfter: sharesFailures ? failuresAfter : undefined,
     });
     const { outcome, fence } = answer;
@@ -125,7 +125,7 @@ export class FlightWaiter implements StoreWait {
     const flight = this.#flight;
     flight.onBusy();
     flight.onFence(answer.fence ?? 0);
-    if (flight.joins) return endWithoutLock(answer);
+    if (flight.endsAtFirstFence) return endWithoutLock(answer);
 
     // Plain locks, polling callers and earlier versions release without a message.
     const holderWillNotify = answer.outcome === "flying";

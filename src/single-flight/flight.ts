@@ -1,7 +1,7 @@
-/** The value of `after` that accepts any result, because every fencing token is larger. */
+/** The value of `resultsAfter` that accepts any result, because every fencing token is larger. */
 export const ANY_RESULT = 0;
 
-interface FlightOptions extends Pick<Flight, "sharesFailures" | "longestPause" | "joins" | "after"> {
+interface FlightOptions extends Pick<Flight, "sharesFailures" | "longestPause" | "endsAtFirstFence" | "resultsAfter"> {
   /** Returns how many calls have started in this process. The response to a request sent now is valid for all of them. */
   calls(): number;
 }
@@ -13,9 +13,9 @@ export class Flight {
   /** The maximum delay between attempts, in milliseconds, so that a result cannot expire while the caller sleeps. */
   readonly longestPause: number;
   /** Whether the wait ends once the last fencing token is known, so that the caller can join others in its process. */
-  readonly joins: boolean;
+  readonly endsAtFirstFence: boolean;
   /** Only a result with a larger fencing token counts. `undefined` until the backend has returned the last one. */
-  after: number | undefined;
+  resultsAfter: number | undefined;
   /** Only a failure with a larger fencing token counts. `undefined` until this caller has waited. */
   failuresAfter: number | undefined;
   /** How many calls had started when this caller sent its last request. */
@@ -24,12 +24,12 @@ export class Flight {
   callsAtLastBusy: number | undefined;
   readonly #calls: () => number;
 
-  constructor({ sharesFailures, longestPause, joins, after, calls }: FlightOptions) {
+  constructor({ sharesFailures, longestPause, endsAtFirstFence, resultsAfter, calls }: FlightOptions) {
     this.sharesFailures = sharesFailures;
     this.longestPause = longestPause;
-    this.joins = joins;
-    this.after = after;
-    this.failuresAfter = after === ANY_RESULT ? undefined : after;
+    this.endsAtFirstFence = endsAtFirstFence;
+    this.resultsAfter = resultsAfter;
+    this.failuresAfter = resultsAfter === ANY_RESULT ? undefined : resultsAfter;
     this.#calls = calls;
   }
 
@@ -44,6 +44,6 @@ export class Flight {
   /** The first fencing token that the backend reports marks the caller's arrival. Later ones change nothing. */
   onFence(fence: number): void {
     this.failuresAfter ??= fence;
-    this.after ??= fence;
+    this.resultsAfter ??= fence;
   }
 }
