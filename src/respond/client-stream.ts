@@ -51,7 +51,7 @@ export class ClientStream {
     );
 
     // workerd reports a disconnect only to its own kind of stream, at the next write.
-    const { IdentityTransformStream } = Object(globalThis);
+    const { IdentityTransformStream } = globalThis as { IdentityTransformStream?: new () => TransformStream };
     this.body = IdentityTransformStream ? body.pipeThrough(new IdentityTransformStream()) : body;
   }
 
