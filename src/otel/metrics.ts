@@ -6,11 +6,11 @@ import type { LockEvent } from "../api/events.ts";
  */
 export interface Metrics {
   /** Records how long a caller waited, by outcome. */
-  waited(seconds: number, attributes: Attributes): void;
+  recordWait(seconds: number, attributes: Attributes): void;
   /** Records how long a lock was held, by outcome. */
-  held(seconds: number, attributes: Attributes): void;
+  recordHold(seconds: number, attributes: Attributes): void;
   /** Increments or decrements the number of locks currently held. */
-  holding(change: 1 | -1, attributes: Attributes): void;
+  changeHeldCount(change: 1 | -1, attributes: Attributes): void;
   event(event: LockEvent, attributes: Attributes): void;
 }
 
@@ -53,9 +53,9 @@ export function createMetrics(meter: Meter): Metrics {
   );
 
   return {
-    waited: (seconds, attributes) => waits.record(seconds, attributes),
-    held: (seconds, attributes) => holds.record(seconds, attributes),
-    holding(change, attributes) {
+    recordWait: (seconds, attributes) => waits.record(seconds, attributes),
+    recordHold: (seconds, attributes) => holds.record(seconds, attributes),
+    changeHeldCount(change, attributes) {
       active.add(change, attributes);
       activeHolds.add(change, attributes);
     },

@@ -1,0 +1,93 @@
+import { context } from "@opentelemetry/api";
+import { isLockError } from "../api/errors.ts";
+import type { Lease, SerializedLease } from "../api/lease.ts";
+import { asyncDisposeMembers } from "../core/disposable.ts";
+import type { Hold } from "../core/hold/hold.ts";
+import { stateOf } from "../core/hold/lease-state.ts";
+import type { MultiKeyHold } from "../multi-key/hold.ts";
+import type { Call, Ending, HoldSpan, Recorder } from "./spans.ts";
+import { contextWithCall } from "./spans.ts";
+
+/** Whether the backend has confirmed the release. */
+function isFreed(lease: Lease): boolean {
+  return !!(stateOf(lease) as Hold | MultiKeyHold | undefined)?.isFreed;
+}
+
+/** How a callback's hold ended. In an outage, its call settles while the release is still being retried. */
+export function endingOf(lease: Lease, failure: unknown): Ending {
+  if (isFreed(lease)) return { outcome: "released" };
+
+  const { names = [lease.name] } = lease;
+  const isOwnLoss = isLockError(failure, "LOST") && names.includes(`${failure.lockName}`);
+  return isOwnLoss ? { outcome: "lost", reason: failure.reason } : { outcome: "not released" };
+}
+
+export function handOver(lease: Lease, span: HoldSpan): SerializedLease {
+  const serialized = lease.handOver();
+  span.recordEnding({ outcome: "handed over" });
+  return serialized;
+}
+
+/** Wraps a lease so that its methods also end the span. Like the lease itself, the wrapper has nothing to copy. */
+export function traceLease(lease: Lease, call: Call, held: HoldSpan): Lease {
+  const inside = contextWithCall(call, held.inside);
+  lease.signal.addEventListener("abort", () => held.endSpan());
+
+  async function release(): Promise<boolean> {
+    try {
+      const freed = await context.with(inside, () => lease.release());
+      held.recordEnding({ outcome: freed ? "released" : "lost" });
+      held.endSpan();
+      return freed;
+    } catch (error) {
+      held.recordEnding({ outcome: "not released" }, error);
+      held.endSpan(error);
+      throw error;
+    }
+  }
+
+  return withOverrides(lease, {
+    release,
+    ...asyncDisposeMembers(async () => {
+      await context.with(inside, () => lease[Symbol.asyncDispose]());
+      if (isFreed(lease)) {
+        held.recordEnding({ outcome: "released" });
+        held.endSpan();
+        return;
+      }
+
+      // This sends nothing. It ends the span with the result of the release above, which an outage can delay for a TTL.
+      void release().catch(() => {});
+    }),
+    handOver() {
+      const serialized = handOver(lease, held);
+      held.endSpan();
+      return serialized;
+    },
+  });
+}
+
+/** The hold span of a restored lease starts once the backend has confirmed the lease. */
+export function traceRestoredLease(lease: Lease, recorder: Recorder): Lease {
+  const call: Call = { names: [lease.name], sent: 0, renewals: 0 };
+  let tracedLease: Lease | undefined;
+
+  async function traceConfirmation<T>(invoke: () => Promise<T>): Promise<T> {
+    const parent = context.active();
+    const answer = await context.with(contextWithCall(call, parent), invoke);
+    if (lease.held) tracedLease ??= traceLease(lease, call, recorder.startHold(call, lease, parent));
+    return answer;
+  }
+
+  return withOverrides(lease, {
+    verify: () => traceConfirmation(() => lease.verify()),
+    extend: (ttl) => traceConfirmation(() => lease.extend(ttl)),
+    release: () => (tracedLease ?? lease).release(),
+    ...asyncDisposeMembers(() => (tracedLease ?? lease)[Symbol.asyncDispose]()),
+    handOver: () => (tracedLease ?? lease).handOver(),
+  });
+}
+
+export function withOverrides(lease: Lease, members: Partial<Lease>): Lease {
+  return Object.create(Object.create(lease, Object.getOwnPropertyDescriptors(members)));
+}
