@@ -1,7 +1,8 @@
 import type { Clock } from "../api/clock.ts";
 import type { Signal } from "../api/signal.ts";
 import { onAbort } from "../core/send/abort-listeners.ts";
-import { Cancellation, sleep } from "../core/send/timers-and-cancellation.ts";
+import { Cancellation } from "../core/send/cancellation.ts";
+import { sleep } from "../core/send/timers.ts";
 
 /** Resolves after `ms`, or as soon as the signal aborts. */
 export async function pauseUnlessAborted(clock: Clock, ms: number, signal: Signal): Promise<void> {

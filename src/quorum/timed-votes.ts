@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../api/clock.ts";
 import { timeoutFailure } from "../backend/failures.ts";
-import { startResponseTimer } from "../core/send/timers-and-cancellation.ts";
+import { startResponseTimer } from "../core/send/timers.ts";
 import type { Vote } from "./votes.ts";
 
 /** When to stop waiting for a minority of the servers. Durations are in milliseconds. */

@@ -1,5 +1,5 @@
 import type { Clock } from "../../api/clock.ts";
-import { withTimeout } from "../send/timers-and-cancellation.ts";
+import { withTimeout } from "../send/timers.ts";
 
 /** Sends the requests of one lease sequentially. */
 export class RequestOrder {

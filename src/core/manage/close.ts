@@ -1,7 +1,7 @@
 import type { Clock } from "../../api/clock.ts";
 import type { Context } from "../context.ts";
 import type { PendingWork } from "../pending-work.ts";
-import { withTimeout } from "../send/timers-and-cancellation.ts";
+import { withTimeout } from "../send/timers.ts";
 
 /** Waits up to `ms` milliseconds for all pending work, including work that starts in the meantime. */
 async function waitForAll(work: PendingWork, clock: Clock, ms: number): Promise<void> {

@@ -1,28 +1,6 @@
 import type { Clock, Timer } from "../../api/clock.ts";
-import { AdapterError } from "../../backend/adapter-error.ts";
 import { FailureError, timeoutFailure } from "../../backend/failures.ts";
-
-/** The reason for a step that holdfast itself no longer needs. It is not retried. */
-export const cancelledError = (): Error => new AdapterError("cancelled", { definitive: true });
-
-/** The reason for a step that is interrupted although it may still be executed. */
-export const interruptedError = (why = "cancelled"): Error => new AdapterError(why);
-
-/** Cancels a sequence of requests and sleeps. The current step rejects, and no further step starts. */
-export class Cancellation {
-  cancelled: { reason: unknown } | undefined;
-  /** Rejects the current step. */
-  abandon: ((reason: unknown) => void) | undefined;
-
-  cancel(reason: unknown): void {
-    this.cancelled ??= { reason };
-    this.abandon?.(reason);
-  }
-
-  throwIfCancelled(): void {
-    if (this.cancelled) throw this.cancelled.reason;
-  }
-}
+import type { Cancellation } from "./cancellation.ts";
 
 /**
  * Calls `onTimeout` if no response arrives within `ms`. After the event loop has been blocked, timers run before
