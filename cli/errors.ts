@@ -34,7 +34,7 @@ export function describeError(
   return { code: EXIT.bug, message: redactForeignText(trace, servers) };
 }
 
-export function warningOf(error: LockError, servers: readonly Server[]): string {
+export function formatWarning(error: LockError, servers: readonly Server[]): string {
   return redactUrls(escapeControls(withFlagNames(redactLockError(error, servers))));
 }
 

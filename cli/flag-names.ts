@@ -1,6 +1,6 @@
 // The library's messages name its options, which the user of the CLI knows as flags.
 
-const FLAGS: Readonly<Record<string, string>> = {
+const FLAG_BY_OPTION: Readonly<Record<string, string>> = {
   commandTimeout: "--timeout",
   limit: "--limit",
   maxHold: "--max-hold",
@@ -16,10 +16,10 @@ const FLAGS: Readonly<Record<string, string>> = {
 };
 
 /** A quoted word, unless it is the user's own lock name, owner or value. */
-const OPTION = /(?<!\b(?:lock|name|by|got|prefix) )(?:mode: )?"(\w+)"/g;
+const QUOTED_OPTION = /(?<!\b(?:lock|name|by|got|prefix) )(?:mode: )?"(\w+)"/g;
 
 /** `overrides` has the options that a subcommand takes as arguments. */
 export function withFlagNames(message: string, overrides: Record<string, string> = {}): string {
-  const names = new Map(Object.entries({ ...FLAGS, ...overrides }));
-  return message.replace(OPTION, (quoted, option) => names.get(option) ?? quoted);
+  const names = new Map(Object.entries({ ...FLAG_BY_OPTION, ...overrides }));
+  return message.replace(QUOTED_OPTION, (quoted, option) => names.get(option) ?? quoted);
 }

@@ -2,7 +2,7 @@ import type { Lease } from "holdfast";
 import { durationOption } from "./durations.ts";
 import { CliError, EXIT, type Exit, exitOfSignal } from "./exits.ts";
 import { type GlobalOptions, parseSharingFlags, type SharingFlags, warnIfShort } from "./flags.ts";
-import { escapeControls, jsonOf } from "./output.ts";
+import { escapeControls, formatJson } from "./output.ts";
 import { releaseUnused } from "./release.ts";
 import { inSession } from "./session.ts";
 import { InterruptedError, listenForInterrupt } from "./signals.ts";
@@ -15,7 +15,7 @@ export interface LockOptions extends SharingFlags {
 }
 
 /** Parses a TTL the way redlock-py does: a bare number is milliseconds, even below one second. */
-export function ttlOf(text: string): string {
+export function withDefaultUnit(text: string): string {
   return /^\d+$/.test(text.trim()) ? `${text.trim()}ms` : text;
 }
 
@@ -28,7 +28,11 @@ export async function lock(
   return inSession({ ...globalOptions, argumentNames: { ttl: "MS" } }, async (session) => {
     const { output, open } = session;
     const { owner, fence } = options;
-    const acquireOptions = { ttl: ttlOf(ms), wait: durationOption(options.wait), ...parseSharingFlags(options) };
+    const acquireOptions = {
+      ttl: withDefaultUnit(ms),
+      wait: durationOption(options.wait),
+      ...parseSharingFlags(options),
+    };
     warnIfShort(output, options.wait, "--wait");
     const locks = await open({ ...acquireOptions, owner, fence }, [name]);
 
@@ -63,7 +67,7 @@ class StdoutError extends Error {}
 /** Prints the token. Rejects if the write fails, for example because the pipe is closed. */
 function printToken(lease: Lease, json: boolean, fence: boolean): Promise<void> {
   const { name, token, expiresAt } = lease;
-  const text = json ? jsonOf({ name, key: token, fence: fence ? lease.fence : undefined, expiresAt }) : token;
+  const text = json ? formatJson({ name, key: token, fence: fence ? lease.fence : undefined, expiresAt }) : token;
   return new Promise((resolve, reject) => {
     const fail = (error: Error) => reject(new StdoutError(`could not write the token to stdout (${error.message})`));
     process.stdout.once("error", fail);

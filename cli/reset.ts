@@ -8,7 +8,7 @@ import type { GlobalOptions } from "./flags.ts";
 import { describeSearchScope, hasWildcard, isInUse, listAll, matchesPattern } from "./lookup.ts";
 import { escapeControls } from "./output.ts";
 import { inSession, type Session } from "./session.ts";
-import { shardsWarning } from "./shards.ts";
+import { prepareShardWarning } from "./shards.ts";
 import { formatLockTable } from "./status.ts";
 
 /** The options of `reset`. */
@@ -192,7 +192,7 @@ async function findLocks(
   names: readonly string[],
 ): Promise<{ inUse: LockSnapshot[]; freeNames: string[] }> {
   const wantsAll = names.length === 0;
-  const warning = wantsAll ? shardsWarning(session, globalOptions.prefix) : undefined;
+  const warning = wantsAll ? prepareShardWarning(session, globalOptions.prefix) : undefined;
   const snapshots = await (wantsAll ? listAll(locks) : Promise.all(names.map((name) => locks.query(name))));
   const freeNames = snapshots.filter((lock) => !isInUse(lock)).map(({ name }) => name);
 

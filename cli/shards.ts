@@ -38,7 +38,7 @@ async function detectSharding(connection: RedisConnection, key: string): Promise
  * Resolves to a function that warns if a listing may be incomplete, because the listing script sees only the shard that
  * it runs on.
  */
-export async function shardsWarning({ connections, output }: Session, prefix: string): Promise<() => void> {
+export async function prepareShardWarning({ connections, output }: Session, prefix: string): Promise<() => void> {
   const [connection, ...others] = (await connections()).filter(isRedis);
   // Skipped for a quorum, where one unresponsive server would delay the listing. `doctor` checks each server.
   const sign = connection && others.length === 0 && (await detectSharding(connection, prefix));

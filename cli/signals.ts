@@ -39,7 +39,7 @@ export class InterruptedError extends Error {
   }
 }
 
-function listen(signals: readonly NodeJS.Signals[], listener: (signal: NodeJS.Signals) => void): () => void {
+function listenForSignals(signals: readonly NodeJS.Signals[], listener: (signal: NodeJS.Signals) => void): () => void {
   const listening = signals.filter((signal) => {
     try {
       process.on(signal, listener);
@@ -57,7 +57,9 @@ function listen(signals: readonly NodeJS.Signals[], listener: (signal: NodeJS.Si
 /** Returns an abort signal that fires with `InterruptedError` when the process receives a termination signal. */
 export function listenForInterrupt(): { signal: AbortSignal; stopListening(): void } {
   const controller = new AbortController();
-  const stopListening = listen(TERMINATING_SIGNALS, (signal) => controller.abort(new InterruptedError(signal)));
+  const stopListening = listenForSignals(TERMINATING_SIGNALS, (signal) =>
+    controller.abort(new InterruptedError(signal)),
+  );
   return { signal: controller.signal, stopListening };
 }
 
@@ -66,7 +68,7 @@ export function listenForInterrupt(): { signal: AbortSignal; stopListening(): vo
  * group.
  */
 export function onEverySignal(hasOwnGroup: boolean, listener: (signal: NodeJS.Signals) => void): () => void {
-  return listen(
+  return listenForSignals(
     hasOwnGroup ? HANDLED_SIGNALS : HANDLED_SIGNALS.filter((signal) => !SUSPENDING_SIGNALS.has(signal)),
     listener,
   );

@@ -11,7 +11,7 @@ type Entry = [value: string, expires: number];
  * How long an object outlives its last key, in milliseconds. After that, fencing tokens depend only on the clock, which
  * may be that of another machine.
  */
-const GRACE = 300_000;
+const EMPTY_OBJECT_TTL = 300_000;
 
 const SOCKET_OPEN = 1;
 
@@ -82,7 +82,7 @@ export class ObjectStore implements Keyspace {
   set(key: string, value: string, px: number): void {
     const now = this.#now();
     this.#state.storage.kv.put(key, [value, now + px]);
-    this.setAlarmBy(now + px + GRACE, Infinity);
+    this.setAlarmBy(now + px + EMPTY_OBJECT_TTL, Infinity);
   }
 
   delete(key: string): void {
@@ -129,10 +129,12 @@ export class ObjectStore implements Keyspace {
     void this.#state.storage.setAlarm(at);
   }
 
-  /** Deletes everything if the last key expired at least `GRACE` ago. Otherwise sets the alarm for that time. */
+  /**
+   * Deletes everything if the last key expired at least `EMPTY_OBJECT_TTL` ago. Otherwise sets the alarm for that time.
+   */
   async empty(): Promise<void> {
     const ends = [...this.#state.storage.kv.list()].map(([, entry]) => (entry as Entry)[1]);
-    const at = Math.max(0, ...ends) + GRACE;
+    const at = Math.max(0, ...ends) + EMPTY_OBJECT_TTL;
     if (at > Date.now()) return this.setAlarmBy(at);
 
     this.#alarm = 0;

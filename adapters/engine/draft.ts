@@ -6,7 +6,7 @@ import { SortedSet } from "../js-scripts/sorted-set.ts";
 import { type Change, type Entry, HOUR, type Row, type State } from "./row.ts";
 
 /** The JavaScript port of a script, bound to its keys and arguments. Returns the script's reply. */
-export type Script = (store: Keyspace) => unknown;
+export type BoundScript = (store: Keyspace) => unknown;
 
 /** The prefix of the lock's own entry. */
 export const LOCK_ENTRY_PREFIX = "";
@@ -60,7 +60,7 @@ export class Draft implements Keyspace {
     return !!this.#liveEntry(LOCK_ENTRY_PREFIX);
   }
 
-  run(script: Script): { reply: unknown } {
+  run(script: BoundScript): { reply: unknown } {
     const [holder, fence] = this.#lastGrant();
     const reply = script(this);
 
@@ -73,7 +73,7 @@ export class Draft implements Keyspace {
   }
 
   /** Runs a script that reads `overrides` instead of the stored entries, and undoes it if it grants the lock. */
-  runUnlessItGrants(script: Script, overrides: State = {}): { reply: unknown } | undefined {
+  runUnlessItGrants(script: BoundScript, overrides: State = {}): { reply: unknown } | undefined {
     this.#storeSorted();
     const [entries, messages, kind, fence] = [new Map(this.#entries), [...this.#messages], this.#kind, this.#fence];
 

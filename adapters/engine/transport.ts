@@ -3,7 +3,7 @@ import { SCAN } from "../../src/protocol/lock-scripts.ts";
 import { readArguments } from "../../src/protocol/signatures.ts";
 import { prefixOf } from "../js-scripts/lock-scripts.ts";
 import { type Capacity, Scheduler } from "./scheduler.ts";
-import { stepOf, stepOfSetCommand } from "./step.ts";
+import { createStep, stepOfSetCommand } from "./step.ts";
 import type { RowStore } from "./store.ts";
 
 /** Builds a transport that runs the JavaScript ports of the scripts on the rows of a store. */
@@ -20,7 +20,7 @@ export function createRowTransport(
     sharesProcess: !!capacity.sharesProcess,
     set: (key, value, { px }, timeout) => scheduler.run(key, stepOfSetCommand(key, value, px), timeout),
     async eval(script, keys, args, timeout) {
-      if (script !== SCAN) return scheduler.run(keys[0] as string, stepOf(script, keys, args), timeout);
+      if (script !== SCAN) return scheduler.run(keys[0] as string, createStep(script, keys, args), timeout);
       const locks = await store.list(prefixOf(readArguments("scan", args).pattern));
       return ["0", ...locks].map((text) => `=${text}`);
     },

@@ -36,11 +36,11 @@ export interface Keyspace {
 }
 
 /** Returns the sorted set at a key, or an empty one. */
-export const readSorted = (data: Keyspace, key: string): SortedSet =>
+export const readSortedSet = (data: Keyspace, key: string): SortedSet =>
   data.getSorted?.(key) ?? new SortedSet(data.get(key));
 
 /** Stores a sorted set for `px` milliseconds. As in Redis, an empty set has no key. */
-export function writeSorted(data: Keyspace, key: string, value: SortedSet, px: number): void {
+export function writeSortedSet(data: Keyspace, key: string, value: SortedSet, px: number): void {
   if (!value.size) data.delete(key);
   else if (data.setSorted) data.setSorted(key, value, px);
   else data.set(key, JSON.stringify(value), px);

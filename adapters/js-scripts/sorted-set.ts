@@ -1,6 +1,6 @@
 export type Member = [member: string, score: number];
 
-const compare = ([a, x]: Member, [b, y]: Member): number => x - y || (a < b ? -1 : a > b ? 1 : 0);
+const compareMembers = ([a, x]: Member, [b, y]: Member): number => x - y || (a < b ? -1 : a > b ? 1 : 0);
 
 /** A Redis sorted set. Members are ordered by score and then by name, and serialize as a JSON array of pairs. */
 export class SortedSet {
@@ -9,7 +9,7 @@ export class SortedSet {
 
   constructor(json = "[]") {
     // Earlier versions stored a lock's holders in the order in which they arrived.
-    this.#members = (JSON.parse(json) as Member[]).sort(compare);
+    this.#members = (JSON.parse(json) as Member[]).sort(compareMembers);
     this.#scores = new Map(this.#members);
   }
 
@@ -24,7 +24,7 @@ export class SortedSet {
   /** The member's index, or -1 if it is not in the set. */
   rank(member: string): number {
     const score = this.score(member);
-    return score === undefined ? -1 : this.#countWhile((each) => compare(each, [member, score]) < 0);
+    return score === undefined ? -1 : this.#countWhile((each) => compareMembers(each, [member, score]) < 0);
   }
 
   /** The member at an index. Negative indexes count from the end. */

@@ -37,7 +37,7 @@ type ServerResponse = { operationTime?: unknown; isWritablePrimary?: boolean } |
 export const TIMEOUT = 10_000;
 
 /** Overrides what a command does inherit from the client. */
-const OPTIONS = {
+const COMMAND_OPTIONS = {
   readPreference: "primary",
   raw: false,
   fieldsAsRaw: {},
@@ -93,16 +93,16 @@ export class Client {
     // Over a direct connection, the driver ignores the read preference and lets a secondary respond.
     const isDirect = (db as DatabaseInternals).client?.options?.directConnection;
     if ("aggregate" in command && isDirect && !this.#isStandalone) {
-      const hello = (await db.command({ hello: 1 }, OPTIONS)) as ServerResponse;
+      const hello = (await db.command({ hello: 1 }, COMMAND_OPTIONS)) as ServerResponse;
       const hint = 'Connect to the whole replica set, without "directConnection"';
       if (!hello?.isWritablePrimary) throw new AdapterError("this server is not the primary", { hint });
     }
-    return db.command(command, OPTIONS);
+    return db.command(command, COMMAND_OPTIONS);
   }
 }
 
 async function databaseOf(connection: MongooseConnection): Promise<MongoDatabase> {
-  if (!connection.db) await connection.asPromise().catch(explainFirstAttempt);
+  if (!connection.db) await connection.asPromise().catch(throwFirstConnectError);
   if (!connection.db) {
     throw new AdapterError("Mongoose is not connected", {
       hint: "Open the connection that you passed to mongodb(), for example with openUri()",
@@ -112,7 +112,7 @@ async function databaseOf(connection: MongooseConnection): Promise<MongoDatabase
 }
 
 /** Mongoose repeats the error of its first attempt forever. It is still retried, because the application may reopen it. */
-function explainFirstAttempt(error: unknown): never {
+function throwFirstConnectError(error: unknown): never {
   const hasOwnAdvice = withAdvice(error) !== error || clientAdvice(error);
   if (hasOwnAdvice) throw error;
 

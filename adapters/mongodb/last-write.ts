@@ -6,7 +6,7 @@ export interface ClusterTime {
 }
 
 /** How a server that has not reached a time responds: as a standalone server, by refusing it, or after waiting for it. */
-const NOT_REACHED: readonly unknown[] = [Code.illegalOperation, Code.invalidOptions, Code.maxTimeExpired];
+const TIME_NOT_REACHED_CODES: readonly unknown[] = [Code.illegalOperation, Code.invalidOptions, Code.maxTimeExpired];
 
 /**
  * Keeps reads from being older than the last confirmed write. Up to MongoDB 8.0, a majority read on a new primary can
@@ -35,7 +35,7 @@ export class LastWrite {
     try {
       return await read(time);
     } catch (error) {
-      if (!time || !NOT_REACHED.includes(codeOf(error))) throw error;
+      if (!time || !TIME_NOT_REACHED_CODES.includes(codeOf(error))) throw error;
 
       // This may be another cluster or a restored backup, which would fail every read from now on.
       this.#time = undefined;

@@ -2,7 +2,7 @@ import { unrefTimer, withTimeLimit } from "../support/timers.ts";
 import { clientClosedError } from "./errors.ts";
 import { type Tally, waitForAllReplicas } from "./replica-count.ts";
 import { type Database, type DatabaseSource, findDatabase, selectDatabase } from "./selected-database.ts";
-import { checkServer, type SendOnConnection, tooFewReplicasError, waitForReplicas } from "./wait-command.ts";
+import { checkWaitSupport, type SendOnConnection, tooFewReplicasError, waitForReplicas } from "./wait-command.ts";
 
 /** How many replicas must confirm a request. */
 export type Replicas = number | "all";
@@ -140,7 +140,7 @@ export class ConfirmingConnection {
 
     this.#database ??= await withTimeLimit(findDatabase(this.#source));
     await withTimeLimit(selectDatabase(connection.send, this.#database));
-    this.#id = await withTimeLimit(checkServer(connection.send));
+    this.#id = await withTimeLimit(checkWaitSupport(connection.send));
     return connection;
   }
 

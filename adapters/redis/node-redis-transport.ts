@@ -21,10 +21,10 @@ import { createRedisTransport, primariesOrPlaceholder, type SendCommand } from "
 /** Sends over the client's own connections. transport.ts builds the commands. */
 export function createClientTransport(client: AnyNodeRedisClient): Transport {
   if (isCluster(client)) return createClusterTransport(client);
-  return backlogOf(client).transport(withClosedCheck(client, senderOf(client)));
+  return backlogOf(client).transport(withClosedCheck(client, createSender(client)));
 }
 
-function senderOf(client: NodeRedisClient | NodeRedisSentinel): (args: string[]) => Promise<unknown> {
+function createSender(client: NodeRedisClient | NodeRedisSentinel): (args: string[]) => Promise<unknown> {
   return isSentinel(client)
     ? (args) => client.sendCommand(false, args, STRING_REPLIES)
     : (args) => client.sendCommand(args, STRING_REPLIES);
@@ -71,7 +71,7 @@ export function createConfirmingTransport(
   return withReplicas(createClientTransport(client), replicas, {
     client,
     isClosed: () => client.isOpen === false,
-    send: senderOf(client),
+    send: createSender(client),
     // node-redis keeps its record of `select()` private.
     configuredDatabase: (client as { options?: { database?: number } }).options?.database,
     connect: (onEnded) => openDedicatedConnection(client, onEnded),

@@ -27,7 +27,7 @@ function parseHello(hello: unknown): { id?: unknown; mode?: unknown; role?: unkn
 /**
  * Throws unless the connection leads to a primary on which `waitForReplicas` works. Resolves to the connection's ID.
  */
-export async function checkServer(send: SendOnConnection): Promise<unknown> {
+export async function checkWaitSupport(send: SendOnConnection): Promise<unknown> {
   try {
     const [first, second] = await Promise.all([send(["HELLO"]), send(["HELLO"])]);
     const { id, mode, role } = parseHello(first);

@@ -12,17 +12,17 @@ export function redactToken(text: string, token: string): string {
 
   const word = new RegExp(`(?<![A-Za-z])(?:${spellings})(?![A-Za-z])`, "g");
   const redacted = text.replace(word, "<secret>");
-  if (hasSameCause(text, redacted)) return redacted;
+  if (hasSameDiagnosis(text, redacted)) return redacted;
 
   // The one word that identifies the error, as in "ERR invalid password", would be there with any other token too.
   for (const { index: keptIndex } of text.matchAll(word)) {
     const candidate = text.replace(word, (match, index) => (index === keptIndex ? match : "<secret>"));
-    if (hasSameCause(text, candidate)) return candidate;
+    if (hasSameDiagnosis(text, candidate)) return candidate;
   }
   return redacted;
 }
 
-function hasSameCause(text: string, redacted: string): boolean {
+function hasSameDiagnosis(text: string, redacted: string): boolean {
   const before = classifyRedis(text);
   const after = classifyRedis(redacted);
   return before.hint === after.hint && before.isRateLimited === after.isRateLimited;

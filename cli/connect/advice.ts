@@ -1,5 +1,5 @@
 import { DEV_SERVER_HINT, isDevServer } from "../../adapters/upstash/loopback.ts";
-import { type Database, isDatabase, type Server } from "./servers.ts";
+import { type DatabaseKind, isDatabase, type Server } from "./servers.ts";
 import { FROM_DEFAULT } from "./sources.ts";
 
 const REDIS_DENIED: RegExp = /NOAUTH|WRONGPASS|Unauthorized/i;
@@ -93,7 +93,7 @@ interface FailurePatterns {
   causes: typeof REDIS_CAUSES;
 }
 
-const DATABASE_FAILURES: Readonly<Record<Database, FailurePatterns>> = {
+const DATABASE_FAILURES: Readonly<Record<DatabaseKind, FailurePatterns>> = {
   postgres: { login: POSTGRES_DENIED, database: POSTGRES_DATABASE, causes: POSTGRES_CAUSES },
   mysql: { login: MYSQL_LOGIN, database: MYSQL_DATABASE, causes: MYSQL_CAUSES },
   mongodb: { login: MONGODB_DENIED, causes: MONGODB_CAUSES },

@@ -2,13 +2,13 @@ import type { Connection } from "./connection.ts";
 import type { Server } from "./servers.ts";
 
 export async function connect(server: Server, timeout: number): Promise<Connection> {
-  const connection = await open(server, timeout);
+  const connection = await connectByKind(server, timeout);
   // This process acquires a single lock, so there is no local waiter to hand it off to.
   return { ...connection, transport: { ...connection.transport, sharesProcess: false } };
 }
 
 /** Loads only the client that this server needs. */
-async function open(server: Server, timeout: number): Promise<Connection> {
+async function connectByKind(server: Server, timeout: number): Promise<Connection> {
   if (server.kind === "postgres") return (await import("./postgres.ts")).connectPostgres(server, timeout);
   if (server.kind === "mysql") return (await import("./mysql.ts")).connectMysql(server, timeout);
   if (server.kind === "mongodb") return (await import("./mongodb.ts")).connectMongo(server, timeout);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { usageError } from "../exits.ts";
 
-function resolve(name: string, from: string): string | undefined {
+function tryResolve(name: string, from: string): string | undefined {
   try {
     return createRequire(from).resolve(name);
   } catch {
@@ -20,7 +20,7 @@ function resolve(name: string, from: string): string | undefined {
 export async function loadDriver<T>(drivers: Record<string, (driver: never) => T>): Promise<T> {
   for (const from of [join(process.cwd(), "package.json"), import.meta.url]) {
     for (const [name, adapt] of Object.entries(drivers)) {
-      const file = resolve(name, from);
+      const file = tryResolve(name, from);
       if (!file) continue;
       const driver = await import(pathToFileURL(file).href).catch(({ message }: Error) => {
         throw usageError(`could not load the "${name}" package: ${message.split("\n")[0]}. Try reinstalling it.`);

@@ -25,13 +25,13 @@ const NO_HOST = "The URL names no host, so the locks are on localhost. Add the h
  * acquire its lock in one place while the application holds it in another.
  */
 export function guessedAddressWarning(server: Server, configuration: Configuration): string | undefined {
-  const guesses = [...sourceGuesses(server, configuration), ...urlGuesses(server, configuration.env)];
+  const guesses = [...sourceWarnings(server, configuration), ...urlWarnings(server, configuration.env)];
   if (guesses.length === 0) return undefined;
   return `using the locks on ${server.label} (from ${server.from}). ${guesses.join(" ")}`;
 }
 
 /** Why the user may have meant another URL. */
-function sourceGuesses({ from, url }: Server, { flags, env, file }: Configuration): string[] {
+function sourceWarnings({ from, url }: Server, { flags, env, file }: Configuration): string[] {
   if (from === FROM_DEFAULT) return ["REDIS_URL is empty or not set. Set it, or pass --redis or --database."];
 
   const isNamed = flags.database !== undefined || flags.redis.length > 0;
@@ -42,7 +42,7 @@ function sourceGuesses({ from, url }: Server, { flags, env, file }: Configuratio
   if (isNamed) return [];
 
   for (const other of environmentSources(env).filter((source) => source.from !== from)) {
-    const place = otherPlace(other, url, env);
+    const place = describeOtherBackend(other, url, env);
     if (!place) continue;
     return [`${other.from} is also set, to ${place}. Choose one with --redis ${from} or --redis ${other.from}.`];
   }
@@ -50,7 +50,7 @@ function sourceGuesses({ from, url }: Server, { flags, env, file }: Configuratio
 }
 
 /** Where another variable points, if that may not have the same locks as `url`. */
-function otherPlace(other: Source, url: string, env: NodeJS.ProcessEnv): string | undefined {
+function describeOtherBackend(other: Source, url: string, env: NodeJS.ProcessEnv): string | undefined {
   if (other.text === url) return undefined;
   if (isDevServer({ url: other.text, token: tokenSource(other.from, env)?.text })) return '"holdfast dev"';
 
@@ -63,13 +63,13 @@ function hostOf(url: string): string | undefined {
 }
 
 /** What the URL leaves open. A standard port and Redis's database 0 do not count, because all clients agree on them. */
-function urlGuesses(server: Server, env: NodeJS.ProcessEnv): string[] {
-  if (isDatabase(server.kind)) return databaseGuesses(server, env);
+function urlWarnings(server: Server, env: NodeJS.ProcessEnv): string[] {
+  if (isDatabase(server.kind)) return databaseUrlWarnings(server, env);
   // A REST URL and ioredis's short form `redis:6380` have a host, and no database number.
-  return /^rediss?:\/\//.test(server.url) ? redisGuesses(new URL(server.url)) : [];
+  return /^rediss?:\/\//.test(server.url) ? redisUrlWarnings(new URL(server.url)) : [];
 }
 
-function redisGuesses({ hostname, pathname, searchParams }: URL): string[] {
+function redisUrlWarnings({ hostname, pathname, searchParams }: URL): string[] {
   const isSocket = searchParams.has("path");
   if (isSocket) return [];
 
@@ -89,7 +89,7 @@ function redisGuesses({ hostname, pathname, searchParams }: URL): string[] {
   return guesses;
 }
 
-function databaseGuesses({ kind, url }: Server, env: NodeJS.ProcessEnv): string[] {
+function databaseUrlWarnings({ kind, url }: Server, env: NodeJS.ProcessEnv): string[] {
   const { hosts, path, query } = addressParts(url);
   const parameters = new URLSearchParams(query);
   const database = path.slice(1);

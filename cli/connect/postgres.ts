@@ -16,7 +16,7 @@ interface Pool {
   end(): Promise<void>;
 }
 
-function pgPool(driver: typeof pg, url: string, timeout: number): Pool {
+function createPgPool(driver: typeof pg, url: string, timeout: number): Pool {
   const client = new driver.Pool({
     ...pgOptions,
     connectionString: url,
@@ -30,7 +30,7 @@ function pgPool(driver: typeof pg, url: string, timeout: number): Pool {
   return { client, query: async (text, values) => (await client.query(text, values)).rows, end: () => client.end() };
 }
 
-function postgresJsPool(driver: typeof postgres, url: string, timeout: number): Pool {
+function createPostgresJsPool(driver: typeof postgres, url: string, timeout: number): Pool {
   let canceledWaits = 0;
   const sql = driver(url, {
     // Two, so that a renewal does not have to wait behind a hung query.
@@ -81,8 +81,8 @@ export async function connectPostgres(server: Server, timeout: number): Promise<
   const { from, table } = server;
   const url = translateSystemCa(server.url);
   const createPool = await loadDriver({
-    pg: (driver: typeof pg) => () => pgPool(driver, url, timeout),
-    postgres: (driver: typeof postgres) => () => postgresJsPool(driver, url, timeout),
+    pg: (driver: typeof pg) => () => createPgPool(driver, url, timeout),
+    postgres: (driver: typeof postgres) => () => createPostgresJsPool(driver, url, timeout),
   });
 
   const pool = orUsageError(createPool, (reason) => `the driver rejected the URL in ${from}: ${reason}.`);

@@ -1,14 +1,14 @@
 // The commands that `holdfast dev --redis` does not forward, because all requests share one connection.
 import { type Command, unknownCommandError } from "./backend.ts";
 
-const namesIn = (...lines: string[]): ReadonlySet<string> => new Set(lines.join(" ").split(" "));
+const createNameSet = (...lines: string[]): ReadonlySet<string> => new Set(lines.join(" ").split(" "));
 
-const BLOCKING_COMMANDS = namesIn(
+const BLOCKING_COMMANDS = createNameSet(
   "BLMOVE BLMOVEM BLMPOP BLPOP BRPOP BRPOPLPUSH BZMOVE BZMPOP BZPOPMAX BZPOPMIN",
   "WAIT WAITAOF",
 );
 
-const CONNECTION_COMMANDS = namesIn(
+const CONNECTION_COMMANDS = createNameSet(
   "ASKING AUTH CLIENT HELLO HIMPORT MONITOR QUIT READONLY READWRITE RESET SELECT",
   "DISCARD EXEC MULTI UNWATCH WATCH",
   "PSUBSCRIBE PUNSUBSCRIBE SSUBSCRIBE SUBSCRIBE SUNSUBSCRIBE UNSUBSCRIBE",
@@ -18,7 +18,7 @@ const CONNECTION_COMMANDS = namesIn(
   "CONSTRUCTOR",
 );
 
-const ADMIN_COMMANDS = namesIn(
+const ADMIN_COMMANDS = createNameSet(
   "ACL CLUSTER CONFIG DEBUG MIGRATE MODULE PFDEBUG PFSELFTEST SHUTDOWN SWAPDB",
   "BACKUP BGREWRITEAOF BGSAVE LASTSAVE SAVE",
   "FAILOVER PSYNC REPLCONF REPLICAOF ROLE SLAVEOF SYNC",

@@ -7,7 +7,7 @@ import { type Examination, type Finding, unreachableResult } from "./findings.ts
  * Some checks, and the name and status of the finding that replaces theirs if the server rejects one of them. `run`
  * gets the findings so far, and can add those that must be reported even if it fails later.
  */
-type Step = [check: string, status: Finding["status"], run: (findings: Finding[]) => Promise<Finding[]>];
+type CheckStep = [check: string, status: Finding["status"], run: (findings: Finding[]) => Promise<Finding[]>];
 
 /**
  * Runs the steps until the connection fails. A rejected request does not stop them, because locks may work although a
@@ -16,7 +16,7 @@ type Step = [check: string, status: Finding["status"], run: (findings: Finding[]
 export async function examineDatabase(
   server: Server,
   isServerError: (error: unknown) => boolean,
-  steps: readonly Step[],
+  steps: readonly CheckStep[],
 ): Promise<Examination> {
   const findings: Finding[] = [];
   for (const [check, status, run] of steps) {

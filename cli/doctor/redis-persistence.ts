@@ -3,11 +3,11 @@ import type { Info } from "./redis-info.ts";
 
 const check = "persistence";
 
-const PROCEDURE = `"Change a running server" in holdfast's docs/redis-operations.md`;
+const DOCS_SECTION = `"Change a running server" in holdfast's docs/redis-operations.md`;
 const OR_WAIT = "Alternatively, wait one TTL after a restart before acquiring locks (a quorum waits automatically)";
 
 /** INFO does not tell the first rewrite from a routine one, after which the old file is still complete. */
-const NO_RESTART =
+const DO_NOT_RESTART =
   "If you have just turned on appendonly, do not restart Redis until a rewrite has succeeded, or it can lose all data";
 
 /** `settings` holds the CONFIG GET results, if the user has permission to run it. */
@@ -37,13 +37,13 @@ function judgeRewrite(info: Info): Finding | undefined {
   if (info.get("aof_enabled") !== "1") return undefined;
 
   if (info.get("aof_last_bgrewrite_status") === "err") {
-    const advice = `${NO_RESTART}. The server's log has the cause`;
+    const advice = `${DO_NOT_RESTART}. The server's log has the cause`;
     return { check, status: "warn", found: "the last rewrite of the append-only file failed", advice };
   }
 
   const isPending = info.get("aof_rewrite_in_progress") === "1" || info.get("aof_rewrite_scheduled") === "1";
   if (!isPending) return undefined;
-  return { check, status: "note", found: "the append-only file is being rewritten", advice: NO_RESTART };
+  return { check, status: "note", found: "the append-only file is being rewritten", advice: DO_NOT_RESTART };
 }
 
 function judgeDurability(info: Info, settings: Info): Finding {
@@ -65,7 +65,7 @@ function judgeAppendOnlyFile(fsync: string | undefined): Finding {
     check,
     status: "note",
     found: `append-only file, ${fsync ?? "fsync unknown"}: a crash may lose ${lost}`,
-    advice: `If all writes on this Redis can wait for the disk, set appendfsync always by following ${PROCEDURE}. ${OR_WAIT}`,
+    advice: `If all writes on this Redis can wait for the disk, set appendfsync always by following ${DOCS_SECTION}. ${OR_WAIT}`,
   };
 }
 
@@ -74,6 +74,6 @@ function judgeWithoutAppendOnlyFile(save: string | undefined): Finding {
     save === ""
       ? "none: a restart loses all locks, even those that are still held"
       : `${save === undefined ? "no append-only file" : "snapshots only"}: a restart loses all locks acquired since the last snapshot`;
-  const advice = `Do not just add appendonly to the configuration, because the next restart would erase all data. Follow ${PROCEDURE}, which keeps the data by starting with CONFIG SET appendonly yes. ${OR_WAIT}`;
+  const advice = `Do not just add appendonly to the configuration, because the next restart would erase all data. Follow ${DOCS_SECTION}, which keeps the data by starting with CONFIG SET appendonly yes. ${OR_WAIT}`;
   return { check, status: "warn", found, advice };
 }

@@ -1,13 +1,13 @@
 import { formatDuration } from "../output.ts";
 import type { Finding } from "./findings.ts";
 
-const TRIPS = 5;
+const ROUND_TRIPS = 5;
 
 /** Measures the round-trip time, and estimates clock skew from the fastest round trip. Times are in milliseconds. */
 export async function checkTiming(serverTime: () => Promise<number>, ttl: number): Promise<Finding[]> {
   const trips: number[] = [];
   let best = { trip: Infinity, ahead: 0 };
-  for (let turn = 0; turn < TRIPS; turn++) {
+  for (let turn = 0; turn < ROUND_TRIPS; turn++) {
     const began = performance.now();
     const time = await serverTime();
     const trip = performance.now() - began;

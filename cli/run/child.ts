@@ -6,7 +6,14 @@ import { tryRelease } from "../release.ts";
 import { onEverySignal, TERMINAL_SIGNALS } from "../signals.ts";
 import { type Group, groupOf } from "./group.ts";
 import { inForeground, ownSession } from "./processes.ts";
-import { type Cause, type Deadline, deadlineIn, killMargin, terminateGroup, timeUntil } from "./terminate.ts";
+import {
+  type Deadline,
+  deadlineIn,
+  killMargin,
+  type TerminationCause,
+  terminateGroup,
+  timeUntil,
+} from "./terminate.ts";
 import { startWatchdog, type WatchdogClient } from "./watchdog-client.ts";
 
 /**
@@ -224,7 +231,7 @@ class Supervisor {
     void this.#terminate("lost");
   }
 
-  #terminate(cause: Cause): Promise<boolean> {
+  #terminate(cause: TerminationCause): Promise<boolean> {
     this.#watchdog.send({ ending: true });
     this.#termination ??= terminateGroup(this.#group, this.#options.grace, () => this.#timeUntilKill(), cause);
     return this.#termination;

@@ -12,17 +12,17 @@ export interface Deadline {
   wall: number;
 }
 
-function monotonic(): number {
+function monotonicNow(): number {
   return Number(process.hrtime.bigint() / 1000n) / 1000;
 }
 
 export function deadlineIn(ms: number): Deadline {
-  return { mono: monotonic() + ms, wall: Date.now() + ms };
+  return { mono: monotonicNow() + ms, wall: Date.now() + ms };
 }
 
 /** Milliseconds until the deadline, by whichever clock reaches it first. */
 export function timeUntil({ mono, wall }: Deadline): number {
-  return Math.min(mono - monotonic(), wall - Date.now());
+  return Math.min(mono - monotonicNow(), wall - Date.now());
 }
 
 /** How long before the deadline all processes must be gone, because timers fire late on a busy machine. */
@@ -43,7 +43,7 @@ export function watchdogDelay(timeLeft: number, grace: number, begun: boolean): 
 }
 
 /** Why a group is terminated: its lock is lost, or the command has exited and left processes behind. */
-export type Cause = "lost" | "exited";
+export type TerminationCause = "lost" | "exited";
 
 /**
  * Terminates a group with SIGTERM, then sends SIGKILL after `grace`, or earlier if `timeLeft` reaches zero. Resolves
@@ -54,7 +54,7 @@ export async function terminateGroup(
   group: Group,
   grace: number,
   timeLeft: () => number,
-  cause: Cause,
+  cause: TerminationCause,
 ): Promise<boolean> {
   const graceEnd = deadlineIn(grace);
   if (Math.min(grace, timeLeft()) > 0) {

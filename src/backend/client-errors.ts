@@ -17,14 +17,18 @@ const CLIENT_BUG: Advice = {
   isPermanent: false,
 };
 
-const UNTRUSTED = "Check the server's TLS certificate. To trust its CA in Node.js, set NODE_EXTRA_CA_CERTS";
+const CHECK_CERTIFICATE = "Check the server's TLS certificate. To trust its CA in Node.js, set NODE_EXTRA_CA_CERTS";
 const NO_TLS = "Enable TLS on the server, or connect without it";
 
 /** Matches an error's code followed by its message. Only Deno, workerd and pg need the message. */
 const CONNECTION_ERRORS: readonly (readonly [pattern: RegExp, hint: string, isPermanent: boolean])[] = [
   // Only specific codes, because Bun 1.3 reports a dropped handshake as UNKNOWN_CERTIFICATE_VERIFICATION_ERROR.
-  [/^(CERT_HAS_EXPIRED|ERR_TLS_CERT_ALTNAME|(DEPTH_ZERO_)?SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY))/, UNTRUSTED, true],
-  [/invalid peer certificate|certificate is not trusted/, UNTRUSTED, true],
+  [
+    /^(CERT_HAS_EXPIRED|ERR_TLS_CERT_ALTNAME|(DEPTH_ZERO_)?SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY))/,
+    CHECK_CERTIFICATE,
+    true,
+  ],
+  [/invalid peer certificate|certificate is not trusted/, CHECK_CERTIFICATE, true],
   [/server does not support SSL/, NO_TLS, true],
   // An overloaded server or proxy may also send its error in plain text.
   [/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG) /, NO_TLS, false],

@@ -31,7 +31,7 @@ export function includes(text: string, part: string, what: string): void {
 }
 
 /** Asserts that a promise rejects, and returns the reason. */
-export async function rejection(promise: Promise<unknown>, what: string): Promise<unknown> {
+export async function rejects(promise: Promise<unknown>, what: string): Promise<unknown> {
   let value: unknown;
   try {
     value = await promise;
@@ -43,16 +43,16 @@ export async function rejection(promise: Promise<unknown>, what: string): Promis
 
 /** Asserts that a quorum rejects a call that needs a single backend. */
 export async function assertRefusedByQuorum(call: Promise<unknown>): Promise<void> {
-  await fails(call, "OPTIONS", "acquire() on a quorum");
+  await rejectsWithCode(call, "OPTIONS", "acquire() on a quorum");
 }
 
 /** Asserts that a promise rejects with a lock error of the given code, and returns the error. */
-export async function fails<Code extends LockErrorCode>(
+export async function rejectsWithCode<Code extends LockErrorCode>(
   promise: Promise<unknown>,
   code: Code,
   what: string,
 ): Promise<LockErrorByCode[Code]> {
-  const error = await rejection(promise, what);
+  const error = await rejects(promise, what);
   ok(isLockError(error, code), `${what}: expected an error with code ${code}, got ${show(error)}`);
   return error;
 }

@@ -1,13 +1,13 @@
-import { atLeast, atMost, equal, fails, ok } from "./assert.ts";
+import { atLeast, atMost, equal, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { beforeExpiry, releaseInTime } from "./pace.ts";
-import { tap } from "./tap.ts";
-import { sleep, stopwatch, until } from "./time.ts";
+import { createTap } from "./tap.ts";
+import { sleep, startStopwatch, until } from "./time.ts";
 
 /** Mutual exclusion, expiry and extension. */
 export function testBasics(scenario: Scenario, timed: TimedScenario): void {
   scenario("the backend and the lease both report the lock's TTL", async ({ locks, otherLocks }) => {
-    const elapsed = stopwatch();
+    const elapsed = startStopwatch();
     const before = Date.now();
     const lease = await locks.acquire("a", { ttl: "20s" });
     atMost(lease.expiresAt, Date.now() + 20_000, "expiresAt");
@@ -95,7 +95,7 @@ export function testBasics(scenario: Scenario, timed: TimedScenario): void {
 
     equal(await releaseInTime(first, ms(1000)), false, "release() of an expired lease");
     equal(await first.verify(), false, "verify() of an expired lease");
-    const error = await fails(first.extend("60s"), "LOST", "extend() of an expired lease");
+    const error = await rejectsWithCode(first.extend("60s"), "LOST", "extend() of an expired lease");
     equal(error.reason, "expired", "the loss reason");
 
     await assertTaken("a", "after the late release");
@@ -104,7 +104,7 @@ export function testBasics(scenario: Scenario, timed: TimedScenario): void {
   });
 
   timed("a crashed holder's lock expires after its TTL", async ({ transport, locks, open, assertTaken }, ms) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const doomed = await open(tapped.transport).acquire("a", { ttl: ms(1000), renew: true });
 
     // Simulate a crash by dropping all further requests.

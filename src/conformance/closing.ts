@@ -1,7 +1,7 @@
-import { equal, fails, ok } from "./assert.ts";
+import { equal, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { beforeExpiry, unlessExpired } from "./pace.ts";
-import { tap } from "./tap.ts";
+import { createTap } from "./tap.ts";
 import { sleep, until } from "./time.ts";
 
 /** `close`, with and without a grace period. */
@@ -12,7 +12,7 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
       const holder = await otherLocks.acquire("a");
       const locks = open(transport);
       const waits = [locks.acquire("a"), locks.request("a", () => {}), locks.acquire("a", { wait: "1h" })];
-      const failures = waits.map((wait) => fails(wait, "CLOSED", "a wait during close()"));
+      const failures = waits.map((wait) => rejectsWithCode(wait, "CLOSED", "a wait during close()"));
 
       await locks.close();
       await Promise.all(failures);
@@ -22,18 +22,22 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
   );
 
   scenario("calls after close reject without sending a request", async ({ transport, open }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const locks = open(tapped.transport);
     await locks.close();
 
-    await fails(locks.acquire("a"), "CLOSED", "acquire() after close()");
-    await fails(locks.tryAcquire("a"), "CLOSED", "tryAcquire() after close()");
-    await fails(
+    await rejectsWithCode(locks.acquire("a"), "CLOSED", "acquire() after close()");
+    await rejectsWithCode(locks.tryAcquire("a"), "CLOSED", "tryAcquire() after close()");
+    await rejectsWithCode(
       locks.request("a", () => {}),
       "CLOSED",
       "request() after close()",
     );
-    await fails(locks.withOptions({ ttl: "20s" }).acquire("a"), "CLOSED", "acquire() of withOptions() after close()");
+    await rejectsWithCode(
+      locks.withOptions({ ttl: "20s" }).acquire("a"),
+      "CLOSED",
+      "acquire() of withOptions() after close()",
+    );
 
     await locks.close();
     equal(tapped.requests.length, 0, "requests sent");
@@ -46,7 +50,7 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
 
     await locks.close();
     ok(signal.aborted, "the signal did not abort");
-    const error = await fails(Promise.reject(signal.reason), "LOST", "the signal's reason");
+    const error = await rejectsWithCode(Promise.reject(signal.reason), "LOST", "the signal's reason");
     equal(error.reason, "closed", "the loss reason");
     equal(lease.held, false, "held");
     await assertFree("a", "after close()");
@@ -61,7 +65,7 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
       return "done";
     });
 
-    const error = await fails(request, "LOST", "request() during close()");
+    const error = await rejectsWithCode(request, "LOST", "request() during close()");
     equal(error.reason, "closed", "the loss reason");
     equal(error.result, "done", "result");
   });
@@ -107,7 +111,7 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
   });
 
   scenario("closing stops renewals", async ({ transport, open }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const locks = open(tapped.transport);
     const lease = await locks.acquire("a", { ttl: "1s", renew: true });
     await until(() => tapped.requests.length > 1 || !lease.held, "nothing was renewed");

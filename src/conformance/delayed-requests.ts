@@ -1,8 +1,8 @@
-import { atLeast, atMost, equal, fails, ok } from "./assert.ts";
+import { atLeast, atMost, equal, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
 import type { Interceptor, Request } from "./tap.ts";
-import { asIs, onFirstRequest, tap } from "./tap.ts";
-import { sleep, stopwatch, until } from "./time.ts";
+import { createTap, onFirstRequest, passThrough } from "./tap.ts";
+import { sleep, startStopwatch, until } from "./time.ts";
 
 /** Holds requests back until `arrive` executes them, so that later requests overtake them. */
 function holdRequestsBack(): { intercept: Interceptor; arrive: () => Promise<void> } {
@@ -23,7 +23,7 @@ export function testDelayedRequests(scenario: Scenario): void {
   scenario(
     "a shorter extend that arrives after a longer one does not lower the TTL",
     async ({ transport, open, otherLocks }) => {
-      const tapped = tap(transport);
+      const tapped = createTap(transport);
       const lease = await open(tapped.transport).acquire("a", { ttl: "20s" });
       await lease.extend("30s");
       const shorter = tapped.requests.at(-1);
@@ -38,7 +38,7 @@ export function testDelayedRequests(scenario: Scenario): void {
 
   scenario("an extend that arrives after the release does not restore the lock", async (fixture) => {
     const { transport, open, otherLocks, assertFree } = fixture;
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const lease = await open(tapped.transport).acquire("a");
     await lease.extend("60s");
     const extend = tapped.requests.at(-1);
@@ -56,9 +56,9 @@ export function testDelayedRequests(scenario: Scenario): void {
   scenario("a release that overtakes its acquire leaves nothing behind", async (fixture) => {
     const { transport, open, otherLocks, assertFree, waitUntil, cleanedUp } = fixture;
     const late = holdRequestsBack();
-    const tapped = tap(transport, onFirstRequest(late.intercept));
+    const tapped = createTap(transport, onFirstRequest(late.intercept));
     const options = { wait: "200ms", ttl: "60s", waitUntil };
-    await fails(open(tapped.transport).acquire("a", options), "BACKEND", "acquire() without a response");
+    await rejectsWithCode(open(tapped.transport).acquire("a", options), "BACKEND", "acquire() without a response");
     await cleanedUp();
 
     await late.arrive();
@@ -77,13 +77,17 @@ export function testDelayedRequests(scenario: Scenario): void {
       await request();
       return new Promise(() => {});
     };
-    const tapped = tap(transport, onFirstRequest(executedUnanswered, late.intercept));
+    const tapped = createTap(transport, onFirstRequest(executedUnanswered, late.intercept));
     const locks = open(tapped.transport);
 
-    await fails(locks.acquire("a", { wait: "200ms", ttl: "500ms" }), "BACKEND", "acquire() without a response");
+    await rejectsWithCode(
+      locks.acquire("a", { wait: "200ms", ttl: "500ms" }),
+      "BACKEND",
+      "acquire() without a response",
+    );
     await until(() => tapped.requests.length > 1, "no cleanup was sent");
 
-    tapped.intercept = asIs;
+    tapped.intercept = passThrough;
     const lease = await locks.acquire("a", { ttl: "20s" });
     await late.arrive();
     equal(await lease.verify(), true, "verify() after the cleanup arrived");
@@ -93,9 +97,9 @@ export function testDelayedRequests(scenario: Scenario): void {
   scenario(
     "a reply that arrives after the TTL does not count as an acquisition",
     async ({ transport, open, otherLocks }) => {
-      const tapped = tap(transport);
+      const tapped = createTap(transport);
       tapped.intercept = onFirstRequest(async (request) => {
-        const elapsed = stopwatch();
+        const elapsed = startStopwatch();
         const reply = await request();
         // A command times out after the TTL. A reply just before that is also too late, because of the margin for clock
         // drift.
@@ -115,7 +119,7 @@ export function testDelayedRequests(scenario: Scenario): void {
   );
 
   scenario("a slow answer reduces the lease's remaining time", async ({ transport, open }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     tapped.intercept = onFirstRequest(async (request) => {
       const reply = await request();
       await sleep(500);
@@ -129,7 +133,7 @@ export function testDelayedRequests(scenario: Scenario): void {
   });
 
   scenario("a lease's own requests are sent one at a time", async ({ transport, open, assertFree }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: "20s" });
     let inFlight = 0;
     let most = 0;

@@ -1,9 +1,9 @@
 import type { Lease, Transport } from "../index.ts";
-import { equal, fails, ok, rejection } from "./assert.ts";
+import { equal, ok, rejects, rejectsWithCode } from "./assert.ts";
 import type { Fixture, Scenario, TimedScenario } from "./fixture.ts";
 import { unlessSlowerThan } from "./pace.ts";
-import { executeTwice, loseReply, tap } from "./tap.ts";
-import { sleep, stopwatch, until } from "./time.ts";
+import { createTap, executeTwice, loseReply } from "./tap.ts";
+import { sleep, startStopwatch, until } from "./time.ts";
 
 const FAIR = { fair: true, wait: "1m" } as const;
 
@@ -27,7 +27,9 @@ function tapRespondingOnce(transport: Transport) {
   const answered = new Promise<void>((resolve) => {
     tell = resolve;
   });
-  const tapped = tap(transport, (request, number) => (number === 1 ? request().finally(tell) : new Promise(() => {})));
+  const tapped = createTap(transport, (request, number) =>
+    number === 1 ? request().finally(tell) : new Promise(() => {}),
+  );
   return { tapped, answered };
 }
 
@@ -37,7 +39,7 @@ async function queueWaiters({ transport, otherTransport, open, locks }: Fixture,
   const served: number[] = [];
   const waits: Promise<void>[] = [];
   for (let index = 0; index < length; index++) {
-    const tapped = tap(index % 2 ? otherTransport : transport);
+    const tapped = createTap(index % 2 ? otherTransport : transport);
     let answered = false;
     tapped.intercept = async (request) => {
       const reply = await request();
@@ -56,8 +58,8 @@ async function queueWaiters({ transport, otherTransport, open, locks }: Fixture,
 /** With `fair: true`, waiters join a wait queue in the backend. A quorum has no queue, so it rejects the option. */
 export function testFairness(add: Scenario, addTimed: TimedScenario): void {
   const expectRefusal = async ({ locks }: Fixture) => {
-    await fails(locks.acquire("a", FAIR), "OPTIONS", "acquire() with fair: true on a quorum");
-    await fails(locks.tryAcquire("a", FAIR), "OPTIONS", "tryAcquire() with fair: true on a quorum");
+    await rejectsWithCode(locks.acquire("a", FAIR), "OPTIONS", "acquire() with fair: true on a quorum");
+    await rejectsWithCode(locks.tryAcquire("a", FAIR), "OPTIONS", "tryAcquire() with fair: true on a quorum");
   };
   const scenario: Scenario = (name, run) =>
     add(name, (fixture) => (fixture.isQuorum ? expectRefusal(fixture) : run(fixture)));
@@ -65,7 +67,7 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
     addTimed(name, (fixture, ms) => (fixture.isQuorum ? expectRefusal(fixture) : run(fixture, ms)));
 
   timed("waiters on two clients acquire the lock in FIFO order", async (fixture) => {
-    const elapsed = stopwatch();
+    const elapsed = startStopwatch();
     const { holder, served, waits } = await queueWaiters(fixture, 6);
     await holder.release();
     await Promise.all(waits);
@@ -73,7 +75,7 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
   });
 
   scenario("an uncontended lock takes one request to acquire and one to release", async ({ transport, open }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const lease = await open(tapped.transport, FAIR).acquire("a");
     equal(await lease.release(), true, "release()");
     equal(tapped.requests.length, 2, "requests sent");
@@ -81,10 +83,10 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
 
   timed("tryAcquire neither joins the queue nor overtakes a waiter", async (fixture) => {
     const { otherLocks, open, transport } = fixture;
-    const elapsed = stopwatch();
+    const elapsed = startStopwatch();
     const { holder, served, waits } = await queueWaiters(fixture, 1);
 
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     equal(await open(tapped.transport, FAIR).tryAcquire("a"), null, "tryAcquire() of a held lock");
     equal(tapped.requests.length, 1, "requests sent");
 
@@ -108,10 +110,10 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
     left.catch(() => {});
     await sleep(100);
     const short = { fair: true, wait: "300ms", waitUntil: fixture.waitUntil } as const;
-    const late = rejection(fixture.otherLocks.acquire("a", short), "a short wait");
+    const late = rejects(fixture.otherLocks.acquire("a", short), "a short wait");
 
     controller.abort(reason);
-    equal(await rejection(left, "acquire()"), reason, "what acquire() rejects with");
+    equal(await rejects(left, "acquire()"), reason, "what acquire() rejects with");
     await late;
     await fixture.cleanedUp();
 
@@ -144,14 +146,14 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
     "a lock handed to a waiter shows up in query and can be force-released",
     async ({ transport, locks, otherLocks, open }) => {
       const holder = await locks.acquire("a", FAIR);
-      const elapsed = stopwatch();
+      const elapsed = startStopwatch();
 
       // This waiter receives nothing after its first reply, so it never learns that the lock was handed to it.
       const { tapped, answered } = tapRespondingOnce(withLongestEntry(transport));
       const deaf = open(tapped.transport, { ...FAIR, owner: "deaf", commandTimeout: "1s" }).acquire("a", {
         wait: "2s",
       });
-      const ended = rejection(deaf, "acquire() of a waiter that gets no responses");
+      const ended = rejects(deaf, "acquire() of a waiter that gets no responses");
       ended.catch(() => {});
       await answered;
 
@@ -197,14 +199,14 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
   ] as const) {
     timed(`the order is preserved when ${what}`, async ({ transport, otherTransport, open, locks }) => {
       const holder = await locks.acquire("a", { ...FAIR, ttl: "60s" });
-      const elapsed = stopwatch();
+      const elapsed = startStopwatch();
 
       const fences: number[] = [];
       const served: number[] = [];
       const inside = new Set<Lease>();
       const waits: Promise<void>[] = [];
       for (const index of [0, 1, 2, 3]) {
-        const tapped = tap(index % 2 ? otherTransport : transport, intercept);
+        const tapped = createTap(index % 2 ? otherTransport : transport, intercept);
         const wait = open(tapped.transport, { ...FAIR, commandTimeout: "5s" }).request("a", async (lease) => {
           inside.add(lease);
           equal([...inside].filter(({ held }) => held).length, 1, "concurrent holders");

@@ -1,4 +1,4 @@
-import { atMost, equal, fails, ok } from "./assert.ts";
+import { atMost, equal, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
 import { until } from "./time.ts";
 
@@ -60,7 +60,7 @@ export function testFencing(scenario: Scenario): void {
     "with fence: false, lease.fence throws and query reports no fencing token",
     async ({ locks, otherLocks, fair }) => {
       const lease = await locks.acquire("a", { fence: false });
-      await fails((async () => lease.fence)(), "OPTIONS", "lease.fence with fence: false");
+      await rejectsWithCode((async () => lease.fence)(), "OPTIONS", "lease.fence with fence: false");
       const { held, holders, remaining } = await otherLocks.query("a");
       equal(held, true, "held");
       if (!fair) equal(holders[0]?.fence, undefined, "the fencing token from query()");

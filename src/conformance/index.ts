@@ -70,7 +70,7 @@ export interface ConformanceOptions {
   fair?: boolean | undefined;
 }
 
-const THEMES: readonly (readonly [title: string, theme: (scenario: Scenario, timed: TimedScenario) => void])[] = [
+const SUITES: readonly (readonly [title: string, theme: (scenario: Scenario, timed: TimedScenario) => void])[] = [
   ["port", testTransport],
   ["port", (_, timed) => testNotifications(timed)],
   ["names", testNames],
@@ -160,7 +160,7 @@ export function conformance({
     );
   }
 
-  for (const [title, theme] of THEMES) register(title, theme);
+  for (const [title, theme] of SUITES) register(title, theme);
   if (!commands) return;
   register("keys", (scenario) => testWithRawCommands(scenario, commands));
   register("keys", (_, timed) => testEvictedFlights(timed, commands));

@@ -1,7 +1,7 @@
-import { equal, fails, ok, rejection } from "./assert.ts";
+import { equal, ok, rejects, rejectsWithCode } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { assumeInTime, beforeExpiry, releaseInTime } from "./pace.ts";
-import { asIs, loseRequest, neverRespond, tap } from "./tap.ts";
+import { createTap, loseRequest, neverRespond, passThrough } from "./tap.ts";
 import { sleep, untilAborted } from "./time.ts";
 
 /** How a holder finds out that it has lost its lock. */
@@ -14,13 +14,13 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
     await beforeExpiry(lease, async () => {
       equal(await otherLocks.forceRelease("a"), true, "forceRelease()");
       await untilAborted(lease.signal, "the signal did not abort after a forced release");
-      const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
+      const error = await rejectsWithCode(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
       equal(error.reason, "taken", "the loss reason");
     });
 
     equal(lease.held, false, "held");
     equal(await lease.verify(), false, "verify()");
-    equal(await fails(lease.extend(), "LOST", "extend()"), lease.signal.reason, "what extend() rejects with");
+    equal(await rejectsWithCode(lease.extend(), "LOST", "extend()"), lease.signal.reason, "what extend() rejects with");
     equal(await lease.release(), false, "release()");
     equal(fired, 1, "abort events");
   });
@@ -32,7 +32,7 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
     await beforeExpiry(lease, async () => {
       await remove(lease);
       await untilAborted(signal, "the signal did not abort after a deletion");
-      const error = await fails(Promise.reject(signal.reason), "LOST", "the signal's reason");
+      const error = await rejectsWithCode(Promise.reject(signal.reason), "LOST", "the signal's reason");
       equal(error.reason, "deleted", "the loss reason");
     });
     equal(await lease.release(), false, "release()");
@@ -41,7 +41,7 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
   scenario("a renewal never re-creates a key", async ({ locks, remove, assertFree }) => {
     const lease = await locks.acquire("a", { ttl: "20s" });
     await remove(lease);
-    const error = await fails(lease.extend(), "LOST", "extend() of a deleted lock");
+    const error = await rejectsWithCode(lease.extend(), "LOST", "extend() of a deleted lock");
     equal(error.reason, "deleted", "the loss reason");
     await assertFree("a", "after extend()");
   });
@@ -54,7 +54,7 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
       const next = await otherLocks.acquire("a");
 
       equal(await lease.verify(), false, "verify() of the first lease");
-      const error = await fails(lease.extend(), "LOST", "extend() of the first lease");
+      const error = await rejectsWithCode(lease.extend(), "LOST", "extend() of the first lease");
       equal(error.reason, "taken", "the loss reason");
       equal(await lease.release(), false, "release() of the first lease");
       equal(await next.verify(), true, "verify() of the second lease");
@@ -70,7 +70,7 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
         return result;
       });
 
-      const error = await fails(request, "LOST", "request() whose lock was lost");
+      const error = await rejectsWithCode(request, "LOST", "request() whose lock was lost");
       equal(error.reason, "taken", "the loss reason");
       equal(error.result, result, "result");
       equal(error.lockName, "a", "lockName");
@@ -83,7 +83,7 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
       return "done";
     });
 
-    const error = await fails(request, "LOST", "request() without renewal");
+    const error = await rejectsWithCode(request, "LOST", "request() without renewal");
     equal(error.reason, "expired", "the loss reason");
     equal(error.result, "done", "result");
   });
@@ -94,7 +94,7 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
       await otherLocks.forceRelease("a");
       throw own;
     });
-    equal(await rejection(request, "request()"), own, "what request() rejects with");
+    equal(await rejects(request, "request()"), own, "what request() rejects with");
   });
 
   scenario(
@@ -113,26 +113,26 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
     ["fail", loseRequest],
   ] as const) {
     timed(`renewals that ${what} lose the lock at the deadline`, async ({ transport, open, otherLocks }, ms) => {
-      const tapped = tap(transport);
+      const tapped = createTap(transport);
       const lease = await open(tapped.transport).acquire("a", { ttl: ms(1500), renew: true });
 
       tapped.intercept = intercept;
       await untilAborted(lease.signal, "the signal did not abort");
-      const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
+      const error = await rejectsWithCode(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
       assumeInTime(error.reason !== "expired", "the lease expired before a renewal had failed");
       equal(error.reason, "unreachable", "the loss reason");
 
-      tapped.intercept = asIs;
+      tapped.intercept = passThrough;
       await otherLocks.acquire("a");
       equal(await releaseInTime(lease, ms(1500)), false, "release()");
     });
   }
 
   timed("one failed renewal does not lose the lock", async ({ transport, open, assertTaken }, ms) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: ms(2000), renew: true });
     const sent = tapped.requests.length;
-    tapped.intercept = (request, number) => (number === sent + 1 ? loseRequest : asIs)(request, number);
+    tapped.intercept = (request, number) => (number === sent + 1 ? loseRequest : passThrough)(request, number);
 
     await sleep(ms(2300));
     await beforeExpiry(lease, async () => {
@@ -145,7 +145,7 @@ export function testLoss(scenario: Scenario, timed: TimedScenario): void {
   timed("renewal stops and the signal aborts at maxHold", async ({ locks }, ms) => {
     const lease = await locks.acquire("a", { ttl: ms(1500), renew: true, maxHold: ms(2000) });
     await untilAborted(lease.signal, "the signal did not abort at maxHold");
-    const error = await fails(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
+    const error = await rejectsWithCode(Promise.reject(lease.signal.reason), "LOST", "the signal's reason");
     await beforeExpiry(lease, () => equal(error.reason, "max-hold", "the loss reason"));
     equal(lease.held, false, "held");
     await releaseInTime(lease, ms(1500));

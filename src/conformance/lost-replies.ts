@@ -1,7 +1,7 @@
-import { atLeast, equal, fails } from "./assert.ts";
+import { atLeast, equal, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
 import type { Interceptor } from "./tap.ts";
-import { asIs, loseReply, loseRequest, onFirstRequest, tap } from "./tap.ts";
+import { createTap, loseReply, loseRequest, onFirstRequest, passThrough } from "./tap.ts";
 
 const LOSSES: readonly (readonly [what: string, intercept: Interceptor])[] = [
   ["the reply", loseReply],
@@ -17,7 +17,7 @@ export function testLostReplies(scenario: Scenario): void {
       scenario(
         `acquire succeeds although ${how}`,
         async ({ transport, open, otherLocks, fair, assertTaken, assertFree }) => {
-          const tapped = tap(transport, onFirstRequest(lost));
+          const tapped = createTap(transport, onFirstRequest(lost));
           const lease = await open(tapped.transport, { fence }).acquire("a", { owner: "me", wait: "1m" });
           await assertTaken("a", "after acquire()");
           const [holder] = (await otherLocks.query("a")).holders;
@@ -32,19 +32,19 @@ export function testLostReplies(scenario: Scenario): void {
 
       scenario(`tryAcquire leaves nothing behind when ${how}`, async (fixture) => {
         const { transport, open, assertFree, waitUntil, cleanedUp } = fixture;
-        const tapped = tap(transport, onFirstRequest(lost));
+        const tapped = createTap(transport, onFirstRequest(lost));
         const call = open(tapped.transport, { fence }).tryAcquire("a", { waitUntil });
-        await fails(call, "BACKEND", "tryAcquire() without a response");
+        await rejectsWithCode(call, "BACKEND", "tryAcquire() without a response");
         await cleanedUp();
         await assertFree("a", "after the cleanup");
       });
 
       scenario(`a lease's requests succeed although ${how}`, async ({ transport, open, otherLocks, assertFree }) => {
-        const tapped = tap(transport);
+        const tapped = createTap(transport);
         const lease = await open(tapped.transport, { fence }).acquire("a", { ttl: "20s" });
         const loseNext = () => {
           const next = tapped.requests.length + 1;
-          tapped.intercept = (request, number) => (number === next ? lost : asIs)(request, number);
+          tapped.intercept = (request, number) => (number === next ? lost : passThrough)(request, number);
         };
 
         loseNext();
@@ -68,8 +68,8 @@ export function testLostReplies(scenario: Scenario): void {
 
         // Lose every third, because forceRelease sends requests in pairs and would never finish if every other one were
         // lost.
-        const everyThird: Interceptor = (request, number) => (number % 3 === 1 ? lost : asIs)(request, number);
-        const operator = open(tap(transport, everyThird).transport);
+        const everyThird: Interceptor = (request, number) => (number % 3 === 1 ? lost : passThrough)(request, number);
+        const operator = open(createTap(transport, everyThird).transport);
         equal((await operator.query("a")).holders[0]?.owner, "me", "the owner from query()");
         equal(await operator.forceRelease("a"), true, "forceRelease()");
         equal((await operator.query("a")).held, false, "held after forceRelease()");
@@ -78,8 +78,8 @@ export function testLostReplies(scenario: Scenario): void {
     );
 
     scenario(`request succeeds although every other time ${what} is lost`, async ({ transport, open, assertFree }) => {
-      const everyOther: Interceptor = (request, number) => (number % 2 ? lost : asIs)(request, number);
-      const locks = open(tap(transport, everyOther).transport);
+      const everyOther: Interceptor = (request, number) => (number % 2 ? lost : passThrough)(request, number);
+      const locks = open(createTap(transport, everyOther).transport);
       for (let turn = 0; turn < 3; turn++) {
         equal(await locks.request("a", { wait: "1m" }, () => turn), turn, "what request() resolves to");
         await assertFree("a", "after request()");

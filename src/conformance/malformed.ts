@@ -1,6 +1,6 @@
-import { equal, fails, ok } from "./assert.ts";
+import { equal, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import { asIs, type Interceptor, onFirstRequest, tap } from "./tap.ts";
+import { createTap, type Interceptor, onFirstRequest, passThrough } from "./tap.ts";
 
 /** Ways in which proxies and clients are known to mangle a reply. */
 const MANGLERS: Record<string, (reply: unknown) => unknown> = {
@@ -39,8 +39,8 @@ export function testMalformedReplies(scenario: Scenario): void {
     scenario(
       `${what}: tryAcquire rejects and leaves nothing behind`,
       async ({ transport, open, assertFree, waitUntil, cleanedUp }) => {
-        const tapped = tap(transport, onFirstRequest(mangleReplies(mangle)));
-        await fails(
+        const tapped = createTap(transport, onFirstRequest(mangleReplies(mangle)));
+        await rejectsWithCode(
           open(tapped.transport).tryAcquire("a", { waitUntil }),
           "BACKEND",
           `tryAcquire() with a malformed reply (${what})`,
@@ -48,8 +48,8 @@ export function testMalformedReplies(scenario: Scenario): void {
         await cleanedUp();
         await assertFree("a", "after the cleanup");
 
-        const impatient = open(tap(transport, mangleReplies(mangle)).transport, { commandTimeout: "300ms" });
-        await fails(impatient.query("a"), "BACKEND", `query() with a malformed reply (${what})`);
+        const impatient = open(createTap(transport, mangleReplies(mangle)).transport, { commandTimeout: "300ms" });
+        await rejectsWithCode(impatient.query("a"), "BACKEND", `query() with a malformed reply (${what})`);
       },
     );
   }
@@ -58,9 +58,9 @@ export function testMalformedReplies(scenario: Scenario): void {
     "tryAcquire rejects if set returns neither OK nor null",
     async ({ transport, open, assertFree, waitUntil, cleanedUp }) => {
       for (const answer of NOT_OK) {
-        const tapped = tap(transport, onFirstRequest(mangleReplies(() => answer)));
+        const tapped = createTap(transport, onFirstRequest(mangleReplies(() => answer)));
         const call = open(tapped.transport, { fence: false }).tryAcquire("a", { waitUntil });
-        await fails(call, "BACKEND", `tryAcquire() when set() returns ${JSON.stringify(answer)}`);
+        await rejectsWithCode(call, "BACKEND", `tryAcquire() when set() returns ${JSON.stringify(answer)}`);
         await cleanedUp();
         await assertFree("a", "after the cleanup");
       }
@@ -68,7 +68,7 @@ export function testMalformedReplies(scenario: Scenario): void {
   );
 
   scenario("a wait continues with the same token after a malformed reply", async ({ transport, open, assertFree }) => {
-    const tapped = tap(transport, onFirstRequest(mangleReplies(() => "<html>")));
+    const tapped = createTap(transport, onFirstRequest(mangleReplies(() => "<html>")));
     const lease = await open(tapped.transport).acquire("a", { wait: "1m" });
     equal(await lease.verify(), true, "verify()");
     equal(await lease.release(), true, "release()");
@@ -76,35 +76,35 @@ export function testMalformedReplies(scenario: Scenario): void {
   });
 
   scenario("a wait that gets only malformed replies fails with a backend error", async ({ transport, open }) => {
-    const tapped = tap(
+    const tapped = createTap(
       transport,
       mangleReplies(() => ["busy"]),
     );
     const locks = open(tapped.transport, { commandTimeout: "1s" });
-    await fails(locks.acquire("a", { wait: "200ms" }), "BACKEND", "acquire() with malformed replies");
-    tapped.intercept = asIs;
+    await rejectsWithCode(locks.acquire("a", { wait: "200ms" }), "BACKEND", "acquire() with malformed replies");
+    tapped.intercept = passThrough;
   });
 
   scenario("a malformed reply neither extends nor loses a lease", async ({ transport, open, assertTaken }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const lease = await open(tapped.transport, { commandTimeout: "1s" }).acquire("a", { ttl: "20s" });
     const deadline = lease.expiresAt;
 
     tapped.intercept = async () => "<html>";
-    await fails(lease.extend("60s"), "BACKEND", "extend() with malformed replies");
-    await fails(lease.verify(), "BACKEND", "verify() with malformed replies");
+    await rejectsWithCode(lease.extend("60s"), "BACKEND", "extend() with malformed replies");
+    await rejectsWithCode(lease.verify(), "BACKEND", "verify() with malformed replies");
     ok(Math.abs(lease.expiresAt - deadline) < 1000, "expiresAt changed");
     equal(lease.held, true, "held");
 
-    tapped.intercept = asIs;
+    tapped.intercept = passThrough;
     await assertTaken("a", "after the malformed replies");
     equal(await lease.release(), true, "release()");
   });
 
   scenario("a release with malformed replies is not reported as successful", async ({ transport, open }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: "1s" });
     tapped.intercept = async () => ["freed"];
-    await fails(lease.release(), "BACKEND", "release() with malformed replies");
+    await rejectsWithCode(lease.release(), "BACKEND", "release() with malformed replies");
   });
 }

@@ -1,6 +1,6 @@
-import { equal, fails, includes } from "./assert.ts";
+import { equal, includes, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import { tap } from "./tap.ts";
+import { createTap } from "./tap.ts";
 
 const NAMES: readonly (readonly [what: string, name: string])[] = [
   ["a space", " "],
@@ -52,20 +52,20 @@ export function testNames(scenario: Scenario): void {
 
   for (const [what, name] of INVALID_NAMES) {
     scenario(`a name ${what} is rejected without sending a request`, async ({ transport, open }) => {
-      const tapped = tap(transport);
+      const tapped = createTap(transport);
       const locks = open(tapped.transport);
       const wrong = name as string;
 
-      const error = await fails(locks.acquire(wrong), "OPTIONS", "acquire() with that name");
+      const error = await rejectsWithCode(locks.acquire(wrong), "OPTIONS", "acquire() with that name");
       includes(error.message, "name", "the message");
-      await fails(locks.tryAcquire(wrong), "OPTIONS", "tryAcquire() with that name");
-      await fails(
+      await rejectsWithCode(locks.tryAcquire(wrong), "OPTIONS", "tryAcquire() with that name");
+      await rejectsWithCode(
         locks.request(wrong, () => {}),
         "OPTIONS",
         "request() with that name",
       );
-      await fails(locks.query(wrong), "OPTIONS", "query() with that name");
-      await fails(locks.forceRelease(wrong), "OPTIONS", "forceRelease() with that name");
+      await rejectsWithCode(locks.query(wrong), "OPTIONS", "query() with that name");
+      await rejectsWithCode(locks.forceRelease(wrong), "OPTIONS", "forceRelease() with that name");
       equal(tapped.requests.length, 0, "requests sent");
     });
   }

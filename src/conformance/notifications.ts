@@ -3,7 +3,7 @@ import { createLocks } from "../index.ts";
 import { equal } from "./assert.ts";
 import type { Fixture, TimedScenario } from "./fixture.ts";
 import { unlessSlowerThan } from "./pace.ts";
-import { tap } from "./tap.ts";
+import { createTap } from "./tap.ts";
 import { until } from "./time.ts";
 
 /** On a slow machine, an adapter may give up on a subscription after this many milliseconds. */
@@ -61,7 +61,7 @@ function spyOn(wakeups: Wakeups): Spy {
 async function handOver({ transport, otherTransport, prefix }: Fixture, spy?: Spy): Promise<void> {
   const options = { prefix, fair: true, ttl: "2m", wait: "1m", commandTimeout: "1m" } as const;
   const holders = createLocks(otherTransport, options);
-  const waiters = createLocks({ ...tap(transport).transport, ...(spy && { wakeups: spy.wakeups }) }, options);
+  const waiters = createLocks({ ...createTap(transport).transport, ...(spy && { wakeups: spy.wakeups }) }, options);
   try {
     const holder = await holders.acquire("a");
     const wait = waiters.acquire("a");

@@ -1,9 +1,9 @@
-import { assertRefusedByQuorum, atLeast, atMost, equal, fails, ok } from "./assert.ts";
+import { assertRefusedByQuorum, atLeast, atMost, equal, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { beforeExpiry, unlessSlowerThan } from "./pace.ts";
 import { sleep } from "./time.ts";
 
-const WRONG = `t${"0123456789-_abcdefghij"}`;
+const WRONG_TOKEN = `t${"0123456789-_abcdefghij"}`;
 
 /** Handing over leases, inspecting locks and force-releasing them. */
 export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): void {
@@ -14,7 +14,7 @@ export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): v
     equal(lease.held, false, "held after handOver()");
     equal(await lease.release(), false, "release() after handOver()");
     equal(await lease.verify(), false, "verify() after handOver()");
-    await fails(lease.extend(), "LOST", "extend() after handOver()");
+    await rejectsWithCode(lease.extend(), "LOST", "extend() after handOver()");
     await assertTaken("a", "after handOver()");
 
     const restored = otherLocks.restore(serialized);
@@ -63,10 +63,10 @@ export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): v
 
   scenario("a wrong token cannot verify, extend or release a lock", async ({ locks, otherLocks }) => {
     const lease = await locks.acquire("a", { ttl: "2m" });
-    for (const token of [WRONG, `${WRONG} me`, `${lease.token} me`]) {
+    for (const token of [WRONG_TOKEN, `${WRONG_TOKEN} me`, `${lease.token} me`]) {
       const forged = () => otherLocks.restore({ name: "a", token });
       equal(await forged().verify(), false, "verify() with a wrong token");
-      await fails(forged().extend("4m"), "LOST", "extend() with a wrong token");
+      await rejectsWithCode(forged().extend("4m"), "LOST", "extend() with a wrong token");
       equal(await forged().release(), false, "release() with a wrong token");
       equal(await forged().signal.aborted, false, "signal.aborted");
     }
@@ -77,9 +77,15 @@ export function testOperatorMethods(scenario: Scenario, timed: TimedScenario): v
   });
 
   scenario("restore rejects an invalid serialized lease", async ({ locks }) => {
-    for (const wrong of [{}, { name: "a" }, { name: "a", token: "" }, { name: "a", token: "x" }, { token: WRONG }]) {
+    for (const wrong of [
+      {},
+      { name: "a" },
+      { name: "a", token: "" },
+      { name: "a", token: "x" },
+      { token: WRONG_TOKEN },
+    ]) {
       const restore = async () => locks.restore(wrong as { name: string; token: string });
-      await fails(restore(), "OPTIONS", `restore(${JSON.stringify(wrong)})`);
+      await rejectsWithCode(restore(), "OPTIONS", `restore(${JSON.stringify(wrong)})`);
     }
   });
 

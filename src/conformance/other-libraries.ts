@@ -1,4 +1,4 @@
-import { atLeast, equal, fails, ok } from "./assert.ts";
+import { atLeast, equal, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { releaseInTime } from "./pace.ts";
 import { until } from "./time.ts";
@@ -15,7 +15,7 @@ export function testOtherLibraries(scenario: Scenario, timed: TimedScenario): vo
         equal(await otherTransport.set(`${prefix}a`, token, { nx: true, px: 20_000 }), "OK", "their SET NX PX");
         equal(await locks.tryAcquire("a"), null, "tryAcquire()");
         equal(await locks.tryAcquire("a", { fence: false }), null, "tryAcquire() with fence: false");
-        const error = await fails(locks.acquire("a", { maxAttempts: 2, waitUntil }), "TIMEOUT", "acquire()");
+        const error = await rejectsWithCode(locks.acquire("a", { maxAttempts: 2, waitUntil }), "TIMEOUT", "acquire()");
         await cleanedUp();
         equal(error.holder, undefined, "error.holder for a holder without a label");
 

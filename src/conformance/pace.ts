@@ -1,6 +1,6 @@
 import type { Lease } from "../index.ts";
 import { isLockError } from "../index.ts";
-import { stopwatch } from "./time.ts";
+import { startStopwatch } from "./time.ts";
 
 /** The factors for the durations of a timed test, one for each run. */
 const PACES = [1, 3, 9];
@@ -29,7 +29,7 @@ export function assumeInTime(condition: unknown, message: string): asserts condi
 
 /** Runs steps that can only be expected to succeed for the next `limit` ms. A failure before then is final. */
 export function unlessSlowerThan<T>(limit: number, steps: () => T | Promise<T>): Promise<T> {
-  const elapsed = stopwatch();
+  const elapsed = startStopwatch();
   // Timers can fire slightly early, and a backend rounds times to milliseconds.
   return abandonIfTooSlow(() => elapsed() >= limit - 5, steps);
 }

@@ -1,7 +1,7 @@
-import { atLeast, atMost, equal, fails, includes, ok } from "./assert.ts";
+import { atLeast, atMost, equal, includes, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import { tap } from "./tap.ts";
-import { stopwatch } from "./time.ts";
+import { createTap } from "./tap.ts";
+import { startStopwatch } from "./time.ts";
 
 /** Sends a raw command and resolves to its reply: a string, an integer or `null`. On a cluster, route it by its key. */
 export type Commands = (args: string[]) => Promise<unknown>;
@@ -22,7 +22,7 @@ export function testWithRawCommands(scenario: Scenario, commands: Commands): voi
 
   scenario("the key has the lock's TTL", async ({ locks, prefix }) => {
     for (const fence of [true, false]) {
-      const elapsed = stopwatch();
+      const elapsed = startStopwatch();
       const lease = await locks.acquire("a", { fence, ttl: "20s" });
       const left = Number(await commands(["PTTL", `${prefix}a`]));
       atMost(left, 20_000, "PTTL after acquire()");
@@ -35,7 +35,7 @@ export function testWithRawCommands(scenario: Scenario, commands: Commands): voi
   });
 
   scenario("every key that a lock leaves behind has a TTL", async ({ transport, open, locks }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const watched = open(tapped.transport);
 
     for (const name of ["a", "b"]) await watched.request(name, () => {});
@@ -53,7 +53,7 @@ export function testWithRawCommands(scenario: Scenario, commands: Commands): voi
   });
 
   scenario("fencing tokens increase even if their counter is lost", async ({ transport, open, prefix }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const locks = open(tapped.transport);
     let last = 0;
     for (let turn = 0; turn < 3; turn++) {
@@ -114,7 +114,7 @@ export function testWithRawCommands(scenario: Scenario, commands: Commands): voi
     const lease = await locks.acquire("a");
     await commands(["DEL", `${prefix}a`]);
     equal(await lease.verify(), false, "verify()");
-    const error = await fails(lease.extend(), "LOST", "extend()");
+    const error = await rejectsWithCode(lease.extend(), "LOST", "extend()");
     equal(error.reason, "deleted", "the loss reason");
   });
 
@@ -135,11 +135,11 @@ export function testWithRawCommands(scenario: Scenario, commands: Commands): voi
       for (const fence of [true, false]) {
         // Retrying cannot help, so this fails immediately despite the long wait.
         const call = locks.acquire("a", { fence, wait: "1h" });
-        const error = await fails(call, "BACKEND", "acquire() of a key that is a hash");
+        const error = await rejectsWithCode(call, "BACKEND", "acquire() of a key that is a hash");
         includes(error.message, "WRONGTYPE", "the message of acquire()");
       }
 
-      const error = await fails(locks.query("a"), "BACKEND", "query() of a key that is a hash");
+      const error = await rejectsWithCode(locks.query("a"), "BACKEND", "query() of a key that is a hash");
       includes(error.message, "WRONGTYPE", "the message of query()");
       equal(await commands(["HGET", `${prefix}a`, "field"]), "value", "the hash's value");
     } finally {

@@ -1,7 +1,7 @@
 import type { RequestOptions } from "../index.ts";
-import { equal, fails, includes } from "./assert.ts";
+import { equal, includes, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import { tap } from "./tap.ts";
+import { createTap } from "./tap.ts";
 
 const INVALID_DURATIONS: readonly unknown[] = [
   -1,
@@ -37,15 +37,15 @@ const INVALID_OPTIONS: Record<string, readonly unknown[]> = {
 export function testInvalidOptions(scenario: Scenario): void {
   for (const [option, values] of Object.entries(INVALID_OPTIONS)) {
     scenario(`an invalid ${option} option is rejected without sending a request`, async ({ transport, open }) => {
-      const tapped = tap(transport);
+      const tapped = createTap(transport);
       const locks = open(tapped.transport);
 
       for (const value of values) {
         const options: RequestOptions = { ttl: "30s", [option]: value };
         const what = `${option}: ${typeof value === "string" ? JSON.stringify(value) : String(value)}`;
-        const error = await fails(locks.acquire("a", options), "OPTIONS", what);
+        const error = await rejectsWithCode(locks.acquire("a", options), "OPTIONS", what);
         includes(error.message, option, `the message about ${what}`);
-        await fails(
+        await rejectsWithCode(
           locks.request("a", options, () => {}),
           "OPTIONS",
           `${what} in request()`,

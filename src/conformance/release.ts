@@ -1,8 +1,8 @@
-import { atMost, equal, fails, ok } from "./assert.ts";
+import { atMost, equal, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { unlessSlowerThan } from "./pace.ts";
-import { loseRequest, tap } from "./tap.ts";
-import { sleep, stopwatch, until } from "./time.ts";
+import { createTap, loseRequest } from "./tap.ts";
+import { sleep, startStopwatch, until } from "./time.ts";
 
 /** Releasing a lock, and `minHold`. */
 export function testRelease(scenario: Scenario, timed: TimedScenario): void {
@@ -23,12 +23,12 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
   });
 
   scenario("a released lease cannot be extended or verified", async ({ transport, open, assertFree }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const lease = await open(tapped.transport).acquire("a");
     await lease.release();
 
     const sent = tapped.requests.length;
-    await fails(lease.extend(), "LOST", "extend() after the release");
+    await rejectsWithCode(lease.extend(), "LOST", "extend() after the release");
     equal(await lease.verify(), false, "verify() after the release");
     equal(tapped.requests.length, sent, "requests sent after the release");
     await assertFree("a", "after the release");
@@ -41,7 +41,7 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
     await lease[Symbol.asyncDispose]();
 
     const failures: (string | undefined)[] = [];
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const cut = open(tapped.transport, { onEvent: ({ type, during }) => type === "failed" && failures.push(during) });
     const lost = await cut.acquire("b");
 
@@ -52,7 +52,7 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
   });
 
   scenario("a failed release does not replace the result of request", async ({ transport, open, locks }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const result = await open(tapped.transport).request("a", () => {
       tapped.intercept = refuseRequest;
       return "done";
@@ -62,19 +62,19 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
   });
 
   scenario("release rejects if its outcome is unknown", async ({ transport, open }) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: "1s" });
     tapped.intercept = loseRequest;
-    await fails(lease.release(), "BACKEND", "release() without a connection");
+    await rejectsWithCode(lease.release(), "BACKEND", "release() without a connection");
   });
 
   for (const fence of [true, false]) {
     timed(`minHold keeps the lock after the release, ${fence ? "with" : "without"} fencing`, async (fixture, ms) => {
       const { transport, open, otherLocks, assertTaken } = fixture;
-      const tapped = tap(transport);
+      const tapped = createTap(transport);
       const locks = open(tapped.transport, { minHold: ms(2500), fence });
 
-      const elapsed = stopwatch();
+      const elapsed = startStopwatch();
       const lease = await locks.acquire("a");
       const sent = tapped.requests.length;
       equal(await lease.release(), true, "release()");
@@ -91,7 +91,7 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
 
       const copy = () => otherLocks.restore({ name: "a", token: lease.token });
       equal(await copy().verify(), false, "verify() of a kept lock");
-      await fails(copy().extend("60s"), "LOST", "extend() of a kept lock");
+      await rejectsWithCode(copy().extend("60s"), "LOST", "extend() of a kept lock");
 
       await sleep(150);
       for (const request of releases) await request();
@@ -116,8 +116,8 @@ export function testRelease(scenario: Scenario, timed: TimedScenario): void {
   });
 
   timed("minHold keeps the lock after its holder crashes", async ({ transport, open, locks, assertTaken }, ms) => {
-    const tapped = tap(transport);
-    const elapsed = stopwatch();
+    const tapped = createTap(transport);
+    const elapsed = startStopwatch();
     await open(tapped.transport).acquire("a", { ttl: "200ms", minHold: ms(2000) });
 
     tapped.intercept = refuseRequest;

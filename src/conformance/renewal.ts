@@ -1,9 +1,9 @@
 import type { Lease, LockEvent } from "../index.ts";
-import { atLeast, atMost, equal, ok, rejection } from "./assert.ts";
+import { atLeast, atMost, equal, ok, rejects } from "./assert.ts";
 import type { Scenario, TimedScenario } from "./fixture.ts";
 import { beforeExpiry, releaseInTime, unlessExpired, unlessSlowerThan } from "./pace.ts";
-import { tap } from "./tap.ts";
-import { sleep, stopwatch, until, untilAborted } from "./time.ts";
+import { createTap } from "./tap.ts";
+import { sleep, startStopwatch, until, untilAborted } from "./time.ts";
 
 /** `request` and automatic renewal. */
 export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
@@ -34,11 +34,11 @@ export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
     const thrown = locks.request("a", () => {
       throw error;
     });
-    equal(await rejection(thrown, "request()"), error, "what request() rejects with when the callback throws");
+    equal(await rejects(thrown, "request()"), error, "what request() rejects with when the callback throws");
     await assertFree("a", "after the callback threw");
 
     const rejected = locks.request("a", async () => Promise.reject("no error object"));
-    equal(await rejection(rejected, "request()"), "no error object", "what request() rejects with");
+    equal(await rejects(rejected, "request()"), "no error object", "what request() rejects with");
     await assertFree("a", "after the callback rejected");
   });
 
@@ -87,13 +87,13 @@ export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
   });
 
   timed("a ttl of 100 ms is renewed at most about four times per TTL", async ({ transport, open }, ms) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const options = { ttl: `${ms(100)}ms`, renew: true, wait: ms(2000) } as const;
     // A response that takes longer than the TTL is discarded, so a slow backend may use up the wait.
     const lease = await unlessSlowerThan(ms(1000), () => open(tapped.transport).acquire("a", options));
 
     const before = tapped.requests.length;
-    const elapsed = stopwatch();
+    const elapsed = startStopwatch();
     await sleep(ms(600));
     atMost(tapped.requests.length - before, (4 * elapsed()) / ms(100) + 2, `renewals in ${Math.round(elapsed())} ms`);
 
@@ -102,7 +102,7 @@ export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
   });
 
   timed("nothing is sent after request has resolved", async ({ transport, open }, ms) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const locks = open(tapped.transport);
     await unlessExpired(locks.request("a", { ttl: ms(1500) }, () => sleep(ms(700))));
     const after = tapped.requests.length;
@@ -111,7 +111,7 @@ export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
   });
 
   timed("nothing is sent after a release with a renewal in flight", async ({ transport, open, assertFree }, ms) => {
-    const tapped = tap(transport);
+    const tapped = createTap(transport);
     const lease = await open(tapped.transport).acquire("a", { ttl: ms(1200), renew: true });
     tapped.intercept = async (request) => {
       await sleep(100);

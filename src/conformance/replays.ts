@@ -1,6 +1,6 @@
-import { atMost, equal, fails, ok } from "./assert.ts";
+import { atMost, equal, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import { executeTwice, type Request, tap, withoutDeleteIf } from "./tap.ts";
+import { createTap, executeTwice, type Request, withoutDeleteIf } from "./tap.ts";
 import { sleep } from "./time.ts";
 
 /**
@@ -14,7 +14,7 @@ export function testReplays(scenario: Scenario): void {
     scenario(
       `results are the same when every request is executed twice, ${how}`,
       async ({ transport, open, otherLocks, fair, assertTaken, assertFree }) => {
-        const locks = open(tap(transport, executeTwice).transport, { fence });
+        const locks = open(createTap(transport, executeTwice).transport, { fence });
         const lease = await locks.acquire("a", { ttl: "20s", owner: "me" });
         const seen = await otherLocks.query("a");
         equal(seen.holders[0]?.owner, "me", "the owner in the backend");
@@ -41,7 +41,7 @@ export function testReplays(scenario: Scenario): void {
     );
 
     scenario(`a duplicate acquire does not extend the lock, ${how}`, async ({ transport, open, otherLocks }) => {
-      const tapped = tap(transport);
+      const tapped = createTap(transport);
       const lease = await open(tapped.transport, { fence }).acquire("a", { ttl: "20s" });
       const before = await otherLocks.query("a");
 
@@ -57,7 +57,7 @@ export function testReplays(scenario: Scenario): void {
     scenario(`late duplicates do not affect the next holder, ${how}`, async ({ transport, open, otherLocks, fair }) => {
       const requests: Request[] = [];
       for (const carrier of [transport, withoutDeleteIf(transport)]) {
-        const tapped = tap(carrier);
+        const tapped = createTap(carrier);
         const old = await open(tapped.transport, { fence }).acquire("a", { ttl: "4m" });
         await old.extend("6m");
         await old.release();
@@ -78,7 +78,7 @@ export function testReplays(scenario: Scenario): void {
   scenario(
     "replaying all requests of a released lease does not reacquire the lock",
     async ({ transport, open, otherLocks, assertFree }) => {
-      const tapped = tap(transport);
+      const tapped = createTap(transport);
       const lease = await open(tapped.transport).acquire("a", { ttl: "60s" });
       await lease.extend("90s");
       await lease.release();
@@ -94,7 +94,7 @@ export function testReplays(scenario: Scenario): void {
   scenario(
     "replaying the requests of many released leases does not reacquire the lock",
     async ({ transport, open, assertFree }) => {
-      const tapped = tap(transport);
+      const tapped = createTap(transport);
       const locks = open(tapped.transport);
       let last = 0;
       for (let life = 0; life < 6; life++) {
@@ -115,7 +115,7 @@ export function testReplays(scenario: Scenario): void {
     "a late duplicate of forceRelease does not affect the next holder",
     async ({ transport, open, locks, otherLocks }) => {
       await otherLocks.acquire("a");
-      const tapped = tap(transport);
+      const tapped = createTap(transport);
       equal(await open(tapped.transport).forceRelease("a"), true, "forceRelease()");
 
       const next = await locks.acquire("a");
@@ -128,8 +128,8 @@ export function testReplays(scenario: Scenario): void {
   scenario("replaying an acquire that timed out does not acquire the lock", async (fixture) => {
     const { transport, open, otherLocks, assertFree, waitUntil, cleanedUp } = fixture;
     const holder = await otherLocks.acquire("a");
-    const tapped = tap(transport);
-    await fails(open(tapped.transport).acquire("a", { maxAttempts: 2, waitUntil }), "TIMEOUT", "acquire()");
+    const tapped = createTap(transport);
+    await rejectsWithCode(open(tapped.transport).acquire("a", { maxAttempts: 2, waitUntil }), "TIMEOUT", "acquire()");
     await cleanedUp();
 
     await holder.release();

@@ -1,4 +1,4 @@
-import { assertRefusedByQuorum, equal, fails, ok } from "./assert.ts";
+import { assertRefusedByQuorum, equal, ok, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
 
 /** Semaphores, read-write locks, `steal` and multi-key locks. */
@@ -8,10 +8,11 @@ export function testSharing(scenario: Scenario): void {
     async ({ locks, isQuorum }) => {
       const variants = [{ limit: 2 }, { mode: "shared" }, { steal: true }] as const;
       for (const options of variants) {
-        if (isQuorum) await fails(locks.acquire("x", options), "OPTIONS", `acquire() with ${JSON.stringify(options)}`);
-        else await (await locks.acquire("x", options)).release();
+        if (isQuorum) {
+          await rejectsWithCode(locks.acquire("x", options), "OPTIONS", `acquire() with ${JSON.stringify(options)}`);
+        } else await (await locks.acquire("x", options)).release();
       }
-      if (isQuorum) await fails(locks.acquire(["x", "y"]), "OPTIONS", "acquire() of two names");
+      if (isQuorum) await rejectsWithCode(locks.acquire(["x", "y"]), "OPTIONS", "acquire() of two names");
     },
   );
 

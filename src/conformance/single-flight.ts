@@ -4,8 +4,8 @@ import { equal, ok } from "./assert.ts";
 import type { Fixture, Scenario, TimedScenario } from "./fixture.ts";
 import { assumeInTime } from "./pace.ts";
 import type { Commands } from "./raw-commands.ts";
-import { tap } from "./tap.ts";
-import { sleep, stopwatch, until } from "./time.ts";
+import { createTap } from "./tap.ts";
+import { sleep, startStopwatch, until } from "./time.ts";
 
 const KEEP = { keep: "10m" } as const;
 
@@ -56,7 +56,7 @@ export function testSingleFlight(scenario: Scenario, timed: TimedScenario): void
     const { wakeups } = transport;
     // Without heartbeats or an expiring lock, only a notification can end a wait in time.
     const options = { ...KEEP, ttl: "5m", wait: "5m" } as const;
-    const quiet = Object.assign(tap(transport).transport, wakeups && { wakeups: withoutHeartbeat(wakeups) });
+    const quiet = Object.assign(createTap(transport).transport, wakeups && { wakeups: withoutHeartbeat(wakeups) });
 
     const computing = inBackground(singleFlight(otherLocks, "x", options, run));
     await until(begun, "no computation started");
@@ -76,7 +76,7 @@ export function testSingleFlight(scenario: Scenario, timed: TimedScenario): void
 
     end();
     await computing;
-    const elapsed = stopwatch();
+    const elapsed = startStopwatch();
     await until(() => isSettled || elapsed() > ms(300), "the clock stopped");
     assumeInTime(isSettled, "the callers that kept waiting were not notified");
     equal((await staying).join(), "1,1", "the results of the callers that kept waiting");

@@ -16,7 +16,7 @@ export interface Tap {
   intercept: Interceptor;
 }
 
-export const asIs: Interceptor = (request) => request();
+export const passThrough: Interceptor = (request) => request();
 
 /** The request hangs forever. */
 export const neverRespond: Interceptor = () => new Promise(() => {});
@@ -39,7 +39,7 @@ export const executeTwice: Interceptor = async (request) => {
 };
 
 /** Applies `intercept` to the first request and `later` to all others. */
-export function onFirstRequest(intercept: Interceptor, later: Interceptor = asIs): Interceptor {
+export function onFirstRequest(intercept: Interceptor, later: Interceptor = passThrough): Interceptor {
   return (request, number) => (number === 1 ? intercept : later)(request, number);
 }
 
@@ -49,7 +49,7 @@ export function withoutDeleteIf({ deleteIf, ...transport }: Transport): Transpor
 }
 
 /** Wraps a transport in a `Tap`. */
-export function tap(inner: Transport, intercept: Interceptor = asIs): Tap {
+export function createTap(inner: Transport, intercept: Interceptor = passThrough): Tap {
   const requests: Request[] = [];
   const keys = new Set<string>();
 

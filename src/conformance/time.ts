@@ -8,14 +8,14 @@ export function sleep(ms: number): Promise<void> {
 }
 
 /** Returns a function that reports the elapsed milliseconds. */
-export function stopwatch(): () => number {
+export function startStopwatch(): () => number {
   const start = performance.now();
   return () => performance.now() - start;
 }
 
 /** Polls until the condition is true, and fails with the message `what` on timeout. */
 export async function until(condition: () => unknown, what: string): Promise<void> {
-  const elapsed = stopwatch();
+  const elapsed = startStopwatch();
   while (!(await condition())) {
     ok(elapsed() < TIMEOUT, `timed out after ${TIMEOUT} ms: ${what}`);
     // Back off, because each check may send a request.

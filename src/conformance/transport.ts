@@ -1,10 +1,10 @@
 import type { Transport } from "../index.ts";
-import { equal, ok, rejection } from "./assert.ts";
+import { equal, ok, rejects } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
-import { tap } from "./tap.ts";
-import { stopwatch, until } from "./time.ts";
+import { createTap } from "./tap.ts";
+import { startStopwatch, until } from "./time.ts";
 
-const put = (transport: Transport, key: string, px: number, value = "somebody") =>
+const setIfAbsent = (transport: Transport, key: string, px: number, value = "somebody") =>
   transport.set(key, value, { nx: true, px });
 
 /** Tests the transport's methods in isolation. A failure here usually explains failures in the other groups. */
@@ -12,17 +12,21 @@ export function testTransport(scenario: Scenario): void {
   scenario(
     'set returns "OK" for a new key and null for an existing one',
     async ({ transport, otherTransport, prefix, locks }) => {
-      equal(await put(transport, `${prefix}a`, 20_000), "OK", "set() of a new key");
-      equal(await put(transport, `${prefix}a`, 20_000, "another"), null, "set() of an existing key");
-      equal(await put(otherTransport, `${prefix}a`, 20_000), null, "set() of an existing key by a second client");
-      equal(await put(transport, `${prefix}b`, 20_000), "OK", "set() of a second new key");
+      equal(await setIfAbsent(transport, `${prefix}a`, 20_000), "OK", "set() of a new key");
+      equal(await setIfAbsent(transport, `${prefix}a`, 20_000, "another"), null, "set() of an existing key");
+      equal(
+        await setIfAbsent(otherTransport, `${prefix}a`, 20_000),
+        null,
+        "set() of an existing key by a second client",
+      );
+      equal(await setIfAbsent(transport, `${prefix}b`, 20_000), "OK", "set() of a second new key");
       for (const name of ["a", "b"]) await locks.forceRelease(name);
     },
   );
 
   scenario("set uses px as the TTL in milliseconds", async ({ transport, prefix, locks }) => {
-    const elapsed = stopwatch();
-    await put(transport, `${prefix}a`, 5000);
+    const elapsed = startStopwatch();
+    await setIfAbsent(transport, `${prefix}a`, 5000);
     const { remaining } = await locks.query("a");
     await locks.forceRelease("a");
     ok(remaining <= 5000, `a key that was set with px: 5000 has ${remaining} ms left`);
@@ -31,9 +35,9 @@ export function testTransport(scenario: Scenario): void {
 
   scenario("a key expires after px milliseconds", async ({ transport, prefix, locks }) => {
     try {
-      await put(transport, `${prefix}a`, 100);
+      await setIfAbsent(transport, `${prefix}a`, 100);
       await until(async () => !(await locks.query("a")).held, "the key with px: 100 did not expire");
-      equal(await put(transport, `${prefix}a`, 5000), "OK", "set() of a key that has expired");
+      equal(await setIfAbsent(transport, `${prefix}a`, 5000), "OK", "set() of a key that has expired");
     } finally {
       await locks.forceRelease("a");
     }
@@ -52,7 +56,7 @@ export function testTransport(scenario: Scenario): void {
       ].entries()) {
         const name = String(index);
         const token = `t${"0123456789-_abcdefghij"} ${label}`;
-        await put(transport, prefix + name, 20_000, token);
+        await setIfAbsent(transport, prefix + name, 20_000, token);
         const snapshot = await open(otherTransport).query(name);
         equal(snapshot.holders[0]?.owner, label, "the label inside a value that was set");
         ok(
@@ -65,7 +69,7 @@ export function testTransport(scenario: Scenario): void {
 
   scenario("eval returns arrays of strings and integers", async ({ transport, open }) => {
     const replies: unknown[] = [];
-    const { transport: tapped } = tap(transport, async (request) => {
+    const { transport: tapped } = createTap(transport, async (request) => {
       const reply = await request();
       replies.push(reply);
       return reply;
@@ -84,7 +88,7 @@ export function testTransport(scenario: Scenario): void {
   });
 
   scenario("eval rejects when the script is invalid", async ({ transport, prefix }) => {
-    const error = await rejection(transport.eval("this is no Lua", [`${prefix}a`], []), "eval() of an invalid script");
+    const error = await rejects(transport.eval("this is no Lua", [`${prefix}a`], []), "eval() of an invalid script");
     ok(
       error instanceof Error && error.message,
       "eval() of an invalid script must reject with an Error that has a message",
@@ -93,9 +97,9 @@ export function testTransport(scenario: Scenario): void {
 
   scenario("concurrent requests get their own replies", async ({ transport, prefix, locks }) => {
     const keys = Array.from({ length: 10 }, (_, index) => String(index));
-    for (const key of keys.filter((_, index) => index % 2)) await put(transport, prefix + key, 20_000);
+    for (const key of keys.filter((_, index) => index % 2)) await setIfAbsent(transport, prefix + key, 20_000);
 
-    const answers = await Promise.all(keys.map((key) => put(transport, prefix + key, 20_000)));
+    const answers = await Promise.all(keys.map((key) => setIfAbsent(transport, prefix + key, 20_000)));
     const snapshots = await Promise.all(keys.map((key) => locks.query(key)));
     for (const [index, key] of keys.entries()) {
       equal(answers[index], index % 2 ? null : "OK", `the reply to concurrent set() ${key} of 10`);

@@ -1,4 +1,4 @@
-import { equal, fails, ok, rejection } from "./assert.ts";
+import { equal, ok, rejects, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
 
 /** `wrap` and `withOptions`. */
@@ -50,14 +50,18 @@ export function testWrapping(scenario: Scenario): void {
   scenario("a wrapped function's error is rethrown", async ({ locks, assertFree }) => {
     const error = new Error("the function's");
     const failing = locks.wrap(() => Promise.reject(error), { name: "a" });
-    equal(await rejection(failing(), "the wrapped function"), error, "what the wrapped function rejects with");
+    equal(await rejects(failing(), "the wrapped function"), error, "what the wrapped function rejects with");
     await assertFree("a", "after the error");
   });
 
   scenario("wrap validates its options and the computed name", async ({ locks }) => {
-    await fails((async () => locks.wrap(() => {}, { name: "a", ttl: 30 }))(), "OPTIONS", "wrap() with ttl: 30");
+    await rejectsWithCode(
+      (async () => locks.wrap(() => {}, { name: "a", ttl: 30 }))(),
+      "OPTIONS",
+      "wrap() with ttl: 30",
+    );
     const nameless = locks.wrap(() => {}, { name: () => "" });
-    await fails(nameless(), "OPTIONS", "a wrapped function whose name is empty");
+    await rejectsWithCode(nameless(), "OPTIONS", "a wrapped function whose name is empty");
   });
 
   scenario("withOptions changes the defaults of the same locks", async ({ open, transport, otherLocks }) => {
@@ -72,7 +76,7 @@ export function testWrapping(scenario: Scenario): void {
     await locks.request("b", ({ owner }) => equal(owner, "outer", "the owner of the parent locks"));
 
     await inner.close();
-    await fails(locks.acquire("a"), "CLOSED", "acquire() after either was closed");
+    await rejectsWithCode(locks.acquire("a"), "CLOSED", "acquire() after either was closed");
     equal((await otherLocks.query("a")).held, false, "held");
   });
 }

@@ -93,7 +93,7 @@ function isUnboundMethod(waitUntil: (promise: Promise<unknown>) => unknown): boo
 
 type OptionParser = (value: never, name: string) => unknown;
 
-const durationBetween =
+const createDurationParser =
   (min: number, max: number): OptionParser =>
   (value, name) =>
     readDuration(name, value, min, max);
@@ -107,18 +107,18 @@ const createValidator =
 const readBoolean = createValidator((value) => typeof value === "boolean", "a boolean");
 
 /** The parsers for options that every call accepts. The type requires an entry for each documented option. */
-const OPTIONS: Record<keyof AcquireOptions, OptionParser> = {
+const OPTION_PARSERS: Record<keyof AcquireOptions, OptionParser> = {
   ttl: readTtl,
-  wait: durationBetween(0, Infinity),
+  wait: createDurationParser(0, Infinity),
   maxOutage(value, name) {
     rejectIfAmbiguous(name, value);
     return readDuration(name, value, 1, Infinity);
   },
   maxAttempts: (value, name) => checkRange(name, value, asWholeNumber(value), 1, Infinity, "an integer"),
   retry: readRetry,
-  commandTimeout: durationBetween(1, DAY),
+  commandTimeout: createDurationParser(1, DAY),
   renew: readBoolean,
-  // Parsed in `settingsOf`, because it must not be less than the TTL.
+  // Parsed in `resolveSettings`, because it must not be less than the TTL.
   maxHold: (value) => value,
   minHold(value, name) {
     // MIN_HOLD=40 would let a cron job run twice. Small numbers stay valid, because applications compute them.
@@ -151,7 +151,7 @@ const METHOD_OPTIONS: Record<
   onEvent: createValidator((value) => typeof value === "function", "a function"),
 };
 
-const OPTION_NAMES = /* @__PURE__ */ Object.keys(OPTIONS);
+const OPTION_NAMES = /* @__PURE__ */ Object.keys(OPTION_PARSERS);
 
 const NO_OPTIONS: RawOptions = {};
 
@@ -161,7 +161,8 @@ export function readOptions(options: unknown, extraNames: readonly string[] = []
 
   const given = readObject(options, "options", [...OPTION_NAMES, ...extraNames]) as Record<string, unknown>;
   for (const name in given) {
-    const read = OPTIONS[name as keyof typeof OPTIONS] ?? METHOD_OPTIONS[name as keyof typeof METHOD_OPTIONS];
+    const read =
+      OPTION_PARSERS[name as keyof typeof OPTION_PARSERS] ?? METHOD_OPTIONS[name as keyof typeof METHOD_OPTIONS];
     if (read) given[name] = read(given[name] as never, name);
   }
   return given;

@@ -5,7 +5,7 @@ import { asyncDisposeMembers } from "../core/disposable.ts";
 import type { Hold } from "../core/hold/hold.ts";
 import { stateOf } from "../core/hold/lease-state.ts";
 import type { MultiKeyHold } from "../multi-key/hold.ts";
-import type { Call, Ending, HoldSpan, Recorder } from "./spans.ts";
+import type { Call, HoldEnding, HoldSpan, Recorder } from "./spans.ts";
 import { contextWithCall } from "./spans.ts";
 
 /** Whether the backend has confirmed the release. */
@@ -14,7 +14,7 @@ function isFreed(lease: Lease): boolean {
 }
 
 /** How a callback's hold ended. In an outage, its call settles while the release is still being retried. */
-export function endingOf(lease: Lease, failure: unknown): Ending {
+export function endingOf(lease: Lease, failure: unknown): HoldEnding {
   if (isFreed(lease)) return { outcome: "released" };
 
   const { names = [lease.name] } = lease;
@@ -22,7 +22,7 @@ export function endingOf(lease: Lease, failure: unknown): Ending {
   return isOwnLoss ? { outcome: "lost", reason: failure.reason } : { outcome: "not released" };
 }
 
-export function handOver(lease: Lease, span: HoldSpan): SerializedLease {
+export function handOverAndEndSpan(lease: Lease, span: HoldSpan): SerializedLease {
   const serialized = lease.handOver();
   span.recordEnding({ outcome: "handed over" });
   return serialized;
@@ -60,7 +60,7 @@ export function traceLease(lease: Lease, call: Call, held: HoldSpan): Lease {
       void release().catch(() => {});
     }),
     handOver() {
-      const serialized = handOver(lease, held);
+      const serialized = handOverAndEndSpan(lease, held);
       held.endSpan();
       return serialized;
     },

@@ -4,7 +4,7 @@ import { startResponseTimer } from "../core/send/timers.ts";
 import type { Vote } from "./votes.ts";
 
 /** When to stop waiting for a minority of the servers. Durations are in milliseconds. */
-export interface Patience {
+export interface StragglerLimits {
   wait: number;
   /** If the majority took longer than this to respond, the minority keeps its whole timeout. */
   maxRoundTrip?: number;
@@ -19,7 +19,7 @@ export class TimedVotes {
   #responses = 0;
   #timer: Pick<Timer, "cancel"> | undefined;
 
-  constructor(votes: readonly Promise<Vote>[], majority: number, clock: Clock, patience: Patience) {
+  constructor(votes: readonly Promise<Vote>[], majority: number, clock: Clock, patience: StragglerLimits) {
     const { wait, maxRoundTrip = Infinity } = patience;
     const sentAt = clock.monotonic();
     const timedOut = new Promise<Vote>((resolve) => {

@@ -3,7 +3,7 @@
 
 const isGzip = ([first, second]: Uint8Array): boolean => first === 0x1f && second === 0x8b;
 
-const IS_ENCODED = /* @__PURE__ */ new Map<string | undefined, (bytes: Uint8Array) => boolean>([
+const DETECTOR_BY_ENCODING = /* @__PURE__ */ new Map<string | undefined, (bytes: Uint8Array) => boolean>([
   ["gzip", isGzip],
   ["x-gzip", isGzip],
   ["deflate", ([method = 0, flags = 0]) => method % 16 === 8 && (method * 256 + flags) % 31 === 0],
@@ -13,6 +13,6 @@ const IS_ENCODED = /* @__PURE__ */ new Map<string | undefined, (bytes: Uint8Arra
 ]);
 
 /** If `fetch` may have decoded this response, returns a function that tells from its first chunk whether it has not. */
-export function encodingTestOf({ url, headers }: Response): ((bytes: Uint8Array) => boolean) | undefined {
-  return url ? IS_ENCODED.get(headers.get("content-encoding")?.toLowerCase()) : undefined;
+export function encodingDetectorFor({ url, headers }: Response): ((bytes: Uint8Array) => boolean) | undefined {
+  return url ? DETECTOR_BY_ENCODING.get(headers.get("content-encoding")?.toLowerCase()) : undefined;
 }

@@ -1,9 +1,9 @@
 import { Runner } from "../backend/runner.ts";
 import { CORE_SCRIPTS, FLIGHT_SCRIPTS, type FlightScript } from "../protocol/all.ts";
 
-const SOURCES = { ...CORE_SCRIPTS, ...FLIGHT_SCRIPTS };
+const SCRIPT_SOURCES = { ...CORE_SCRIPTS, ...FLIGHT_SCRIPTS };
 
 /** A runner for the single-flight scripts on the same adapter. The store's own may come from another copy of the package. */
 export function createFlightRunner({ transport, clock }: Pick<Runner, "transport" | "clock">): Runner<FlightScript> {
-  return new Runner<FlightScript>(transport, clock, SOURCES);
+  return new Runner<FlightScript>(transport, clock, SCRIPT_SOURCES);
 }

@@ -51,17 +51,17 @@ export function readArguments(args: unknown[]): LockRequest {
   const request = convertArguments(args);
   const { name, mode, ifAvailable, steal, signal } = request;
 
-  if (name.startsWith("-")) throw notSupported('Names that begin with "-" are reserved.');
-  if (steal && ifAvailable) throw notSupported('"steal" and "ifAvailable" cannot be used together.');
-  if (steal && mode === "shared") throw notSupported("Only an exclusive lock can be stolen.");
+  if (name.startsWith("-")) throw notSupportedError('Names that begin with "-" are reserved.');
+  if (steal && ifAvailable) throw notSupportedError('"steal" and "ifAvailable" cannot be used together.');
+  if (steal && mode === "shared") throw notSupportedError("Only an exclusive lock can be stolen.");
   if (signal && (steal || ifAvailable)) {
-    throw notSupported('"signal" cannot be used with "steal" or "ifAvailable", because they do not wait.');
+    throw notSupportedError('"signal" cannot be used with "steal" or "ifAvailable", because they do not wait.');
   }
 
   if (signal?.aborted) throw signal.reason;
   return request;
 }
 
-function notSupported(message: string): DOMException {
+function notSupportedError(message: string): DOMException {
   return new DOMException(message, "NotSupportedError");
 }

@@ -15,11 +15,11 @@ function abortError(name: string, cause?: unknown): DOMException {
  * The Web Locks API allows any string. Names that Redis cannot store are escaped and prefixed with `-`, which is
  * reserved and so cannot collide with a requested name.
  */
-function keyOf(name: string): string {
+function escapeName(name: string): string {
   return name && !/\p{Cs}/u.test(name) ? name : `-${JSON.stringify(name).slice(1, -1)}`;
 }
 
-function nameOf(key: string): string {
+function unescapeName(key: string): string {
   try {
     return key.startsWith("-") ? JSON.parse(`"${key.slice(1)}"`) : key;
   } catch {
@@ -84,7 +84,7 @@ export class Manager implements LockManager {
       if (!ifAvailable) this.#waiting.add(request);
       const always: RequestOptions = { fair: true, renew: true, wait: Infinity, maxHold: Infinity };
       const options = { ...always, owner: this.#id() };
-      this.#locks.request(keyOf(name), { ...options, mode, ifAvailable, steal, signal }, onGranted).then(
+      this.#locks.request(escapeName(name), { ...options, mode, ifAvailable, steal, signal }, onGranted).then(
         (result) => resolve(result as Awaited<T>),
         (error) => {
           this.#waiting.delete(request);
@@ -111,7 +111,7 @@ export class Manager implements LockManager {
     const held: LockInfo[] = [];
     const waiting = new Map<string, number>();
     for await (const { name: key, holders, waiting: count = 0 } of this.#locks.list()) {
-      const name = nameOf(key);
+      const name = unescapeName(key);
       for (const { owner, mode = "exclusive" } of holders) {
         held.push({ name, mode, ...(owner !== undefined && { clientId: owner }) });
       }

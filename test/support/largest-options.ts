@@ -1,5 +1,5 @@
 // Uses the largest value that each numeric option accepts. It also runs in workerd, so it cannot import Vitest.
-import { atLeast, equal, fails, ok } from "../../src/conformance/assert.ts";
+import { atLeast, equal, ok, rejectsWithCode } from "../../src/conformance/assert.ts";
 import { DAY } from "../../src/core/duration.ts";
 import { type AcquireOptions, createLocks, type Locks, type Transport } from "../../src/index.ts";
 import type { Quorum } from "../../src/quorum.ts";
@@ -43,7 +43,11 @@ const ON_ANY_BACKEND: Record<string, Scenario> = {
     await locks.request(name, { ...options, minHold: DAY }, () => {});
 
     atLeast((await locks.query(name)).remaining, DAY / 2, "the remaining time");
-    await fails(locks.acquire(name, { ...options, retry: LARGEST_RETRY, wait: "2s" }), "TIMEOUT", "a second call");
+    await rejectsWithCode(
+      locks.acquire(name, { ...options, retry: LARGEST_RETRY, wait: "2s" }),
+      "TIMEOUT",
+      "a second call",
+    );
   },
 
   async keep({ locks, name, options }) {

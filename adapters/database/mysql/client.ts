@@ -34,7 +34,7 @@ export type Result = Record<string, string>[] | { affectedRows: number; serverSt
 const QUERY_TIMEOUT = 10_000;
 
 /** The length in bytes up to which a statement is sent without asking for `max_allowed_packet`. */
-const SMALL_STATEMENT = 16_000;
+const MAX_UNCHECKED_BYTES = 16_000;
 
 /** The flags in `serverStatus`. */
 const Status = { inTransaction: 1, autocommit: 2 } as const;
@@ -47,13 +47,13 @@ const SESSION_CHECK = "DO CAST(IF(@@autocommit, '1', 'autocommit is off') AS SIG
 
 const OWN_POOL = "Give the locks a pool of their own";
 
-export function mysqlClient(driver: Driver): Client {
+export function createMysqlClient(driver: Driver): Client {
   const query: Query = async (text, values) => {
     const session = await driver.checkOut();
     try {
       if (!session.isUntouched) await checkSession(session);
       const sql = inlineParameters(text, values);
-      if (sql.length > SMALL_STATEMENT) await checkSize(session, sql);
+      if (sql.length > MAX_UNCHECKED_BYTES) await checkSize(session, sql);
       const rows = rowsOf(await send(session, sql));
       session.release({ isClean: true });
       return rows;

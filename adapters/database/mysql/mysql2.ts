@@ -1,4 +1,4 @@
-import { methodCheck } from "../query.ts";
+import { createMethodCheck } from "../query.ts";
 import type { Driver, Result, Session } from "./client.ts";
 
 /** The part of a pooled mysql2 connection that the adapter uses, in its callback form. */
@@ -29,7 +29,9 @@ const watchedPools = new WeakMap<Mysql2Pool, WatchedPool>();
 
 /** Returns the driver, if the client is a pool from mysql2 or mysql2/promise. */
 export function mysql2DriverOf(client: unknown): Driver | undefined {
-  const pool = [client, Object(client).pool].find((each) => methodCheck(each)("getConnection", "promise", "escapeId"));
+  const pool = [client, Object(client).pool].find((each) =>
+    createMethodCheck(each)("getConnection", "promise", "escapeId"),
+  );
   if (!pool) return undefined;
 
   const driver = watchedPools.get(pool) ?? new WatchedPool(pool);

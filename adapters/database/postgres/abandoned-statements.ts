@@ -20,7 +20,7 @@ FROM pg_stat_activity
 WHERE datname = current_database() AND state = 'active' AND wait_event_type IS DISTINCT FROM 'Client'`;
 
 /** How many characters identify a statement. PostgreSQL truncates the text, and a tracer may add comments around it. */
-const OPENING_LENGTH = 80;
+const TEXT_PREFIX_LENGTH = 80;
 
 /** How far the server's clock may drift from ours during a statement, in milliseconds. */
 const MAX_CLOCK_DRIFT = 1000;
@@ -87,7 +87,7 @@ export class AbandonedStatements {
 
     for (const statement of statements) {
       const [youngest, oldest] = [askedAt - statement.failedAt, performance.now() - statement.sentAt + MAX_CLOCK_DRIFT];
-      const opening = statement.text.slice(0, OPENING_LENGTH);
+      const opening = statement.text.slice(0, TEXT_PREFIX_LENGTH);
       const [, , event] =
         sessions.find(([text = "", age]) => {
           return text.includes(opening) && Number(age) >= youngest && Number(age) <= oldest;

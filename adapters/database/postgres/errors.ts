@@ -12,7 +12,7 @@ import {
 } from "../errors.ts";
 
 const PERMISSIONS = "this role USAGE on the schema, and SELECT, INSERT, UPDATE and DELETE on the lock table";
-const POOLER = "Check the database name and the pooler's settings";
+const CHECK_POOLER = "Check the database name and the pooler's settings";
 
 const ADVICE: readonly Advice[] = [
   [/^28\w+ |SASL/, Hint.login],
@@ -27,13 +27,13 @@ const ADVICE: readonly Advice[] = [
   [/^25006/, "Connect to the primary, because a replica cannot grant locks", "transient"],
   [/^53300/, Hint.connections, "transient"],
   // Poolers and hosts use one code for everything, including outages, so only the message tells these apart.
-  [/^08P01 no such database/, POOLER, "permanent"],
+  [/^08P01 no such database/, CHECK_POOLER, "permanent"],
   [/^08P01 (no such user|.*authentication failed)/i, Hint.login, "permanent"],
   [/^08P01 SSL required/, "Enable TLS in the client", "permanent"],
   [/^08P01 unsupported startup|^(42704|22023|55P02) .*parameter/, "Check the connection parameters", "permanent"],
   ...HTTP_ADVICE,
   // These usually mean a mistake, but a host may also send them while it creates, resumes or moves a database.
-  [/^08P01 bouncer config error/, POOLER, "transient"],
+  [/^08P01 bouncer config error/, CHECK_POOLER, "transient"],
   [/tenant.*user.*not found/i, Hint.login, "transient"],
   // These belong to the classes below, but come from a race with another session, a pooler or a failover.
   [/^(23505|3F000|42P0[135]) |^0A000 .*(cached plan|during recovery)/, "Try again later", "transient"],

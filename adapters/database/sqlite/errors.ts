@@ -45,10 +45,10 @@ const ADVICE: readonly Advice[] = [
   ],
 ];
 
-const sqliteText = (error: unknown): string => codeAndMessageOf(error, CODES[Object(error).errcode % 256]);
+const sqliteErrorText = (error: unknown): string => codeAndMessageOf(error, CODES[Object(error).errcode % 256]);
 
 export const errors: DialectErrors = {
-  isBusy: (error) => BUSY.test(sqliteText(error)),
-  isMissing: (error) => /no such table/.test(sqliteText(error)),
-  explain: (error) => withAdvice(error, ADVICE, sqliteText(error)),
+  isBusy: (error) => BUSY.test(sqliteErrorText(error)),
+  isMissing: (error) => /no such table/.test(sqliteErrorText(error)),
+  explain: (error) => withAdvice(error, ADVICE, sqliteErrorText(error)),
 };

@@ -22,7 +22,7 @@ export interface LibsqlClient {
 }
 
 /** @libsql/client with a `file:` URL. */
-export function libsqlFile(client: LibsqlClient): Client {
+export function adaptLibsqlFile(client: LibsqlClient): Client {
   async function read(sql: string, args: string[]): Promise<unknown> {
     try {
       return (await client.execute({ sql, args })).rows;
@@ -31,11 +31,11 @@ export function libsqlFile(client: LibsqlClient): Client {
       throw error;
     }
   }
-  return libsql(client, read, (script) => client.executeMultiple(script));
+  return createLibsqlClient(client, read, (script) => client.executeMultiple(script));
 }
 
 /** `Database` from the libsql package. */
-export function libsqlDatabase(db: SyncDatabase): Client {
+export function adaptLibsqlDatabase(db: SyncDatabase): Client {
   /** Synchronous, so that no statement of the application runs inside our transaction. */
   function transact(work: () => unknown): unknown {
     if (!db.open) throw new Error("the database is not open");
@@ -56,14 +56,14 @@ export function libsqlDatabase(db: SyncDatabase): Client {
   );
 
   const write = withOpenTransactionCheck(db, (script) => transact(() => db.exec(script)));
-  return libsql(db, read, (script) => write(script, []));
+  return createLibsqlClient(db, read, (script) => write(script, []));
 }
 
 /**
  * libSQL does not reset a prepared statement that found the file busy. From then on its connection keeps the file locked and
  * reports writes that it has not committed. Scripts are not affected, so all writes are scripts.
  */
-function libsql(client: { sync?(): unknown }, read: Query, exec: Exec): Client {
+function createLibsqlClient(client: { sync?(): unknown }, read: Query, exec: Exec): Client {
   let isReplica: boolean | undefined;
   return embeddedClient(
     oneAtATime(async (text, values) => {

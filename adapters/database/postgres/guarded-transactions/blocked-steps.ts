@@ -3,7 +3,7 @@
 import { AdapterError } from "../../../../src/backend/adapter-error.ts";
 import { QUEUE_PREFIX, RECORD_PREFIX } from "../../../../src/protocol/keys.ts";
 import { KEPT } from "../../../../src/protocol/token.ts";
-import { Draft, LOCK_ENTRY_PREFIX, type Script } from "../../../engine/draft.ts";
+import { type BoundScript, Draft, LOCK_ENTRY_PREFIX } from "../../../engine/draft.ts";
 import { type Change, HOUR, type State } from "../../../engine/row.ts";
 import type { BlockedAttempt, StepResult } from "../../../engine/store.ts";
 import { QueueScript } from "../../../js-scripts/queue-scripts.ts";
@@ -20,7 +20,7 @@ export interface BlockerSql {
 }
 
 /** The prefix of the entry that has the time at which each blocker was first seen at its current point of progress. */
-const SIGHTINGS = "stalled:";
+const SIGHTINGS_KEY = "stalled:";
 
 /** How long a free lock appears to be held, in milliseconds. */
 const BLOCKED_TTL = 100;
@@ -28,7 +28,7 @@ const BLOCKED_TTL = 100;
 const NO_CALLER = { token: "", recordTtl: "", address: "" };
 
 /** Completes the steps without granting the lock. */
-export async function attemptBlocked(
+export async function completeBlockedAttempt(
   table: SqlStore,
   sql: BlockerSql,
   attempt: BlockedAttempt,
@@ -50,13 +50,13 @@ export async function attemptBlocked(
 }
 
 /** The state to store. A grant shows that nothing blocks the lock anymore. */
-export function storedState({ kind, state }: Change): State {
-  const { [SIGHTINGS]: _, ...withoutSightings } = state;
+export function stateToStore({ kind, state }: Change): State {
+  const { [SIGHTINGS_KEY]: _, ...withoutSightings } = state;
   return kind === "grant" ? withoutSightings : state;
 }
 
 /** An acquisition finds a free lock held, and a release finds the queue empty. `steal` would grant it regardless. */
-function runBlocked(draft: Draft, lock: string, script: Script): StepResult {
+function runBlocked(draft: Draft, lock: string, script: BoundScript): StepResult {
   const result = draft.runUnlessItGrants(script);
   if (result) return result;
 
@@ -84,7 +84,7 @@ async function terminateStalled(
   { lock, row }: BlockedAttempt,
 ): Promise<{ state?: State; hasTerminated?: boolean }> {
   const now = Math.floor(row.time / 1000);
-  const { [SIGHTINGS]: seen, ...state } = row.state;
+  const { [SIGHTINGS_KEY]: seen, ...state } = row.state;
   const earlier: Record<string, number> = JSON.parse(seen?.[0] ?? "{}");
   const sightings: typeof earlier = {};
 
@@ -99,7 +99,7 @@ async function terminateStalled(
     }
   }
 
-  if (Object.keys(sightings).length) state[SIGHTINGS] = [JSON.stringify(sightings), now + 48 * HOUR];
+  if (Object.keys(sightings).length) state[SIGHTINGS_KEY] = [JSON.stringify(sightings), now + 48 * HOUR];
   return { state, hasTerminated };
 }
 

@@ -11,7 +11,7 @@ export interface PgPool {
   connect(done: (error: unknown, connection: PgConnection) => void): void;
 }
 
-export interface Loan<Connection> {
+export interface LentConnection<Connection> {
   lent: Connection;
   /** Whether PostgreSQL has confirmed a commit or a rollback. */
   hasEnded(): boolean;
@@ -41,7 +41,7 @@ export const transactionEndedError = (): Error => Object.assign(new Error(TRANSA
 export function lendForTransaction<Connection extends object>(
   connection: Connection,
   method: keyof Connection,
-): Loan<Connection> {
+): LentConnection<Connection> {
   let state: "open" | "ending" | "ended" = "open";
   const send: SendStatement = (statement, ...more) => {
     const { text, sql } = Object(statement);

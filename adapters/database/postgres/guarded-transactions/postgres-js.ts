@@ -15,11 +15,11 @@ interface Connection {
   execute(statement: Statement): unknown;
   /** Set to a new value for each transaction, and cleared when it ends or the connection drops. */
   reserved: unknown;
-  [CHECKS]?: Checks;
+  [CHECKS]?: StatementChecks;
 }
 
 /** Maps each handler of a guarded transaction to a check, which returns an error if the statement must not be sent. */
-type Checks = WeakMap<object, (statement: Statement) => Error | undefined>;
+type StatementChecks = WeakMap<object, (statement: Statement) => Error | undefined>;
 
 /** A transaction, or a savepoint in it. */
 interface Sql {
@@ -104,10 +104,10 @@ function connectionOf(sql: Sql): Promise<Connection> {
   });
 }
 
-function checksOf(connection: Connection): Checks {
+function checksOf(connection: Connection): StatementChecks {
   if (connection[CHECKS]) return connection[CHECKS];
 
-  const checks: Checks = new WeakMap();
+  const checks: StatementChecks = new WeakMap();
   const { execute } = connection;
   connection[CHECKS] = checks;
   connection.execute = (statement) => {
