@@ -1,9 +1,9 @@
 import { connectIoredis, LOCKERS } from "../../test/support/failover/lockers.ts";
-import { TTL, work } from "../../test/support/failover/worker.ts";
+import { runWorker, TTL } from "../../test/support/failover/worker.ts";
 
 // Each library uses its defaults, and the worker tries again if one gives up. With unlimited retries, redlock would
 // never finish releasing a lock that it has lost.
-await work({
+await runWorker({
   ...LOCKERS,
   async redlock({ sentinelPort }) {
     const { default: Redlock } = await import("redlock");

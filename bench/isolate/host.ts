@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { LATEST_DATE, startWorkerd, workerOf } from "../../test/support/cloudflare/workerd.ts";
+import { LATEST_DATE, startWorkerd, workerOptionsFor } from "../../test/support/cloudflare/workerd.ts";
 import type { RestServer } from "../../test/support/upstash/server.ts";
 import { cpuTimeOf, withChildren } from "./cpu.ts";
 import { startMeter } from "./meter.ts";
@@ -32,7 +32,7 @@ export async function startHost(programs: Record<string, string>, rest: RestServ
   const variables = { UPSTASH_REDIS_REST_URL: meter.url, UPSTASH_REDIS_REST_TOKEN: rest.token };
   const [miniflare, children] = await withChildren(async () => {
     const starting = startWorkerd({
-      ...workerOf(readFileSync(join(import.meta.dirname, "host-worker.js"), "utf8"), LATEST_DATE),
+      ...workerOptionsFor(readFileSync(join(import.meta.dirname, "host-worker.js"), "utf8"), LATEST_DATE),
       workerLoaders: { LOADER: {} },
       bindings: { DATE: LATEST_DATE, PROGRAMS: programs, VARIABLES: variables },
     });

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { startTcpProxy } from "../support/network/tcp-proxy.ts";
 import { sendOnce } from "../support/redis/resp.ts";
 import { startRedis } from "../support/servers/redis.ts";
-import { startPair } from "../support/servers/redis-replica.ts";
+import { startReplicatedPair } from "../support/servers/redis-replica.ts";
 import { FAULTS, startEndpoint } from "./failover.ts";
 import { holdfast, runInSharedProcess, start, startsProcesses } from "./support.ts";
 
@@ -46,7 +46,7 @@ test("with --no-fence, a request that was only delayed does not leave the lock h
 });
 
 test("a URL that leads to a replica is reported as READONLY, and nothing is left to release", async () => {
-  const { replica, stop } = await startPair();
+  const { replica, stop } = await startReplicatedPair();
   onTestFinished(stop);
   const there = ["--redis", replica.url];
 

@@ -1,6 +1,6 @@
 import { onTestFinished } from "vitest";
 import { sendOnce } from "../support/redis/resp.ts";
-import { startPair, untilReplicating } from "../support/servers/redis-replica.ts";
+import { startReplicatedPair, untilReplicating } from "../support/servers/redis-replica.ts";
 import { startProxyTo } from "./support.ts";
 
 /** What becomes of the old primary. */
@@ -16,7 +16,7 @@ interface Endpoint {
 
 /** Starts a primary and its replica behind one address. */
 export async function startEndpoint(): Promise<Endpoint> {
-  const { primary, replica, stop } = await startPair();
+  const { primary, replica, stop } = await startReplicatedPair();
   onTestFinished(stop);
   const proxy = await startProxyTo(primary.url);
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { outage } from "../support/outcome.ts";
+import { expectBackendError } from "../support/outcome.ts";
 import { sendOnce } from "../support/redis/resp.ts";
 import { countReplicaTwice, diagnose, followRecoverySteps, untilInfo } from "./replica-counted-twice.ts";
 import { startsProcesses } from "./support.ts";
@@ -27,7 +27,7 @@ test("once repl-timeout has closed the dead connection, the error and doctor adv
   await untilInfo(primary, /connected_slaves:1/);
 
   const advice = /counted twice.* DEL holdfast\.replicas/;
-  await outage(locks.tryAcquire("x"), /only \d of 2 required/, advice);
+  await expectBackendError(locks.tryAcquire("x"), /only \d of 2 required/, advice);
   expect(await diagnose(primary)).toMatchObject({ status: "fail", advice: expect.stringMatching(advice) });
 
   await followRecoverySteps(primary);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { outage } from "../support/outcome.ts";
+import { expectBackendError } from "../support/outcome.ts";
 import { sendOnce } from "../support/redis/resp.ts";
 import { countReplicaTwice, followRecoverySteps } from "./replica-counted-twice.ts";
 import { startsProcesses } from "./support.ts";
@@ -8,7 +8,7 @@ startsProcesses();
 
 test("a replica that was counted twice stops locks until the recovery steps are done", async () => {
   const { primary, locks } = await countReplicaTwice();
-  await outage(locks.tryAcquire("x"), /only 1 of 2 required/, /listed twice.* holdfast doctor/);
+  await expectBackendError(locks.tryAcquire("x"), /only 1 of 2 required/, /listed twice.* holdfast doctor/);
 
   await followRecoverySteps(primary);
 

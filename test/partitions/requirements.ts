@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { onPath } from "../support/install/apt.ts";
+import { findOnPath } from "../support/install/apt.ts";
 import { getMongod } from "../support/install/mongodb.ts";
 import { installedPostgres } from "../support/servers/postgres.ts";
 import { findLibfaketime } from "./clocks.ts";
@@ -9,7 +9,10 @@ import type { Setup } from "./setups/setup.ts";
 const TOOLS = { ip: "iproute2", nft: "nftables", unshare: "util-linux", setpriv: "util-linux", mount: "mount" };
 
 const SERVERS: Record<Setup["program"], { find(): unknown; advice: string }> = {
-  Redis: { find: () => onPath("redis-server") && onPath("redis-cli"), advice: "Install the package redis-server." },
+  Redis: {
+    find: () => findOnPath("redis-server") && findOnPath("redis-cli"),
+    advice: "Install the package redis-server.",
+  },
   PostgreSQL: { find: installedPostgres, advice: "Install the package postgresql." },
   // Docker is no substitute, because the server must run inside the sandbox.
   MongoDB: { find: () => getMongod().catch(() => undefined), advice: "Put mongod or micromamba on PATH." },
@@ -23,7 +26,7 @@ export async function missingFor(setups: readonly Setup[]): Promise<string[]> {
   if (process.getuid?.() !== 0) missing.push("These tests need root, to create namespaces and firewall rules.");
 
   for (const [program, debianPackage] of Object.entries(TOOLS)) {
-    if (!onPath(program)) missing.push(`${program} is not on PATH. Install the package ${debianPackage}.`);
+    if (!findOnPath(program)) missing.push(`${program} is not on PATH. Install the package ${debianPackage}.`);
   }
   if (missing.length === 0) missing.push(...kernelObstacle());
   if (!findLibfaketime()) missing.push("libfaketime is missing. Install the package libfaketime.");

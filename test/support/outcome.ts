@@ -37,9 +37,13 @@ export async function failsWith<Code extends keyof LockErrorByCode>(
 }
 
 /** Asserts that the call rejects with a `BACKEND` error whose message gives the cause and a fix. */
-export async function outage(call: Promise<unknown>, says: RegExp, hint: RegExp): Promise<LockBackendError> {
+export async function expectBackendError(
+  call: Promise<unknown>,
+  reason: RegExp,
+  hint: RegExp,
+): Promise<LockBackendError> {
   const error = await failsWith("BACKEND", call);
-  expect(error.message).toMatch(says);
+  expect(error.message).toMatch(reason);
   expect(error.message).toMatch(hint);
   expect(error.errors).toHaveLength(1);
   expect(error.cause).toBe(error.errors[0]);

@@ -3,10 +3,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Polls until `check` returns true. Rejects if it throws, or after `ms`. */
-export async function until(check: () => Promise<boolean>, otherwise: string, ms = 45_000): Promise<void> {
+export async function until(check: () => Promise<boolean>, timeoutMessage: string, ms = 45_000): Promise<void> {
   const deadline = performance.now() + ms;
   while (!(await check())) {
-    if (performance.now() > deadline) throw new Error(`${otherwise} within ${ms} ms`);
+    if (performance.now() > deadline) throw new Error(`${timeoutMessage} within ${ms} ms`);
     await sleep(25);
   }
 }

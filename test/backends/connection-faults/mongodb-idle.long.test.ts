@@ -1,7 +1,7 @@
 import { afterAll } from "vitest";
 import { mongoClientOptions, mongodb } from "../../../adapters/mongodb.ts";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
-import { type Client, oldest } from "../../support/drivers/oldest.ts";
+import { type Client, requireOldest } from "../../support/drivers/oldest.ts";
 import { startMongo } from "../../support/servers/mongodb.ts";
 import { testIdleConnections } from "./idle.ts";
 
@@ -17,10 +17,10 @@ const withoutIdleTimeout = { ...mongoClientOptions, maxIdleTimeMS: 0 };
 
 testIdleConnections(server.url, {
   recommended: {
-    "the oldest driver": over(oldest("mongodb").MongoClient, mongoClientOptions),
+    "the oldest driver": over(requireOldest("mongodb").MongoClient, mongoClientOptions),
     "the newest driver": over(MongoClient, mongoClientOptions),
     async "the oldest Mongoose"(url) {
-      const connection = await oldest("mongoose").createConnection(url, mongoClientOptions).asPromise();
+      const connection = await requireOldest("mongoose").createConnection(url, mongoClientOptions).asPromise();
       return { transport: mongodb(connection), close: () => connection.close() };
     },
   },

@@ -1,14 +1,14 @@
 import { Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis5";
 import { describe } from "vitest";
-import { oldest } from "../../support/drivers/oldest.ts";
+import { requireOldest } from "../../support/drivers/oldest.ts";
 import { noUnhandledRejections } from "../../support/outcome.ts";
 import { testReconnects } from "./ioredis-reconnects.ts";
 
 noUnhandledRejections();
 
 describe.concurrent.each([
-  ["the oldest ioredis", oldest("ioredis")],
+  ["the oldest ioredis", requireOldest("ioredis")],
   ["ioredis 5", Redis5],
   ["the newest ioredis", Redis],
 ])("%s", (_, Client) => testReconnects(Client, { delays: 1, sentinelTimeout: 1 }));

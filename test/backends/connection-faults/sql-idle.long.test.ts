@@ -2,7 +2,7 @@ import { Pool } from "pg";
 import { afterAll } from "vitest";
 import { database, mysql2Options, pgOptions } from "../../../adapters/database.ts";
 import { createPool } from "../../support/drivers/mysql.ts";
-import { type Client, oldest } from "../../support/drivers/oldest.ts";
+import { type Client, requireOldest } from "../../support/drivers/oldest.ts";
 import { startMysql } from "../../support/servers/mysql.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { testIdleConnections } from "./idle.ts";
@@ -19,11 +19,11 @@ const withoutIdleTimeout = { ...pgOptions, idleTimeoutMillis: 0 };
 
 testIdleConnections(postgres.url, {
   recommended: {
-    "the oldest pg": overPg(oldest("pg").Pool, pgOptions),
+    "the oldest pg": overPg(requireOldest("pg").Pool, pgOptions),
     "the newest pg": overPg(Pool, pgOptions),
   },
   unprotected: {
-    "the oldest pg without an idle timeout": overPg(oldest("pg").Pool, withoutIdleTimeout),
+    "the oldest pg without an idle timeout": overPg(requireOldest("pg").Pool, withoutIdleTimeout),
     "the newest pg without an idle timeout": overPg(Pool, withoutIdleTimeout),
   },
 });
@@ -32,7 +32,7 @@ const withoutKeepAlive = { connectionLimit: mysql2Options.connectionLimit };
 
 testIdleConnections(mariadb.url, {
   recommended: {
-    "the oldest mysql2": overMysql2(oldest("mysql2/promise").createPool, mysql2Options),
+    "the oldest mysql2": overMysql2(requireOldest("mysql2/promise").createPool, mysql2Options),
     "the newest mysql2": overMysql2(createPool, mysql2Options),
   },
   unprotected: {

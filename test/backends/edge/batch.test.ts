@@ -1,6 +1,6 @@
 // What the two forms of the Upstash adapter send from workerd. docs/upstash-costs.md has the numbers of requests.
 import { expect, onTestFinished, test } from "vitest";
-import { LATEST_DATE, startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
+import { LATEST_DATE, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
@@ -27,7 +27,7 @@ async function start(form: keyof typeof FORMS) {
   const proxy = await startTcpProxy(Number(new URL(rest.url).port));
   const define = { REST: { url: `http://127.0.0.1:${proxy.port}`, token: rest.token } };
   const miniflare = startWorkerd({
-    ...workerOf(await bundle(workerWith(FORMS[form]), { define }), LATEST_DATE),
+    ...workerOptionsFor(await bundle(workerWith(FORMS[form]), { define }), LATEST_DATE),
     compatibilityFlags: ["service_binding_extra_handlers"],
   });
   onTestFinished(async () => {

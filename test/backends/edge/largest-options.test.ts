@@ -1,11 +1,11 @@
 import { afterAll, expect, test } from "vitest";
 import { bundleWorker } from "../../support/cloudflare/bundle.ts";
-import { startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
+import { startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { storageFolder } from "../../support/servers/storage-folder.ts";
 
 const storage = storageFolder();
 const miniflare = startWorkerd({
-  ...workerOf(await bundleWorker({ entryPoints: [`${import.meta.dirname}/workers/largest-options.ts`] })),
+  ...workerOptionsFor(await bundleWorker({ entryPoints: [`${import.meta.dirname}/workers/largest-options.ts`] })),
   durableObjects: { LOCKS: { className: "LocksObject", useSQLite: true } },
   d1Databases: ["DB"],
   resourcePersistencePath: storage.path,

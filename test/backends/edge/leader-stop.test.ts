@@ -1,12 +1,12 @@
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { bundleWorker } from "../../support/cloudflare/bundle.ts";
-import { startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
+import { startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { serveHttp } from "../../support/network/http.ts";
 import { until } from "../../support/until.ts";
 import type { StopOrder } from "./workers/leader-stop.ts";
 
 const script = await bundleWorker({ entryPoints: [`${import.meta.dirname}/workers/leader-stop.ts`] });
-const miniflare = startWorkerd({ ...workerOf(script) });
+const miniflare = startWorkerd({ ...workerOptionsFor(script) });
 afterAll(() => miniflare.dispose());
 
 const STOPS: StopOrder["stopWith"][] = [

@@ -1,12 +1,12 @@
 import { afterAll, test } from "vitest";
 import { bundleWorker } from "../../support/cloudflare/bundle.ts";
-import { startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
+import { startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { EXPECTED_HISTORIES } from "../../support/election.ts";
 import { storageFolder } from "../../support/servers/storage-folder.ts";
 
 const storage = storageFolder();
 const miniflare = startWorkerd({
-  ...workerOf(await bundleWorker({ entryPoints: [`${import.meta.dirname}/workers/leader.ts`] })),
+  ...workerOptionsFor(await bundleWorker({ entryPoints: [`${import.meta.dirname}/workers/leader.ts`] })),
   durableObjects: { LOCKS: { className: "LocksObject", useSQLite: true } },
   d1Databases: ["DB"],
   resourcePersistencePath: storage.path,

@@ -3,11 +3,11 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { mongodb } from "../../../adapters/mongodb.ts";
 import { createLocks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { failsWith, noUnhandledRejections, outage } from "../../support/outcome.ts";
+import { expectBackendError, failsWith, noUnhandledRejections } from "../../support/outcome.ts";
 import { SHORT_SUITE } from "../../support/short-suite.ts";
 import { testStoreConformance } from "../../support/stores/conformance.ts";
-import { electsOneLeader, expectExactNames, keepsNamesApart } from "../../support/stores/scenarios.ts";
-import { locksIn, locksOver, namesIn } from "../../support/stores/store.ts";
+import { expectExactNames, testDistinctNames, testLeaderElection } from "../../support/stores/scenarios.ts";
+import { listLockNames, locksIn, locksOver } from "../../support/stores/store.ts";
 import { atTime, connect, HOSTILE } from "./client.ts";
 import { readsFormat1 } from "./format-1.ts";
 import { standalone } from "./setup.ts";
@@ -32,8 +32,8 @@ const failOnce = (command: string, failure: object) =>
 describe("conformance, with hostile client defaults", () =>
   testStoreConformance(() => connect(store.server().url, HOSTILE), { only: SHORT_SUITE }));
 
-keepsNamesApart(store);
-electsOneLeader(store);
+testDistinctNames(store);
+testLeaderElection(store);
 readsFormat1(store);
 
 // The short form of sharded.long.test.ts.
@@ -69,7 +69,7 @@ test.each([
   const { locks } = setUp(options);
   const { fence } = await locks.acquire("a");
   expect((await locks.query("a")).holders).toMatchObject([{ fence }]);
-  expect(await namesIn(locks)).toEqual(["a"]);
+  expect(await listLockNames(locks)).toEqual(["a"]);
 });
 
 test("a lock expires by the server's clock, whatever the client's clock and time zone are", async () => {
@@ -87,7 +87,7 @@ test("a lock expires by the server's clock, whatever the client's clock and time
 
 test("an uncontended cycle takes one majority read and two writes, and inspecting locks creates nothing", async () => {
   const { locks, client, db, name } = setUp({ monitorCommands: true });
-  expect([await namesIn(locks), (await locks.query("a")).held]).toEqual([[], false]);
+  expect([await listLockNames(locks), (await locks.query("a")).held]).toEqual([[], false]);
   expect(await db.listCollections({ name }).toArray()).toEqual([]);
   await locks.request("first", () => {});
   const commands: string[] = [];
@@ -120,7 +120,11 @@ describe.each(["aggregate", "findAndModify"])("when an election interrupts %s", 
 test("a write that no majority has confirmed does not count as an acquisition", async () => {
   const { locks } = setUp();
   await failOnce("findAndModify", { writeConcernError: { code: 64, errmsg: "waiting for replication timed out" } });
-  await outage(locks.acquire("a", { maxAttempts: 1 }), /replication timed out/, /majority of its replica set/);
+  await expectBackendError(
+    locks.acquire("a", { maxAttempts: 1 }),
+    /replication timed out/,
+    /majority of its replica set/,
+  );
 });
 
 test("a standalone server grants nothing while its journal is stalled, not even to a retry", async () => {
@@ -170,13 +174,17 @@ test("a MongoClient and a session are refused, and a collection with a validator
   const { locks, client, db, name } = setUp();
   for (const other of [client, client.startSession()]) expect(() => mongodb(other as never)).toThrow(/\.db\("app"\)/);
   await db.createCollection(name, { validator: { email: { $exists: true } } });
-  await outage(locks.acquire("a"), /validation/, /"collection"/);
+  await expectBackendError(locks.acquire("a"), /validation/, /"collection"/);
 });
 
 test("a collection with a unique index ends the wait, and the error quotes no values", async () => {
   const { locks, collection } = setUp();
   await collection.createIndex({ name: 1, reservedAt: 1 }, { unique: true });
   await locks.acquire("a");
-  const error = await outage(locks.acquire("b", { wait: "1h" }), /unique index on name, reservedAt/, /"collection"/);
+  const error = await expectBackendError(
+    locks.acquire("b", { wait: "1h" }),
+    /unique index on name, reservedAt/,
+    /"collection"/,
+  );
   expect(inspect(error, { depth: 9 })).not.toMatch(/dup key/);
 });

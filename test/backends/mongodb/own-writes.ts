@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { mongodb } from "../../../adapters/mongodb.ts";
 import type { MongoClient } from "../../support/drivers/mongodb.ts";
-import { locksOver, namesIn } from "../../support/stores/store.ts";
+import { listLockNames, locksOver } from "../../support/stores/store.ts";
 
 interface Command {
   readConcern?: { afterClusterTime?: unknown };
@@ -29,7 +29,7 @@ export async function expectOwnWrites(client: MongoClient): Promise<void> {
   const lease = await locks.acquire("job");
   snapshot = before.operationTime;
   expect(await lease.verify()).toBe(true);
-  expect(await namesIn(locks)).toEqual(["job"]);
+  expect(await listLockNames(locks)).toEqual(["job"]);
   // The limit that the manual states, which also shows that the snapshot is old.
   const other = locksOver({ transport: open(), close: async () => {} });
   expect((await other.query("job")).held).toBe(false);

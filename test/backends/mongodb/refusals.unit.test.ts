@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { mongodb } from "../../../adapters/mongodb.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
-import { outage } from "../../support/outcome.ts";
+import { expectBackendError } from "../../support/outcome.ts";
 
 const db = { command: async () => ({}), collection() {} };
 
@@ -49,7 +49,11 @@ test.each([
   [115, "$facet is not supported", /MongoDB 6/],
   [238, "`aggregate` stage $facet is not implemented yet", /MongoDB 6/],
 ])("error %i (%s) ends the wait with advice", async (code, message, advice) => {
-  const error = await outage(failingWith(code, message).acquire("a", { wait: "1h" }), /\$facet|not a/, advice);
+  const error = await expectBackendError(
+    failingWith(code, message).acquire("a", { wait: "1h" }),
+    /\$facet|not a/,
+    advice,
+  );
   expect(inspect(error, { depth: 9 })).not.toMatch(/secret|majority/);
 });
 
@@ -57,5 +61,9 @@ test.each([
   [8000, "the proxy is restarting"],
   [304, "shard has been marked stale"],
 ])("error %i (%s) counts as an outage", async (code, message) => {
-  await outage(failingWith(code, message).acquire("a", { maxAttempts: 1 }), new RegExp(message), /majority/);
+  await expectBackendError(
+    failingWith(code, message).acquire("a", { maxAttempts: 1 }),
+    new RegExp(message),
+    /majority/,
+  );
 });

@@ -1,10 +1,10 @@
 import { noUnhandledRejections } from "../../support/outcome.ts";
-import { survivesContention, survivesProcessFailures, survivesServerFailures } from "../../support/stores/scenarios.ts";
+import { testContention, testProcessFailures, testServerFailures } from "../../support/stores/scenarios.ts";
 import { standalone } from "./setup.ts";
 
 noUnhandledRejections();
 const store = standalone();
 
-survivesProcessFailures(store);
-survivesContention(store);
-survivesServerFailures(store);
+testProcessFailures(store);
+testContention(store);
+testServerFailures(store);

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { noUnhandledRejections } from "../../support/outcome.ts";
 import { startMongoSharded } from "../../support/servers/mongodb.ts";
-import { locksOver, namesIn } from "../../support/stores/store.ts";
+import { listLockNames, locksOver } from "../../support/stores/store.ts";
 import { connect } from "./client.ts";
 
 noUnhandledRejections();
@@ -14,11 +14,11 @@ test("in a sharded cluster, the first lock creates the database, and inspecting 
   const databases = connection.client.db("config").collection("databases");
 
   expect((await locks.query("job")).held).toBe(false);
-  expect(await namesIn(locks)).toEqual([]);
+  expect(await listLockNames(locks)).toEqual([]);
   expect(await databases.countDocuments()).toBe(0);
 
   const leases = await Promise.all([locks.tryAcquire("job"), rival.tryAcquire("job")]);
   expect(leases.filter(Boolean)).toHaveLength(1);
-  expect(await namesIn(locks)).toEqual(["job"]);
+  expect(await listLockNames(locks)).toEqual(["job"]);
   expect(await connection.client.db().collection("holdfast_locks").indexExists("lives_1")).toBe(true);
 }, 300_000);

@@ -1,9 +1,9 @@
 import { inspect } from "node:util";
 import { beforeAll, describe, expect, test } from "vitest";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { noUnhandledRejections, outage } from "../../support/outcome.ts";
+import { expectBackendError, noUnhandledRejections } from "../../support/outcome.ts";
 import { testStoreConformance } from "../../support/stores/conformance.ts";
-import { locksOver, namesIn } from "../../support/stores/store.ts";
+import { listLockNames, locksOver } from "../../support/stores/store.ts";
 import { connect } from "./client.ts";
 import { standalone } from "./setup.ts";
 
@@ -36,13 +36,13 @@ describe.each([false, true])("conformance (fair: %s)", (fair) => testStoreConfor
 test("locks need find, insert and update, and inspecting them needs only find", async () => {
   await locksOver(as("minimal", PASSWORD, "restricted")).acquire("a");
   const reader = locksOver(as("reader", PASSWORD, "restricted"));
-  expect(await namesIn(reader)).toEqual(["a"]);
-  await outage(reader.acquire("b", { wait: "10m" }), /not authorized/, /readWrite/);
+  expect(await listLockNames(reader)).toEqual(["a"]);
+  await expectBackendError(reader.acquire("b", { wait: "10m" }), /not authorized/, /readWrite/);
 });
 
 test("a refused write does not show the token", async () => {
   const reader = locksOver(as("reader", PASSWORD, "restricted"));
-  const error = await outage(reader.acquire("b"), /not authorized/, /readWrite/);
+  const error = await expectBackendError(reader.acquire("b"), /not authorized/, /readWrite/);
   expect(inspect(error, { depth: 9 })).not.toMatch(/fence\.|findAndModify: /);
 });
 
@@ -51,7 +51,7 @@ test("list() returns more locks than one page has", async () => {
   const names = Array.from({ length: 1050 }, (_, index) => `${index}`).sort();
   for (let from = 0; from < names.length; from += 25)
     await Promise.all(names.slice(from, from + 25).map((name) => locks.acquire(name)));
-  expect(await namesIn(locks)).toEqual(names);
+  expect(await listLockNames(locks)).toEqual(names);
 });
 
 test("a result just below the limit is stored", async () => {
@@ -64,7 +64,7 @@ test("a client that could not connect at first is explained", async () => {
   const connection = as("app", PASSWORD, "closed", { serverSelectionTimeoutMS: 500 });
   const locks = locksOver(connection, { wait: "10m" });
   await store.server().crash();
-  const failing = outage(locks.acquire("a"), /Topology is closed/, /client\.connect\(\)/);
+  const failing = expectBackendError(locks.acquire("a"), /Topology is closed/, /client\.connect\(\)/);
   await failing.finally(() => store.server().start());
   await connection.client.connect();
   expect(await locks.request("a", () => "ran")).toBe("ran");

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { oldest } from "../../support/drivers/oldest.ts";
+import { requireOldest } from "../../support/drivers/oldest.ts";
 
 /** pg is left out, because it has no types of its own. */
 const PROGRAM = `
@@ -34,7 +34,7 @@ const COMPILER_OPTIONS: ts.CompilerOptions = {
 
 test("the client options compile with the types of the oldest clients", () => {
   // This throws if one is missing, where the compiler would fall back to the newest.
-  for (const name of ["ioredis", "mongodb", "mongoose", "mysql2"]) oldest(name);
+  for (const name of ["ioredis", "mongodb", "mongoose", "mysql2"]) requireOldest(name);
 
   const path = join(import.meta.dirname, "program.ts");
   const host = ts.createCompilerHost(COMPILER_OPTIONS);

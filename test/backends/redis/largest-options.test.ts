@@ -5,7 +5,7 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { failuresWithLargestOptions, HUGE } from "../../support/largest-options.ts";
-import { CLIENTS, REST } from "../../support/redis/clients.ts";
+import { CLIENTS, REST_CLIENTS } from "../../support/redis/clients.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { overRest } from "./over-rest.ts";
 
@@ -17,7 +17,7 @@ afterAll(async () => {
   await Promise.all(servers.map((server) => server.stop()));
 });
 
-const OVER_REST = Object.entries(REST).map(([name, speak]) => [name, overRest(speak)] as const);
+const OVER_REST = Object.entries(REST_CLIENTS).map(([name, speak]) => [name, overRest(speak)] as const);
 
 test.concurrent.for([...Object.entries(CLIENTS), ...OVER_REST])(
   "the largest options work over %s",

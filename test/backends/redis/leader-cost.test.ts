@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { createLocks, type Locks, type Transport } from "../../../src/index.ts";
 import { lead } from "../../../src/leader.ts";
 import { virtualClock } from "../../../src/testing.ts";
-import { CLIENTS, type Connect, REST } from "../../support/redis/clients.ts";
+import { CLIENTS, type Connect, REST_CLIENTS } from "../../support/redis/clients.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { countCommands } from "../../support/upstash/server.ts";
@@ -15,7 +15,7 @@ const MINUTES_PER_MONTH = 30 * 24 * 60;
 const COUNTED_MINUTES = 20;
 
 const CONNECTIONS: [string, Connect][] = [
-  ["REST", overRest(REST.REST)],
+  ["REST", overRest(REST_CLIENTS.REST)],
   ["ioredis", CLIENTS["ioredis 6"]],
 ];
 

@@ -5,7 +5,7 @@ import { createLocks, type LocksOptions } from "../../../src/index.ts";
 import { lead } from "../../../src/leader.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { EXPECTED_HISTORIES, runElections } from "../../support/election.ts";
-import { CLIENTS, type Connect, REST, type Speak } from "../../support/redis/clients.ts";
+import { CLIENTS, type Connect, type ConnectRest, REST_CLIENTS } from "../../support/redis/clients.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { overRest } from "./over-rest.ts";
 
@@ -17,8 +17,8 @@ const CONNECTIONS: [string, Connect][] = [
   ["node-redis", CLIENTS["node-redis 6"] as Connect],
   ["Valkey GLIDE", CLIENTS["Valkey GLIDE"] as Connect],
   ["Bun's client", CLIENTS.Bun as Connect],
-  ["Upstash's REST API", overRest(REST.REST)],
-  ["@upstash/redis", overRest(REST["@upstash/redis"] as Speak)],
+  ["Upstash's REST API", overRest(REST_CLIENTS.REST)],
+  ["@upstash/redis", overRest(REST_CLIENTS["@upstash/redis"] as ConnectRest)],
 ];
 
 test.concurrent.for(CONNECTIONS)(

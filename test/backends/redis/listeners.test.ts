@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { expect, inject, onTestFinished, test, vi } from "vitest";
 import type { Wakeups } from "../../../src/index.ts";
-import { LISTENERS } from "../../support/redis/clients.ts";
+import { PUBSUB_CLIENTS } from "../../support/redis/clients.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
 
 test("a listener that an earlier one stops does not receive the same message", async () => {
-  const { transport, close } = await LISTENERS["ioredis 6"](inject("redisUrl"));
+  const { transport, close } = await PUBSUB_CLIENTS["ioredis 6"](inject("redisUrl"));
   onTestFinished(async () => void (await close()));
   const { listen } = transport.wakeups as Wakeups;
   const channel = `${inject("redisPrefix")}${randomUUID()}`;

@@ -1,6 +1,6 @@
 // Runs the conformance test that the other files leave out on the shared servers, with every client.
 import { afterAll, describe } from "vitest";
-import { CLIENTS, CLUSTERS, REST } from "../../support/redis/clients.ts";
+import { CLIENTS, CLUSTER_CLIENTS, REST_CLIENTS } from "../../support/redis/clients.ts";
 import { testClusterConformance, testConformance } from "../../support/redis/conformance.ts";
 import { startOwnCluster, startRedis } from "../../support/servers/redis.ts";
 import { FLUSHES_SCRIPTS } from "../../support/short-suite.ts";
@@ -15,8 +15,8 @@ const runs = { only: FLUSHES_SCRIPTS, withFair: true, concurrency: 1 };
 
 describe.each(Object.entries(CLIENTS))("%s", (_, connect) => testConformance(connect, runs, server.url));
 
-describe.each(Object.entries(REST))("%s", (_, speak) => testConformance(overRest(speak), runs, server.url));
+describe.each(Object.entries(REST_CLIENTS))("%s", (_, speak) => testConformance(overRest(speak), runs, server.url));
 
-describe.each(Object.entries(CLUSTERS))("%s, Cluster", (_, connect) =>
+describe.each(Object.entries(CLUSTER_CLIENTS))("%s, Cluster", (_, connect) =>
   testClusterConformance(connect, runs, cluster.nodes),
 );

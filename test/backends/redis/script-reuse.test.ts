@@ -3,18 +3,18 @@ import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { command } from "../../../adapters/command.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
-import { CLUSTERS, LISTENERS } from "../../support/redis/clients.ts";
+import { CLUSTER_CLIENTS, PUBSUB_CLIENTS } from "../../support/redis/clients.ts";
 import { switchToEvalsha } from "../../support/redis/evalsha.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
 import { type RedisCluster, type RedisServer, startOwnCluster } from "../../support/servers/redis.ts";
-import { type Pair, startPair } from "../../support/servers/redis-replica.ts";
-import { namesIn } from "../../support/stores/store.ts";
+import { type ReplicatedPair, startReplicatedPair } from "../../support/servers/redis-replica.ts";
+import { listLockNames } from "../../support/stores/store.ts";
 import { CLIENTS as REPLICA_CLIENTS } from "./replicas/clients.ts";
 
-let pair: Pair;
+let pair: ReplicatedPair;
 let cluster: RedisCluster;
 beforeAll(async () => {
-  [pair, cluster] = await Promise.all([startPair(), startOwnCluster()]);
+  [pair, cluster] = await Promise.all([startReplicatedPair(), startOwnCluster()]);
 });
 afterAll(() => Promise.all([pair.stop(), cluster.stop()]));
 
@@ -23,7 +23,7 @@ async function sourcesSentBy(newTransport: () => Transport, servers: RedisServer
   for (const { url } of servers) await sendOnce(url, "CONFIG", "RESETSTAT");
 
   const locks = createLocks(newTransport());
-  expect(await locks.request("job", () => namesIn(locks))).toEqual(["job"]);
+  expect(await locks.request("job", () => listLockNames(locks))).toEqual(["job"]);
   await locks.close();
 
   const statistics = await Promise.all(servers.map(({ url }) => sendOnce(url, "INFO", "commandstats")));
@@ -37,19 +37,22 @@ function connectIoredis(): Redis {
 }
 
 describe("an adapter that is created for every request only sends hashes", () => {
-  test.each(Object.entries(LISTENERS))("%s", async (_, connect) => {
+  test.each(Object.entries(PUBSUB_CLIENTS))("%s", async (_, connect) => {
     const { again, close } = await connect(pair.primary.url);
     onTestFinished(async () => void (await close()));
 
     await expect.poll(() => sourcesSentBy(again as () => Transport, [pair.primary])).toBe(0);
   });
 
-  test.each(Object.entries(CLUSTERS).filter(([name]) => name !== "Valkey GLIDE"))("%s, Cluster", async (_, connect) => {
-    const { again, close } = await connect(cluster.nodes);
-    onTestFinished(async () => void (await close()));
+  test.each(Object.entries(CLUSTER_CLIENTS).filter(([name]) => name !== "Valkey GLIDE"))(
+    "%s, Cluster",
+    async (_, connect) => {
+      const { again, close } = await connect(cluster.nodes);
+      onTestFinished(async () => void (await close()));
 
-    await expect.poll(() => sourcesSentBy(again as () => Transport, cluster.servers)).toBe(0);
-  });
+      await expect.poll(() => sourcesSentBy(again as () => Transport, cluster.servers)).toBe(0);
+    },
+  );
 
   test.each(Object.entries(REPLICA_CLIENTS))("%s, with replicas", async (_, connect) => {
     const { adapter, close } = await connect(pair.primary.url);

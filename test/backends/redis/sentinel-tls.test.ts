@@ -10,7 +10,7 @@ import { createLocks, type Transport, type Wakeups } from "../../../src/index.ts
 import { noUnhandledRejections } from "../../support/outcome.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
 import type { RedisServer } from "../../support/servers/redis.ts";
-import { startPair } from "../../support/servers/redis-replica.ts";
+import { startReplicatedPair } from "../../support/servers/redis-replica.ts";
 import { startSentinel } from "../../support/servers/redis-sentinel.ts";
 import { type Announced, startTlsDeployment, type TlsDeployment } from "../../support/servers/sentinel-tls.ts";
 
@@ -93,7 +93,7 @@ describe.each(Object.entries(IOREDIS))("%s", (_, Client) => {
 
   // ioredis ignores `tls` behind a Sentinel unless `enableTLSForSentinelMode` is set.
   test("an ignored tls option stays ignored while the Sentinel is down", async () => {
-    const { primary, stop } = await startPair();
+    const { primary, stop } = await startReplicatedPair();
     onTestFinished(stop);
     const sentinel = await startSentinel(primary);
     onTestFinished(sentinel.stop);

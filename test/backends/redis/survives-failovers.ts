@@ -1,13 +1,13 @@
 import { expect } from "vitest";
 import { CYCLES, type Experiment, runExperiment } from "../../support/failover/experiment.ts";
-import { type Client, withOption, withoutOption } from "../../support/failover/lockers.ts";
+import { type Client, labelWithoutReplicas, labelWithReplicas } from "../../support/failover/lockers.ts";
 
 /** Expects a second holder after every failover without `replicas`, and never with it. */
 export async function survivesFailovers(
   clients: Client[],
   size: Pick<Experiment, "replicas" | "failovers" | "processes">,
 ): Promise<void> {
-  const [unprotected, confirming] = [clients.map(withoutOption), clients.map(withOption)];
+  const [unprotected, confirming] = [clients.map(labelWithoutReplicas), clients.map(labelWithReplicas)];
   const outcomes = await runExperiment({ unprotected, confirming, ...size });
   for (const name of unprotected) {
     expect(outcomes[name]?.overlaps, name).toBeGreaterThanOrEqual(size.failovers);

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
-import { start } from "../../support/processes/start.ts";
+import { startProcess } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
 const PAGE = "docs/crontab.md";
@@ -55,7 +55,7 @@ function install({ command, folder, path }: Scheduler, { script, job }: { script
   writeFileSync(join(app, "report.js"), job);
 
   const relocate = (value: string) => value.replace("/srv/app", app);
-  return (url: string) => start(relocate(folder), command, { PATH: relocate(path), REDIS_URL: url });
+  return (url: string) => startProcess(relocate(folder), command, { PATH: relocate(path), REDIS_URL: url });
 }
 
 test.each([KUBERNETES, SYSTEMD])(

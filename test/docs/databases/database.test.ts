@@ -5,7 +5,7 @@ import { Client } from "pg";
 import { expect, onTestFinished, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { start } from "../../support/processes/start.ts";
+import { startProcess } from "../../support/processes/start.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 
 /** If two replicas ran this concurrently, both would create the table and one would fail. */
@@ -55,7 +55,9 @@ async function connect(url: string): Promise<Client> {
 
 /** Runs three replicas concurrently, and resolves to their output in sorted order. */
 async function runReplicas({ url, folder }: { url: string; folder: string }): Promise<string[]> {
-  const replicas = [1, 2, 3].map(() => start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }).succeeds());
+  const replicas = [1, 2, 3].map(() =>
+    startProcess(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }).succeeds(),
+  );
   return (await Promise.all(replicas)).sort();
 }
 
@@ -81,7 +83,7 @@ test.each([
   const db = await connect(url);
   await db.query("CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
 
-  const printed = await start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }).succeeds();
+  const printed = await startProcess(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }).succeeds();
 
   expect(printed).toBe(`${outcome}\n`);
   expect((await db.query("SELECT paid FROM invoices")).rows).toEqual([{ paid }]);
@@ -96,8 +98,8 @@ test("three processes take turns in a new SQLite file, and exit", async () => {
     }`;
   const folder = createProject([SQLITE.replace(WORK, "takeTurn();"), work]);
   const enableWal = 'new (require("node:sqlite").DatabaseSync)("app.db").exec("PRAGMA journal_mode = WAL")';
-  await start(folder, [process.execPath, "-e", enableWal], {}).succeeds();
-  await Promise.all([1, 2, 3].map(() => start(folder, [process.execPath, "main.mjs"], {}).succeeds()));
+  await startProcess(folder, [process.execPath, "-e", enableWal], {}).succeeds();
+  await Promise.all([1, 2, 3].map(() => startProcess(folder, [process.execPath, "main.mjs"], {}).succeeds()));
   expect(readFileSync(join(folder, "turns"), "utf8")).toBe("()()()");
 });
 
@@ -108,7 +110,9 @@ async function deposit(example: string, workers: number): Promise<{ output: stri
   using db = new DatabaseSync(join(folder, "app.db"));
   db.exec("PRAGMA journal_mode = WAL; CREATE TABLE accounts AS SELECT 42 AS id, 0 AS balance");
 
-  const runs = Array.from({ length: workers }, () => start(folder, [process.execPath, "main.mjs"], {}).succeeds());
+  const runs = Array.from({ length: workers }, () =>
+    startProcess(folder, [process.execPath, "main.mjs"], {}).succeeds(),
+  );
   const output = (await Promise.all(runs)).join("");
   return { output, balance: db.prepare("SELECT balance FROM accounts").get()?.balance };
 }
@@ -189,9 +193,9 @@ function withShortTtl(example: string): string {
 
 /** Starts a replica that pauses, runs a healthy one to its end, and then resumes the first. */
 async function runPastPausedReplica(folder: string, url: string): Promise<void> {
-  const paused = start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url, PAUSES: "1" });
+  const paused = startProcess(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url, PAUSES: "1" });
   await paused.prints(/pausing/);
-  await start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }).succeeds();
+  await startProcess(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url }).succeeds();
   paused.kill("SIGCONT");
   await paused.ended;
 }
@@ -221,7 +225,7 @@ test.each([
 ])("the %s example fails with the reason if the database stays down", async (_, example) => {
   const { url, folder, stop } = await setUp([example.replace(/wait: "\w+"/, 'wait: "300ms"')]);
   await stop();
-  const replica = start(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url });
+  const replica = startProcess(folder, [process.execPath, "main.mjs"], { DATABASE_URL: url });
   await replica.prints(/Could not acquire lock "\w+".*ECONNREFUSED/);
   expect(await replica.ended).toMatchObject({ code: 1 });
 });

@@ -1,13 +1,13 @@
 // The example services get SIGTERM while Redis is down, with a command still queued on the locks' client.
 import { describe, expect, test, vi } from "vitest";
 import { NODE } from "../../support/processes/executables.ts";
-import { type Running, serve, start } from "../../support/processes/start.ts";
+import { type RunningProcess, startProcess, startService } from "../../support/processes/start.ts";
 import { deployed, shorten } from "./support/deployed.ts";
 
 /** The time that the README of node-service tells the platform to allow before SIGKILL, in milliseconds. */
 const TERMINATION_GRACE = 35_000;
 
-async function expectExitOnSigterm(service: Running): Promise<void> {
+async function expectExitOnSigterm(service: RunningProcess): Promise<void> {
   const onEnd = vi.fn();
   service.ended.then(onEnd, onEnd);
 
@@ -20,7 +20,7 @@ describe("node-service", () => {
   const app = deployed("node-service");
 
   test("exits on SIGTERM while Redis is down", async () => {
-    const service = await serve(app.folder, [NODE, "main.ts"], { REDIS_URL: app.redisUrl });
+    const service = await startService(app.folder, [NODE, "main.ts"], { REDIS_URL: app.redisUrl });
     await fetch(`${service.url}/exports/1`, { method: "POST" });
 
     await app.stopRedis();
@@ -36,7 +36,7 @@ describe("node-scheduler", () => {
   test("exits on SIGTERM while Redis is down", async () => {
     // The fixture raises this timeout, for which `close` waits during an outage.
     shorten(app, "main.ts", 'commandTimeout: "60s"', 'commandTimeout: "2s"');
-    const scheduler = start(app.folder, [NODE, "main.ts"], { REDIS_URL: app.redisUrl, EVERY_MS: "1000" });
+    const scheduler = startProcess(app.folder, [NODE, "main.ts"], { REDIS_URL: app.redisUrl, EVERY_MS: "1000" });
     await scheduler.prints(/made the report/);
 
     await app.stopRedis();

@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { bundleWithDist } from "../../support/cloudflare/bundle.ts";
-import { DIRECT_SOCKET, LATEST_DATE, QUIET, startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
+import { DIRECT_SOCKET, LATEST_DATE, QUIET, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { sampleAsCommonJs, sampleExports } from "../../support/docs/samples.ts";
 import { type HttpServer, serveHttp } from "../../support/network/http.ts";
 import { type Chat, handle, type Load, type Stage, type Turn } from "./chat-server.ts";
@@ -39,7 +39,7 @@ const SERVERS: Record<"Node.js" | "workerd", (abortsSignal: boolean) => Promise<
   async workerd(abortsSignal) {
     const contents = await bundleWithDist({ stdin: { contents: WORKER, resolveDir: import.meta.dirname } });
     const miniflare = startWorkerd({
-      ...workerOf(contents, LATEST_DATE),
+      ...workerOptionsFor(contents, LATEST_DATE),
       compatibilityFlags: abortsSignal ? [] : ["disable_request_signal"],
       ...DIRECT_SOCKET,
       // workerd logs each failed body.

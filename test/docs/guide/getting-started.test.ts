@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { start } from "../../support/processes/start.ts";
+import { startProcess } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
 const PAGE = "docs/getting-started.md";
@@ -31,7 +31,7 @@ async function outputOf(script: string, command: string, condition: string): Pro
   writeFileSync(join(folder, "charge.mjs"), script.replace(/await sleep\(\d+\);/, payment));
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
-  return linesOf(await start(folder, ["/bin/sh", "-ec", command], { REDIS_URL: redis.url }).succeeds());
+  return linesOf(await startProcess(folder, ["/bin/sh", "-ec", command], { REDIS_URL: redis.url }).succeeds());
 }
 
 const linesOf = (text = "") => text.trimEnd().split("\n").sort();

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import type { LockEvent } from "../../../src/index.ts";
 import { AsyncFunction, findSample, sampleBody } from "../../support/docs/samples.ts";
-import { everyEvent } from "../../support/virtual/every-event.ts";
+import { triggerEveryEvent } from "../../support/virtual/every-event.ts";
 
 type Listener = (event: LockEvent) => void;
 
@@ -21,7 +21,7 @@ test("the logger example logs each event at its level, with all fields and the e
   const body = `${sampleBody("docs/observability.md", "function logTo")}return logTo(logger);`;
   const onEvent: Listener = await new AsyncFunction("logger", body)(logger);
 
-  const events = await everyEvent(onEvent);
+  const events = await triggerEveryEvent(onEvent);
 
   const expected = events.map(({ type, error: err, ...fields }) => [LEVELS[type], `lock ${type}`, { ...fields, err }]);
   expect(lines).toEqual(expected);
@@ -32,7 +32,7 @@ test("the console example logs only lost and failed events, with the error", asy
   const [, listener] = /onEvent: (.*),/.exec(findSample("docs/production.md", "onEvent: ")) ?? [];
   const onEvent: Listener = await new AsyncFunction("console", `return ${listener}`)(console);
 
-  const events = await everyEvent(onEvent);
+  const events = await triggerEveryEvent(onEvent);
 
   const failures = events.filter(({ type }) => type === "lost" || type === "failed");
   expect(failures.length).toBeGreaterThan(1);

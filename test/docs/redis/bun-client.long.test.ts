@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
 import { findCode } from "../../support/docs/prose.ts";
 import { BUN } from "../../support/processes/executables.ts";
-import { start } from "../../support/processes/start.ts";
+import { startProcess } from "../../support/processes/start.ts";
 import { freePort } from "../../support/servers/free-port.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
@@ -24,7 +24,7 @@ const programFor = (url: string, documentedClient: string): string => `
 test("Bun's client with the manual's options locks on a Redis that starts late", { timeout: 240_000 }, async () => {
   const port = await freePort();
   const program = programFor(`redis://127.0.0.1:${port}`, findCode("docs/redis.md", "new RedisClient("));
-  const application = start(root, [BUN, "--eval", program]);
+  const application = startProcess(root, [BUN, "--eval", program]);
   await application.prints(/gave up/);
   await sleep(5000);
 

@@ -2,7 +2,7 @@
 import { globSync } from "node:fs";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { blocksOf, examples, pages, read, root } from "../../support/docs/markdown.ts";
+import { blocksOf, docstringExamples, pages, read, root } from "../../support/docs/markdown.ts";
 
 const ADAPTER = /^(ioredis|database|mongodb)$/;
 
@@ -53,7 +53,7 @@ test("every sample, docstring and example gives the locks' client the exported o
     ...pages()
       .flatMap(blocksOf)
       .filter(({ language }) => /^[jt]sx?$/.test(language)),
-    ...examples(),
+    ...docstringExamples(),
     ...files.map((path) => ({ page: path, code: read(path) })),
   ];
 

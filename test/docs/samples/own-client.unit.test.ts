@@ -2,7 +2,7 @@
 import { globSync } from "node:fs";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { type Block, blocksOf, examples, type Page, pages, read, root } from "../../support/docs/markdown.ts";
+import { type Block, blocksOf, docstringExamples, type Page, pages, read, root } from "../../support/docs/markdown.ts";
 
 const ADAPTER = /^(ioredis|nodeRedis|upstash|command|database|mongodb)$/;
 /** What may follow the name of the locks' client: calls that set it up or close it. */
@@ -75,7 +75,7 @@ function exampleFiles(extensions: string): Page[] {
 test("no sample, docstring or example uses the locks' client for anything else", () => {
   const programs = [
     ...[...pages(), ...exampleFiles("md")].filter(({ path }) => path !== ADAPTER_GUIDE).map(programOf),
-    ...examples(),
+    ...docstringExamples(),
     ...exampleFiles("{ts,tsx,js,mjs}").map(({ path, text }) => ({ page: path, code: text })),
   ];
 

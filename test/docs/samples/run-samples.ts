@@ -6,7 +6,14 @@ import { mock } from "node:test";
 import { parentPort, workerData } from "node:worker_threads";
 import { command } from "../../../adapters/command.ts";
 import { createLocks } from "../../../src/index.ts";
-import { objects, REDIS_URL, Redis, type Send, server, servers } from "../../support/docs/fake-clients.ts";
+import {
+  createFakeNamespace,
+  createFakeRedis,
+  REDIS_URL,
+  Redis,
+  type Send,
+  servers,
+} from "../../support/docs/fake-clients.ts";
 import type { Ended, Program } from "./programs.ts";
 
 const { programs, callers } = workerData as { programs: Program[]; callers: number };
@@ -15,7 +22,7 @@ const variables = { UPSTASH_REDIS_REST_URL: "https://example.upstash.io", UPSTAS
 // The examples that run here create database clients, but never connect them.
 const urls = { REDIS_URL, DATABASE_URL: "postgres://db.invalid/app", MONGODB_URL: "mongodb://db.invalid" };
 Object.assign(process.env, variables, urls);
-const env = { ...variables, LOCKS: objects() };
+const env = { ...variables, LOCKS: createFakeNamespace() };
 // Node 20 has no `navigator`.
 Reflect.deleteProperty(globalThis, "navigator");
 
@@ -59,7 +66,7 @@ function counted(calls: Ended["calls"]): object {
 /** Creates new globals for each example, because some examples close what they are given. */
 function surroundings(calls: Ended["calls"]): object {
   servers.clear();
-  const send: Send = server();
+  const send: Send = createFakeRedis();
   return {
     locks: createLocks(command(send)),
     env,

@@ -5,13 +5,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Block, blocksOf, examples, pages, root } from "../../support/docs/markdown.ts";
+import { type Block, blocksOf, docstringExamples, pages, root } from "../../support/docs/markdown.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { programOf, runPrograms } from "./programs.ts";
 import { typeCheck } from "./type-check.ts";
 
-const all = [...pages().flatMap(blocksOf), ...examples()];
+const all = [...pages().flatMap(blocksOf), ...docstringExamples()];
 const samples = all.filter(({ language }) => language === "ts");
 const folder = mkdtempSync(join(tmpdir(), "holdfast-docs-"));
 let server: RedisServer;

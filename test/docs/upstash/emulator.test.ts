@@ -3,7 +3,7 @@ import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks } from "../../../src/index.ts";
 import { read, root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { start } from "../../support/processes/start.ts";
+import { startProcess } from "../../support/processes/start.ts";
 import { freePort } from "../../support/servers/free-port.ts";
 
 test("the emulator's command in CONTRIBUTING.md serves locks on the chosen port", async () => {
@@ -11,7 +11,7 @@ test("the emulator's command in CONTRIBUTING.md serves locks on the chosen port"
   const { emulator } = JSON.parse(read("package.json")).scripts;
   const command = findSample("CONTRIBUTING.md", "emulator").replace("npm run emulator --", emulator);
   const words = command.replace(/\d+/, `${port}`).trim().split(" ");
-  await start(root, words, { REDIS_URL: inject("redisUrl") }).prints(/http:/);
+  await startProcess(root, words, { REDIS_URL: inject("redisUrl") }).prints(/http:/);
 
   const backend = upstash({ url: `http://127.0.0.1:${port}`, token: "local" });
   const locks = createLocks(backend, { prefix: inject("redisPrefix"), fence: false });

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { bundleWithDist } from "../../support/cloudflare/bundle.ts";
-import { startWorkerd, workerOf } from "../../support/cloudflare/workerd.ts";
+import { startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { startDevServer } from "../../support/docs/dev-server.ts";
 import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
@@ -22,7 +22,7 @@ test("a request, a queue batch and a scheduled run take turns in the Hono Worker
   const { variables } = await startDevServer();
   const log: string[] = [];
   const miniflare = startWorkerd({
-    ...workerOf(contents),
+    ...workerOptionsFor(contents),
     compatibilityFlags: ["service_binding_extra_handlers"],
     bindings: variables,
     handleStructuredLogs: ({ message }) => log.push(message),

@@ -9,11 +9,11 @@ import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { installWithApt, onPath } from "../../support/install/apt.ts";
+import { findOnPath, installWithApt } from "../../support/install/apt.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { runCommand } from "../../support/processes/command.ts";
 import { DENO } from "../../support/processes/executables.ts";
-import { node } from "../../support/processes/nodes.ts";
+import { nodeBinary } from "../../support/processes/nodes.ts";
 import { startUpstash } from "./worker.ts";
 
 const PAGE = "docs/runbook.md";
@@ -24,14 +24,14 @@ const FOLDER_WITH_UNDICI = join(root, "test/docs/wrangler");
 const RUNTIMES = [
   {
     name: "Node.js 26",
-    command: [node("26"), "--input-type=module", "--eval"],
+    command: [nodeBinary("26"), "--input-type=module", "--eval"],
     remedy: `${findSample(PAGE, "allowH2")} const backend = upstash.fromEnv(process.env);`,
   },
   { name: "Deno", command: [DENO, "eval", "--no-config"], remedy: findSample(PAGE, "createHttpClient") },
 ];
 
 async function createCertificate(): Promise<{ key: Buffer; cert: Buffer; file: string }> {
-  if (!onPath("openssl")) await installWithApt("openssl");
+  if (!findOnPath("openssl")) await installWithApt("openssl");
 
   const folder = mkdtempSync(join(tmpdir(), "holdfast-http2-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));

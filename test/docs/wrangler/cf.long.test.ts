@@ -4,7 +4,7 @@ import { DEV_VARIABLES } from "../../support/docs/dev-server.ts";
 import { read } from "../../support/docs/markdown.ts";
 import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import type { Running } from "../../support/processes/start.ts";
+import type { RunningProcess } from "../../support/processes/start.ts";
 import { freePort } from "../../support/servers/free-port.ts";
 import { createEmptyProject, type PackedProject } from "./packed-project.ts";
 
@@ -30,7 +30,10 @@ async function createCfProject(walkthrough: string): Promise<PackedProject> {
 }
 
 /** Runs the page's commands that start the Worker, and stops it once `use` has finished. */
-async function withWorker(project: PackedProject, use: (port: number, cf: Running) => Promise<void>): Promise<void> {
+async function withWorker(
+  project: PackedProject,
+  use: (port: number, cf: RunningProcess) => Promise<void>,
+): Promise<void> {
   // `cf dev` does not pass a port on to Vite.
   const port = await freePort();
   const original = project.read("vite.config.ts");

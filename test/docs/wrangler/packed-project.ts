@@ -7,7 +7,7 @@ import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { runCommand } from "../../support/processes/command.ts";
 import { NODE } from "../../support/processes/executables.ts";
-import { type Running, start } from "../../support/processes/start.ts";
+import { type RunningProcess, startProcess } from "../../support/processes/start.ts";
 import { OFFLINE, type Project } from "./project.ts";
 
 /** Besides Node.js, the project's commands can only find these programs, so they have no Redis and no Docker. */
@@ -17,7 +17,7 @@ export interface PackedProject extends Project {
   /** Runs an npm command that needs the registry. */
   install(command: string): Promise<void>;
   /** Starts a shell command that keeps running, as in a terminal of its own. */
-  start(command: string): Running;
+  start(command: string): RunningProcess;
   read(file: string): string;
   /** Puts holdfast's tarball in the project's folder. */
   pack(): Promise<void>;
@@ -52,7 +52,7 @@ export function createEmptyProject(): PackedProject {
     await runCommand("npm", ["pack", "--ignore-scripts", "--silent", "--pack-destination", folder], { cwd: root });
   }
 
-  const startCommand = (command: string): Running => start(folder, ["/bin/sh", "-ec", command], env);
+  const startCommand = (command: string): RunningProcess => startProcess(folder, ["/bin/sh", "-ec", command], env);
   return {
     install,
     pack,

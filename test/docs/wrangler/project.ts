@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
-import { start } from "../../support/processes/start.ts";
+import { startProcess } from "../../support/processes/start.ts";
 
 const PACKAGES = join(import.meta.dirname, "node_modules");
 
@@ -46,5 +46,5 @@ export function createProject(files: Record<string, string>): Project {
   for (const [file, text] of Object.entries(files)) save(file, text);
 
   const env = { ...OFFLINE, XDG_CONFIG_HOME: folder, PATH: `${modules}/.bin:${process.env.PATH}` };
-  return { save, run: (command) => start(folder, ["/bin/sh", "-ec", command], env).succeeds() };
+  return { save, run: (command) => startProcess(folder, ["/bin/sh", "-ec", command], env).succeeds() };
 }

@@ -9,7 +9,7 @@ import {
   terminateLeader,
 } from "../../support/leaders/election.ts";
 import { NODE } from "../../support/processes/executables.ts";
-import { start } from "../../support/processes/start.ts";
+import { startProcess } from "../../support/processes/start.ts";
 
 test("three processes never work at once through silent connections, a restart, SIGTERM and SIGKILL", async () => {
   // `socketTimeout` outlasts two stalls of the proxies. A renewal has about half the TTL for it and for two more.
@@ -24,7 +24,7 @@ test("three processes never work at once through silent connections, a restart, 
 });
 
 test("a leader without a timer or socket of its own keeps its process alive until it is stopped", async () => {
-  const child = start(import.meta.dirname, [NODE, "processes/idle.ts"]);
+  const child = startProcess(import.meta.dirname, [NODE, "processes/idle.ts"]);
 
   // Four renewals take longer than one TTL.
   await child.prints(/(renewed.*){4}/s);

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
-import type { nodes } from "../../support/processes/nodes.ts";
+import type { NODE_VERSIONS } from "../../support/processes/nodes.ts";
 import { project } from "./support/installed.ts";
 import { specifiers } from "./support/project.ts";
 import { run } from "./support/run.ts";
@@ -16,7 +16,7 @@ const jobs = Array.from({ length: 30 }, () => locks.request("x", { retry: () => 
 Promise.all(jobs).then(({ length }) => setImmediate(() => console.log(length)));`;
 
 /** Registers the tests that use the package from JavaScript in these versions of Node.js. */
-export function inNode(versions: typeof nodes): void {
+export function inNode(versions: typeof NODE_VERSIONS): void {
   test.for(versions)(
     "Node $version can import the package, require it and run the CLI",
     async ({ file, major, version }) => {

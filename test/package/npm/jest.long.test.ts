@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
-import { node } from "../../support/processes/nodes.ts";
+import { nodeBinary } from "../../support/processes/nodes.ts";
 import { installedPackage } from "./support/project.ts";
 import { run, setUpConsumerTests } from "./support/run.ts";
 
@@ -46,6 +46,8 @@ test("a default Jest project can use each client, with and without fair, and can
   await writeFile(join(folder, "lock.test.js"), TEST);
   await writeFile(join(folder, "mocked.test.js"), MOCKED);
   const env = { REDIS: inject("redisUrl"), PREFIX: `${inject("redisPrefix")}jest:` };
-  await run(folder, node("24"), ["node_modules/jest/bin/jest.js", "--rootDir", "."], env);
-  expect(await run(folder, node("24"), ["node_modules/jest/bin/jest.js", "--listTests"])).toMatch(/lock\.test\.js\n/);
+  await run(folder, nodeBinary("24"), ["node_modules/jest/bin/jest.js", "--rootDir", "."], env);
+  expect(await run(folder, nodeBinary("24"), ["node_modules/jest/bin/jest.js", "--listTests"])).toMatch(
+    /lock\.test\.js\n/,
+  );
 });

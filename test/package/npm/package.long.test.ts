@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
-import { node, nodes } from "../../support/processes/nodes.ts";
+import { NODE_VERSIONS, nodeBinary } from "../../support/processes/nodes.ts";
 import { bundledBy } from "./bundles.ts";
 import { inNode } from "./javascript.ts";
 import { compilers } from "./support/compilers.ts";
@@ -10,14 +10,14 @@ import { byOlderResolution, byTypeScript } from "./typescript.ts";
 
 setUpConsumerTests();
 
-inNode(nodes);
+inNode(NODE_VERSIONS);
 byTypeScript(compilers);
 byOlderResolution(compilers.filter(({ claimed }) => claimed.startsWith("5.")));
 bundledBy(["esbuild", "rollup", "webpack"]);
 
 test.for(["24", "26"])("the TypeScript consumer runs with type stripping in Node %s", async (major) => {
   const code = `import(${JSON.stringify(join(project.folder, "program.mts"))}).then(({ main }) => main()).then(console.log)`;
-  expect(await run(project.folder, node(major), ["-e", code])).toBe("done\n");
+  expect(await run(project.folder, nodeBinary(major), ["-e", code])).toBe("done\n");
 });
 
 test("npx runs the CLI offline", async () => {

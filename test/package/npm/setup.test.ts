@@ -2,7 +2,7 @@
 import { cp, mkdir, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { node } from "../../support/processes/nodes.ts";
+import { nodeBinary } from "../../support/processes/nodes.ts";
 import { root } from "./support/project.ts";
 import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
 
@@ -48,7 +48,8 @@ async function checkoutWith(changes: Files): Promise<string> {
 }
 
 /** With `ignore-scripts`, an installation fails before it needs a registry. */
-const setUp = (folder: string) => run(folder, node("20"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
+const setUp = (folder: string) =>
+  run(folder, nodeBinary("20"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
 
 test("keeps an installation that matches the lock file", async () => {
   expect(await setUp(await checkoutWith({}))).toContain("up to date");

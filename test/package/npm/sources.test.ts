@@ -1,7 +1,7 @@
 import { cp, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
-import { node } from "../../support/processes/nodes.ts";
+import { nodeBinary } from "../../support/processes/nodes.ts";
 import { followReadme, INSTALL_TIMEOUT, NPM_12 } from "./install.ts";
 import { root } from "./support/project.ts";
 import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
@@ -18,16 +18,16 @@ test("an install from source fails with instructions if the build fails", async 
   await cp(join(root, "package.json"), join(folder, "package.json"));
   await mkdir(join(folder, "node_modules/tsup/dist"), { recursive: true });
   await writeFile(join(folder, "node_modules/tsup/dist/cli-default.js"), "process.exit(1)");
-  const prepared = run(folder, node("20"), ["scripts/prepare.mjs"]);
+  const prepared = run(folder, nodeBinary("20"), ["scripts/prepare.mjs"]);
   await expect(prepared).rejects.toThrow(/built first.*npm ci && npm run build.*npm pack/s);
   // `npm ci` in the repository itself builds nothing.
   const own = { npm_command: "ci", npm_config_local_prefix: folder };
-  expect(await run(folder, node("20"), ["scripts/prepare.mjs"], own)).toBe("");
+  expect(await run(folder, nodeBinary("20"), ["scripts/prepare.mjs"], own)).toBe("");
 });
 
 test("the setup says to upgrade the one npm that would leave out native packages", async () => {
   const env = { npm_config_user_agent: "npm/9.6.4 node/v20.0.0 linux x64 workspaces/false" };
-  await expect(run(root, node("20"), ["scripts/setup.mjs"], env)).rejects.toThrow("npm install --global npm@10");
+  await expect(run(root, nodeBinary("20"), ["scripts/setup.mjs"], env)).rejects.toThrow("npm install --global npm@10");
 });
 
 test("the setup does not override a user's ignore-scripts, but says which flag does", async () => {
@@ -35,7 +35,7 @@ test("the setup does not override a user's ignore-scripts, but says which flag d
   const files = ["package-lock.json", "package.json", "scripts"];
   for (const name of files) await cp(join(root, name), join(folder, name), { recursive: true });
 
-  const setup = run(folder, node("24"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
+  const setup = run(folder, nodeBinary("24"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
   await expect(setup).rejects.toThrow("Add `--ignore-scripts=false`");
   expect((await readdir(folder)).sort()).toEqual(files);
 });
@@ -47,7 +47,7 @@ test("npm run build only installs if the build's packages are missing", async ()
   const { prebuild } = JSON.parse(await readFile(join(root, "package.json"), "utf8")).scripts;
   // With this setting, an installation stops before it needs a registry.
   const prepareBuild = () =>
-    run(folder, node("24"), prebuild.split(" ").slice(1), { npm_config_ignore_scripts: "true" });
+    run(folder, nodeBinary("24"), prebuild.split(" ").slice(1), { npm_config_ignore_scripts: "true" });
 
   await expect(prepareBuild()).rejects.toThrow("npm must run install scripts");
 
@@ -62,6 +62,8 @@ test("with ignore-scripts, the setup still installs a folder whose packages have
   await writeFile(join(folder, "local/package.json"), '{ "version": "1.0.0" }');
   await run(folder, "npm", ["install", "--package-lock-only", "--offline"]);
 
-  await run(root, node("24"), ["scripts/setup.mjs", relative(root, folder)], { npm_config_ignore_scripts: "true" });
+  await run(root, nodeBinary("24"), ["scripts/setup.mjs", relative(root, folder)], {
+    npm_config_ignore_scripts: "true",
+  });
   expect(await readdir(join(folder, "node_modules"))).toContain("local");
 });

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { node } from "../../support/processes/nodes.ts";
+import { nodeBinary } from "../../support/processes/nodes.ts";
 import { compile, type compilers, provideTypes, type Unit } from "./support/compilers.ts";
 import { project } from "./support/installed.ts";
 import { run } from "./support/run.ts";
@@ -51,7 +51,7 @@ export function byTypeScript(versions: typeof compilers): void {
       const main = "({ main }) => main().then(console.log)";
       for (const file of ["program.mjs", "program.cjs"]) {
         const code = `import(${JSON.stringify(join(out, file))}).then(${main})`;
-        expect(await run(project.folder, node("20"), ["-e", code]), file).toBe("done\n");
+        expect(await run(project.folder, nodeBinary("20"), ["-e", code]), file).toBe("done\n");
       }
     },
   );
@@ -67,6 +67,6 @@ export function byOlderResolution(versions: typeof compilers): void {
   test.for(versions)("TypeScript $version resolves every subpath without `exports`", async ({ claimed, tsc }) => {
     const [out = ""] = await compile(project, tsc, `older-${claimed}`, units);
     const code = `require(${JSON.stringify(join(out, "program.js"))}).main().then(console.log)`;
-    expect(await run(project.folder, node("20"), ["-e", code])).toBe("done\n");
+    expect(await run(project.folder, nodeBinary("20"), ["-e", code])).toBe("done\n");
   });
 }

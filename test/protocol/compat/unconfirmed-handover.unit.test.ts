@@ -1,9 +1,9 @@
 // The build ab04b0e starts work as soon as it is notified, and only confirms the handover with its first renewal.
 import { expect, test } from "vitest";
-import { handedOver } from "../../support/virtual/unconfirmed-handover.ts";
+import { createUnconfirmedHandover } from "../../support/virtual/unconfirmed-handover.ts";
 
 test.each(["verify", "extend"] as const)("a lock that was handed to a waiter is confirmed by %s", async (method) => {
-  const { all, lease } = await handedOver();
+  const { all, lease } = await createUnconfirmedHandover();
 
   await lease[method]();
 

@@ -7,7 +7,7 @@ import { runInNewContext } from "node:vm";
 import { createLocks, isLockError, type Locks } from "../../../src/index.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { seededRandom } from "../../support/random/random.ts";
-import { CLIENTS, REST } from "../../support/redis/clients.ts";
+import { CLIENTS, REST_CLIENTS } from "../../support/redis/clients.ts";
 import { type RespClient, respClient } from "../../support/redis/resp.ts";
 import { tcpClient } from "../../support/redis/tcp-clients.ts";
 import { startRedis } from "../../support/servers/redis.ts";
@@ -71,7 +71,7 @@ async function soak(seconds: number): Promise<boolean> {
   const clients = [
     await CLIENTS["ioredis 6"](proxies[0].url),
     await tcpClient("node-redis", proxies[1].url),
-    { transport: await REST.REST(rest), close() {} },
+    { transport: await REST_CLIENTS.REST(rest), close() {} },
   ];
   const options = { ttl: "5s", wait: "15s", commandTimeout: "1s" } as const;
   const all = clients.map(({ transport }) => createLocks(transport, options));

@@ -7,7 +7,7 @@ import { storageFolder } from "../servers/storage-folder.ts";
 import { until } from "../until.ts";
 import { bundleWorker } from "./bundle.ts";
 import type { LockRequest, Reply, Steps } from "./entries/clients.ts";
-import { DIRECT_SOCKET, QUIET, startWorkerd, workerOf } from "./workerd.ts";
+import { DIRECT_SOCKET, QUIET, startWorkerd, workerOptionsFor } from "./workerd.ts";
 
 /** One lock on one Worker. */
 export interface WorkerLock {
@@ -73,7 +73,7 @@ export function useClientWorkers(
     storage = storageFolder();
     const workers = versions.map(async (name) => ({
       name,
-      ...workerOf(await bundle(name)),
+      ...workerOptionsFor(await bundle(name)),
       compatibilityFlags: ["enable_request_signal"],
       durableObjects: {
         LOCKS: objectsOf(name),

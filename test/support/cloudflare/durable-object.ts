@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import type { Miniflare } from "miniflare";
 import { bundleWorker } from "./bundle.ts";
-import { QUIET, startWorkerd, workerOf } from "./workerd.ts";
+import { QUIET, startWorkerd, workerOptionsFor } from "./workerd.ts";
 
 /** A Worker that runs the orders that a test sends to it, with locks on its own objects. */
 export const LOCKS_WORKER: URL = new URL("entries/locks.ts", import.meta.url);
@@ -29,7 +29,7 @@ export async function startWorker(entry: URL, { storage, durableObject }: Option
   });
   const miniflare = startWorkerd({
     name: "worker",
-    ...workerOf(contents),
+    ...workerOptionsFor(contents),
     durableObjects: { LOCKS: durableObject ?? { className: "LocksObject", useSQLite: true } },
     resourcePersistencePath: storage,
     // Where `wrangler dev` looks for other Workers.

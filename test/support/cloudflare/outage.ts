@@ -1,12 +1,12 @@
 import { bundleWorker } from "./bundle.ts";
 import type { ScheduledRun } from "./entries/outage.ts";
-import { QUIET, startWorkerd, workerOf } from "./workerd.ts";
+import { QUIET, startWorkerd, workerOptionsFor } from "./workerd.ts";
 
 /** Starts a scheduled run on three instances in workerd that lose their first responses. Returns the sorted outcomes. */
 export async function runWithLostResponses(run: ScheduledRun): Promise<string[]> {
   const contents = await bundleWorker({ entryPoints: [`${import.meta.dirname}/entries/outage.ts`] });
   const miniflare = startWorkerd({
-    ...workerOf(contents),
+    ...workerOptionsFor(contents),
     d1Databases: ["DB"],
     durableObjects: { LOCKS: { className: "LocksObject", useSQLite: true } },
     ...QUIET,

@@ -8,7 +8,7 @@ import {
 } from "miniflare";
 
 /** The compatibility date in the manual and the examples. */
-export const MANUAL_DATE = "2026-07-01";
+export const DOCUMENTED_DATE = "2026-07-01";
 
 /** The latest compatibility date that the installed workerd supports. */
 export const LATEST_DATE = "2026-12-08";
@@ -30,7 +30,7 @@ interface SingleModuleWorker {
 }
 
 /** The options for a Worker that consists of this module. */
-export function workerOf(contents: string, compatibilityDate: string = MANUAL_DATE): SingleModuleWorker {
+export function workerOptionsFor(contents: string, compatibilityDate: string = DOCUMENTED_DATE): SingleModuleWorker {
   return { modules: [{ type: "ESModule", path: "index.mjs", contents }], compatibilityDate };
 }
 

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { parseEnv } from "node:util";
 import { NODE } from "../processes/executables.ts";
-import { start } from "../processes/start.ts";
+import { startProcess } from "../processes/start.ts";
 import { root } from "./markdown.ts";
 import { findSample } from "./samples.ts";
 
@@ -33,7 +33,7 @@ export function variablesIn(lines: string): Record<string, string> {
 
 /** Runs the server until the test ends. */
 export async function startDevServer(command = "npx holdfast dev"): Promise<DevServer> {
-  const [lines, url = ""] = await start(root, [...builtCli(command), "--port", "0"]).prints(DEV_VARIABLES);
+  const [lines, url = ""] = await startProcess(root, [...builtCli(command), "--port", "0"]).prints(DEV_VARIABLES);
   return { url, lines, variables: variablesIn(lines) };
 }
 

@@ -10,7 +10,7 @@ import { memory } from "../../../adapters/memory.ts";
 export type Send = (args: string[]) => Promise<unknown>;
 
 /** A fake Redis server that supports the protocol's commands plus GET and SET, with Redis's error messages. */
-export function server(): Send {
+export function createFakeRedis(): Send {
   const transport = memory();
   const values = new Map<string, string>();
   return async ([command = "", ...args]) => {
@@ -33,7 +33,7 @@ export const REDIS_URL = "redis://redis.invalid";
 export const servers: Map<string, Send> = new Map();
 
 function connected(url = "redis://127.0.0.1:6379"): Send {
-  const known = servers.get(url) ?? server();
+  const known = servers.get(url) ?? createFakeRedis();
   servers.set(url, known);
   return known;
 }
@@ -85,7 +85,7 @@ export function waitUntil(promise: Promise<unknown>): void {
 }
 
 /** A fake Durable Object binding. One object serves all locks, and callers poll. */
-export function objects(): LocksNamespace {
+export function createFakeNamespace(): LocksNamespace {
   const data = new MemoryData(Date.now);
   async function fetch(url: string, { body = "" } = {}): Promise<{ status: number; json(): Promise<unknown> }> {
     const run = PORT_BY_OPERATION.get(new URL(url).pathname.slice(1));

@@ -6,7 +6,7 @@ const FOLDER = join(import.meta.dirname, "../../backends/oldest");
 const require = createRequire(join(FOLDER, "package.json"));
 
 /** Loads a package of that folder. Its types are not imported, because the type checker also runs without it. */
-export function oldest(name: string): ReturnType<NodeJS.Require> {
+export function requireOldest(name: string): ReturnType<NodeJS.Require> {
   // Otherwise Node.js would fall back to the newest release, which is installed in the root.
   if (!require.resolve(name).startsWith(FOLDER))
     throw new Error(`The oldest ${name} is not installed. Run: node scripts/setup.mjs test/backends/oldest`);

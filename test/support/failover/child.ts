@@ -1,4 +1,4 @@
 import { LOCKERS } from "./lockers.ts";
-import { work } from "./worker.ts";
+import { runWorker } from "./worker.ts";
 
-await work(LOCKERS);
+await runWorker(LOCKERS);

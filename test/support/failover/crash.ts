@@ -19,7 +19,7 @@ export interface Timing {
   ttl: number;
 }
 
-export interface Damage {
+export interface CrashOutcome {
   /** How often a lock was granted while its holder still believed that it held it. */
   overlaps: number;
   holders: number;
@@ -55,7 +55,7 @@ class Entrant {
     for (const name of RECENT) this.#hold(this.#first, name).catch(() => {});
   }
 
-  async afterCrash(ttl: number): Promise<Damage> {
+  async afterCrash(ttl: number): Promise<CrashOutcome> {
     const crashed = performance.now();
     let outage: number | undefined;
     for (const name of [...OLD, ...RECENT]) this.#hold(this.#second, name).catch(() => {});
@@ -74,7 +74,7 @@ class Entrant {
 }
 
 /** All contenders see the same crash. Resolves to the damage for each, in the same order. */
-export async function measureCrash(contenders: Contender[], { detection, ttl }: Timing): Promise<Damage[]> {
+export async function measureCrash(contenders: Contender[], { detection, ttl }: Timing): Promise<CrashOutcome[]> {
   const deployment = await startDeployment(1);
   const closers: (() => Promise<unknown>)[] = [];
 

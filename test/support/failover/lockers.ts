@@ -8,12 +8,12 @@ import { type Locker, TTL } from "./worker.ts";
 
 export type Client = `${"ioredis" | "node-redis"} ${5 | 6}`;
 
-export interface Connected {
+export interface SentinelConnection {
   transport: Transport;
   close(): unknown;
 }
 
-type Connect = (sentinelPort: number, replicas: number | "all") => Promise<Connected>;
+type Connect = (sentinelPort: number, replicas: number | "all") => Promise<SentinelConnection>;
 
 export async function connectIoredis(port: number, module = "ioredis"): Promise<Redis> {
   const { Redis: Client }: { Redis: typeof Redis } = await import(module);
@@ -44,8 +44,8 @@ export const CLIENTS: Record<Client, Connect> = {
   "node-redis 6": overNodeRedis("redis"),
 };
 
-export const withoutOption = (client: Client): string => `holdfast, ${client}`;
-export const withOption = (client: Client): string => `holdfast with replicas, ${client}`;
+export const labelWithoutReplicas = (client: Client): string => `holdfast, ${client}`;
+export const labelWithReplicas = (client: Client): string => `holdfast with replicas, ${client}`;
 
 function locker(connect: Connect, replicas?: number): Locker {
   return async (setup) => {
@@ -60,7 +60,7 @@ function locker(connect: Connect, replicas?: number): Locker {
 
 export const LOCKERS: Record<string, Locker> = Object.fromEntries(
   Object.entries(CLIENTS).flatMap(([client, connect]) => [
-    [withoutOption(client as Client), locker(connect, 0)],
-    [withOption(client as Client), locker(connect)],
+    [labelWithoutReplicas(client as Client), locker(connect, 0)],
+    [labelWithReplicas(client as Client), locker(connect)],
   ]),
 );

@@ -21,7 +21,7 @@ export interface Call {
 /** Connects a lock library through Sentinel. Resolves to a function that acquires a lock and returns its release. */
 export type Locker = (setup: Setup) => Promise<(name: string) => Promise<() => Promise<unknown>>>;
 
-export async function work(lockers: Record<string, Locker>): Promise<void> {
+export async function runWorker(lockers: Record<string, Locker>): Promise<void> {
   const setup: Setup = JSON.parse(process.argv[2] as string);
   const pending = new Map<string, (value: number) => void>();
   process.on("message", ({ lock, value }: Required<Call>) => pending.get(lock)?.(value));

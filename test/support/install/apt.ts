@@ -9,7 +9,7 @@ import { runCommand } from "../processes/command.ts";
  */
 const DPKG_PATH = `${join(import.meta.dirname, "no-services")}:/usr/sbin:/usr/bin:/sbin:/bin`;
 
-export function onPath(program: string): string | undefined {
+export function findOnPath(program: string): string | undefined {
   for (const folder of (process.env.PATH ?? "").split(delimiter)) {
     const path = join(folder, program);
     try {
@@ -22,7 +22,7 @@ export function onPath(program: string): string | undefined {
 
 /** Why packages cannot be installed here, or undefined if they can. */
 export function aptObstacle(): string | undefined {
-  if (!onPath("apt-get")) return "apt-get is not available";
+  if (!findOnPath("apt-get")) return "apt-get is not available";
   return process.getuid?.() === 0 ? undefined : "apt-get needs root";
 }
 

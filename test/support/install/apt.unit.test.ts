@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { runCommand, tryCommand } from "../processes/command.ts";
-import { start } from "../processes/start.ts";
-import { installWithApt, onPath } from "./apt.ts";
+import { startProcess } from "../processes/start.ts";
+import { findOnPath, installWithApt } from "./apt.ts";
 import { unpackRedis } from "./unpack-redis.ts";
 
 /** Puts two packages next to its configuration file. Each is a script that unpacks itself. */
@@ -40,7 +40,7 @@ beforeEach(() => {
   vi.stubEnv("PATH", `${process.env.PATH}:/usr/bin:/bin`);
 
   // The tests' PATH has only these programs, so the machine's apt-get and Redis are out of reach.
-  for (const name of ["cat", "cp", "mkdir", "sh", "sleep"]) fakeProgram(name, `exec "${onPath(name)}" "$@"`);
+  for (const name of ["cat", "cp", "mkdir", "sh", "sleep"]) fakeProgram(name, `exec "${findOnPath(name)}" "$@"`);
   fakeProgram("apt-get", DOWNLOAD);
   fakeProgram("dpkg-deb", 'cd "$3" && . "$2"');
   fakeProgram("flock", 'shift; exec "$@"');
@@ -56,7 +56,7 @@ afterEach(() => {
 });
 
 test("a machine without Redis gets one in the user's cache, which finds its libraries", async () => {
-  const printed = await start(home, [process.execPath, ...FIND_REDIS]).succeeds();
+  const printed = await startProcess(home, [process.execPath, ...FIND_REDIS]).succeeds();
 
   expect(printed).toContain(join(folder, "redis-server"));
   expect(await outputOf(join(folder, "redis-server"))).toBe("Redis");
@@ -87,7 +87,7 @@ test("concurrent runs share one copy, and leave no other files", async () => {
 
 test("a run that is killed while it unpacks leaves no partial copy in use", async () => {
   fakeProgram("dpkg-deb", 'cd "$3" && . "$2"; kill -KILL $PPID');
-  const { signal } = await start(home, [process.execPath, ...FIND_REDIS]).ended;
+  const { signal } = await startProcess(home, [process.execPath, ...FIND_REDIS]).ended;
 
   expect(signal).toBe("SIGKILL");
   expect(existsSync(folder)).toBe(false);
@@ -124,6 +124,6 @@ test.each(["invoke-rc.d", "deb-systemd-invoke"])("a package that is installed ge
 
   const [, dpkgPath = ""] = /^DPkg::Path=(.*)/m.exec(readFileSync(join(home, "arguments"), "utf8")) ?? [];
   vi.stubEnv("PATH", dpkgPath);
-  expect(onPath(program)).toBe(join(import.meta.dirname, "no-services", program));
+  expect(findOnPath(program)).toBe(join(import.meta.dirname, "no-services", program));
   expect(await tryCommand(program, [])).toMatchObject({ code: 0 });
 });

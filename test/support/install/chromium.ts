@@ -1,5 +1,5 @@
 import { runCommand } from "../processes/command.ts";
-import { installWithApt, onPath } from "./apt.ts";
+import { findOnPath, installWithApt } from "./apt.ts";
 
 const programs = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
 const ON_MACOS = "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome";
@@ -29,7 +29,7 @@ export async function installedChromium(): Promise<string | undefined> {
     if (await answers(chosen)) return chosen;
     throw new Error(`CHROMIUM_PATH is ${chosen}, which does not answer to --version.`);
   }
-  for (const path of [...programs.map(onPath), ON_MACOS]) {
+  for (const path of [...programs.map(findOnPath), ON_MACOS]) {
     // Ubuntu's chromium-browser may be a stub that only says to install the snap.
     if (path && (await answers(path))) return path;
   }

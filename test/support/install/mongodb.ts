@@ -1,6 +1,6 @@
 // Finds or installs the MongoDB server. This runs before the test folders' packages are installed.
 import { runCommand } from "../processes/command.ts";
-import { onPath } from "./apt.ts";
+import { findOnPath } from "./apt.ts";
 import { installedWithConda, installWithConda } from "./conda.ts";
 
 export const MONGOD_ADVICE: string =
@@ -8,11 +8,11 @@ export const MONGOD_ADVICE: string =
   "or Docker, with which the tests download it.";
 
 export function installedMongod(): string | undefined {
-  return onPath("mongod") ?? installedWithConda("mongodb", "mongod");
+  return findOnPath("mongod") ?? installedWithConda("mongodb", "mongod");
 }
 
 export async function canGetMongod(): Promise<boolean> {
-  if (installedMongod() ?? onPath("micromamba")) return true;
+  if (installedMongod() ?? findOnPath("micromamba")) return true;
   return runCommand("docker", ["info"]).then(
     () => true,
     () => false,

@@ -1,6 +1,6 @@
 // Finds or installs the MariaDB and MySQL servers. This runs before the test folders' packages are installed.
 import { existsSync } from "node:fs";
-import { installWithApt, onPath } from "./apt.ts";
+import { findOnPath, installWithApt } from "./apt.ts";
 import { getWithConda } from "./conda.ts";
 
 /** Debian installs the server outside the PATH of ordinary users. */
@@ -10,7 +10,7 @@ const DEBIAN_MARIADBD = "/usr/sbin/mariadbd";
 export const MARIADB_PACKAGES: string[] = ["mariadb-server-core", "mariadb-client-core"];
 
 export function installedMariadbd(): string | undefined {
-  return onPath("mariadbd") ?? (existsSync(DEBIAN_MARIADBD) ? DEBIAN_MARIADBD : undefined);
+  return findOnPath("mariadbd") ?? (existsSync(DEBIAN_MARIADBD) ? DEBIAN_MARIADBD : undefined);
 }
 
 /** The path of MariaDB's server, from PATH or apt. */

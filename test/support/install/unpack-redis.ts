@@ -4,7 +4,7 @@ import { chmod, mkdir, mkdtemp, readdir, rename, rm, writeFile } from "node:fs/p
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { runCommand, tryCommand } from "../processes/command.ts";
-import { onPath } from "./apt.ts";
+import { findOnPath } from "./apt.ts";
 import { CACHE } from "./cache.ts";
 
 const DOWNLOAD_TIMEOUT_MS = 90_000;
@@ -41,7 +41,7 @@ export async function unpackRedis(
   timeoutMs: number = DOWNLOAD_TIMEOUT_MS,
 ): Promise<string> {
   if (await hasWorkingRedis(folder)) return launcherIn(folder);
-  if (!onPath("apt-get")) throw new Error("apt-get is not available");
+  if (!findOnPath("apt-get")) throw new Error("apt-get is not available");
 
   console.error(
     `Downloading Redis with apt-get (at most ${timeoutMs / 1000} s), to unpack it into ${folder}. Nothing is installed.`,

@@ -15,7 +15,7 @@ for (const [name, script] of Object.entries(SCRIPTS) as [ScriptName, string][]) 
   names.set(createHash("sha1").update(script).digest("hex"), name);
 }
 
-export const TEXTS: readonly string[] = Object.values(SCRIPTS);
+export const SCRIPT_SOURCES: readonly string[] = Object.values(SCRIPTS);
 export const portFor = (name: ScriptName): Port => PORTS[name];
 /** Looks up a script by its source or its SHA-1 hash. */
 export const nameOf = (script: string): ScriptName | undefined => names.get(script);

@@ -38,13 +38,13 @@ export interface TcpProxy {
 }
 
 /** Called with all bytes, after the proxy has forwarded them or held them back. */
-export type Watch = (bytes: Buffer, direction: Exclude<Direction, "both">) => void;
+export type TrafficListener = (bytes: Buffer, direction: Exclude<Direction, "both">) => void;
 
 /** Starts a fault-injecting proxy on 127.0.0.1 that forwards to a Redis port. */
 export async function startTcpProxy(
   targetPort: number,
   targetHost = "127.0.0.1",
-  watch: Watch = () => {},
+  watch: TrafficListener = () => {},
 ): Promise<TcpProxy> {
   const sockets = new Set<Socket>();
   const flows = new Set<() => void>();

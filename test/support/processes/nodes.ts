@@ -8,22 +8,22 @@ const packages: Record<string, string> = {
   26: "test/package/runtimes/node_modules/node26",
 };
 
-function at(path: string): URL {
+function repositoryUrl(path: string): URL {
   return new URL(`../../../${path}`, import.meta.url);
 }
 
 /** Each supported major version of Node.js, with its installed version. */
-export const nodes: readonly { major: string; version: string; file: string }[] = Object.entries(packages).map(
+export const NODE_VERSIONS: readonly { major: string; version: string; file: string }[] = Object.entries(packages).map(
   ([major, path]) => ({
     major,
-    version: JSON.parse(readFileSync(at(`${path}/package.json`), "utf8")).version,
-    file: fileURLToPath(at(`${path}/bin/node`)),
+    version: JSON.parse(readFileSync(repositoryUrl(`${path}/package.json`), "utf8")).version,
+    file: fileURLToPath(repositoryUrl(`${path}/bin/node`)),
   }),
 );
 
 /** Returns the path of the Node.js binary for a major version. */
-export function node(major: string): string {
-  const found = nodes.find((each) => each.major === major);
+export function nodeBinary(major: string): string {
+  const found = NODE_VERSIONS.find((each) => each.major === major);
   if (!found) throw new Error(`there is no Node ${major} here`);
   return found.file;
 }

@@ -5,20 +5,20 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { onTestFinished } from "vitest";
 import { isGroupRunning } from "./group.ts";
 
-export interface End {
+export interface ProcessExit {
   code: number | null;
   signal: NodeJS.Signals | null;
   printed: string;
 }
 
-export interface Running {
+export interface RunningProcess {
   pid: number;
   /** Everything printed so far. */
   printed(): string;
   /** Waits until the output matches. Rejects if the process exits first. */
   prints(pattern: RegExp): Promise<RegExpExecArray>;
   kill(signal: NodeJS.Signals): void;
-  ended: Promise<End>;
+  ended: Promise<ProcessExit>;
   /** Waits until the process exits, and returns its output. Rejects unless the exit code is 0. */
   succeeds(): Promise<string>;
 }
@@ -42,7 +42,7 @@ async function leftBehind(group: number): Promise<boolean> {
 }
 
 /** Starts a command in its own process group, so that leaked child processes can be detected. */
-export function start(folder: string, command: string[], env: Record<string, string> = {}): Running {
+export function startProcess(folder: string, command: string[], env: Record<string, string> = {}): RunningProcess {
   const [file = "", ...args] = command;
   const { PATH, HOME, TMPDIR, NODE_COMPILE_CACHE } = process.env;
   const child = spawn(file, args, {
@@ -62,7 +62,7 @@ export function start(folder: string, command: string[], env: Record<string, str
   child.stdout.setEncoding("utf8").on("data", collect);
   child.stderr.setEncoding("utf8").on("data", collect);
 
-  const ended = once(child, "close").then(async ([code, signal]): Promise<End> => {
+  const ended = once(child, "close").then(async ([code, signal]): Promise<ProcessExit> => {
     const left = await leftBehind(group);
     killGroup(group);
     if (left) throw new Error(`${command.join(" ")} left a process behind`);
@@ -102,13 +102,13 @@ export function start(folder: string, command: string[], env: Record<string, str
   };
 }
 
-export interface Service extends Running {
+export interface Service extends RunningProcess {
   url: string;
 }
 
 /** Starts a server on a free port, and waits until it has printed the port. */
-export async function serve(folder: string, command: string[], env: Record<string, string>): Promise<Service> {
-  const running = start(folder, command, { ...env, PORT: "0" });
+export async function startService(folder: string, command: string[], env: Record<string, string>): Promise<Service> {
+  const running = startProcess(folder, command, { ...env, PORT: "0" });
   const [, port] = await running.prints(/(?:port: |localhost:|0\.0\.0\.0:|127\.0\.0\.1:)(\d+)/);
   return { ...running, url: `http://127.0.0.1:${port}` };
 }

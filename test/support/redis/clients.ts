@@ -6,24 +6,24 @@ import type { Transport } from "../../../src/index.ts";
 import { bunTransport } from "./bun.ts";
 
 /** A transport with a dedicated client, and a way to close that client. */
-export interface Connected {
+export interface ConnectedTransport {
   transport: Transport;
   /** Creates another transport on the same client. */
   again?(): Transport;
   close(): unknown;
 }
 
-export interface Root {
+export interface ClusterSeed {
   host: string;
   port: number;
 }
 
-export type Connect = (url: string, name?: string) => Promise<Connected>;
-export type ConnectCluster = (roots: Root[]) => Promise<Connected>;
-export type Speak = (server: { url: string; token: string }) => Promise<Transport>;
+export type Connect = (url: string, name?: string) => Promise<ConnectedTransport>;
+export type ConnectCluster = (roots: ClusterSeed[]) => Promise<ConnectedTransport>;
+export type ConnectRest = (server: { url: string; token: string }) => Promise<Transport>;
 
 const quiet = () => {};
-const rootNodes = (roots: Root[]) => ({
+const rootNodes = (roots: ClusterSeed[]) => ({
   rootNodes: roots.map(({ host, port }) => ({ url: `redis://${host}:${port}` })),
 });
 
@@ -43,14 +43,16 @@ interface Connectable {
   disconnect?(): unknown;
 }
 
-async function overNodeRedis(client: Parameters<typeof nodeRedis>[0] & Connectable): Promise<Connected> {
+async function overNodeRedis(client: Parameters<typeof nodeRedis>[0] & Connectable): Promise<ConnectedTransport> {
   client.on("error", quiet);
   await client.connect();
   const again = () => nodeRedis(client);
   return { transport: again(), again, close: () => (client.destroy ? client.destroy() : client.disconnect?.()) };
 }
 
-function overIoredis(client: Parameters<typeof ioredis>[0] & { on: Connectable["on"]; disconnect(): void }): Connected {
+function overIoredis(
+  client: Parameters<typeof ioredis>[0] & { on: Connectable["on"]; disconnect(): void },
+): ConnectedTransport {
   client.on("error", quiet);
   const again = () => ioredis(client);
   return { transport: again(), again, close: () => client.disconnect() };
@@ -63,7 +65,7 @@ const POOL = { minimum: 1, maximum: 4, acquireTimeout: 30_000 };
  * Every client that supports pub/sub, in each major version that the adapters support. `name` is the connection name.
  * The clients are imported lazily, because importing all of them takes longer than many tests do.
  */
-export const LISTENERS: Record<string, Connect> & { "ioredis 6": Connect } = {
+export const PUBSUB_CLIENTS: Record<string, Connect> & { "ioredis 6": Connect } = {
   "ioredis 5": async (url, name) => overIoredis(new (await import("ioredis5")).Redis(url, { connectionName: name })),
   "ioredis 6": async (url, name) => overIoredis(new (await import("ioredis")).Redis(url, { connectionName: name })),
   "node-redis 4": async (url, name) => overNodeRedis((await import("redis4")).createClient({ url, name })),
@@ -76,8 +78,8 @@ export const LISTENERS: Record<string, Connect> & { "ioredis 6": Connect } = {
 };
 
 /** Every client that connects to a standalone Redis over TCP. */
-export const CLIENTS: typeof LISTENERS = {
-  ...LISTENERS,
+export const CLIENTS: typeof PUBSUB_CLIENTS = {
+  ...PUBSUB_CLIENTS,
   "Valkey GLIDE": async (url) => {
     const { hostname: host, port } = new URL(url);
     const { GlideClient } = await glide();
@@ -89,7 +91,7 @@ export const CLIENTS: typeof LISTENERS = {
 };
 
 /** Every Cluster client. Valkey GLIDE is set up without pub/sub. */
-export const CLUSTERS: Record<string, ConnectCluster> & { "ioredis 6": ConnectCluster } = {
+export const CLUSTER_CLIENTS: Record<string, ConnectCluster> & { "ioredis 6": ConnectCluster } = {
   "ioredis 5": async (roots) => overIoredis(new (await import("ioredis5")).Cluster(roots)),
   "ioredis 6": async (roots) => overIoredis(new (await import("ioredis")).Cluster(roots)),
   "ioredis 6 with auto-pipelining": async (roots) =>
@@ -100,7 +102,7 @@ export const CLUSTERS: Record<string, ConnectCluster> & { "ioredis 6": ConnectCl
   "Valkey GLIDE": async (addresses) => {
     const { GlideClusterClient } = await glide();
     const client = await GlideClusterClient.createClient({ addresses, requestTimeout: 20_000 });
-    const to = (address: Root) => (args: string[]) =>
+    const to = (address: ClusterSeed) => (args: string[]) =>
       client.customCommand(args, { route: { type: "routeByAddress", ...address } });
     return {
       transport: command((args) => client.customCommand(args), { nodes: () => addresses.map(to) }),
@@ -113,7 +115,7 @@ export const CLUSTERS: Record<string, ConnectCluster> & { "ioredis 6": ConnectCl
  * Every REST client: the built-in one, and `@upstash/redis` with and without our adapter. The timeout allows for a busy
  * machine, because a bare transport does not retry requests the way a lock does.
  */
-export const REST: Record<string, Speak> & { REST: Speak } = {
+export const REST_CLIENTS: Record<string, ConnectRest> & { REST: ConnectRest } = {
   REST: async ({ url, token }) => upstash({ url, token, timeout: 20_000 }),
   "@upstash/redis": async (server) => upstash(new (await import("@upstash/redis")).Redis(server)),
   "@upstash/redis without the adapter": async (server) => new (await import("@upstash/redis")).Redis(server),

@@ -3,24 +3,24 @@ import { until } from "../until.ts";
 import { keysLike, type RespClient, replyText } from "./resp.ts";
 
 /** The lock of one test: its name, its Redis key, and a predicate for the commands that use it. */
-export interface Subject {
+export interface TestLock {
   name: string;
   key: string;
   about(command: string[]): boolean;
 }
 
 export interface LockInspector {
-  fresh(): Subject;
+  fresh(): TestLock;
   /** The value of the lock's key, `null` when it is free. */
-  holder(subject: Subject): Promise<string | null>;
+  holder(subject: TestLock): Promise<string | null>;
   /** Asserts that within `ms`, all that remains of this lock in Redis is a record with a TTL. */
-  expectNothingLeft(subject: Subject, ms?: number): Promise<void>;
+  expectNothingLeft(subject: TestLock, ms?: number): Promise<void>;
 }
 
 let count = 0;
 
 export function lockInspector(redis: RespClient, prefix: string): LockInspector {
-  async function leftovers({ name }: Subject): Promise<string[]> {
+  async function leftovers({ name }: TestLock): Promise<string[]> {
     const left: string[] = [];
     for (const key of await keysLike(redis, `*${name}*`)) {
       const pttl = (await redis.send("PTTL", key)) as number;

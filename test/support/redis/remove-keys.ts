@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { keysLike, respClient } from "./resp.ts";
 
 /** A new prefix for the keys of a test run. */
-export const runPrefix = (): string => `holdfast-test-${randomBytes(6).toString("hex")}:`;
+export const createRunPrefix = (): string => `holdfast-test-${randomBytes(6).toString("hex")}:`;
 
 /** Removes a test run's keys from an external server. */
 export async function removeKeys(url: string, pattern: string): Promise<void> {

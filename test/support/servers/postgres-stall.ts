@@ -21,6 +21,6 @@ export async function hangCommits(admin: Pool): Promise<() => Promise<void>> {
   return resume;
 }
 
-export async function sessionsOf(admin: Pool, application: string): Promise<number> {
+export async function countSessions(admin: Pool, application: string): Promise<number> {
   return (await admin.query("SELECT FROM pg_stat_activity WHERE application_name = $1", [application])).rows.length;
 }

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { installWithApt, onPath } from "../install/apt.ts";
+import { findOnPath, installWithApt } from "../install/apt.ts";
 import { freePort } from "./free-port.ts";
 import { type RedisServer, startRedis } from "./redis.ts";
 import { untilReplicating } from "./redis-replica.ts";
@@ -28,7 +28,7 @@ interface CertificateFiles {
 }
 
 async function createCertificate(folder: string, host: Announced): Promise<CertificateFiles> {
-  if (!onPath("openssl")) await installWithApt("openssl");
+  if (!findOnPath("openssl")) await installWithApt("openssl");
 
   const [certFile, keyFile] = [join(folder, "cert.pem"), join(folder, "key.pem")];
   const name = host === "localhost" ? `DNS:${host}` : `IP:${host}`;

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "../until.ts";
 
-export interface Supervised {
+export interface SupervisedServer {
   pause(): Promise<void>;
   resume(): Promise<void>;
   /** Kills the server. `start` then recovers its data. */
@@ -19,15 +19,17 @@ export interface Supervised {
  * A shell script that runs a server and sends it each signal that is named on stdin. It kills the server when our end of
  * stdin closes, which happens even if the tests are killed.
  */
-export const supervisor = (kill: (signal: string) => string = (signal) => `kill -s ${signal} $!`): string =>
+export const supervisorScript = (kill: (signal: string) => string = (signal) => `kill -s ${signal} $!`): string =>
   `"$@" >>log 2>&1 & while read -r name; do ${kill("$name")}; echo; done; ${kill("KILL")}; wait`;
 
-/** Starts a server in `cwd`, and waits until it logs `ready`. `command` is a {@link supervisor} and its arguments. */
-export async function supervise(cwd: string, command: string[], ready: string): Promise<Supervised> {
+/**
+ * Starts a server in `cwd`, and waits until it logs `ready`. `command` is a {@link supervisorScript} and its arguments.
+ */
+export async function supervise(cwd: string, command: string[], ready: string): Promise<SupervisedServer> {
   const log = join(cwd, "log");
   let signal = async (_name: string) => {};
   let crash = async () => {};
-  const server: Supervised = {
+  const server: SupervisedServer = {
     pause: () => signal("STOP"),
     resume: () => signal("CONT"),
     crash: () => crash(),

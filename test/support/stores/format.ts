@@ -1,12 +1,12 @@
 import { expect } from "vitest";
 import type { Lease, Locks } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { namesIn } from "./store.ts";
+import { listLockNames } from "./store.ts";
 
 /** Checks that the locks of a sample from `record.ts` still mean the same. `held` is the lease that it handed over. */
 export async function expectRecorded(locks: Locks, held: ReturnType<Lease["handOver"]>): Promise<void> {
   const { name, fence } = held;
-  const listed = await namesIn(locks);
+  const listed = await listLockNames(locks);
   expect(listed).toEqual([name, "kept", "line", "plain", "shared"]);
   for (const each of listed) expect(await locks.tryAcquire(each), each).toBeNull();
   expect((await locks.query(name)).holders).toMatchObject([{ owner: "recorder", fence }]);

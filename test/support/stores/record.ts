@@ -3,7 +3,7 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import { until } from "../until.ts";
 
 /** Stores one lock of each kind, for the sample of a row format. `first` holds the lock that has a waiter. */
-export async function record(transport: Transport): Promise<{ locks: Locks; held: Lease; first: Lease }> {
+export async function storeSampleLocks(transport: Transport): Promise<{ locks: Locks; held: Lease; first: Lease }> {
   const locks = createLocks(transport, { ttl: "10m", owner: "recorder" });
   const held = await locks.acquire("held 100% \0 🔒");
   await locks.acquire("plain", { fence: false });

@@ -8,7 +8,7 @@ import { lead } from "../../../src/leader.ts";
 import { EXPECTED_HISTORIES, runElections } from "../election.ts";
 import { startTcpProxy } from "../network/tcp-proxy.ts";
 import { failsWith, outcome } from "../outcome.ts";
-import { locksIn, namesIn, type Store } from "./store.ts";
+import { listLockNames, locksIn, type Store } from "./store.ts";
 
 /** Names that a collation, a character set or a query language could merge or misread. */
 const NAMES = [
@@ -22,15 +22,15 @@ export async function expectExactNames(locks: (prefix: string) => Locks | Promis
   for (const name of NAMES) expect(await own.tryAcquire(name, { ttl: "2m" }), name).not.toBeNull();
   for (const name of NAMES) expect(await own.tryAcquire(name), name).toBeNull();
   await own.request("released", () => {});
-  expect(await namesIn(own)).toEqual([...NAMES].sort());
+  expect(await listLockNames(own)).toEqual([...NAMES].sort());
 }
 
-export function keepsNamesApart(store: Store): void {
+export function testDistinctNames(store: Store): void {
   test("similar names are different locks, and list() returns each exactly", () =>
     expectExactNames((prefix) => locksIn(store, { prefix })));
 }
 
-export function electsOneLeader(store: Store): void {
+export function testLeaderElection(store: Store): void {
   test("one candidate at a time leads", async () => {
     const histories = await runElections({ lead, open: (options) => locksIn(store, options) });
 
@@ -38,7 +38,7 @@ export function electsOneLeader(store: Store): void {
   });
 }
 
-export function survivesProcessFailures(store: Store): void {
+export function testProcessFailures(store: Store): void {
   async function startHolder(name: string) {
     const child = fork(new URL("holder.ts", import.meta.url), [store.client.href, store.server().url, name], {
       execArgv: [],
@@ -93,7 +93,7 @@ async function takeTurns(clients: Locks[], name: string): Promise<void> {
   expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
 }
 
-export function survivesContention(store: Store): void {
+export function testContention(store: Store): void {
   const clients = (count: number, fair: boolean) =>
     Promise.all(Array.from({ length: count }, () => locksIn(store, { fair })));
 
@@ -127,7 +127,7 @@ export function survivesContention(store: Store): void {
   });
 }
 
-export function survivesServerFailures(store: Store): void {
+export function testServerFailures(store: Store): void {
   test("after a stall of 15 s, a long lease is intact, a short one is lost, and the waiters take turns", async () => {
     const options = { commandTimeout: "5s" };
     const [holder, ...waiters] = await Promise.all([1, 2, 3, 4].map(() => locksIn(store, options)));

@@ -36,7 +36,7 @@ export async function locksIn(store: Store, options?: LocksOptions, url: string 
   return locksOver(connect(url), options);
 }
 
-export async function namesIn(locks: Locks): Promise<string[]> {
+export async function listLockNames(locks: Locks): Promise<string[]> {
   const names: string[] = [];
   for await (const { name } of locks.list()) names.push(name);
   return names.sort();

@@ -14,7 +14,7 @@ function mishap(kind: FaultKind, options: FaultOptions = {}): Mishap {
 }
 
 /** Faults that the client retries, because the outcome is unknown or the error is transient. */
-export const PASSING: Mishap[] = [
+export const TRANSIENT_FAULTS: Mishap[] = [
   mishap("dropRequest"),
   mishap("dropReply"),
   mishap("twice"),
@@ -44,12 +44,12 @@ export const PASSING: Mishap[] = [
 ];
 
 /** The command timeout: short if only the timeout can end the request, otherwise generous for busy machines. */
-export function commandTimeout({ silent }: Mishap): number {
+export function commandTimeoutFor({ silent }: Mishap): number {
   return silent ? 1000 : 30_000;
 }
 
 /** Faults that a retry cannot fix, each with the cause and the advice that the error message must contain. */
-export const DEFINITIVE: [mishap: Mishap, says: RegExp, hint: RegExp][] = [
+export const DEFINITIVE_FAULTS: [mishap: Mishap, says: RegExp, hint: RegExp][] = [
   [mishap("unauthorized"), /Unauthorized/, /password.* token/],
   [mishap("quota"), /max requests limit exceeded/, /quota/],
   [mishap("error", { text: "OOM command not allowed when used memory > 'maxmemory'." }), /OOM/, /raise maxmemory/],

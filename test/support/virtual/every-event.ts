@@ -2,10 +2,10 @@ import { expect } from "vitest";
 import type { LockEvent } from "../../../src/index.ts";
 import { virtualLocks } from "./locks.ts";
 
-export const TYPES = ["waiting", "acquired", "renewed", "released", "lost", "failed"] as const;
+export const EVENT_TYPES = ["waiting", "acquired", "renewed", "released", "lost", "failed"] as const;
 
 /** Triggers at least one event of each type. */
-export async function everyEvent(onEvent: (event: LockEvent) => void): Promise<LockEvent[]> {
+export async function triggerEveryEvent(onEvent: (event: LockEvent) => void): Promise<LockEvent[]> {
   const events: LockEvent[] = [];
   const both = (event: LockEvent) => {
     onEvent(event);
@@ -23,6 +23,6 @@ export async function everyEvent(onEvent: (event: LockEvent) => void): Promise<L
   expect(lost.held).toBe(false);
   network.treat = () => ({ refuses: new Error("NOAUTH") });
   await locks.tryAcquire("x").catch(() => {});
-  expect(new Set(events.map(({ type }) => type))).toEqual(new Set(TYPES));
+  expect(new Set(events.map(({ type }) => type))).toEqual(new Set(EVENT_TYPES));
   return events;
 }

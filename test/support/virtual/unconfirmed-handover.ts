@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import type { Lease } from "../../../src/index.ts";
-import { inOrder, type VirtualQueue, virtualQueue } from "./queue.ts";
+import { startInOrder, type VirtualQueue, virtualQueue } from "./queue.ts";
 
 interface UnconfirmedHandover {
   all: VirtualQueue;
@@ -14,11 +14,11 @@ interface UnconfirmedHandover {
  * Hands the lock to a waiter that crashed before it could confirm. Returns a lease restored from that waiter's token,
  * and the next waiter in the queue.
  */
-export async function handedOver(): Promise<UnconfirmedHandover> {
+export async function createUnconfirmedHandover(): Promise<UnconfirmedHandover> {
   const all = await virtualQueue("listening", { renew: true });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
   const dies = all.process();
-  await inOrder(all.clock, [() => dies.locks.acquire("x", { owner: "second" })]);
+  await startInOrder(all.clock, [() => dies.locks.acquire("x", { owner: "second" })]);
   const next = all.process().locks.acquire("x");
   await all.clock.advance(500);
   const [handed = "", token] = all.queued();

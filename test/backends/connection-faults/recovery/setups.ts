@@ -3,7 +3,7 @@ import { Cluster, Redis } from "ioredis";
 import { createCluster, createSentinel } from "redis";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../../adapters/node-redis.ts";
-import { oldest } from "../../../support/drivers/oldest.ts";
+import { requireOldest } from "../../../support/drivers/oldest.ts";
 import { bunTransport } from "../../../support/redis/bun.ts";
 import { startRedis } from "../../../support/servers/redis.ts";
 import { type ClusterNode as Address, startOwnCluster } from "../../../support/servers/redis-cluster.ts";
@@ -64,7 +64,7 @@ async function cluster(stack: AsyncDisposableStack): Promise<Connect> {
     await redis.on("error", ignore).connect();
     return {
       "ioredis, Cluster": overIoredis(new Cluster(roots, options)),
-      "the oldest ioredis, Cluster": overIoredis(new (oldest("ioredis").Cluster)(roots, options)),
+      "the oldest ioredis, Cluster": overIoredis(new (requireOldest("ioredis").Cluster)(roots, options)),
       "node-redis, Cluster": { transport: nodeRedis(redis), close: () => redis.destroy() },
     };
   };
@@ -89,7 +89,7 @@ export const SETUPS: Record<string, Setup> = {
     {
       name: "the oldest ioredis",
       server: "redis",
-      open: async ({ url }) => overIoredis(new (oldest("ioredis"))(url, clientOptions)),
+      open: async ({ url }) => overIoredis(new (requireOldest("ioredis"))(url, clientOptions)),
     },
     { name: "Bun", server: "redis", open: async ({ url }) => bunTransport(url) },
   ]),
@@ -100,7 +100,7 @@ export const SETUPS: Record<string, Setup> = {
     const options = { ...clientOptions, name: "it", sentinels };
     return {
       "ioredis, Sentinel": overIoredis(new Redis(options)),
-      "the oldest ioredis, Sentinel": overIoredis(new (oldest("ioredis"))(options)),
+      "the oldest ioredis, Sentinel": overIoredis(new (requireOldest("ioredis"))(options)),
     };
   }),
   "node-redis-sentinel": withSentinel(async (sentinelRootNodes) => {

@@ -1,14 +1,10 @@
 import { noUnhandledRejections } from "../../../support/outcome.ts";
-import {
-  survivesContention,
-  survivesProcessFailures,
-  survivesServerFailures,
-} from "../../../support/stores/scenarios.ts";
+import { testContention, testProcessFailures, testServerFailures } from "../../../support/stores/scenarios.ts";
 import { serverOf } from "./setup.ts";
 
 noUnhandledRejections();
 const store = serverOf("MariaDB");
 
-survivesProcessFailures(store);
-survivesContention(store);
-survivesServerFailures(store);
+testProcessFailures(store);
+testContention(store);
+testServerFailures(store);

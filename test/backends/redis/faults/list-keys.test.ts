@@ -8,7 +8,7 @@ import { failsWith } from "../../../support/outcome.ts";
 import { sendOnce } from "../../../support/redis/resp.ts";
 import { CLIENTS, tcpClient } from "../../../support/redis/tcp-clients.ts";
 import { startRedis } from "../../../support/servers/redis.ts";
-import { namesIn } from "../../../support/stores/store.ts";
+import { listLockNames } from "../../../support/stores/store.ts";
 
 const SCRIPT_WITHOUT_KEYS = /\r\neval(sha)?\r\n\$\d+\r\n[^\r]*\r\n\$1\r\n0\r\n/i;
 
@@ -29,10 +29,10 @@ test.each(CLIENTS)("%s stays connected to a proxy that drops scripts without key
   onTestFinished(client.close);
   const locks = createLocks(client.transport);
 
-  expect(await locks.request("job", () => namesIn(locks))).toEqual(["job"]);
+  expect(await locks.request("job", () => listLockNames(locks))).toEqual(["job"]);
 
   await sendOnce(server.url, "ACL", "SETUSER", "default", "-scan");
-  await failsWith("BACKEND", namesIn(locks));
+  await failsWith("BACKEND", listLockNames(locks));
   expect(proxy.accepted).toBe(1);
 });
 
@@ -42,12 +42,12 @@ test("list() works if the user's key patterns do not match the bare prefix", asy
   await sendOnce(server.url, "ACL", "SETUSER", "app", "on", ">secret", "+@all", "&*", "~*lock:orders:*");
   const locks = locksAt(`redis://app:secret@${server.host}:${server.port}`, "lock:");
 
-  expect(await locks.request("orders:1", () => namesIn(locks))).toEqual(["orders:1"]);
+  expect(await locks.request("orders:1", () => listLockNames(locks))).toEqual(["orders:1"]);
 });
 
 test("list() works on a single connection to each node of a Cluster", async () => {
   const prefix = `${inject("redisPrefix")}list-keys:`;
   const nodes = inject("clusterNodes").map(({ host, port }) => locksAt(`redis://${host}:${port}`, prefix));
 
-  expect(await Promise.all(nodes.map(namesIn))).toEqual(nodes.map(() => []));
+  expect(await Promise.all(nodes.map(listLockNames))).toEqual(nodes.map(() => []));
 });

@@ -5,13 +5,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { rejection } from "../../../support/outcome.ts";
 import { sendOnce } from "../../../support/redis/resp.ts";
-import { startPair } from "../../../support/servers/redis-replica.ts";
+import { startReplicatedPair } from "../../../support/servers/redis-replica.ts";
 
 const LONG_TIME = 60_000;
 
 /** Connects to a replica, which rejects a write, and then its retry on the next connection. */
 async function connectToReplica() {
-  const { replica, stop } = await startPair();
+  const { replica, stop } = await startReplicatedPair();
   let reconnectDelay = 0;
   const redis = new Redis(replica.url, { ...clientOptions, retryStrategy: () => reconnectDelay });
   onTestFinished(async () => {

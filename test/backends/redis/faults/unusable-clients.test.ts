@@ -7,7 +7,7 @@ import { expect, inject, test } from "vitest";
 import { ioredis } from "../../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../../adapters/node-redis.ts";
 import { createLocks, type Transport } from "../../../../src/index.ts";
-import { outage } from "../../../support/outcome.ts";
+import { expectBackendError } from "../../../support/outcome.ts";
 
 const url = inject("redisUrl");
 const { hostname: host, port } = new URL(url);
@@ -19,13 +19,13 @@ const SUBSCRIBED = [/subscriber mode/, /separate client/] as const;
 /** Asserts that calls fail immediately. The wait is unlimited, so a call that retried would time out the test. */
 async function refuses(transport: Transport, [says, hint]: readonly [RegExp, RegExp]): Promise<void> {
   const locks = createLocks(transport, { wait: Infinity });
-  const error = await outage(
+  const error = await expectBackendError(
     locks.request("it", () => {}),
     says,
     hint,
   );
   expect(error.message).not.toMatch(/Redis is running/);
-  await outage(locks.query("it"), says, hint);
+  await expectBackendError(locks.query("it"), says, hint);
 }
 
 test.each([

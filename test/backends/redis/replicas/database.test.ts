@@ -5,7 +5,7 @@ import { createLocks } from "../../../../src/index.ts";
 import { startTcpProxy } from "../../../support/network/tcp-proxy.ts";
 import { noUnhandledRejections } from "../../../support/outcome.ts";
 import { sendOnce } from "../../../support/redis/resp.ts";
-import { startPair } from "../../../support/servers/redis-replica.ts";
+import { startReplicatedPair } from "../../../support/servers/redis-replica.ts";
 import { CLIENTS, type Kind } from "./clients.ts";
 
 noUnhandledRejections();
@@ -17,7 +17,7 @@ const FIND_DATABASE = `
     if redis.call('EXISTS', KEYS[1]) == 1 then return index end
   end`;
 
-const { primary, stop } = await startPair();
+const { primary, stop } = await startReplicatedPair();
 afterAll(stop);
 
 interface Setup {

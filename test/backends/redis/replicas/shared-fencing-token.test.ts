@@ -5,7 +5,7 @@ import { ioredis } from "../../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../../src/index.ts";
 import { noUnhandledRejections } from "../../../support/outcome.ts";
 import type { RedisServer } from "../../../support/servers/redis.ts";
-import { startPair, untilReplicating } from "../../../support/servers/redis-replica.ts";
+import { startReplicatedPair, untilReplicating } from "../../../support/servers/redis-replica.ts";
 
 noUnhandledRejections();
 
@@ -19,7 +19,7 @@ function locksAt({ url }: RedisServer): Locks {
 
 /** The replica receives an acquisition, but neither its release nor the next acquisition. */
 async function failOverWithOldHolder(oldOptions: Sharing, lostOptions: Sharing) {
-  const { primary, replica, link, failOver, stop } = await startPair();
+  const { primary, replica, link, failOver, stop } = await startReplicatedPair();
   onTestFinished(stop);
   const locks = locksAt(primary);
   const old = await locks.acquire("x", oldOptions);

@@ -1,7 +1,7 @@
 /** Runs a recipe in workerd, with real sockets to its clients, its work and Upstash's emulator. */
 import type { TestContext } from "vitest";
 import { bundleWorker } from "../../../support/cloudflare/bundle.ts";
-import { DIRECT_SOCKET, QUIET, startWorkerd, workerOf } from "../../../support/cloudflare/workerd.ts";
+import { DIRECT_SOCKET, QUIET, startWorkerd, workerOptionsFor } from "../../../support/cloudflare/workerd.ts";
 import { root } from "../../../support/docs/markdown.ts";
 import { type Application, startApplication } from "./application.ts";
 import type { Backend, Outage } from "./backends.ts";
@@ -52,7 +52,7 @@ export async function startRecipe(sample: string, backend: Backend, context: Tes
   const running = await backend.start(context);
 
   const miniflare = startWorkerd({
-    ...workerOf(await bundleRecipe(sample, backend)),
+    ...workerOptionsFor(await bundleRecipe(sample, backend)),
     compatibilityFlags: ["nodejs_als", "enable_request_signal"],
     bindings: { ...running.bindings, WORK_URL: application.url },
     durableObjects: { LOCKS: { className: "LocksObject", useSQLite: true } },

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { node } from "../../../support/processes/nodes.ts";
+import { nodeBinary } from "../../../support/processes/nodes.ts";
 import { type Project, root } from "./project.ts";
 import { run } from "./run.ts";
 
@@ -46,7 +46,7 @@ export async function compile({ folder }: Project, tsc: string, name: string, un
   }
   // On two cores one thread is faster, because TypeScript 7 repeats some checks in each thread.
   const alone = tsc.includes("typescript7") ? ["--singleThreaded"] : [];
-  await run(folder, node("24"), [tsc, "--build", "--verbose", ...alone, ...projects]);
+  await run(folder, nodeBinary("24"), [tsc, "--build", "--verbose", ...alone, ...projects]);
   return projects.map((own) => join(own, "out"));
 }
 

@@ -1,6 +1,6 @@
 import { cp, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { node } from "../../../support/processes/nodes.ts";
+import { nodeBinary } from "../../../support/processes/nodes.ts";
 import { installedPackage, type Project, root, specifiers } from "./project.ts";
 import { run } from "./run.ts";
 
@@ -19,7 +19,7 @@ export const project: Project = await installedPackage();
 export const alone: { installed: string[]; missing: object } = {
   installed: (await readdir(join(project.folder, "node_modules"))).filter((name) => !name.startsWith(".")),
   missing: JSON.parse(
-    await run(project.folder, node("24"), ["--input-type=module", "-e", IMPORTS, ...specifiers(project)]),
+    await run(project.folder, nodeBinary("24"), ["--input-type=module", "-e", IMPORTS, ...specifiers(project)]),
   ),
 };
 

@@ -1,4 +1,4 @@
-import { startWorkerd, workerOf } from "../../../support/cloudflare/workerd.ts";
+import { startWorkerd, workerOptionsFor } from "../../../support/cloudflare/workerd.ts";
 import { bundle, nodeModules } from "../compile.ts";
 import type { Result } from "../suite/environment.ts";
 import { nodePaths, place, print, versionOf } from "./main.ts";
@@ -14,7 +14,7 @@ const contents = await bundle({
   plugins: hasNodeModules ? [nodeModules] : [],
 });
 const miniflare = startWorkerd({
-  ...workerOf(contents, compatibilityDate),
+  ...workerOptionsFor(contents, compatibilityDate),
   compatibilityFlags,
 });
 try {

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { command } from "../../../../adapters/command.ts";
-import { TEXTS } from "../../../support/lua/js-scripts.ts";
+import { SCRIPT_SOURCES } from "../../../support/lua/js-scripts.ts";
 
 let warm: Promise<unknown> | undefined;
 
@@ -12,6 +12,6 @@ async function untilHashed(script: string): Promise<void> {
 
 /** Computes the script hashes before the run starts, because they come from another thread at unpredictable times. */
 export function warmUp(): Promise<unknown> {
-  warm ??= Promise.all(TEXTS.map(untilHashed));
+  warm ??= Promise.all(SCRIPT_SOURCES.map(untilHashed));
   return warm;
 }
