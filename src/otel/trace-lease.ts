@@ -22,7 +22,7 @@ export function endingOf(lease: Lease, failure: unknown): HoldEnding {
   return isOwnLoss ? { outcome: "lost", reason: failure.reason } : { outcome: "not released" };
 }
 
-export function handOverAndEndSpan(lease: Lease, span: HoldSpan): SerializedLease {
+export function handOverAndRecordEnding(lease: Lease, span: HoldSpan): SerializedLease {
   const serialized = lease.handOver();
   span.recordEnding({ outcome: "handed over" });
   return serialized;
@@ -60,7 +60,7 @@ export function traceLease(lease: Lease, call: Call, held: HoldSpan): Lease {
       void release().catch(() => {});
     }),
     handOver() {
-      const serialized = handOverAndEndSpan(lease, held);
+      const serialized = handOverAndRecordEnding(lease, held);
       held.endSpan();
       return serialized;
     },

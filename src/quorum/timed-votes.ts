@@ -19,8 +19,8 @@ export class TimedVotes {
   #responses = 0;
   #timer: Pick<Timer, "cancel"> | undefined;
 
-  constructor(votes: readonly Promise<Vote>[], majority: number, clock: Clock, patience: StragglerLimits) {
-    const { wait, maxRoundTrip = Infinity } = patience;
+  constructor(votes: readonly Promise<Vote>[], majority: number, clock: Clock, limits: StragglerLimits) {
+    const { wait, maxRoundTrip = Infinity } = limits;
     const sentAt = clock.monotonic();
     const timedOut = new Promise<Vote>((resolve) => {
       this.#timer = startResponseTimer(clock, wait, () => {

@@ -20,7 +20,7 @@ export interface BlockerSql {
 }
 
 /** The prefix of the entry that has the time at which each blocker was first seen at its current point of progress. */
-const SIGHTINGS_KEY = "stalled:";
+const SIGHTINGS_PREFIX = "stalled:";
 
 /** How long a free lock appears to be held, in milliseconds. */
 const BLOCKED_TTL = 100;
@@ -51,7 +51,7 @@ export async function completeBlockedAttempt(
 
 /** The state to store. A grant shows that nothing blocks the lock anymore. */
 export function stateToStore({ kind, state }: Change): State {
-  const { [SIGHTINGS_KEY]: _, ...withoutSightings } = state;
+  const { [SIGHTINGS_PREFIX]: _, ...withoutSightings } = state;
   return kind === "grant" ? withoutSightings : state;
 }
 
@@ -84,7 +84,7 @@ async function terminateStalled(
   { lock, row }: BlockedAttempt,
 ): Promise<{ state?: State; hasTerminated?: boolean }> {
   const now = Math.floor(row.time / 1000);
-  const { [SIGHTINGS_KEY]: seen, ...state } = row.state;
+  const { [SIGHTINGS_PREFIX]: seen, ...state } = row.state;
   const earlier: Record<string, number> = JSON.parse(seen?.[0] ?? "{}");
   const sightings: typeof earlier = {};
 
@@ -99,7 +99,7 @@ async function terminateStalled(
     }
   }
 
-  if (Object.keys(sightings).length) state[SIGHTINGS_KEY] = [JSON.stringify(sightings), now + 48 * HOUR];
+  if (Object.keys(sightings).length) state[SIGHTINGS_PREFIX] = [JSON.stringify(sightings), now + 48 * HOUR];
   return { state, hasTerminated };
 }
 
