@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { readRedisServers } from "../../cli/connect/redis-address.ts";
 import { redactForeignText } from "../../cli/connect/servers.ts";
 import { serveHttp } from "../support/network/http.ts";
-import { closedLater, ownRedis, runInSharedProcess, startsProcesses } from "./support.ts";
+import { closedLater, holdfast, ownRedis, runInSharedProcess, startsProcesses } from "./support.ts";
 
 startsProcesses();
 
@@ -33,7 +33,8 @@ test("the library's errors keep a common word, but not a password that cannot be
   expect(await lock(RARE)).toMatchObject({ code: 1, stderr: expect.stringContaining('lock "<secret>"') });
 });
 
-test.for([["lock", "job", "--wait", "3s"], ["status", "--json"], ["doctor"]])(
+// The timeouts must outlast a stall of the gateway. Each command retries until they end, so they run concurrently.
+test.concurrent.for([["lock", "job", "--wait", "8s"], ["status", "--json"], ["doctor"]])(
   "%s redacts even a common word if a server repeats it",
   async (words) => {
     const token = "tiger";
@@ -48,7 +49,7 @@ test.for([["lock", "job", "--wait", "3s"], ["status", "--json"], ["doctor"]])(
 
     for (answersPing of [false, true]) {
       const env = withPassword(gateway.url, token);
-      const { stdout, stderr } = await runInSharedProcess([...words, "--timeout", "3s"], env);
+      const { stdout, stderr } = await holdfast([...words, "--timeout", "8s"], env);
       expect(stdout + stderr).toContain("the data of <secret>");
       expect(stdout + stderr).not.toContain(token);
     }
