@@ -6,16 +6,20 @@ const PAGE = new URL("../../../docs/internals/runtimes.md", import.meta.url);
 const BEGIN = "<!-- runtimes: written by `node test/package/runtimes/run.ts --write` -->";
 const END = "<!-- /runtimes -->";
 
+function label(wire: Wire, runtime: Runtime): string {
+  if (wire === runtime.whole) return `${wire} (full suite)`;
+  return runtime.over.includes(wire) ? wire : `*${wire}*`;
+}
+
 function row(runtime: Runtime): string {
-  const mark = (wire: Wire) => (wire === runtime.whole ? "**" : runtime.over.includes(wire) ? "" : "*");
-  const wires = wiresOf(runtime).map((wire) => mark(wire) + wire + mark(wire));
+  const wires = wiresOf(runtime).map((wire) => label(wire, runtime));
   const cells = [nameOf(runtime), runtime.package, wires.join(", "), runtime.lacks.join(", ") || "nothing"];
   return `| ${cells.join(" | ")} |`;
 }
 
 function table(): string {
   const head = [
-    "| Runtime | Package | Adapters (**full suite**, short suite, *long run only*) | Missing features |",
+    "| Runtime | Package | Adapters (short suite, *long run only*) | Missing features |",
     "|---|---|---|---|",
   ];
   return [BEGIN, "", ...head, ...RUNTIMES.map(row), "", END].join("\n");
