@@ -23,7 +23,7 @@ const VERBS: Record<Verb, RegExp> = {
   "fail over": /^fail(over)?$/,
 };
 
-export type Procedure = "fail over" | "restart" | "add" | "replace" | "remove" | "replace with all";
+export type Procedure = "fail over" | "restart" | "add" | "replace" | "remove";
 
 const ACTIONS: Record<Procedure, Action[]> = {
   "fail over": ["promote"],
@@ -31,7 +31,6 @@ const ACTIONS: Record<Procedure, Action[]> = {
   add: ["raise", "start"],
   replace: ["stop", "start", "forget"],
   remove: ["stop", "lower", "forget"],
-  "replace with all": ["start", "stop", "recount"],
 };
 
 /** What a step does, according to its command, or else its first known verb. */
