@@ -2,8 +2,10 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { createLocks, type Locks, type Transport } from "../../../src/index.ts";
-import { lead } from "../../../src/leader.ts";
+import { type LeaderOptions, lead } from "../../../src/leader.ts";
 import { virtualClock } from "../../../src/testing.ts";
+import { read } from "../../support/docs/markdown.ts";
+import { figuresIn } from "../../support/docs/prose.ts";
 import { CLIENTS, type Connect, REST_CLIENTS } from "../../support/redis/clients.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { startRedis } from "../../support/servers/redis.ts";
@@ -12,7 +14,6 @@ import { overRest } from "./over-rest.ts";
 
 const FREE_COMMANDS_PER_MONTH = 500_000;
 const MINUTES_PER_MONTH = 30 * 24 * 60;
-const COUNTED_MINUTES = 20;
 
 const CONNECTIONS: [string, Connect][] = [
   ["REST", overRest(REST_CLIENTS.REST)],
@@ -35,7 +36,15 @@ function recording(transport: Transport, requests: unknown[]): Transport {
   });
 }
 
-test.for(CONNECTIONS)("three polling candidates fit Upstash's free plan over %s", async ([, connect]) => {
+/** The count varies a little, because the delays are random. */
+function expectInManual(commands: number): void {
+  const stated = figuresIn(read("docs/leader-election.md")).map(Number);
+  const isStated = stated.some((figure) => Math.abs(figure - commands) < commands / 10);
+  expect(isStated, `the manual has no figure near ${commands}`).toBe(true);
+}
+
+/** Runs an election among three processes, and counts the commands that it would send in a month. */
+async function startElection(connect: Connect, options: LeaderOptions, countedMinutes: number) {
   const server = await startRedis();
   onTestFinished(() => server.stop());
   const redis = respClient(server.url);
@@ -49,7 +58,7 @@ test.for(CONNECTIONS)("three polling candidates fit Upstash's free plan over %s"
     const { transport, close } = await connect(server.url);
     const locks = createLocks(recording(transport, requests), { clock });
     const service = { start: () => leaders.push(locks), stop() {} };
-    const left = lead(locks, "orders", { ttl: "5m", pollInterval: "1m" }, service);
+    const left = lead(locks, "orders", options, service);
     onTestFinished(async () => {
       await Promise.all([locks.close({ grace: "10s" }), left]);
       await close();
@@ -70,11 +79,23 @@ test.for(CONNECTIONS)("three polling candidates fit Upstash's free plan over %s"
   await Promise.all([join(), join(), join()]);
   await advanceMinutes(2);
 
-  const { commands } = await countCommands(redis, () => advanceMinutes(COUNTED_MINUTES));
-  expect((commands / COUNTED_MINUTES) * MINUTES_PER_MONTH).toBeLessThan(FREE_COMMANDS_PER_MONTH);
+  const { commands } = await countCommands(redis, () => advanceMinutes(countedMinutes));
+  return { commandsPerMonth: (commands / countedMinutes) * MINUTES_PER_MONTH, leaders, advanceMinutes };
+}
+
+test.for(CONNECTIONS)("three polling candidates fit Upstash's free plan over %s", async ([, connect]) => {
+  const options = { ttl: "5m", pollInterval: "1m" };
+  const { commandsPerMonth, leaders, advanceMinutes } = await startElection(connect, options, 20);
+  expectInManual(commandsPerMonth);
+  expect(commandsPerMonth).toBeLessThan(FREE_COMMANDS_PER_MONTH);
   expect(leaders).toHaveLength(1);
 
   await leaders[0]?.close({ grace: "10s" });
   await advanceMinutes(1);
   expect(leaders, "no standby took over within one interval").toHaveLength(2);
+});
+
+test.for(CONNECTIONS)("three candidates with the defaults send what the manual says over %s", async ([, connect]) => {
+  const { commandsPerMonth } = await startElection(connect, {}, 1);
+  expectInManual(commandsPerMonth);
 });
