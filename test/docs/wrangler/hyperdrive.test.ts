@@ -11,7 +11,7 @@ const PAGE = "docs/d1-and-hyperdrive.md";
 function buildWith(settings: object): Promise<string> {
   const config = {
     ...JSON.parse(findSample("docs/upstash.md", "compatibility_date")),
-    hyperdrive: [{ binding: "HYPERDRIVE", id: "0".repeat(32) }],
+    ...JSON.parse(`{${findSample(PAGE, "localConnectionString")}}`),
     ...settings,
   };
   const { run } = createProject({
