@@ -51,6 +51,10 @@ describe.for(["hono-node-server1", "hono-node-server2.0", "@hono/node-server"])(
     expect(await request("/private")).toMatchObject({ status: 201, "cache-control": "private", body: "Balance" });
   });
 
+  test("a complete body is sent with its length", async () => {
+    expect(await request("/cookies")).toMatchObject({ "content-length": "7", body: "Welcome" });
+  });
+
   test("a Blob keeps its type", async () => {
     expect(await request("/blob")).toMatchObject({ "content-type": "text/csv", body: "a,b" });
   });
