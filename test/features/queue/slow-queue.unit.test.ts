@@ -22,6 +22,8 @@ interface Queue {
 interface Run {
   /** The time between the holds, in milliseconds. */
   idle: number;
+  /** How many callers got the lock. */
+  served: number;
   /** For each caller, when it sent its requests. */
   requestTimes: number[][];
 }
@@ -49,7 +51,11 @@ async function runQueue({ blocked = 1500, holds, options }: Queue, seed = 1): Pr
   });
   await clock.runUntilSettled(Promise.all([blocker, ...calls]));
 
-  return { idle, requestTimes: wires.map(({ calls }) => calls.map(({ at }) => at)) };
+  return {
+    idle,
+    served: holds.length - remainingHolds.length,
+    requestTimes: wires.map(({ calls }) => calls.map(({ at }) => at)),
+  };
 }
 
 async function measureMeanIdleTime(queue: Queue): Promise<number> {
@@ -80,6 +86,14 @@ describe("the lock stays busy", () => {
   ])("%s", async ([, queue, longestIdleTime]) => {
     expect(await measureMeanIdleTime(queue)).toBeLessThan(longestIdleTime);
   });
+});
+
+test("callers with a short wait are served in time when a slow queue turns fast", async () => {
+  const holds = [...repeat(6, 1000), ...repeat(20, 5)];
+
+  const runs = await Promise.all(SEEDS.map((seed) => runQueue({ holds, options: { wait: 9600 } }, seed)));
+
+  expect(runs.map(({ served }) => served)).toEqual(SEEDS.map(() => holds.length));
 });
 
 test("a slow queue does not lengthen a delay beyond a second, even with a long retry", async () => {
