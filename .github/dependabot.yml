@@ -31,6 +31,8 @@ updates:
       - dependency-name: "@opentelemetry/api"
       # CI does not notice if a version has no macOS binaries.
       - dependency-name: node
+      - dependency-name: "@babel/*"
+        update-types: ["version-update:semver-major"]
       - dependency-name: "@opentelemetry/*"
         update-types: ["version-update:semver-major"]
       - dependency-name: "@types/node"

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
+import { DENO } from "../../support/processes/executables.ts";
 import { NODE_VERSIONS, nodeBinary } from "../../support/processes/nodes.ts";
 import { bundledBy } from "./bundles.ts";
 import { inNode } from "./javascript.ts";
@@ -18,6 +19,11 @@ bundledBy(["esbuild", "rollup", "webpack"]);
 test.for(["24", "26"])("the TypeScript consumer runs with type stripping in Node %s", async (major) => {
   const code = `import(${JSON.stringify(join(project.folder, "program.mts"))}).then(({ main }) => main()).then(console.log)`;
   expect(await run(project.folder, nodeBinary(major), ["-e", code])).toBe("done\n");
+});
+
+test("Deno finds the types of every subpath", async () => {
+  const env = { DENO_DIR: join(project.folder, ".deno"), DENO_NO_UPDATE_CHECK: "1" };
+  await expect(run(project.folder, DENO, ["check", "--no-lock", "program.mts"], env)).resolves.toBe("");
 });
 
 test("npx runs the CLI offline", async () => {
