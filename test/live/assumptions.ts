@@ -1,7 +1,9 @@
-// What the Upstash adapter assumes. It falls back silently if one is false, so the conformance suite passes anyway.
+// What the Upstash adapter and the scripts assume. The conformance suite can pass although one is false, because the
+// adapter falls back silently, or because only a rare path depends on it.
 import assert from "node:assert/strict";
 import type { UpstashOptions } from "../../adapters/upstash/options.ts";
 import { createRestSender } from "../../adapters/upstash/rest.ts";
+import { upstash } from "../../adapters/upstash.ts";
 import { subscribe } from "../../adapters/upstash-subscribe.ts";
 import { SCAN } from "../../src/protocol/lock-scripts.ts";
 import { until } from "../support/until.ts";
@@ -11,8 +13,43 @@ export interface Check {
   run(): Promise<void>;
 }
 
+/** Each script gets a key that does not exist. */
+const SCRIPTS = [
+  { name: "a script's empty table arrives as []", script: "return {}", expected: [] },
+  { name: "a script's integer keeps 16 digits", script: "return 1798765432109877", expected: 1_798_765_432_109_877 },
+  { name: "a script gets an integer as a number", script: "return type(call('PTTL', key))", expected: "number" },
+  {
+    name: "a script gets a stored number as a string",
+    script: "call('SET', key, '42') return type(call('GET', key))",
+    expected: "string",
+  },
+  { name: "a script gets an empty array as a table", script: "return #call('ZRANGE', key, '0', '-1')", expected: 0 },
+  {
+    name: "a script gets members and scores in a flat table",
+    script: "call('ZADD', key, '1', 'a', '2', 'b') return call('ZRANGE', key, '0', '-1', 'WITHSCORES')[3]",
+    expected: "b",
+  },
+  {
+    name: "pcall catches the error of a command",
+    script: "call('SET', key, 'value') return tostring((pcall(call, 'ZCARD', key)))",
+    expected: "false",
+  },
+  {
+    name: "a script can write after TIME",
+    script: "call('TIME') call('SET', key, 'value') return call('GET', key)",
+    expected: "value",
+  },
+  {
+    name: "no key expires while a script runs",
+    // The loop takes several milliseconds. It cannot watch TIME, which may not advance in a script.
+    script: "call('SET', key, 'value', 'PX', '1') for _ = 1, 1000000 do end return call('GET', key)",
+    expected: "value",
+  },
+];
+
 export function assumptions(database: UpstashOptions, prefix: string): Check[] {
   const send = createRestSender(database);
+  const transport = upstash(database);
   const key = `${prefix}assumption`;
   const setKey = () => send(["SET", key, "value", "PX", "60000"]);
   const runKeyLocked = (script: string) => send(["EVAL", `#!lua flags=allow-key-locking\n${script}`, "1", key]);
@@ -53,10 +90,17 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
     assert.fail("the script did not find the key");
   }
 
+  async function checkScript(script: string, expected: unknown): Promise<void> {
+    await send(["DEL", key]);
+    const response = await transport.eval(`local call, key = redis.call, KEYS[1]\n${script}`, [key], []);
+    assert.deepEqual(response, expected);
+  }
+
   return [
     { name: "scripts accept the key-locking flag", run: keyLocking },
     { name: "DELEX compares and deletes", run: compareAndDelete },
     { name: "a key-locked script can PUBLISH", run: publish },
     { name: "the SCAN script runs without keys", run: scan },
+    ...SCRIPTS.map(({ name, script, expected }) => ({ name, run: () => checkScript(script, expected) })),
   ];
 }

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { startTcpProxy } from "../support/network/tcp-proxy.ts";
+import { startGateway } from "./gateway.ts";
 import { runLive, startEmulator, startLive } from "./run.ts";
 
 const FEW = "release: a released lock is free";
@@ -13,7 +14,7 @@ test("it states its cost, tests each client and each assumption, and removes onl
 
   expect(output).toMatch(/will bill roughly \d+ commands[\s\S]*^ok /m);
   for (const client of ["fetch", "subscribe", "@upstash/redis"]) expect(output).toContain(`ok   ${client}, ${FEW}`);
-  expect(output.split("Assumptions")[1]?.match(/^ok /gm)).toHaveLength(4);
+  expect(output.split("Assumptions")[1]?.match(/^ok /gm)).toHaveLength(13);
   expect(code).toBe(0);
   expect(await redis.send("DBSIZE")).toBe(1);
   expect(await redis.send("EXISTS", "lock:application")).toBe(1);
@@ -44,6 +45,35 @@ test("it reports a key-locked script that cannot PUBLISH, and a rejected SCAN sc
   ]);
 });
 
+test("it reports a database that sends an empty table as an object", async () => {
+  const variables = await startGateway(await startEmulator(), { rewrite: (body) => body.replace(":[]", ":{}") });
+  const { code, output } = await runLive(variables, "no such test");
+
+  expect(output.match(/(?<=^FAIL ).*/gm)).toEqual(["a script's empty table arrives as []"]);
+  expect(code).toBe(1);
+});
+
+test.for([
+  { offersHttp2: true, answer: "yes" },
+  { offersHttp2: false, answer: "no" },
+])("it says $answer about HTTP/2, and passes", async ({ offersHttp2, answer }) => {
+  const variables = await startGateway(await startEmulator(), { offersHttp2 });
+  const { code, output } = await runLive(variables, "no such test");
+
+  expect(/HTTP\/2\? (\w+)/.exec(output)?.[1]).toBe(answer);
+  expect(code).toBe(0);
+});
+
+test("it reports what SET returns, and passes although one answer is unknown", async () => {
+  const { rest, variables } = await startEmulator();
+  rest.faults.next("error", { text: "ERR syntax error", when: (command) => command[4] === "GET" });
+  const { code, output } = await runLive(variables, "no such test");
+
+  expect(output).toContain("if the key exists? unknown (ERR syntax error)");
+  expect(output).toContain("to a script? a table");
+  expect(code).toBe(0);
+});
+
 test("it removes its keys after Ctrl-C, which arrives twice where sh is bash", async () => {
   const { redis, variables } = await startEmulator();
   const live = startLive({ ...variables, npm_config_script_shell: "bash" });
@@ -63,7 +93,7 @@ test("if it cannot remove its keys, it names them and still prints its totals", 
   rest.faults.next("quota", { when: ([name]) => name === "SCAN" });
   const { code, output } = await runLive(variables, "no such test");
 
-  expect(output).toMatch(/max requests limit exceeded.*\*holdfast-test-\w+:\*.*\n4 passed, 1 failed\n$/);
+  expect(output).toMatch(/max requests limit exceeded.*\*holdfast-test-\w+:\*.*\n13 passed, 1 failed\n$/);
   expect(code).toBe(1);
 });
 

@@ -1,15 +1,13 @@
 // Runs the runbook's remedies for a silent connection against a gateway that offers HTTP/2.
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createSecureServer } from "node:http2";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { findOnPath, installWithApt } from "../../support/install/apt.ts";
+import { createCertificate } from "../../support/network/certificate.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { runCommand } from "../../support/processes/command.ts";
 import { DENO } from "../../support/processes/executables.ts";
@@ -29,21 +27,6 @@ const RUNTIMES = [
   },
   { name: "Deno", command: [DENO, "eval", "--no-config"], remedy: findSample(PAGE, "createHttpClient") },
 ];
-
-async function createCertificate(): Promise<{ key: Buffer; cert: Buffer; file: string }> {
-  if (!findOnPath("openssl")) await installWithApt("openssl");
-
-  const folder = mkdtempSync(join(tmpdir(), "holdfast-http2-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-
-  const request = "req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout key -out cert";
-  // Deno rejects a server whose certificate is a CA.
-  const extensions = "-addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=critical,CA:FALSE";
-  await runCommand("openssl", `${request} ${extensions}`.split(" "), { cwd: folder });
-
-  const file = join(folder, "cert");
-  return { key: readFileSync(join(folder, "key")), cert: readFileSync(file), file };
-}
 
 /** Uses a lock, silences the open connections, and reports the outcome of the next call. */
 async function callAfterSilence(
