@@ -1,3 +1,4 @@
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
 import { DENO } from "../../support/processes/executables.ts";
@@ -22,8 +23,13 @@ test.for(["24", "26"])("the TypeScript consumer runs with type stripping in Node
 });
 
 test("Deno finds the types of every subpath", async () => {
+  // The program declares the few globals that it needs, which would clash with Deno's own.
+  const config = { compilerOptions: { lib: ["es2022"] }, nodeModulesDir: "manual", lock: false };
+  await writeFile(join(project.folder, "deno-check.json"), JSON.stringify(config));
+
   const env = { DENO_DIR: join(project.folder, ".deno"), DENO_NO_UPDATE_CHECK: "1" };
-  await expect(run(project.folder, DENO, ["check", "--no-lock", "program.mts"], env)).resolves.toBe("");
+  const checked = run(project.folder, DENO, ["check", "--config", "deno-check.json", "program.mts"], env);
+  await expect(checked).resolves.toBe("");
 });
 
 test("npx runs the CLI offline", async () => {
