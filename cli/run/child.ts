@@ -5,7 +5,7 @@ import type { Lease } from "holdfast";
 import { tryRelease } from "../release.ts";
 import { onEverySignal, TERMINAL_SIGNALS } from "../signals.ts";
 import { type Group, groupOf } from "./group.ts";
-import { inForeground, ownSession } from "./processes.ts";
+import { findOwnProcess, inForeground } from "./processes.ts";
 import {
   type Deadline,
   deadlineIn,
@@ -77,10 +77,11 @@ export async function runUnderLease(lease: Lease, options: SupervisorOptions): P
 
   // Do everything that can fail before spawning, because a later failure would leave the command running without the
   // lock.
-  const session = leads ? 0 : ownSession();
+  const caller = leads ? undefined : findOwnProcess();
   const watchdog = startWatchdog(() => options.onWatchdogLost());
   const mark = `HOLDFAST_TOKEN=${lease.token}`;
-  const watched = { leads, mark, session, grace, margin: reserve };
+  const membership = { leads, mark, session: caller?.session ?? 0, group: caller?.group ?? 0 };
+  const watched = { ...membership, grace, margin: reserve };
   // Sent before spawning, because this process may be suspended or killed immediately afterwards.
   watchdog.send({ command: watched, deadline });
 
@@ -97,7 +98,7 @@ export async function runUnderLease(lease: Lease, options: SupervisorOptions): P
   const exited = new Promise<ExitStatus>((resolve) => {
     child.once("exit", (code, signal) => resolve({ code, signal }));
   });
-  const group = groupOf({ pid, leads, mark, session });
+  const group = groupOf({ ...membership, pid });
   watchdog.send({ command: { ...watched, pid } });
 
   return new Supervisor(lease, options, { exited, group, watchdog, deadline }).run();
@@ -131,6 +132,7 @@ class Supervisor {
   async run(): Promise<CommandResult> {
     const stopWatchingLease = this.#watchLease();
     const stopForwarding = this.#forwardSignals();
+    const stopWatchingMembers = this.#group.watchMembers();
 
     try {
       const status = await this.#exited;
@@ -154,6 +156,7 @@ class Supervisor {
     } finally {
       stopWatchingLease();
       stopForwarding();
+      stopWatchingMembers();
       this.#watchdog.send({ over: true });
     }
   }

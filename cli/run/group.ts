@@ -1,18 +1,8 @@
-import { hasEnvironmentEntry, listProcesses, type Process } from "./processes.ts";
+import { type Membership, MemberTracker } from "./members.ts";
+import { addDescendants, listProcesses, type Process } from "./processes.ts";
 
-/** Identifies the processes that belong to the command. */
-export interface Membership {
-  /** The command's process ID. */
-  pid: number;
-  /** Whether the command leads its own session and process group. Otherwise it is in the caller's group. */
-  leads: boolean;
-  /** An environment entry that all of its descendants inherit. */
-  mark: string;
-  /**
-   * The command's session if it does not lead one. That session also contains unrelated processes, including this one.
-   */
-  session: number;
-}
+/** How often `watchMembers` lists the processes, in milliseconds. Outside Linux, each time starts `ps`. */
+const WATCH_INTERVAL = 1000;
 
 /** The command and those of its descendants that have not detached. */
 export interface Group {
@@ -26,28 +16,22 @@ export interface Group {
   hasRunningMembers(): boolean;
   /** Whether a member has a child outside the group, such as the command of a nested `run`. */
   hasStrays(): boolean;
+  /** Keeps track of the members until the returned function is called, because Ctrl-C can orphan them at any time. */
+  watchMembers(): () => void;
 }
 
-/** Adds all descendants of `found` that appear in `list`. */
-function addDescendants(found: Set<number>, list: readonly Process[]): Set<number> {
-  for (let before = 0; before < found.size; ) {
-    before = found.size;
-    for (const one of list) if (found.has(one.parent)) found.add(one.pid);
-  }
-  return found;
-}
+export function groupOf(membership: Membership): Group {
+  const { pid, leads, session } = membership;
+  const tracker = new MemberTracker(membership);
 
-export function groupOf({ pid, leads, mark, session }: Membership): Group {
   function members(): Process[] {
     const all = listProcesses();
     // `ps` failed, which does not mean that the command exited. The command and its own group can be signaled without a
     // process list.
-    if (all.length === 0) return kill(leads ? -pid : pid, 0) ? [{ pid, parent: 0, group: pid, session }] : [];
-    if (leads) return all.filter((one) => one.group === pid || one.session === pid);
-    const mine = all.filter((one) => one.session === session);
-    const found = addDescendants(new Set([pid]), mine);
-    // Orphans are recognized by their environment.
-    return mine.filter((one) => one.pid !== process.pid && (found.has(one.pid) || hasEnvironmentEntry(one.pid, mark)));
+    if (all.length === 0) {
+      return kill(leads ? -pid : pid, 0) ? [{ pid, parent: 0, group: pid, session, startTime: "" }] : [];
+    }
+    return leads ? all.filter((one) => one.group === pid || one.session === pid) : tracker.findMembers(all);
   }
 
   const signalAllMembers = (signal: NodeJS.Signals) => {
@@ -77,6 +61,13 @@ export function groupOf({ pid, leads, mark, session }: Membership): Group {
     hasStrays() {
       const inside = new Set(members().map((one) => one.pid));
       return addDescendants(new Set(inside), listProcesses()).size > inside.size;
+    },
+    watchMembers() {
+      // A command's own session already identifies its orphans.
+      if (leads) return () => {};
+
+      const timer = setInterval(members, WATCH_INTERVAL);
+      return () => clearInterval(timer);
     },
   };
 }

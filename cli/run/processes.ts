@@ -1,17 +1,27 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync, readdirSync, readFileSync } from "node:fs";
 
+/** The index of `starttime` in /proc/PID/stat, counted from the state. */
+const START_TIME_FIELD = 19;
+
 /** An entry in the process table. */
 export interface Process {
   pid: number;
   parent: number;
   group: number;
   session: number;
+  /** Tells the process from a later one with the same ID. Its format depends on the system. */
+  startTime: string;
+}
+
+/** Only /proc has the sessions. */
+export function knowsSessions(): boolean {
+  return process.platform === "linux";
 }
 
 /** Lists all running processes. Without /proc, sessions are unknown, so all processes count as one session. */
 export function listProcesses(): Process[] {
-  return process.platform === "linux" ? listFromProc() : listFromPs();
+  return knowsSessions() ? listFromProc() : listFromPs();
 }
 
 function listFromProc(): Process[] {
@@ -21,9 +31,12 @@ function listFromProc(): Process[] {
     try {
       const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
       // The executable name is in parentheses and may contain any character.
-      const [state, parent, group, session] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+      const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+      const [state, parent, group, session] = fields;
       if (state === "Z" || state === "X") return [];
-      return [{ pid, parent: Number(parent), group: Number(group), session: Number(session) }];
+
+      const startTime = `${fields[START_TIME_FIELD]}`;
+      return [{ pid, parent: Number(parent), group: Number(group), session: Number(session), startTime }];
     } catch {
       return [];
     }
@@ -33,15 +46,25 @@ function listFromProc(): Process[] {
 /** Lists processes with `ps`, for systems without /proc. Returns an empty list if `ps` is missing or fails. */
 export function listFromPs(): Process[] {
   // One -o per column, because FreeBSD treats everything after the first = as a header, including commas.
-  const columns = ["pid=", "ppid=", "pgid=", "stat="].flatMap((column) => ["-o", column]);
+  const columns = ["pid=", "ppid=", "pgid=", "stat=", "lstart="].flatMap((column) => ["-o", column]);
   const { stdout } = spawnSync("ps", ["-A", ...columns], { encoding: "utf8" });
-  const rows = (stdout ?? "").matchAll(/^[ \t]*(\d+)[ \t]+(\d+)[ \t]+(\d+)[ \t]+[^Z\s]/gm);
-  return [...rows].map(([, pid, parent, group]) => ({
+  const rows = (stdout ?? "").matchAll(/^[ \t]*(\d+)[ \t]+(\d+)[ \t]+(\d+)[ \t]+[^Z\s]\S*(.*)/gm);
+  return [...rows].map(([, pid, parent, group, startTime = ""]) => ({
     pid: Number(pid),
     parent: Number(parent),
     group: Number(group),
     session: 0,
+    startTime: startTime.trim(),
   }));
+}
+
+/** Adds all descendants of `found` that appear in `list`. */
+export function addDescendants(found: Set<number>, list: readonly Process[]): Set<number> {
+  for (let before = 0; before < found.size; ) {
+    before = found.size;
+    for (const one of list) if (found.has(one.parent)) found.add(one.pid);
+  }
+  return found;
 }
 
 /** Whether a process was started with this environment entry. False if its environment cannot be read. */
@@ -64,9 +87,9 @@ export function inForeground(): boolean {
   }
 }
 
-/** The session ID of this process, or 0 if unknown. */
-export function ownSession(): number {
-  return listProcesses().find(({ pid }) => pid === process.pid)?.session ?? 0;
+/** The entry of this process, unless processes cannot be listed. */
+export function findOwnProcess(): Process | undefined {
+  return listProcesses().find(({ pid }) => pid === process.pid);
 }
 
 /** Whether the command could use a terminal, even if only through /dev/tty. */

@@ -1,8 +1,8 @@
 // A separate process that terminates the command in time if `run` is killed, is suspended or hangs. It receives the
 // lock's deadline over a pipe, which also tells it whether `run` is still alive.
 import { createInterface } from "node:readline";
-import type { Membership } from "./group.ts";
-import { groupOf } from "./group.ts";
+import { type Group, groupOf } from "./group.ts";
+import type { Membership } from "./members.ts";
 import { hasEnvironmentEntry, listProcesses } from "./processes.ts";
 import { type Deadline, terminateGroup, timeUntil, watchdogDelay } from "./terminate.ts";
 
@@ -36,6 +36,7 @@ for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const) proces
 
 let { command, deadline, ending, over }: WatchdogMessage = {};
 let timer: NodeJS.Timeout | undefined;
+let group: Group | undefined;
 let done = false;
 
 /**
@@ -54,13 +55,17 @@ async function terminateCommand(): Promise<void> {
   done = true;
   clearTimeout(timer);
   const { grace, margin } = command;
-  await terminateGroup(
-    groupOf({ ...command, pid }),
-    grace,
-    () => (deadline ? timeUntil(deadline) - margin : 0),
-    "lost",
-  );
+  group ??= groupOf({ ...command, pid });
+  await terminateGroup(group, grace, () => (deadline ? timeUntil(deadline) - margin : 0), "lost");
   process.exit();
+}
+
+/** What `run` knows about the members is lost if it is killed, so this process keeps track of them too. */
+function watchMembers(): void {
+  if (group || !command?.pid) return;
+
+  group = groupOf({ ...command, pid: command.pid });
+  group.watchMembers();
 }
 
 function watchDeadline(): void {
@@ -82,6 +87,7 @@ lines.on("line", (line) => {
   over ??= message.over;
 
   if (over && !done) process.exit();
+  watchMembers();
   watchDeadline();
 });
 lines.on("close", () => {

@@ -58,6 +58,7 @@ function mockCommand(): Partial<Record<NodeJS.Signals, number>> {
     hasRunningMembers: () => !("SIGKILL" in received),
     hasStrays: () => false,
     terminateOnce: () => send("SIGTERM"),
+    watchMembers: () => () => {},
   };
   mock("node:child_process", { spawn: () => child });
   mock("../../cli/run/group.ts", { groupOf: () => group });

@@ -1,5 +1,6 @@
 import { execSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { hasEnvironmentEntry, listProcesses } from "../../cli/run/processes.ts";
 import {
@@ -7,6 +8,7 @@ import {
   fresh,
   freshFile,
   HERE,
+  isRunning,
   launch,
   PREFIX,
   pidsIn,
@@ -53,6 +55,32 @@ test.concurrent.for([
   await shared().send("DEL", PREFIX + name);
   await untilGone(pids);
   expect((await finished).code).toBe(114);
+});
+
+test.concurrent("with ps, run kills a job that has outlived its script, and spares a daemon", async () => {
+  const [name, jobFile, daemonFile] = [fresh(), freshFile(), freshFile()];
+  const script = 'exec > /dev/null 2>&1; env -i "$1" "$2" "$3" "$4" & setsid env -i "$1" "$2" "$3" "$5" & read -r _';
+  const command = ["sh", "-c", script, "sh", ...stubborn(jobFile), daemonFile];
+  const { child, finished } = startOn("darwin", [
+    "run",
+    name,
+    ...HERE,
+    "--foreground",
+    "--grace",
+    "0",
+    "--",
+    ...command,
+  ]);
+  const [job] = (await pidsIn(`${jobFile}.pid`, 1)) as [number];
+  const [daemon] = (await pidsIn(`${daemonFile}.pid`, 1)) as [number];
+  // `run` lists the processes every second.
+  await sleep(3000);
+
+  child.stdin?.end("go on\n");
+
+  expect((await finished).code).toBe(0);
+  expect([job, daemon].map(isRunning)).toEqual([false, true]);
+  process.kill(daemon, "SIGKILL");
 });
 
 test.concurrent("on Windows, Ctrl-C during a wait exits with 130, because re-raising the signal would exit with 1", async ({

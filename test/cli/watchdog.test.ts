@@ -35,7 +35,7 @@ test.concurrent.for([[], ["--foreground"]])(
     await running.says("\n");
     const pid = Number(running.out());
     const { group, session } = of(running.pid) ?? {};
-    expect(of(pid)).toEqual({
+    expect(of(pid)).toMatchObject({
       pid,
       parent: running.pid,
       ...(mode[0] ? { group, session } : { group: pid, session: pid }),
