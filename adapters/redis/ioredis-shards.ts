@@ -1,0 +1,72 @@
+// The shards of an ioredis `Cluster`, which `list()` scans one by one. `nodes()` alone is not enough, because it lacks
+// a primary whose connection has closed, and returns the seed nodes while the client connects.
+
+import type { Transport } from "../../src/api/transport.ts";
+import { connectionOptionsOf, type IoredisClient, type IoredisCluster } from "./ioredis-client.ts";
+import { createClientTransport } from "./ioredis-transport.ts";
+import { createRedisTransport } from "./transport.ts";
+
+/** What the client knows about its slots. It is not in the public type, so that any client still matches that. */
+interface SlotMap {
+  /** For each slot, the addresses of its nodes, starting with the primary. Empty until the client has connected. */
+  slots: [primary: string, ...replicas: string[]][];
+  refreshSlotsCache(onDone: (error?: unknown) => void): void;
+}
+
+type Cluster = IoredisCluster & SlotMap;
+
+interface Shard {
+  /** The primary's address. */
+  address: string;
+  /** One of its slots, if the client knows any. */
+  slot?: number;
+}
+
+function hasSlotMap(cluster: IoredisCluster): cluster is Cluster {
+  return "slots" in cluster;
+}
+
+function addressOf(node: IoredisClient): string {
+  const { host, port } = connectionOptionsOf(node);
+  return `${host}:${port}`;
+}
+
+function listShards(cluster: Cluster): Shard[] {
+  // A redirection overwrites the primary of a whole range of slots until they are reloaded, so the nodes count too.
+  const addresses = cluster.status === "ready" ? cluster.nodes("master").map(addressOf) : [];
+  const shards = new Map<string, Shard>(addresses.map((address) => [address, { address }]));
+
+  cluster.slots.forEach(([address], slot) => void shards.set(address, { address, slot }));
+  return [...shards.values()];
+}
+
+/** Stays with one server, because resharding can move any slot, and a cursor means nothing to another server. */
+function createShardTransport(cluster: Cluster, { address, slot }: Shard): Transport {
+  const findPrimary = () => cluster.nodes("master").find((node) => addressOf(node) === address);
+  let hasResponded = false;
+
+  async function rediscoverPrimary(): Promise<IoredisClient> {
+    await new Promise((resolve) => cluster.refreshSlotsCache(resolve));
+
+    // After a failover, the slot leads to the new primary.
+    const canMove = !hasResponded && slot !== undefined;
+    if (canMove && !findPrimary()) address = cluster.slots[slot]?.[0] ?? address;
+
+    const primary = findPrimary();
+    if (!primary) throw new Error(`the cluster client has no connection to ${address}`);
+    return primary;
+  }
+
+  return createRedisTransport(cluster, async (args) => {
+    const primary = findPrimary() ?? (await rediscoverPrimary());
+    const reply = await primary.call(...(args as [string]));
+    hasResponded = true;
+    return reply;
+  });
+}
+
+/** Returns one transport for each shard. */
+export function createShardTransports(cluster: IoredisCluster): Transport[] {
+  if (cluster.status === "end" || !hasSlotMap(cluster)) return cluster.nodes("master").map(createClientTransport);
+  return listShards(cluster).map((shard) => createShardTransport(cluster, shard));
+}
