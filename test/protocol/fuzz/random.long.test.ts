@@ -3,6 +3,8 @@ process.env.FUZZ_TIMES ??= "5";
 process.env.FUZZ_SEED ??= "random";
 
 await import("./arguments.test.ts");
+await import("./callbacks/callbacks.unit.test.ts");
 await import("./replies.unit.test.ts");
+await import("./secrets.unit.test.ts");
 
 export {};
