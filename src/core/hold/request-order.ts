@@ -14,13 +14,12 @@ export class RequestOrder {
 
   /**
    * Sends once the previous requests have settled or timed out. The timeout is needed because promises from a Worker
-   * request that has ended never settle.
+   * request that has ended never settle. `longestWait` shortens it, in milliseconds.
    */
-  take<T>(clock: Clock, send: () => Promise<T>): Promise<T> {
+  take<T>(clock: Clock, send: () => Promise<T>, longestWait: number = Infinity): Promise<T> {
     const before = this.#previous;
-    const turn = before
-      ? withTimeout(clock, this.#queued * this.#commandTimeout, () => before).then(send, send)
-      : send();
+    const timeout = Math.min(this.#queued * this.#commandTimeout, longestWait);
+    const turn = before ? withTimeout(clock, timeout, () => before).then(send, send) : send();
 
     this.#queued++;
     this.#previous = turn;
