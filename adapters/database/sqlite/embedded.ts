@@ -3,8 +3,14 @@ import { setupError } from "../../support/errors.ts";
 import { type Client, type Connection, type Query, withEventLoopYield } from "../query.ts";
 import { sqlLiteral } from "./dialect.ts";
 
+export interface SyncStatement {
+  all(...values: string[]): unknown;
+  run(): unknown;
+  finalize?(): unknown;
+}
+
 export interface SyncDatabase extends Connection {
-  prepare(text: string): { all(...values: string[]): unknown; run(): unknown };
+  prepare(text: string): SyncStatement;
   exec(script: string): unknown;
   sync?(): unknown;
 }
@@ -19,7 +25,7 @@ export const embeddedClient = (query: Query): Client => ({
   sharesProcess: true,
 });
 
-export function prepareSync(db: SyncDatabase, text: string): ReturnType<SyncDatabase["prepare"]> {
+export function prepareSync(db: SyncDatabase, text: string): SyncStatement {
   const statement = db.prepare(text);
   if (!(statement instanceof Promise)) return statement;
   statement.catch(() => {});
