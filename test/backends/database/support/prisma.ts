@@ -5,14 +5,36 @@ import { getPrismaClient } from "@prisma/client/runtime/client";
 const require = createRequire(import.meta.url);
 const COMPILER = "@prisma/client/runtime/query_compiler_fast_bg.postgresql";
 
-/** The client for a schema without models. `prisma generate` would create it, but takes 200 MB to install. */
+const SCHEMA = `
+datasource db {
+  provider = "postgresql"
+}
+model Invoice {
+  id    Int    @id
+  lines Line[]
+}
+model Line {
+  id        Int     @id
+  invoiceId Int
+  invoice   Invoice @relation(fields: [invoiceId], references: [id])
+}`;
+
+const integer = (name: string) => ({ name, kind: "scalar", type: "Int" }) as const;
+const relation = (name: string, type: string) =>
+  ({ name, kind: "object", type, relationName: "InvoiceToLine" }) as const;
+const MODELS = {
+  Invoice: { dbName: null, fields: [integer("id"), relation("lines", "Line")] },
+  Line: { dbName: null, fields: [integer("id"), integer("invoiceId"), relation("invoice", "Invoice")] },
+};
+
+/** The client for that schema. `prisma generate` would create it, but takes 200 MB to install. */
 const PrismaClient = getPrismaClient({
   activeProvider: "postgresql",
   clientVersion: "",
   engineVersion: "",
   previewFeatures: [],
-  inlineSchema: 'datasource db {\nprovider = "postgresql"\n}',
-  runtimeDataModel: { models: {}, enums: {}, types: {} },
+  inlineSchema: SCHEMA,
+  runtimeDataModel: { models: MODELS as never, enums: {}, types: {} },
   parameterizationSchema: { strings: [], graph: "AAAA" },
   compilerWasm: {
     importName: "./query_compiler_fast_bg.js",
@@ -23,8 +45,9 @@ const PrismaClient = getPrismaClient({
 });
 
 export interface Prisma {
-  $transaction(work: (tx: Pick<Prisma, "$queryRawUnsafe">) => Promise<unknown>): Promise<unknown>;
+  $transaction(work: (tx: Pick<Prisma, "$queryRawUnsafe" | "invoice">) => Promise<unknown>): Promise<unknown>;
   $queryRawUnsafe(text: string): PromiseLike<unknown>;
+  invoice: Record<"update" | "findUniqueOrThrow", (args: object) => PromiseLike<unknown>>;
   $disconnect(): Promise<void>;
 }
 
@@ -33,4 +56,4 @@ export const prismaAt = (connectionString: string): Prisma =>
   new PrismaClient({
     adapter: new PrismaPg({ connectionString, max: 1 }),
     transactionOptions: { maxWait: 60_000, timeout: 60_000 },
-  });
+  }) as unknown as Prisma;
