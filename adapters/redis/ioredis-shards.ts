@@ -10,6 +10,7 @@ import { createRedisTransport } from "./transport.ts";
 interface SlotMap {
   /** For each slot, the addresses of its nodes, starting with the primary. Empty until the client has connected. */
   slots: [primary: string, ...replicas: string[]][];
+  nodes(role: "all"): IoredisClient[];
   refreshSlotsCache(onDone: (error?: unknown) => void): void;
 }
 
@@ -42,8 +43,13 @@ function listShards(cluster: Cluster): Shard[] {
 
 /** Stays with one server, because resharding can move any slot, and a cursor means nothing to another server. */
 function createShardTransport(cluster: Cluster, { address, slot }: Shard): Transport {
-  const findPrimary = () => cluster.nodes("master").find((node) => addressOf(node) === address);
   let hasResponded = false;
+
+  function findPrimary(): IoredisClient | undefined {
+    // The client may only learn during the scan that its server has become a replica, which has the same keys.
+    const nodes = hasResponded ? cluster.nodes("all") : cluster.nodes("master");
+    return nodes.find((node) => addressOf(node) === address);
+  }
 
   async function rediscoverPrimary(): Promise<IoredisClient> {
     await new Promise((resolve) => cluster.refreshSlotsCache(resolve));
