@@ -34,6 +34,14 @@ export function groupOf(membership: Membership): Group {
     return leads ? all.filter((one) => one.group === pid || one.session === pid) : tracker.findMembers(all);
   }
 
+  function updateTracker(): void {
+    try {
+      members();
+    } catch {
+      // A failure to read /proc, such as a lack of file descriptors, is no reason to end a healthy command.
+    }
+  }
+
   const signalAllMembers = (signal: NodeJS.Signals) => {
     if (leads) kill(-pid, signal);
     for (const one of members()) if (!leads || one.group !== pid) kill(one.pid, signal);
@@ -66,7 +74,7 @@ export function groupOf(membership: Membership): Group {
       // A command's own session already identifies its orphans.
       if (leads) return () => {};
 
-      const timer = setInterval(members, WATCH_INTERVAL);
+      const timer = setInterval(updateTracker, WATCH_INTERVAL);
       return () => clearInterval(timer);
     },
   };

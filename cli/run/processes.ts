@@ -4,6 +4,8 @@ import { closeSync, openSync, readdirSync, readFileSync } from "node:fs";
 /** The index of `starttime` in /proc/PID/stat, counted from the state. */
 const START_TIME_FIELD = 19;
 
+const MAX_PS_TRIES = 20;
+
 /** An entry in the process table. */
 export interface Process {
   pid: number;
@@ -43,12 +45,21 @@ function listFromProc(): Process[] {
   });
 }
 
-/** Lists processes with `ps`, for systems without /proc. Returns an empty list if `ps` is missing or fails. */
-export function listFromPs(): Process[] {
+/** Ctrl-C also kills `ps`, and a partial list would make running processes look gone, so this tries again. */
+function runPs(): string {
   // One -o per column, because FreeBSD treats everything after the first = as a header, including commas.
   const columns = ["pid=", "ppid=", "pgid=", "stat=", "lstart="].flatMap((column) => ["-o", column]);
-  const { stdout } = spawnSync("ps", ["-A", ...columns], { encoding: "utf8" });
-  const rows = (stdout ?? "").matchAll(/^[ \t]*(\d+)[ \t]+(\d+)[ \t]+(\d+)[ \t]+[^Z\s]\S*(.*)/gm);
+
+  for (let tries = 0; tries < MAX_PS_TRIES; tries++) {
+    const { stdout, signal } = spawnSync("ps", ["-A", ...columns], { encoding: "utf8" });
+    if (!signal) return stdout ?? "";
+  }
+  return "";
+}
+
+/** Lists processes with `ps`, for systems without /proc. Returns an empty list if `ps` is missing or fails. */
+export function listFromPs(): Process[] {
+  const rows = runPs().matchAll(/^[ \t]*(\d+)[ \t]+(\d+)[ \t]+(\d+)[ \t]+[^Z\s]\S*(.*)/gm);
   return [...rows].map(([, pid, parent, group, startTime = ""]) => ({
     pid: Number(pid),
     parent: Number(parent),

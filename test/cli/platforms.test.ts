@@ -83,6 +83,28 @@ test.concurrent("with ps, run kills a job that has outlived its script, and spar
   process.kill(daemon, "SIGKILL");
 });
 
+/** Every other time, this is killed after its first line, as by Ctrl-C. */
+const INTERRUPTED_PS = `#!/bin/sh
+PATH=${process.env.PATH}
+rm "$0.killed" 2> /dev/null && exec ps "$@"
+: > "$0.killed"; ps "$@" | head -n 1; kill -INT $$
+`;
+
+test.concurrent("run still finds a job if Ctrl-C has killed ps", async () => {
+  const [name, file, PATH] = [fresh(), freshFile(), freshFile()];
+  mkdirSync(PATH);
+  writeFileSync(`${PATH}/ps`, INTERRUPTED_PS, { mode: 0o755 });
+  const command = ["/bin/sh", "-c", '"$@" > /dev/null 2>&1 & read -r _', "sh", ...stubborn(file)];
+  const words = ["run", name, ...HERE, "--foreground", "--grace", "500ms", "--", ...command];
+  const { child, finished } = startOn("darwin", words, { PATH });
+  const [job] = (await pidsIn(`${file}.pid`, 1)) as [number];
+
+  child.stdin?.end("go on\n");
+
+  expect((await finished).code).toBe(0);
+  expect(isRunning(job)).toBe(false);
+});
+
 test.concurrent("on Windows, Ctrl-C during a wait exits with 130, because re-raising the signal would exit with 1", async ({
   expect,
 }) => {
