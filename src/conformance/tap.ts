@@ -44,7 +44,9 @@ export function onFirstRequest(intercept: Interceptor, later: Interceptor = pass
 }
 
 /** Removes `deleteIf` from a transport, so that it always releases with the script. */
-export function withoutDeleteIf({ deleteIf, ...transport }: Transport): Transport {
+export function withoutDeleteIf(inner: Transport): Transport {
+  // A tap has its methods as own properties, which an instance of a class does not.
+  const { deleteIf, ...transport } = createTap(inner).transport;
   return transport;
 }
 

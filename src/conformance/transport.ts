@@ -19,18 +19,23 @@ export function testTransport(scenario: Scenario): void {
         null,
         "set() of an existing key by a second client",
       );
-      equal(await setIfAbsent(transport, `${prefix}b`, 20_000), "OK", "set() of a second new key");
+
+      const rivals = [transport, otherTransport, transport, otherTransport];
+      const sets = rivals.map((rival, index) => setIfAbsent(rival, `${prefix}b`, 20_000, `rival-${index}`));
+      const replies = await Promise.all(sets);
+      equal(replies.filter((reply) => reply === "OK").length, 1, "how many concurrent set() calls created one key");
       for (const name of ["a", "b"]) await locks.forceRelease(name);
     },
   );
 
   scenario("set uses px as the TTL in milliseconds", async ({ transport, prefix, locks }) => {
     const elapsed = startStopwatch();
-    await setIfAbsent(transport, `${prefix}a`, 5000);
+    await setIfAbsent(transport, `${prefix}a`, 5499);
     const { remaining } = await locks.query("a");
     await locks.forceRelease("a");
-    ok(remaining <= 5000, `a key that was set with px: 5000 has ${remaining} ms left`);
-    ok(remaining >= 5000 - elapsed() - 200, `a key that was set with px: 5000 has only ${remaining} ms left`);
+    // Rounding up to whole seconds is safe, but rounding down lets the key expire before its lease.
+    ok(remaining <= 6000, `a key that was set with px: 5499 has ${remaining} ms left`);
+    ok(remaining >= 5499 - elapsed() - 200, `a key that was set with px: 5499 has only ${remaining} ms left`);
   });
 
   scenario("a key expires after px milliseconds", async ({ transport, prefix, locks }) => {

@@ -48,6 +48,17 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
     /set\(\) of an existing key: expected null, got "OK"/,
   ],
   [
+    "checks for the key before it sets it",
+    (inner) => ({
+      async set(key, value, options) {
+        if ((await createLocks(inner, { prefix: "" }).query(key)).held) return null;
+        return (await inner.set(key, value, options)) ?? "OK";
+      },
+    }),
+    SET_NX,
+    /concurrent set\(\) calls created one key: expected 1, got 4/,
+  ],
+  [
     "always returns OK",
     (inner) => ({ set: async (...args) => (await inner.set(...args)) ?? "OK" }),
     SET_NX,
@@ -64,13 +75,19 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
     "ignores px",
     (inner) => ({ set: (key, value) => inner.set(key, value, { nx: true, px: 1e12 }) }),
     SET_PX,
-    /px: 5000 has \d+ ms left/,
+    /px: 5499 has \d+ ms left/,
   ],
   [
     "shortens px",
     (inner) => ({ set: (key, value, { px }) => inner.set(key, value, { nx: true, px: px / 5 }) }),
     SET_PX,
-    /px: 5000 has only \d+ ms left/,
+    /px: 5499 has only \d+ ms left/,
+  ],
+  [
+    "rounds px down to whole seconds",
+    (inner) => ({ set: (key, value, { px }) => inner.set(key, value, { nx: true, px: px - (px % 1000) }) }),
+    SET_PX,
+    /px: 5499 has only \d+ ms left/,
   ],
   [
     "truncates values at a line break",
@@ -247,4 +264,18 @@ test.concurrent("locks stay safe over an adapter that sends every request twice"
   const inner = memory();
   const themes = /^(names|basics|keeping|release|closing|wrapping|replays|stragglers|lost replies|malformed replies):/;
   expect(await failures(() => twice(inner) as Transport, themes)).toEqual([]);
+});
+
+test("an adapter may be an instance of a class", async () => {
+  const inner = memory();
+  class Adapter implements Transport {
+    set(...args: Parameters<Transport["set"]>) {
+      return inner.set(...args);
+    }
+    eval(...args: Parameters<Transport["eval"]>) {
+      return inner.eval(...args);
+    }
+  }
+
+  expect(await failures(() => new Adapter(), /late duplicates/)).toEqual([]);
 });
