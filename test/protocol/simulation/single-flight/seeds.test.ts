@@ -1,22 +1,10 @@
 import { expect, test } from "vitest";
-import { simulateFlights, type Tamper } from "./simulate.ts";
+import { simulateFlights, simulateSeeds, type Tamper } from "./simulate.ts";
 
 const SEEDS = 300;
 
-/** Runs the first `count` seeds, and returns their violations and event counts. */
-async function worlds(count: number): Promise<{ failed: string[]; tally: Map<string, number> }> {
-  const failed: string[] = [];
-  const tally = new Map<string, number>();
-  for (let seed = 1; seed <= count; seed++) {
-    const { violations, tally: one } = await simulateFlights(seed);
-    for (const [what, times] of one) tally.set(what, (tally.get(what) ?? 0) + times);
-    if (violations[0]) failed.push(`seed ${seed}: ${violations[0]}`);
-  }
-  return { failed, tally };
-}
-
 test("no caller gets a stale result, and no finished call still holds the lock", async () => {
-  const { failed, tally } = await worlds(SEEDS);
+  const { failed, tally } = await simulateSeeds(SEEDS);
   expect(failed).toEqual([]);
   for (const what of [
     "fresh: done",
@@ -25,6 +13,8 @@ test("no caller gets a stale result, and no finished call still holds the lock",
     "delete: done",
     "fault: crash",
     "fault: unanswered",
+    "fault: refused",
+    "fault: reset",
   ])
     expect(tally.get(what), what).toBeGreaterThan(SEEDS / 20);
 });

@@ -52,6 +52,7 @@ class World {
   lastTrigger = 0;
   readonly runs: { lease: Lease; began: number }[] = [];
   readonly #random: Random;
+  readonly #randomFailures: Random;
   /** One server, or three independent ones with their own clocks. */
   readonly #servers: MemoryTransport[];
   readonly #tamper: Tamper;
@@ -59,6 +60,7 @@ class World {
   constructor(seed: number, tamper: Tamper) {
     this.timeline.most = MANY;
     this.#random = randomOf(seed, "flights");
+    this.#randomFailures = randomOf(seed, "quick failures");
     this.#tamper = tamper;
     this.faulty = this.#random.chance(0.5);
     this.isOriginDown = seed % 3 === 0;
@@ -102,8 +104,15 @@ class World {
     };
   }
 
+  /** The server executes a request whose connection is reset, but not one whose connection is refused. */
+  #chooseQuickFailure(): "refused" | "reset" | undefined {
+    if (!this.faulty || !this.#randomFailures.chance(0.1)) return undefined;
+    return this.#randomFailures.pick(["refused", "reset"] as const);
+  }
+
   /**
    * A connection to a server that delays, drops or duplicates requests, drops replies, and delays replies and messages.
+   * It can also fail quickly, so that a quorum learns of the failure before its other votes.
    */
   #line(clock: ClientClock, server: Transport, listens: boolean, longest: number): Transport {
     const after = (ms: number, run: () => void) => this.timeline.after(ms, run);
@@ -125,10 +134,18 @@ class World {
         });
       });
     };
+    const sendOrFail = (execute: () => Promise<unknown>): Promise<unknown> => {
+      const failure = this.#chooseQuickFailure();
+      if (!failure) return send(execute);
+
+      this.count(`fault: ${failure}`);
+      if (failure === "reset") after(trip(), () => void execute().catch(() => {}));
+      return new Promise((_, reject) => after(1, () => clock.whenAwake(() => reject(new Error(failure)))));
+    };
     const { set, eval: run, wakeups } = server;
     const line: Transport = {
-      set: (...args) => send(() => set(...args)),
-      eval: (script, keys, args) => send(() => run(script, keys, this.#tamper(args))),
+      set: (...args) => sendOrFail(() => set(...args)),
+      eval: (script, keys, args) => sendOrFail(() => run(script, keys, this.#tamper(args))),
     };
     if (!listens || !wakeups) return line;
     const listen: NonNullable<Transport["wakeups"]>["listen"] = (channel, received) =>
@@ -180,6 +197,18 @@ export async function simulateFlights(seed: number, tamper: Tamper = (args) => a
   if (!world.faulty && !world.isOriginDown && !world.tally.has("fault: crash") && late > 2)
     world.fail(`${late} runs after the last trigger`);
   return world;
+}
+
+/** Runs the first `count` seeds, and returns their violations and event counts. */
+export async function simulateSeeds(count: number): Promise<{ failed: string[]; tally: Map<string, number> }> {
+  const failed: string[] = [];
+  const tally = new Map<string, number>();
+  for (let seed = 1; seed <= count; seed++) {
+    const { violations, tally: one } = await simulateFlights(seed);
+    for (const [what, times] of one) tally.set(what, (tally.get(what) ?? 0) + times);
+    if (violations[0]) failed.push(`seed ${seed}: ${violations[0]}`);
+  }
+  return { failed, tally };
 }
 
 async function program(world: World, client: Client, random: Random, pace: number, who: string): Promise<void> {
