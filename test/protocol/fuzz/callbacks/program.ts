@@ -1,4 +1,5 @@
-// A random program whose callbacks throw, or call back into the library. All times are in milliseconds.
+// A random program whose callbacks throw, or call back into the library. No two of its leases may overlap, and it must
+// end without an unhandled rejection or a leftover timer or lock. All times are in milliseconds.
 import * as fc from "fast-check";
 
 export const TTL = 6000;

@@ -109,7 +109,7 @@ export class World {
 
   /** Checks that no other lease excludes this new one. A forced release does not wait for the holder to notice. */
   admit(lease: Lease): void {
-    const sharesName = (other: Lease) => other.names.some((name) => lease.names.includes(name));
+    const sharesName = (other: Lease) => other.names?.some((name) => lease.names?.includes(name));
     const isExcludedBy = (other: Lease) => sharesName(other) && [lease.mode, other.mode].includes("exclusive");
     const hasRival = this.#leases.some((other) => isExcludedBy(other) && other.held);
     if (hasRival && !this.hasForced) this.fail(`${lease.names} has two holders`);
