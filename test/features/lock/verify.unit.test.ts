@@ -5,6 +5,8 @@ import { createLocks } from "../../../src/index.ts";
 import { faulty } from "../../../src/testing/faulty.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { failsWith } from "../../support/outcome.ts";
+import { virtualLocks } from "../../support/virtual/locks.ts";
+import { LOST_REPLY, type Treatment } from "../../support/virtual/wire.ts";
 
 const MINUTE = 60_000;
 
@@ -67,4 +69,33 @@ test("verify notices a loss while an extension is unconfirmed", async () => {
   await extendUnconfirmed("5m");
   await otherProcess.release();
   expect(await lease.verify()).toBe(false);
+});
+
+/** Calls `extend` after 1.5 s, so that the renewal overtakes it after 4 s, and stops before the next renewal. */
+async function overtakeExtension(stopAt: number, ...treatments: Treatment[]) {
+  const { clock, locks, network } = virtualLocks({ ttl: "6s" });
+  const lease = await locks.acquire("x", { renew: true });
+  network.treat = ({ args: [, ttl] }) => (ttl ? (treatments.shift() ?? LOST_REPLY) : undefined);
+
+  await clock.advance(1500);
+  lease.extend().catch(() => {});
+  await clock.advance(stopAt - 1500);
+
+  return { lease, verify: () => clock.runUntilSettled(lease.verify()) };
+}
+
+test("verify ignores an unconfirmed renewal that has overtaken a confirmed extension", async () => {
+  const { lease, verify } = await overtakeExtension(4600, { responseDelay: 3000 }, { throws: new Error("reset") });
+  const { expiresAt } = lease;
+
+  expect(await verify()).toBe(true);
+  expect(lease.expiresAt).toBe(expiresAt);
+});
+
+test("verify ignores an unconfirmed extension that is repeated after a renewal has overtaken it", async () => {
+  const { lease, verify } = await overtakeExtension(5500, { refuses: new Error("reset"), requestDelay: 3500 }, {});
+  const { expiresAt } = lease;
+
+  expect(await verify()).toBe(true);
+  expect(lease.expiresAt).toBe(expiresAt);
 });
