@@ -10,7 +10,6 @@ import { createRedisTransport } from "./transport.ts";
 interface SlotMap {
   /** For each slot, the addresses of its nodes, starting with the primary. Empty until the client has connected. */
   slots: [primary: string, ...replicas: string[]][];
-  nodes(role: "all"): IoredisClient[];
   refreshSlotsCache(onDone: (error?: unknown) => void): void;
 }
 
@@ -41,32 +40,26 @@ function listShards(cluster: Cluster): Shard[] {
   return [...shards.values()];
 }
 
-/** Stays with one server, because resharding can move any slot, and a cursor means nothing to another server. */
-function createShardTransport(cluster: Cluster, { address, slot }: Shard): Transport {
-  let hasResponded = false;
+/** Resolves to the client of a shard's primary, and reloads the slots if ioredis has forgotten it. */
+async function findPrimary(cluster: Cluster, { address, slot }: Shard): Promise<IoredisClient> {
+  const findAt = (wanted?: string) => cluster.nodes("master").find((node) => addressOf(node) === wanted);
+  if (!findAt(address)) await new Promise((resolve) => cluster.refreshSlotsCache(resolve));
 
-  function findPrimary(): IoredisClient | undefined {
-    // The client may only learn during the scan that its server has become a replica, which has the same keys.
-    const nodes = hasResponded ? cluster.nodes("all") : cluster.nodes("master");
-    return nodes.find((node) => addressOf(node) === address);
-  }
+  // After a failover, the slot leads to the new primary.
+  const successor = slot === undefined ? undefined : cluster.slots[slot]?.[0];
+  const primary = findAt(address) ?? findAt(successor);
+  if (!primary) throw new Error(`the cluster client has no connection to ${address}`);
+  return primary;
+}
 
-  async function rediscoverPrimary(): Promise<IoredisClient> {
-    await new Promise((resolve) => cluster.refreshSlotsCache(resolve));
-
-    // After a failover, the slot leads to the new primary.
-    const canMove = !hasResponded && slot !== undefined;
-    if (canMove && !findPrimary()) address = cluster.slots[slot]?.[0] ?? address;
-
-    const primary = findPrimary();
-    if (!primary) throw new Error(`the cluster client has no connection to ${address}`);
-    return primary;
-  }
+/** Stays with the first connection that responds, because a cursor means nothing to another or a restarted server. */
+function createShardTransport(cluster: Cluster, shard: Shard): Transport {
+  let scannedNode: IoredisClient | undefined;
 
   return createRedisTransport(cluster, async (args) => {
-    const primary = findPrimary() ?? (await rediscoverPrimary());
-    const reply = await primary.call(...(args as [string]));
-    hasResponded = true;
+    const node = scannedNode ?? (await findPrimary(cluster, shard));
+    const reply = await node.call(...(args as [string]));
+    scannedNode = node;
     return reply;
   });
 }
