@@ -18,8 +18,8 @@ async function runToEnd(world: World, { instances }: Program): Promise<void> {
 async function checkLeftovers(world: World, { backend }: Program): Promise<void> {
   const { clock } = world;
 
-  // The cleanup of a wait can still be in flight.
-  await clock.advance(COMMAND_TIMEOUT);
+  // The cleanup of a wait can still be in flight, and a release that moves to the background finishes its backoff first.
+  await clock.advance(TTL / 3);
   // A release that continues in the background waits for a quorum's votes on ordinary timers.
   const mayBeVoting = backend === "quorum" && !world.isHealthy;
   if (clock.pending.referenced > 0 && !mayBeVoting) world.fail("a timer keeps the process alive");
