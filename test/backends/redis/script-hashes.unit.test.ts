@@ -5,7 +5,8 @@ test("a script is only hashed when it is used again, so a process's first lock d
   const digest = vi.spyOn(crypto.subtle, "digest");
   onTestFinished(() => digest.mockRestore());
   const transport = command(async ([name]) => name);
-  const commandForScript = () => transport.eval("return 1", [], []);
+  // The hashes are cached for the whole process, which other test files share.
+  const commandForScript = () => transport.eval("return 'no other test has this script'", [], []);
 
   expect(await commandForScript()).toBe("EVAL");
   expect(digest).not.toHaveBeenCalled();
