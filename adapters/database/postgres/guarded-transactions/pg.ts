@@ -1,5 +1,7 @@
 // The connection handling that pg leaves to users of its pool, and that query builders omit.
 
+import { transactionEndedError } from "./errors.ts";
+
 export type SendStatement = (...args: unknown[]) => Promise<{ command?: string }>;
 
 export interface PgConnection {
@@ -17,9 +19,6 @@ export interface LentConnection<Connection> {
   hasEnded(): boolean;
 }
 
-const TRANSACTION_ENDED =
-  "This transaction has ended. Await every statement inside the callback and remove any COMMIT or ROLLBACK, or run the statements under the lock without transaction().";
-
 /** A tracer may add comments around the statement. */
 const COMMENTS = String.raw`(?:\s|/\*(?:(?!\*/)[^])*\*/|--.*(?:\n|$))*`;
 const END_STATEMENT = /* @__PURE__ */ new RegExp(`^${COMMENTS}(?:commit|rollback)${COMMENTS}$`, "i");
@@ -30,9 +29,6 @@ const ignore = () => {};
 export function ignoreErrorEvents(emitter: unknown): void {
   Object(emitter).off?.("error", ignore).on("error", ignore);
 }
-
-/** The error for a statement that would run unguarded. */
-export const transactionEndedError = (): Error => Object.assign(new Error(TRANSACTION_ENDED), { code: "HF002" });
 
 /**
  * Wraps a connection for one transaction, and rejects statements after the commit or rollback. When one branch of a
