@@ -2,7 +2,9 @@ import { drizzle as overPg } from "drizzle-orm/node-postgres";
 import { drizzle as overPostgresJs } from "drizzle-orm/postgres-js";
 import knex from "knex";
 import { Kysely, PostgresDialect, sql } from "kysely";
+import { PostgresJSDialect } from "kysely-postgres-js";
 import * as older from "kysely27";
+import { Pool } from "pg";
 import postgres from "postgres";
 import postgres3 from "postgres3";
 import type { TransactionOf } from "../../../adapters/database.ts";
@@ -88,6 +90,22 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
     builder(
       knex({ client: "pg", connection, pool: { min: 0, max: 1 }, log: { warn() {} } }),
       (tx, text) => tx.raw(text),
+      (db) => db.destroy(),
+    ),
+};
+
+/** The setups that only the long tests use. */
+export const RARE_BUILDERS: typeof BUILDERS = {
+  "pg with pipeline": (connectionString) =>
+    builder(
+      new Pool({ connectionString, max: 1, pipeline: true }).on("error", () => {}),
+      (tx, text) => tx.query(text),
+      (db) => db.end(),
+    ),
+  "Kysely over postgres.js": (url) =>
+    builder(
+      new Kysely({ dialect: new PostgresJSDialect({ postgres: postgres(url, { max: 1, onnotice() {} }) }) }),
+      (tx, text) => sql.raw(text).execute(tx),
       (db) => db.destroy(),
     ),
 };

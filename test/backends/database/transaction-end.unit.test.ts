@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { lendForTransaction } from "../../../adapters/database/postgres/guarded-transactions/pg.ts";
+import { Loan } from "../../../adapters/database/postgres/guarded-transactions/loan.ts";
 
 test.each([
   ["COMMIT", true],
@@ -9,8 +9,6 @@ test.each([
   ["-- commit", false],
   ["/* a */ SELECT 1 /* b */ commit", false],
   ["ROLLBACK /* a */ TO SAVEPOINT one", false],
-])("whether %j ends a guarded transaction is %s", async (statement, isEnd) => {
-  const { lent, hasEnded } = lendForTransaction({ query: async (_: string) => ({}) }, "query");
-  await lent.query(statement);
-  expect(hasEnded()).toBe(isEnd);
+])("whether %j ends a guarded transaction is %s", (statement, isEnd) => {
+  expect(new Loan().allows(statement)).toBe(!isEnd);
 });

@@ -4,6 +4,16 @@ export const NO_TRANSACTION_CODE = "HF002";
 /** The code of a statement that was not sent because its transaction has ended. Applications rely on both values. */
 export const TRANSACTION_ENDED_CODE = "HF002";
 
+/** The SQLSTATE of every statement that follows a failed one in its transaction. */
+export const ABORTED_CODE = "25P02";
+
+/** Whether a statement only failed because of an earlier error, which postgres.js and Knex then report instead. */
+export function isFollowUpError(error: unknown): boolean {
+  const { code, message } = Object(error);
+  if (code === ABORTED_CODE) return true;
+  return typeof message === "string" && message.startsWith("Transaction query already complete");
+}
+
 /** The error for a statement that would run unguarded. */
 export function transactionEndedError(): Error {
   const message =
@@ -13,14 +23,14 @@ export function transactionEndedError(): Error {
 
 export function rolledBackError(options?: { cause: unknown }): Error {
   return new Error(
-    "PostgreSQL rolled the transaction back because a statement in it failed. Do not catch that error inside the callback.",
+    "PostgreSQL rolled the transaction back because a statement in it failed. Await every statement, and do not catch that error inside the callback.",
     options,
   );
 }
 
 export function unguardedError(): Error {
   return new Error(
-    "A COMMIT or ROLLBACK in the callback's SQL ended the guarded transaction, and what followed it ran unguarded. Remove it, or run that SQL under the lock without transaction().",
+    "A COMMIT or ROLLBACK in the callback's SQL ended the guarded transaction, and what followed it ran unguarded. Remove it, or run that SQL under the lock without transaction(). RESET ALL also causes this error, but then everything was rolled back. Reset each setting by name instead.",
   );
 }
 

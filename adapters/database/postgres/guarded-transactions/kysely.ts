@@ -1,12 +1,20 @@
-import { ignoreErrorEvents, lendForTransaction, type SendStatement } from "./pg.ts";
+import { codeOf } from "../../errors.ts";
+import { ABORTED_CODE, transactionEndedError } from "./errors.ts";
+import { isCommit, Loan, type Reply, withMethods } from "./loan.ts";
+import { ignoreErrorEvents } from "./pg.ts";
 
 /** Kysely, bound to one connection. */
 export interface BoundKysely {
   getExecutor(): { provideConnection(use: (connection: KyselyConnection) => unknown): Promise<unknown> };
 }
 
+interface CompiledQuery extends Record<string, unknown> {
+  sql: string;
+}
+
 interface KyselyConnection {
-  executeQuery: SendStatement;
+  executeQuery(query: CompiledQuery, ...more: unknown[]): Promise<Reply>;
+  streamQuery(...args: unknown[]): unknown;
 }
 
 /** Forwards server messages and socket events to a pg client. */
@@ -15,7 +23,7 @@ interface PgProtocolEmitter {
 }
 
 /** Wraps raw SQL as a compiled Kysely query. */
-export const toCompiledQuery = (sql: string): object => ({
+export const toCompiledQuery = (sql: string): CompiledQuery => ({
   sql,
   parameters: [],
   queryId: { queryId: "holdfast" },
@@ -23,12 +31,51 @@ export const toCompiledQuery = (sql: string): object => ({
 });
 
 /** Does for Kysely's connection what `withPooledConnection` does for pg's. */
-export async function confineKyselyConnection(kysely: BoundKysely): Promise<void> {
+export async function withKyselyConnection(kysely: BoundKysely, transaction: () => Promise<unknown>): Promise<unknown> {
+  const loan = new Loan();
   const executor = kysely.getExecutor();
   const provide = executor.provideConnection.bind(executor);
-  executor.provideConnection = (use) =>
-    provide((connection) => use(lendForTransaction(connection, "executeQuery").lent));
+  executor.provideConnection = (use) => provide((connection) => use(lendConnection(connection, loan)));
+
   await provide(ignoreHiddenClientErrors);
+  return loan.run(transaction);
+}
+
+function lendConnection(connection: KyselyConnection, loan: Loan): KyselyConnection {
+  const send = withCommitOutcome(connection);
+
+  function executeQuery(query: CompiledQuery, ...more: unknown[]): Promise<Reply> {
+    if (loan.allows(query.sql)) return send(query, ...more);
+    return loan.intercept(query.sql, () => send(query, ...more));
+  }
+
+  function streamQuery(...args: unknown[]): unknown {
+    if (loan.isReturned) throw transactionEndedError();
+    return connection.streamQuery(...args);
+  }
+
+  return withMethods(connection, { executeQuery, streamQuery });
+}
+
+/**
+ * Most of Kysely's drivers do not report that a COMMIT has rolled back. So unless every statement has succeeded, this
+ * asks PostgreSQL first. A failure alone proves nothing, because the callback may have rolled back to a savepoint.
+ */
+function withCommitOutcome(connection: KyselyConnection): KyselyConnection["executeQuery"] {
+  let unconfirmedStatements = 0;
+
+  return async (query, ...more) => {
+    if (unconfirmedStatements > 0 && isCommit(query.sql)) {
+      const errorCode = await connection.executeQuery(toCompiledQuery("SELECT 1")).then(() => undefined, codeOf);
+      const reply = await connection.executeQuery(query, ...more);
+      return errorCode === ABORTED_CODE ? { ...reply, command: "ROLLBACK" } : reply;
+    }
+
+    unconfirmedStatements++;
+    const reply = await connection.executeQuery(query, ...more);
+    unconfirmedStatements--;
+    return reply;
+  };
 }
 
 const probedConnections = new WeakSet<KyselyConnection>();

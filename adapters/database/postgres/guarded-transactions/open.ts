@@ -3,8 +3,8 @@
 import { LockOptionsError } from "../../../../src/api/errors.ts";
 import { nextTurn } from "../../../support/timers.ts";
 import { createMethodCheck } from "../../query.ts";
-import { rolledBackError } from "./errors.ts";
-import { type BoundKysely, confineKyselyConnection, toCompiledQuery } from "./kysely.ts";
+import { type Knex, withKnexTransaction } from "./knex.ts";
+import { type BoundKysely, toCompiledQuery, withKyselyConnection } from "./kysely.ts";
 import { type PgConnection, type PgPool, withPooledConnection } from "./pg.ts";
 import { confineToTransaction } from "./postgres-js.ts";
 
@@ -30,9 +30,8 @@ export type RunSql = (text: string) => PromiseLike<unknown>;
 type TransactionBody = (tx: unknown, run: RunSql, hasEnded?: () => boolean) => Promise<unknown>;
 
 type ExecuteStatement = (statement: unknown) => PromiseLike<unknown>;
-type Tx = Record<"$executeRawUnsafe" | "unsafe" | "executeQuery" | "raw" | "execute", ExecuteStatement> & {
+type Tx = Record<"$executeRawUnsafe" | "unsafe" | "executeQuery" | "execute", ExecuteStatement> & {
   session?: { client?: unknown };
-  isCompleted(): boolean;
   rollback?(): unknown;
 };
 type BeginTransaction = (work?: (tx: Tx) => unknown) => Promise<unknown> & { execute: BeginTransaction };
@@ -58,14 +57,8 @@ export function createTransactionOpener(given: object): (work: TransactionBody) 
 
   if (has("$transaction")) return (work) => db.$transaction((tx) => runInPrisma(tx, work));
   if (has("begin", "unsafe")) return (work) => db.begin((tx) => runInPostgresJs(tx, work));
-  if (has("transaction", "selectFrom")) {
-    return (work) =>
-      db.connection().execute(async (bound) => {
-        await confineKyselyConnection(bound);
-        return bound.transaction().execute((tx) => work(tx, (text) => tx.executeQuery(toCompiledQuery(text))));
-      });
-  }
-  if (has("transaction", "raw")) return (work) => db.transaction((tx) => runInKnex(tx, work));
+  if (has("transaction", "selectFrom")) return (work) => db.connection().execute((bound) => runInKysely(bound, work));
+  if (has("transaction", "raw")) return (work) => runInKnex(given as Knex, work);
   if (has("transaction", "execute", "select") && !has("batch")) return (work) => runInDrizzle(db, work);
   if (has("connect", "Client")) return (work) => withPooledConnection(db, (tx) => runInPg(tx, work));
   throw new LockOptionsError(
@@ -78,10 +71,14 @@ export function createTransactionOpener(given: object): (work: TransactionBody) 
  * before the rollback, this makes PostgreSQL reject the next statement of every operation that is still running.
  */
 async function runInPrisma(tx: Tx, work: TransactionBody): Promise<unknown> {
-  const run: RunSql = (text) => tx.$executeRawUnsafe(text);
+  // Prisma batches the operations of one tick, and resolves those behind a failed one with `undefined`.
+  const run: RunSql = async (text) => {
+    const count = await tx.$executeRawUnsafe(text);
+    if (count === undefined) await tx.$executeRawUnsafe(text);
+  };
 
   async function abortTransaction(): Promise<void> {
-    // Prisma batches the operations of one tick, and resolves those behind a failed one with `undefined`.
+    // Stays out of the batch of the callback's operations.
     await nextTurn();
     await run(ABORT_TRANSACTION).then(undefined, () => {});
   }
@@ -115,14 +112,17 @@ async function runInPostgresJs(tx: Tx, work: TransactionBody): Promise<unknown> 
   );
 }
 
-async function runInKnex(tx: Tx, work: TransactionBody): Promise<unknown> {
-  const run: RunSql = (text) => tx.raw(text);
-  try {
-    return await work(tx, run, () => tx.isCompleted());
-  } catch (error) {
-    // Knex resolves after a rollback that has no error, which would look like a commit.
-    throw error === undefined ? new Error("The transaction was rolled back because its callback rejected.") : error;
-  }
+function runInKysely(bound: AnyClient & BoundKysely, work: TransactionBody): Promise<unknown> {
+  return withKyselyConnection(bound, () =>
+    bound.transaction().execute((tx) => work(tx, (text) => tx.executeQuery(toCompiledQuery(text)))),
+  );
+}
+
+function runInKnex(db: Knex, work: TransactionBody): Promise<unknown> {
+  return withKnexTransaction(db, (tx) => {
+    const run: RunSql = (text) => tx.raw(text);
+    return work(tx, run, () => tx.isCompleted());
+  });
 }
 
 function runInDrizzle(db: AnyClient, work: TransactionBody): Promise<unknown> {
@@ -149,9 +149,8 @@ async function runInPg(tx: PgConnection, work: TransactionBody): Promise<unknown
   try {
     await tx.query("BEGIN");
     const result = await work(tx, (text) => tx.query(text));
-    // Test helpers that wrap each test in a transaction turn COMMIT into RELEASE.
-    if ((await tx.query("COMMIT")).command !== "ROLLBACK") return result;
-    throw rolledBackError();
+    await tx.query("COMMIT");
+    return result;
   } catch (error) {
     await tx.query("ROLLBACK").catch(() => {});
     throw error;

@@ -1,11 +1,10 @@
 // The connection handling that pg leaves to users of its pool, and that query builders omit.
 
 import { transactionEndedError } from "./errors.ts";
-
-export type SendStatement = (...args: unknown[]) => Promise<{ command?: string }>;
+import { Loan, type Reply, withMethods } from "./loan.ts";
 
 export interface PgConnection {
-  query: SendStatement;
+  query(...args: unknown[]): Promise<Reply>;
   release(isBroken: boolean): void;
 }
 
@@ -13,15 +12,14 @@ export interface PgPool {
   connect(done: (error: unknown, connection: PgConnection) => void): void;
 }
 
-export interface LentConnection<Connection> {
-  lent: Connection;
-  /** Whether PostgreSQL has confirmed a commit or a rollback. */
-  hasEnded(): boolean;
-}
+type QueryCallback = (error: unknown, reply?: Reply) => void;
 
-/** A tracer may add comments around the statement. */
-const COMMENTS = String.raw`(?:\s|/\*(?:(?!\*/)[^])*\*/|--.*(?:\n|$))*`;
-const END_STATEMENT = /* @__PURE__ */ new RegExp(`^${COMMENTS}(?:commit|rollback)${COMMENTS}$`, "i");
+/** A statement as an object. A cursor or a stream also has `handleError`. */
+interface PgQuery {
+  text?: string;
+  callback?: QueryCallback | undefined;
+  handleError?(error: Error, wire: { sync(): void }): void;
+}
 
 const ignore = () => {};
 
@@ -30,39 +28,31 @@ export function ignoreErrorEvents(emitter: unknown): void {
   Object(emitter).off?.("error", ignore).on("error", ignore);
 }
 
-/**
- * Wraps a connection for one transaction, and rejects statements after the commit or rollback. When one branch of a
- * Promise.all fails, the others continue, and their statements would run unguarded.
- */
-export function lendForTransaction<Connection extends object>(
-  connection: Connection,
-  method: keyof Connection,
-): LentConnection<Connection> {
-  let state: "open" | "ending" | "ended" = "open";
-  const send: SendStatement = (statement, ...more) => {
-    const { text, sql } = Object(statement);
-    const isEnd = END_STATEMENT.test(text ?? sql ?? statement);
-    if (!isEnd && state !== "open") return Promise.reject(transactionEndedError());
+/** Returns the callback's `tx`, whose `query` reports a refused statement wherever pg would report a failed one. */
+function lendConnection(connection: PgConnection, loan: Loan): PgConnection {
+  function query(statement: unknown, ...more: unknown[]): unknown {
+    const config: PgQuery = typeof statement === "string" ? { text: statement } : (statement ?? {});
+    const { text = "" } = config;
+    const send = () => connection.query(statement, ...more);
+    if (loan.allows(text)) return send();
 
-    const reply = (connection[method] as SendStatement)(statement, ...more);
-    if (!isEnd) return reply;
+    const callback = [...more, config.callback].find((value): value is QueryCallback => typeof value === "function");
+    if (config.handleError) return refuseQueryObject(config, callback);
+    if (!callback) return loan.intercept(text, send);
 
-    state = "ending";
-    return reply?.then((result) => {
-      state = "ended";
-      return result;
-    });
-  };
-
-  function get(_: unknown, key: string | symbol): unknown {
-    // A callback that releases the connection out of habit would give an open transaction to the pool's next user.
-    if (key === "release") return () => {};
-    const member = key === method ? send : Reflect.get(connection, key);
-    // Methods are bound to the connection because the proxy lacks its private fields.
-    return typeof member === "function" ? member.bind(connection) : member;
+    loan.intercept(text, () => connection.query(text)).then((reply) => callback(null, reply), callback);
+    return undefined;
   }
 
-  return { lent: new Proxy<Connection>(connection, { get }), hasEnded: () => state === "ended" };
+  // A callback that releases the connection out of habit would give an open transaction to the pool's next user.
+  return withMethods(connection, { query, release: ignore });
+}
+
+function refuseQueryObject(query: PgQuery, callback: QueryCallback | undefined): PgQuery {
+  query.callback ??= callback;
+  // The caller has yet to add its listeners. The wire is a stub because the real one may have another user.
+  queueMicrotask(() => query.handleError?.(transactionEndedError(), { sync: ignore }));
+  return query;
 }
 
 /** Checks out a connection from the pool, and closes it afterwards if its transaction may still be open. */
@@ -79,10 +69,10 @@ export async function withPooledConnection(
     }),
   );
 
-  const { lent, hasEnded } = lendForTransaction(connection, "query");
+  const loan = new Loan();
   try {
-    return await work(lent);
+    return await loan.run(() => work(lendConnection(connection, loan)));
   } finally {
-    connection.release(!hasEnded());
+    connection.release(!loan.hasEnded);
   }
 }

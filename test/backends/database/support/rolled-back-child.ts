@@ -12,10 +12,12 @@ const count = async () => (await db.query("SELECT FROM payments")).rowCount;
 await testTransaction.start();
 await db.query("CREATE TABLE payments (id int)");
 await testTransaction.start();
-for (const id of [1, 2])
-  await locks.request("payment", (lease) =>
-    store.transaction(db, lease, (tx) => tx.query("INSERT INTO payments VALUES ($1)", [id])),
-  );
+await locks.request("payment", async (lease) => {
+  await store.transaction(db, lease, (tx) => tx.query("INSERT INTO payments VALUES (1)"));
+  await store.transaction(db, lease, async (tx) => {
+    for (const text of ["BEGIN", "INSERT INTO payments VALUES (2)", "COMMIT"]) await tx.query(text);
+  });
+});
 const during = await count();
 await testTransaction.rollback();
 console.log(JSON.stringify({ during, after: await count() }));

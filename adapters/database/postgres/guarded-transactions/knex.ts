@@ -1,0 +1,41 @@
+import { rolledBackError } from "./errors.ts";
+import type { Reply } from "./loan.ts";
+
+export interface KnexTransaction {
+  raw(text: string): PromiseLike<unknown>;
+  isCompleted(): boolean;
+  /** Never rejects. If the COMMIT fails, the transaction's promise does. */
+  commit(value?: unknown): Promise<{ response?: Reply } | undefined>;
+}
+
+export interface Knex {
+  transaction(work: (tx: KnexTransaction) => unknown): Promise<unknown>;
+}
+
+/**
+ * Knex settles as soon as `tx.commit()` or `tx.rollback()` has run, whatever the callback does next. It also resolves
+ * if the callback rejects without a reason, and if PostgreSQL turns the commit into a rollback.
+ */
+export async function withKnexTransaction(db: Knex, work: (tx: KnexTransaction) => Promise<unknown>): Promise<unknown> {
+  let working: Promise<unknown> | undefined;
+  let firstCommit: ReturnType<KnexTransaction["commit"]> | undefined;
+
+  function startWork(tx: KnexTransaction): Promise<unknown> {
+    const { commit } = tx;
+    tx.commit = (value) => {
+      const reply = commit(value);
+      firstCommit ??= reply;
+      return reply;
+    };
+
+    working = work(tx);
+    return working;
+  }
+
+  const result = await db.transaction(startWork).finally(() => working?.catch(() => {}));
+  await working;
+
+  const reply = await firstCommit;
+  if (reply?.response?.command === "ROLLBACK") throw rolledBackError();
+  return result;
+}

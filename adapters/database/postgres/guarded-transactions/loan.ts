@@ -1,0 +1,114 @@
+import { rolledBackError, transactionEndedError } from "./errors.ts";
+
+/** `command` says what PostgreSQL did. It is "ROLLBACK" for the COMMIT of a transaction in which a statement failed. */
+export interface Reply {
+  command?: string;
+}
+
+/** A tracer may add comments around the statement. */
+const COMMENTS = String.raw`(?:\s|/\*(?:(?!\*/)[^])*\*/|--.*(?:\n|$))*`;
+const createPattern = (statement: string): RegExp => new RegExp(`^${COMMENTS}(?:${statement})${COMMENTS}$`, "i");
+
+/** What clients send to end a transaction. The check before the commit reports any other spelling. */
+const END_STATEMENT = /* @__PURE__ */ createPattern("commit|rollback");
+const COMMIT = /* @__PURE__ */ createPattern("commit");
+const ROLLBACK = /* @__PURE__ */ createPattern("(?:rollback|abort)(?: work| transaction)?;?");
+
+export const isCommit = (text: string): boolean => COMMIT.test(text);
+export const isRollback = (text: string): boolean => ROLLBACK.test(text);
+
+/**
+ * One transaction's use of a pooled connection. When one branch of a Promise.all fails, the others continue, and their
+ * statements would run unguarded, or in the transaction of the connection's next user.
+ */
+export class Loan {
+  #state: "open" | "ending" | "ended" = "open";
+  #isReturned = false;
+  /** The result of the COMMIT that ended the transaction. PostgreSQL confirms any later one, although it does nothing. */
+  #commitOutcome: "none" | "committed" | "rolled back" | "failed" = "none";
+  #commitError: unknown;
+
+  /** Whether PostgreSQL has confirmed a commit or a rollback. */
+  get hasEnded(): boolean {
+    return this.#state === "ended";
+  }
+
+  /** Whether the connection may have another user. */
+  get isReturned(): boolean {
+    return this.#isReturned;
+  }
+
+  /** Lends the connection until the transaction settles, and rejects if its COMMIT did not commit. */
+  async run(transaction: () => Promise<unknown>): Promise<unknown> {
+    try {
+      const result = await transaction();
+      if (this.#commitOutcome === "rolled back") throw rolledBackError();
+      if (this.#commitOutcome === "failed") throw this.#commitError;
+      return result;
+    } finally {
+      this.#isReturned = true;
+    }
+  }
+
+  /** Whether the statement can go straight to the connection. Give any other to `intercept`. */
+  allows(text: string): boolean {
+    return this.#state === "open" && !END_STATEMENT.test(text);
+  }
+
+  /** Handles the statement that ends the transaction, and all later ones. */
+  async intercept(text: string, send: () => Promise<Reply>): Promise<Reply> {
+    if (this.#isReturned) return this.#respondWithoutSending(text);
+    if (this.#state === "open") return isCommit(text) ? this.#commit(send) : this.#end(send);
+    if (!isCommit(text) && !isRollback(text)) throw transactionEndedError();
+
+    // The callback has seen its COMMIT fail, and chooses to roll back.
+    if (isRollback(text) && this.#commitOutcome === "failed") this.#commitOutcome = "none";
+    // Test helpers that turn transactions into savepoints need a COMMIT or ROLLBACK for each BEGIN.
+    return this.#end(send);
+  }
+
+  async #commit(send: () => Promise<Reply>): Promise<Reply> {
+    try {
+      const reply = await this.#end(send);
+      // A test helper may have turned the COMMIT into a RELEASE.
+      this.#commitOutcome = reply.command === "ROLLBACK" ? "rolled back" : "committed";
+      return reply;
+    } catch (error) {
+      this.#commitOutcome = "failed";
+      this.#commitError = error;
+      throw error;
+    }
+  }
+
+  async #end(send: () => Promise<Reply>): Promise<Reply> {
+    this.#state = "ending";
+    const reply = await send();
+    this.#state = "ended";
+    return reply;
+  }
+
+  #respondWithoutSending(text: string): Reply {
+    // A catch block rolls back out of habit, and a rejection would replace the error that it handles.
+    if (isRollback(text)) return createEmptyReply("ROLLBACK");
+    if (isCommit(text) && this.#commitOutcome === "committed") return createEmptyReply("COMMIT");
+    throw transactionEndedError();
+  }
+}
+
+function createEmptyReply(command: string): Reply & Record<string, unknown> {
+  return { command, rowCount: null, rows: [], fields: [] };
+}
+
+/** Replaces methods for one user of a connection, and leaves the connection itself unchanged. */
+export function withMethods<Connection extends object>(
+  connection: Connection,
+  methods: Partial<Record<keyof Connection, unknown>>,
+): Connection {
+  function get(_: unknown, key: string | symbol): unknown {
+    const member: unknown = Reflect.get(Object.hasOwn(methods, key) ? methods : connection, key);
+    // Methods are bound to the connection because the proxy lacks its private fields.
+    return typeof member === "function" ? member.bind(connection) : member;
+  }
+
+  return new Proxy<Connection>(connection, { get });
+}

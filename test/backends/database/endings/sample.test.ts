@@ -1,0 +1,39 @@
+import { BUILDERS } from "../builders.ts";
+import { testEndings } from "./suite.ts";
+import { findEnding } from "./table.ts";
+
+/** One row for each kind of fault. */
+const SAMPLE = [
+  // The callback's error is lost.
+  "throw undefined",
+  "throw code 40001",
+  "throw an error that is its own cause",
+  "tx.rollback(), throw an error",
+  "disconnect, throw an error",
+
+  // A rollback looks like a commit.
+  "caught error",
+  "caught error, COMMIT",
+  "caught error, tx.commit()",
+  "error at commit, caught COMMIT",
+  "unawaited (error)",
+  "unawaited (write, error)",
+
+  // A write runs unguarded.
+  "COMMIT;, write",
+  "unawaited (many writes), throw an error",
+
+  // A late statement reaches the next transaction, or crashes the process.
+  "throw an error, late ROLLBACK",
+  "write, late streamed write",
+  "write, late write with a callback",
+  "write, late write with a Query object",
+
+  // An ending that the callback chose is rejected.
+  "SAVEPOINT s, caught error, ROLLBACK TO s, COMMIT",
+  "error at commit, caught COMMIT, ROLLBACK",
+  "write, tx.commit()",
+  "write, tx.rollback()",
+];
+
+await testEndings(BUILDERS, SAMPLE.map(findEnding));
