@@ -1,0 +1,49 @@
+// node-redis writes its queue along with its handshake, and settles it before it reports the outcome. If Redis refuses
+// the SELECT, those commands run in database 0, where every lock looks free.
+import { AdapterError } from "../../src/backend/adapter-error.ts";
+import { nextTurn } from "../support/timers.ts";
+import { type NodeRedisClient, STRING_REPLIES } from "./node-redis-client.ts";
+
+interface Client extends NodeRedisClient {
+  /** node-redis 4.0 lacks it. */
+  isReady?: boolean;
+}
+
+interface Pool extends NodeRedisClient {
+  execute(task: (client: Client) => Promise<unknown>): Promise<unknown>;
+}
+
+/** Returns a function that sends a command, and rejects if it followed a handshake that failed. */
+export function createCheckedSender(client: NodeRedisClient): (args: string[]) => Promise<unknown> {
+  if (!isPool(client)) return (args) => checkHandshake(client, client.sendCommand(args, STRING_REPLIES));
+
+  // Only `execute` reveals a command's client, but calling it directly would skip the pool's command options.
+  const checkedPool: Pool = Object.create(client);
+  checkedPool.execute = (task) => client.execute((pooled) => checkHandshake(pooled, task(pooled)));
+  return (args) => checkedPool.sendCommand(args, STRING_REPLIES);
+}
+
+function isPool(client: NodeRedisClient): client is Pool {
+  return "totalClients" in client;
+}
+
+function isConnecting(client: Client): boolean {
+  return client.isReady === false && client.isOpen !== false;
+}
+
+async function checkHandshake(client: Client, reply: Promise<unknown>): Promise<unknown> {
+  let result: unknown;
+  try {
+    result = await reply;
+  } finally {
+    // An error waits too, or the backlog would mistake it for the handshake's and fail the calls for other locks.
+    if (client.isReady === false) await nextTurn();
+  }
+
+  if (isConnecting(client)) throw failedHandshakeError();
+  return result;
+}
+
+function failedHandshakeError(): Error {
+  return new AdapterError("the client's handshake failed", { hint: 'Check its "error" events for the reason' });
+}
