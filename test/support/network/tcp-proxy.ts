@@ -31,6 +31,8 @@ export interface TcpProxy {
   forget(): void;
   /** Leaves the open connections looking healthy, and resets each one when its client next writes to it. */
   resetOnUse(): void;
+  /** Replaces the next match in a request, which must arrive in one piece. */
+  rewriteOnce(pattern: RegExp, replacement: string): void;
   /** Drops every connection and refuses new ones, like a server that is down, until `listen` is called. */
   refuse(): Promise<void>;
   listen(): Promise<void>;
@@ -55,6 +57,18 @@ export async function startTcpProxy(
   let accepted = 0;
   let forgotten = 0;
   let doomed = 0;
+  let rewrite: { pattern: RegExp; replacement: string } | undefined;
+
+  function rewriteRequest(bytes: Buffer): Buffer {
+    if (!rewrite?.pattern.test(bytes.toString("latin1"))) return bytes;
+
+    const { pattern, replacement } = rewrite;
+    rewrite = undefined;
+    return Buffer.from(
+      bytes.toString("latin1").replace(pattern, () => replacement),
+      "latin1",
+    );
+  }
 
   function forward(from: Socket, to: Socket, direction: keyof typeof held): void {
     const number = accepted;
@@ -81,7 +95,7 @@ export async function startTcpProxy(
     from.on("data", (bytes) => {
       if (number <= doomed && direction === "requests") from.resetAndDestroy();
       if (number <= Math.max(forgotten, doomed)) return;
-      enqueue(bytes);
+      enqueue(direction === "requests" ? rewriteRequest(bytes) : bytes);
       watch(bytes, direction);
     });
     from.on("close", () => enqueue(null));
@@ -153,6 +167,9 @@ export async function startTcpProxy(
     },
     resetOnUse() {
       doomed = accepted;
+    },
+    rewriteOnce(pattern, replacement) {
+      rewrite = { pattern, replacement };
     },
     refuse: close,
     listen,

@@ -1,6 +1,7 @@
 /** The part of Bun's Redis client that the tests use. */
 export interface BunRedis {
   send(command: string, args: string[]): Promise<unknown>;
+  select(database: number): Promise<unknown>;
   close(): void;
 }
 
