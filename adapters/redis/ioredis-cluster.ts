@@ -1,0 +1,35 @@
+// Sends a command through an ioredis `Cluster`.
+
+import { translateRedirection } from "./errors.ts";
+import type { IoredisCluster } from "./ioredis-client.ts";
+
+interface Cluster extends IoredisCluster {
+  refreshSlotsCache?(): void;
+}
+
+/**
+ * ioredis 5 forgets a primary whose connection has closed, and relies on another node to redirect it. A replica runs a
+ * script instead and refuses its first write, so the client has to reload its slots before the next attempt.
+ */
+export async function callOnCluster(cluster: Cluster, command: [string]): Promise<unknown> {
+  try {
+    return await (cluster.options?.enableAutoPipelining
+      ? callInOwnPipeline(cluster, command)
+      : cluster.call(...command));
+  } catch (error) {
+    // Before Redis 7, the script's location comes first.
+    if (/\bREADONLY\b/.test(Object(error).message)) cluster.refreshSlotsCache?.();
+    throw error;
+  }
+}
+
+/** Before ioredis 5.11, auto-pipelining on a cluster mistakes a script's hash for a key and picks the wrong node. */
+async function callInOwnPipeline(cluster: IoredisCluster, command: [string]): Promise<unknown> {
+  const pipeline = cluster.pipeline();
+  pipeline.call(...command);
+
+  const results = await pipeline.exec();
+  const [error, reply] = results?.[0] ?? [new Error("the cluster did not respond")];
+  if (error) throw translateRedirection(error);
+  return reply;
+}
