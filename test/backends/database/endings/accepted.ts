@@ -23,6 +23,12 @@ const ACCEPTED_FAULTS: AcceptedFault[] = [
     fault: "it resolved without its writes",
   },
   {
+    reason: "As without holdfast, Prisma resolves if a statement that nobody awaits fails just before its COMMIT.",
+    endings: [findEnding("unawaited error behind the last check")],
+    clients: /^Prisma/,
+    fault: "it resolved without its writes",
+  },
+  {
     reason: "As without holdfast, postgres.js rejects as soon as the connection drops, before the callback throws.",
     endings: [findEnding("disconnect, throw an error")],
     clients: /^(Drizzle over )?postgres\.js/,

@@ -44,7 +44,7 @@ export async function observeEnding(
 ): Promise<Observation> {
   const removeRows = async () => (await pool.query("DELETE FROM writes RETURNING guarded")).rows;
   await using lease = await locks.acquire(crypto.randomUUID());
-  const context: Context = { tx: undefined, run, lease, writes: [], branches: [] };
+  const context: Context = { tx: undefined, run, lease, pool, writes: [], branches: [] };
   const callbackRuns: unknown[] = [];
 
   function runSteps(tx: unknown): unknown {

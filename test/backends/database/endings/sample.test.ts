@@ -17,7 +17,7 @@ const SAMPLE = [
   "caught error, tx.commit()",
   "error at commit, caught COMMIT",
   "unawaited (error)",
-  "unawaited (write, error)",
+  "unawaited error behind the last check",
 
   // A write runs unguarded.
   "COMMIT;, write",

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Knex } from "knex";
 import type { Kysely } from "kysely";
-import { type PoolClient, Query } from "pg";
+import { type Pool, type PoolClient, Query } from "pg";
 import type { TransactionSql } from "postgres";
 import type { Lease } from "../../../../src/index.ts";
 import type { Builder } from "../builders.ts";
@@ -11,6 +11,8 @@ export interface Context {
   tx: unknown;
   run: Builder["run"];
   lease: Lease;
+  /** Other connections to the same database. */
+  pool: Pool;
   /** Has an entry for each write that the client has confirmed. */
   writes: unknown[];
   /** The steps that the callback has not awaited. */
@@ -89,6 +91,29 @@ export const disconnect: Step = {
     // The client has noticed once a second statement has failed, and its socket closes within that turn.
     await run(tx, "SELECT 1").catch(ignore);
     await sleep(20);
+  },
+};
+
+/** Blocks the connection, so that a branch can queue its error between the last check of the guard and the COMMIT. */
+export const errorBehindCheck: Step = {
+  name: "unawaited error behind the last check",
+  async take(context) {
+    async function queueStatement(text: string): Promise<void> {
+      unawaited(sql(text)).take(context);
+      await sleep(1);
+    }
+
+    const blocker = await context.pool.connect();
+    await blocker.query("BEGIN; LOCK deferred");
+    await queueStatement("LOCK deferred");
+
+    async function failAfterCallback(): Promise<void> {
+      await sleep(1);
+      await queueStatement("DO $$ BEGIN PERFORM pg_sleep(0.05); RAISE 'failed'; END $$");
+      await blocker.query("ROLLBACK");
+      blocker.release();
+    }
+    context.branches.push(failAfterCallback());
   },
 };
 

@@ -7,6 +7,7 @@ import {
   disconnectAtCommit,
   error,
   errorAtCommit,
+  errorBehindCheck,
   manyWrites,
   nested,
   releaseLease,
@@ -141,6 +142,7 @@ const STEPS_BY_OUTCOME: Record<Outcome, Step[][]> = {
   "commits or rejects": [
     ...[error, sequence(write, error), manyWrites, nested(write), nested(error)].map((step) => [unawaited(step)]),
     [savepoint, caught(error), sql("ROLLBACK TO s"), write],
+    [errorBehindCheck],
     [sql("DEALLOCATE ALL"), write],
     [begin, caught(error), rollback],
     [caught(sql("PREPARE TRANSACTION 'p'"))],
