@@ -66,6 +66,7 @@ interface Wait {
 export class Waits {
   readonly #witness: Witness;
   readonly #all = new Map<string, Wait>();
+  readonly #beganByToken = new Map<string, number>();
   readonly open: Set<Wait> = new Set();
 
   constructor(witness: Witness) {
@@ -121,8 +122,11 @@ export class Waits {
     let wait = this.get(labelOf(token));
     if (!wait || !this.open.has(wait)) return;
     const { label, client } = wait;
-    // A multi-key call waits for one lock after another.
+    // A multi-key call waits for one lock after another. If it has requested one in a batch, that wait began then.
     if (wait.lock !== lock) wait = this.begin(label, client, lock, wait);
+    wait.began = this.#beganByToken.get(token) ?? wait.began;
+    this.#beganByToken.set(token, wait.began);
+
     if (wait.token !== token) {
       wait.queuedAt = wait.knownAt = Infinity;
       wait.poll = undefined;

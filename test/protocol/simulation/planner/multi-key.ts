@@ -14,15 +14,18 @@ export function planSeveral(plan: Plan): Plan {
     const name = random.pick(names);
     if (!random.chance(share)) return { ...task, name };
     const and = random.some(names.filter((each) => each !== name));
-    // A multi-key lease cannot be handed over.
-    const uses = task.uses.filter((use) => use.do !== "handOver");
-    // Limit the wait, because with a short TTL and slow replies a caller may never hold all the locks together.
-    const wait = task.wait ?? 30_000;
-    return { ...task, name, wait, uses, ...(and.length && { and: random.chance(0.5) ? and : and.reverse() }) } as Take;
+    return { ...allowSeveralNames(task), name, ...(and.length && { and: random.chance(0.5) ? and : and.reverse() }) };
   };
   const clients = plan.clients.map((client) => ({
     ...client,
     programs: client.programs.map((tasks) => tasks.map(changed)),
   }));
   return { ...plan, names: [...new Set([...names, ...plan.names])], clients };
+}
+
+export function allowSeveralNames(task: Take): Take {
+  // A multi-key lease cannot be handed over.
+  const uses = task.uses.filter((use) => use.do !== "handOver");
+  // Limit the wait, because with a short TTL and slow replies a caller may never hold all the locks together.
+  return { ...task, uses, wait: task.wait ?? 30_000 };
 }
