@@ -1,0 +1,115 @@
+import type { Claim, ExtendReply, OnLate } from "../../backend/store.ts";
+import type { Context } from "../context.ts";
+import type { LeaseDeadline } from "../deadline.ts";
+import { Cancellation, interruptedError } from "../send/cancellation.ts";
+import type { Pace } from "../send/late-responses.ts";
+import { NO_RETRIES, type RetryLimits, withRetries } from "../send/retry.ts";
+import { RequestOrder } from "./request-order.ts";
+import { UnconfirmedExtensions } from "./unconfirmed-extensions.ts";
+
+/** What the extensions need from their lease. */
+interface Extendable extends Claim {
+  readonly ttl: number;
+  readonly deadline: Readonly<Pick<LeaseDeadline, "mono">>;
+  /** Whether the backend has confirmed the lease, and it has not ended since. */
+  readonly isHeld: boolean;
+  left(): number;
+  usable(): boolean;
+  onExtendReply(reply: ExtendReply): void;
+}
+
+/**
+ * The requests of one lease before its release: renewals, `extend`, and the checks of `verify`. It decides their order
+ * and whether a response may count, but only the lease changes its own state. Each resolves to whether the lease is held.
+ */
+export class Extensions {
+  readonly #context: Context;
+  readonly #lease: Extendable;
+  /** The lease's release uses these two as well. */
+  readonly #requests: RequestOrder;
+  readonly #pace: Pace;
+  /** Lets one check at a time join `#requests`, so that a renewal never waits for more than one. */
+  readonly #checks: RequestOrder;
+  readonly #unconfirmed: UnconfirmedExtensions = new UnconfirmedExtensions();
+  readonly #renewalCancellation: Cancellation = new Cancellation();
+
+  constructor(context: Context, lease: Extendable, requests: RequestOrder, pace: Pace) {
+    this.#context = context;
+    this.#lease = lease;
+    this.#requests = requests;
+    this.#pace = pace;
+    this.#checks = new RequestOrder(lease.settings.commandTimeout);
+  }
+
+  /** Sends a single request without retries, because the next renewal is the retry. */
+  renew(onLate: OnLate<ExtendReply>): Promise<boolean> {
+    const lease = this.#lease;
+    const limits = {
+      clock: this.#context.background,
+      commandTimeout: Math.min(lease.settings.commandTimeout, lease.ttl / 3),
+      until: NO_RETRIES,
+      usefulUntil: lease.deadline.mono,
+      cancellation: this.#renewalCancellation,
+      pace: this.#pace,
+    };
+
+    // With a short TTL, the timeout of an unanswered `verify` or `extend` would outlast the lease.
+    const send = () => this.#sendRefresh("renew lock", lease.ttl, limits, onLate);
+    return this.#requests.take(limits.clock, send, lease.ttl / 3);
+  }
+
+  /** Stops waiting for the renewal in flight, once the lease has ended. */
+  cancelRenewal(): void {
+    this.#renewalCancellation.cancel(interruptedError());
+  }
+
+  /** Extends the lease, or without a TTL only checks that it is held. */
+  refresh(verb: string, ttl?: number): Promise<boolean> {
+    const { clock } = this.#context;
+    const { commandTimeout } = this.#lease.settings;
+    const send = () => this.#requests.take(clock, () => this.#sendRefresh(verb, ttl, { clock, commandTimeout }));
+    if (ttl !== undefined) return send();
+
+    return this.#checks.take(clock, send);
+  }
+
+  async #sendRefresh(
+    verb: string,
+    ttl: number | undefined,
+    limits: Omit<RetryLimits, "store" | "name">,
+    onLate?: OnLate<ExtendReply>,
+  ): Promise<boolean> {
+    if (!this.#lease.usable()) return false;
+
+    const { store } = this.#context;
+    const isExtension = ttl !== undefined;
+    let reply: ExtendReply;
+    if (isExtension) this.#unconfirmed.begin(ttl);
+    try {
+      reply = await withRetries({ store, name: this.#lease.keys.name, ...limits }, verb, (send) =>
+        store.extend(this.#lease, ttl, send, onLate),
+      );
+    } finally {
+      if (isExtension) this.#unconfirmed.end();
+    }
+
+    if (isExtension) this.#onExtensionConfirmed(reply, ttl);
+    else this.#onCheckReply(reply);
+    return this.#lease.left() > 0;
+  }
+
+  #onExtensionConfirmed(reply: ExtendReply, ttl: number): void {
+    this.#unconfirmed.confirm(ttl);
+    this.#lease.onExtendReply(reply);
+  }
+
+  /**
+   * A check only reads, so it can see our own extension before a replica has it, and a failover could undo that expiry.
+   * An expiry that is too late to be ours comes from another process.
+   */
+  #onCheckReply(reply: ExtendReply): void {
+    const wouldProlong = this.#lease.isHeld && reply.outcome === "held";
+    if (wouldProlong && reply.left <= this.#unconfirmed.longestTtl) return;
+    this.#lease.onExtendReply(reply);
+  }
+}
