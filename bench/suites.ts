@@ -8,6 +8,7 @@ import { billedSuite } from "./workloads/billed.ts";
 import { coldSuite } from "./workloads/cold.ts";
 import { flightSuite } from "./workloads/flight.ts";
 import { manyRestSuite } from "./workloads/many-rest.ts";
+import { multiKeySuite } from "./workloads/multi-key.ts";
 import { namesSuite } from "./workloads/names.ts";
 import { processesSuite } from "./workloads/processes.ts";
 import { randomSuite } from "./workloads/random.ts";
@@ -19,6 +20,7 @@ import { waitersSuite } from "./workloads/waiters.ts";
 export const WORKLOADS: readonly Suite[] = [
   uncontendedSuite,
   namesSuite,
+  multiKeySuite,
   randomSuite,
   processesSuite,
   waitersSuite,

@@ -4,7 +4,7 @@ import type * as upstashSubscribe from "../../adapters/upstash-subscribe.ts";
 import type * as holdfast from "../../src/index.ts";
 import { built } from "../support/built.ts";
 import { openIoredis } from "./clients.ts";
-import { type Address, type Contender, type LockClient, TTL } from "./contender.ts";
+import { type Address, type Contender, type LockClient, type Release, TTL } from "./contender.ts";
 
 interface Variant {
   name: string;
@@ -27,11 +27,15 @@ async function open(
   const { createLocks } = await built<typeof holdfast>("index");
   // `request` renews its lease by default, so `acquire` does the same for these contenders.
   const locks = createLocks(transport, { ttl: TTL, wait: Number.POSITIVE_INFINITY, renew: usesRequest, ...options });
+
+  async function acquire(names: string | string[]): Promise<Release> {
+    const lease = await locks.acquire(names);
+    return () => lease.release();
+  }
+
   return {
-    async acquire(name) {
-      const lease = await locks.acquire(name);
-      return () => lease.release();
-    },
+    acquire,
+    acquireAll: acquire,
     ...(usesRequest && { cycle: (name: string) => locks.request(name, () => undefined) }),
     async close() {
       await locks.close();
