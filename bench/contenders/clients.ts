@@ -1,8 +1,11 @@
-import { Redis } from "ioredis";
+import { Redis, type RedisOptions } from "ioredis";
 import type { Address } from "./contender.ts";
 
-export async function openIoredis({ port }: Address): Promise<{ client: Redis; close(): Promise<void> }> {
-  const client = new Redis(port, "127.0.0.1");
+export async function openIoredis(
+  { port }: Address,
+  options: RedisOptions = {},
+): Promise<{ client: Redis; close(): Promise<void> }> {
+  const client = new Redis(port, "127.0.0.1", options);
   await client.ping();
   return { client, close: async () => client.disconnect() };
 }

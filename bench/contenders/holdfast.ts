@@ -49,8 +49,8 @@ function overTcp(variant: Variant): Contender {
     name: variant.name,
     protocol: "TCP",
     async open(address) {
-      const { ioredis } = await built<typeof ioredisAdapter>("ioredis");
-      const { client, close } = await openIoredis(address);
+      const { clientOptions, ioredis } = await built<typeof ioredisAdapter>("ioredis");
+      const { client, close } = await openIoredis(address, clientOptions);
       return open(ioredis(client as never, { replicas: variant.replicas }), variant, close);
     },
   };

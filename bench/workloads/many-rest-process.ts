@@ -2,6 +2,7 @@
 // library's. It responds to each message with the measurements of one round, and exits when its parent does.
 import { setTimeout as sleep } from "node:timers/promises";
 import { contenders } from "../contenders/all.ts";
+import { runCycle } from "../contenders/contender.ts";
 import { seededRandom } from "../support/interleave.ts";
 
 export interface Workload {
@@ -20,9 +21,7 @@ const random = seededRandom(1);
 async function call(lock: string, { cycles, longestPause }: Workload): Promise<void> {
   for (let cycle = 0; cycle < cycles; cycle++) {
     if (longestPause > 0) await sleep(random() * longestPause);
-
-    if (client.cycle) await client.cycle(lock);
-    else await (await client.acquire(lock))();
+    await runCycle(client, lock);
   }
 }
 
