@@ -1,0 +1,127 @@
+// Locks on enough names to use batches. It also runs in workerd, so it cannot import Vitest.
+import { atLeast, equal, ok } from "../../src/conformance/assert.ts";
+import { createLocks, type Lease, type LockEvent, type Locks, type Transport } from "../../src/index.ts";
+
+const NAMES = Array.from({ length: 28 }, (_, index) => `id:${100 + index}`);
+
+/** A call for all the names requests id:108 to id:115 in one batch. */
+const BUSY_NAME = "id:110";
+const END_OF_BATCH = "id:115";
+const LATER_NAMES = NAMES.filter((name) => name > BUSY_NAME);
+
+/** Batches shrink if a request takes a share of these limits, which must not happen on a busy machine. */
+const LIMITS = { ttl: "10m", wait: "10m", commandTimeout: "2m" } as const;
+
+/** Keeps other callers from acquiring the lease's lock until `work` has ended. */
+export type Block = (lease: Lease, work: () => Promise<void>) => Promise<unknown>;
+
+interface Options {
+  prefix?: string;
+  /** By default, the lease simply stays held. */
+  block?: Block;
+}
+
+interface Caller extends AsyncDisposable {
+  locks: Locks;
+  events: LockEvent[];
+  requestedKeys: Set<string>;
+  /** Resolves once a call has begun to wait. */
+  waiting: Promise<void>;
+}
+
+function createCaller(transport: Transport, prefix: string): Caller {
+  const requestedKeys = new Set<string>();
+  const recording: Transport = {
+    ...transport,
+    eval(script, keys, ...rest) {
+      for (const key of keys) requestedKeys.add(key);
+      return transport.eval(script, keys, ...rest);
+    },
+  };
+
+  const events: LockEvent[] = [];
+  let onWaiting = () => {};
+  const waiting = new Promise<void>((resolve) => {
+    onWaiting = resolve;
+  });
+  const onEvent = (event: LockEvent): void => {
+    events.push(event);
+    if (event.type === "waiting") onWaiting();
+  };
+
+  const locks = createLocks(recording, { ...LIMITS, prefix, onEvent });
+  return { locks, events, requestedKeys, waiting, [Symbol.asyncDispose]: () => locks.close({ grace: 0 }) };
+}
+
+function namesOf({ events }: Caller, type: LockEvent["type"]): string {
+  return events.flatMap((event) => (event.type === type ? [event.name] : [])).join();
+}
+
+/** While a call waits for a name in the middle of a batch, another call can use the later names. */
+async function checkBusyName(transport: Transport, prefix: string, block: Block): Promise<void> {
+  await using rival = createCaller(transport, prefix);
+  await using caller = createCaller(transport, prefix);
+  const blocker = await rival.locks.acquire(BUSY_NAME);
+  const fences: number[] = [];
+  const recordFence = ({ fence }: Lease): void => void fences.push(fence);
+
+  let call: Promise<void> | undefined;
+  await block(blocker, async () => {
+    call = caller.locks.request(NAMES, recordFence);
+    await Promise.race([call, caller.waiting]);
+    ok(caller.requestedKeys.has(prefix + END_OF_BATCH), "the call did not use batches");
+
+    await rival.locks.request(LATER_NAMES, { wait: "30s" }, recordFence);
+    equal(fences.length, 1, "the calls that have run while the name was busy");
+  });
+  await blocker.release();
+  await call;
+
+  const [rivalFence = Infinity, callerFence = 0] = fences;
+  atLeast(callerFence, Math.max(rivalFence, blocker.fence) + 1, "the fencing token");
+  equal(namesOf(caller, "waiting"), BUSY_NAME, "the waiting events");
+  equal(namesOf(caller, "acquired"), NAMES.join(), "the acquired events");
+  equal(caller.events.find(({ error }) => error)?.error, undefined, "the error of an event");
+}
+
+/** Calls that start with different names meet within their batches, and then take turns. */
+async function checkOverlappingCalls(transport: Transport, prefix: string): Promise<void> {
+  await using caller = createCaller(transport, prefix);
+  let isInUse = false;
+  let lastFence = 0;
+
+  async function useNames(lease: Lease): Promise<void> {
+    ok(!isInUse, "two calls held the same names");
+    atLeast(lease.fence, lastFence + 1, "the fencing token");
+
+    isInUse = true;
+    lastFence = lease.fence;
+    await caller.locks.query(END_OF_BATCH);
+    isInUse = false;
+  }
+
+  await Promise.all([
+    caller.locks.request([...NAMES.slice(0, 4), ...LATER_NAMES], useNames),
+    caller.locks.request([...NAMES.slice(4, 8), ...LATER_NAMES], useNames),
+    // This option turns batches off, as in earlier versions.
+    caller.locks.request(NAMES.slice(8), { maxAttempts: 1e6 }, useNames),
+  ]);
+}
+
+async function checkNamesAreFree(transport: Transport, prefix: string): Promise<void> {
+  await using caller = createCaller(transport, prefix);
+
+  for (const { name, held } of await Promise.all(NAMES.map((each) => caller.locks.query(each)))) {
+    ok(!held, `${name} is still held`);
+  }
+}
+
+/** Rejects unless overlapping lists exclude each other, all get their turn in fencing order, and leave no lock held. */
+export async function checkLongLists(
+  transport: Transport,
+  { prefix = "lock:", block = (_, work) => work() }: Options = {},
+): Promise<void> {
+  await checkBusyName(transport, prefix, block);
+  await checkOverlappingCalls(transport, prefix);
+  await checkNamesAreFree(transport, prefix);
+}
