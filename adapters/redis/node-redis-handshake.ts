@@ -18,8 +18,9 @@ export function createCheckedSender(client: NodeRedisClient): (args: string[]) =
   if (!isPool(client)) return (args) => checkHandshake(client, client.sendCommand(args, STRING_REPLIES));
 
   // Only `execute` reveals a command's client, but calling it directly would skip the pool's command options.
-  const checkedPool: Pool = Object.create(client);
-  checkedPool.execute = (task) => client.execute((pooled) => checkHandshake(pooled, task(pooled)));
+  const execute: Pool["execute"] = (task) => client.execute((pooled) => checkHandshake(pooled, task(pooled)));
+  // A proxy could forward an assignment to the pool itself.
+  const checkedPool: Pool = Object.create(client, { execute: { value: execute } });
   return (args) => checkedPool.sendCommand(args, STRING_REPLIES);
 }
 
