@@ -24,8 +24,9 @@ export function createCheckedSender(client: NodeRedisClient): (args: string[]) =
   return (args) => checkedPool.sendCommand(args, STRING_REPLIES);
 }
 
+/** Through `_self`, an object derived from a pool reaches its private fields. An application's wrapper lacks that. */
 function isPool(client: NodeRedisClient): client is Pool {
-  return "totalClients" in client;
+  return "totalClients" in client && "_self" in client;
 }
 
 function isConnecting(client: Client): boolean {
