@@ -30,7 +30,7 @@ function isPool(client: NodeRedisClient): client is Pool {
 }
 
 function isConnecting(client: Client): boolean {
-  return client.isReady === false && client.isOpen !== false;
+  return client.isReady === false && client.isOpen === true;
 }
 
 async function checkHandshake(client: Client, reply: Promise<unknown>): Promise<unknown> {
