@@ -23,7 +23,8 @@ const ACCEPTED_FAULTS: AcceptedFault[] = [
     fault: "it resolved without its writes",
   },
   {
-    reason: "As without holdfast, Prisma resolves if a statement that nobody awaits fails just before its COMMIT.",
+    reason:
+      "Prisma hides that a COMMIT rolled back. Without the guard's last check, the error would follow the COMMIT.",
     endings: [findEnding("unawaited error behind the last check")],
     clients: /^Prisma/,
     fault: "it resolved without its writes",
