@@ -1,3 +1,4 @@
+import { nextTurn } from "../../../support/timers.ts";
 import { rolledBackError } from "./errors.ts";
 import type { Reply } from "./loan.ts";
 
@@ -18,6 +19,7 @@ export interface Knex {
  */
 export async function withKnexTransaction(db: Knex, work: (tx: KnexTransaction) => Promise<unknown>): Promise<unknown> {
   let working: Promise<unknown> | undefined;
+  let hasWorkSettled = false;
   let firstCommit: ReturnType<KnexTransaction["commit"]> | undefined;
 
   function startWork(tx: KnexTransaction): Promise<unknown> {
@@ -29,13 +31,23 @@ export async function withKnexTransaction(db: Knex, work: (tx: KnexTransaction) 
     };
 
     working = work(tx);
-    return working;
+    return working.finally(() => {
+      hasWorkSettled = true;
+    });
   }
 
-  const result = await db.transaction(startWork).finally(() => working?.catch(() => {}));
-  await working;
+  // A callback that ends the transaction itself may never settle, or may go on to wait for its caller's lock.
+  async function waitBrieflyForWork(): Promise<void> {
+    if (!hasWorkSettled) await nextTurn();
+  }
 
+  const result = await db.transaction(startWork).finally(waitBrieflyForWork);
   const reply = await firstCommit;
+
+  // After a rollback without an error, only the callback can tell whether the transaction has failed.
+  const hasChosenRollback = reply === undefined;
+  if (hasWorkSettled || hasChosenRollback) await working;
+
   if (reply?.response?.command === "ROLLBACK") throw rolledBackError();
   return result;
 }

@@ -54,7 +54,9 @@ export async function observeEnding(
     return result;
   }
 
-  const call = await settle(store.transaction(db, lease, runSteps));
+  const pendingCall = settle(store.transaction(db, lease, runSteps));
+  context.call = pendingCall;
+  const call = await pendingCall;
   const callbacks = await Promise.allSettled(callbackRuns);
   await Promise.all(context.branches);
   const confirmedWrites = context.writes.length;

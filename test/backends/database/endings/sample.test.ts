@@ -9,6 +9,7 @@ const SAMPLE = [
   "throw code 40001",
   "throw an error that is its own cause",
   "tx.rollback(), throw an error",
+  "tx.rollback(), pause, throw an error",
   "disconnect, throw an error",
 
   // A rollback looks like a commit.
@@ -34,6 +35,10 @@ const SAMPLE = [
   "error at commit, caught COMMIT, ROLLBACK",
   "write, tx.commit()",
   "write, tx.rollback()",
+
+  // The call hangs.
+  "tx.commit(), outlive the call",
+  "tx.rollback(error), outlive the call",
 ];
 
 await testEndings(BUILDERS, SAMPLE.map(findEnding));

@@ -17,6 +17,8 @@ export interface Context {
   writes: unknown[];
   /** The steps that the callback has not awaited. */
   branches: Promise<unknown>[];
+  /** Resolves when transaction() has settled. */
+  call?: Promise<unknown>;
 }
 
 export interface Step {
@@ -83,6 +85,10 @@ export const errorAtCommit: Step = sql("INSERT INTO deferred VALUES (1), (1)", "
 export const disconnectAtCommit: Step = sql("INSERT INTO fatal DEFAULT VALUES", "disconnect at commit");
 export const throwError: Step = throws("an error", new Error("of the callback"));
 export const releaseLease: Step = { name: "lease.release()", take: ({ lease }) => lease.release() };
+export const pause: Step = { name: "pause", take: () => sleep(20) };
+
+/** Stands for a callback that never settles, or that waits for the lock that its caller holds. */
+export const outliveCall: Step = { name: "outlive the call", take: ({ call }) => call };
 
 export const disconnect: Step = {
   name: "disconnect",
@@ -127,6 +133,12 @@ export const rollbackMethod: Step = {
   name: "tx.rollback()",
   clients: /^(Knex|Drizzle|postgres\.js$)/,
   take: async ({ tx }) => (tx as TransactionSql).rollback(),
+};
+
+export const rollbackWithError: Step = {
+  name: "tx.rollback(error)",
+  clients: /^Knex/,
+  take: ({ tx }) => (tx as Knex.Transaction).rollback(new Error("of the rollback")),
 };
 
 export const releaseMethod: Step = {
