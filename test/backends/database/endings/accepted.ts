@@ -24,7 +24,7 @@ const ACCEPTED_FAULTS: AcceptedFault[] = [
   },
   {
     reason:
-      "Prisma hides that a COMMIT rolled back. Without the guard's last check, the error would follow the COMMIT.",
+      "As without holdfast, Prisma hides a rollback if an unawaited statement fails just before its COMMIT. The guard's last check gives it one more round trip to do so.",
     endings: [findEnding("unawaited error behind the last check")],
     clients: /^Prisma/,
     fault: "it resolved without its writes",
