@@ -12,6 +12,9 @@ const BETWEEN_COOKIES = /, (?=[^\s,;=]+=)/;
 
 /** Restores the cookies of `original` if they were joined in `copy`, which happens to those of a ponyfill. */
 export function separateCookies(original: Headers, copy: Headers): void {
+  // A test's stub of a response may have a plain object or an array as its headers, or none.
+  if (typeof original?.get !== "function" || typeof original.forEach !== "function") return;
+
   const cookies = readCookies(original);
   if (cookies.length <= readCookies(copy).length) return;
 
