@@ -7,6 +7,8 @@ export interface KnexTransaction {
   isCompleted(): boolean;
   /** Never rejects. If the COMMIT fails, the transaction's promise does. */
   commit(value?: unknown): Promise<{ response?: Reply } | undefined>;
+  /** With an argument, the transaction's promise rejects with it. */
+  rollback(error?: unknown): Promise<unknown>;
 }
 
 export interface Knex {
@@ -50,4 +52,16 @@ export async function withKnexTransaction(db: Knex, work: (tx: KnexTransaction) 
 
   if (reply?.response?.command === "ROLLBACK") throw rolledBackError();
   return result;
+}
+
+/** Returns a function that gives the argument of the `tx.rollback()` that has ended the transaction, if there is one. */
+export function recordRollbackError(tx: KnexTransaction): () => unknown {
+  const { rollback } = tx;
+  let rollbackError: unknown;
+
+  tx.rollback = (error) => {
+    if (!tx.isCompleted()) rollbackError = error;
+    return rollback(error);
+  };
+  return () => rollbackError;
 }

@@ -3,7 +3,7 @@
 import { LockOptionsError } from "../../../../src/api/errors.ts";
 import { nextTurn } from "../../../support/timers.ts";
 import { createMethodCheck } from "../../query.ts";
-import { type Knex, withKnexTransaction } from "./knex.ts";
+import { type Knex, recordRollbackError, withKnexTransaction } from "./knex.ts";
 import { type BoundKysely, toCompiledQuery, withKyselyConnection } from "./kysely.ts";
 import { type PgConnection, type PgPool, withPooledConnection } from "./pg.ts";
 import { confineToTransaction } from "./postgres-js.ts";
@@ -26,8 +26,18 @@ export type TransactionOf<Db> = Db extends {
 /** Runs SQL on the transaction's connection. */
 export type RunSql = (text: string) => PromiseLike<unknown>;
 
-/** Runs inside a transaction. `hasEnded` reports whether the callback has ended it through a method of its client. */
-type TransactionBody = (tx: unknown, run: RunSql, hasEnded?: () => boolean) => Promise<unknown>;
+/** The ways in which clients differ at the end of a transaction. */
+export interface ClientTraits {
+  /** Whether the callback has ended the transaction through a method of its client. */
+  hasEnded?(): boolean;
+  /** The error that the callback has passed to its client's rollback, if any. */
+  getRollbackError?(): unknown;
+  /** Set if the client rethrows the callback's error even after a failed rollback, or one that the application derives. */
+  keepsCallbackError?: true;
+}
+
+/** Runs inside a transaction. */
+type TransactionBody = (tx: unknown, run: RunSql, traits?: ClientTraits) => Promise<unknown>;
 
 type ExecuteStatement = (statement: unknown) => PromiseLike<unknown>;
 type Tx = Record<"$executeRawUnsafe" | "unsafe" | "executeQuery" | "execute", ExecuteStatement> & {
@@ -84,7 +94,7 @@ async function runInPrisma(tx: Tx, work: TransactionBody): Promise<unknown> {
   }
 
   try {
-    return await work(tx, run);
+    return await work(tx, run, { keepsCallbackError: true });
   } catch (error) {
     await abortTransaction();
     // The connection runs statements in order, so the running operations have failed once this one has.
@@ -105,11 +115,7 @@ async function runInPostgresJs(tx: Tx, work: TransactionBody): Promise<unknown> 
     };
   }
 
-  return work(
-    tx,
-    (text) => tx.unsafe(text),
-    () => hasEnded,
-  );
+  return work(tx, (text) => tx.unsafe(text), { hasEnded: () => hasEnded });
 }
 
 function runInKysely(bound: AnyClient & BoundKysely, work: TransactionBody): Promise<unknown> {
@@ -121,7 +127,7 @@ function runInKysely(bound: AnyClient & BoundKysely, work: TransactionBody): Pro
 function runInKnex(db: Knex, work: TransactionBody): Promise<unknown> {
   return withKnexTransaction(db, (tx) => {
     const run: RunSql = (text) => tx.raw(text);
-    return work(tx, run, () => tx.isCompleted());
+    return work(tx, run, { hasEnded: () => tx.isCompleted(), getRollbackError: recordRollbackError(tx) });
   });
 }
 

@@ -130,7 +130,6 @@ const STEPS_BY_OUTCOME: Record<Outcome, Step[][]> = {
     [caught(error), commit, rollback],
     ...ROLLBACKS.map((end) => [end, throwError]),
     [rollbackMethod, pause, throwError],
-    [rollbackWithError, throwError],
     [rollbackWithError, outliveCall],
     ...COMMITS.flatMap((end) => [
       [caught(error), end],

@@ -48,6 +48,7 @@ export interface Prisma {
   $transaction(work: (tx: Pick<Prisma, "$queryRawUnsafe" | "invoice">) => Promise<unknown>): Promise<unknown>;
   $queryRawUnsafe(text: string): PromiseLike<unknown>;
   invoice: Record<"update" | "findUniqueOrThrow", (args: object) => PromiseLike<unknown>>;
+  $extends(extension: object): Prisma;
   $disconnect(): Promise<void>;
 }
 
