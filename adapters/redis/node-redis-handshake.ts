@@ -18,7 +18,9 @@ export function createCheckedSender(client: NodeRedisClient): (args: string[]) =
   if (!isPool(client)) return (args) => checkHandshake(client, client.sendCommand(args, STRING_REPLIES));
 
   // Only `execute` reveals a command's client, but calling it directly would skip the pool's command options.
-  const execute: Pool["execute"] = (task) => client.execute((pooled) => checkHandshake(pooled, task(pooled)));
+  // The pool only keeps that client reserved for an instance of the global `Promise`, which may have been replaced.
+  const execute: Pool["execute"] = (task) =>
+    client.execute((pooled) => Promise.resolve(checkHandshake(pooled, task(pooled))));
   // A proxy could forward an assignment to the pool itself.
   const checkedPool: Pool = Object.create(client, { execute: { value: execute } });
   return (args) => checkedPool.sendCommand(args, STRING_REPLIES);
@@ -42,8 +44,16 @@ async function checkHandshake(client: Client, reply: Promise<unknown>): Promise<
     if (client.isReady === false) await nextTurn();
   }
 
+  // In workerd, or with a replaced `Promise`, the client can need longer than that turn to report a good handshake.
+  if (isConnecting(client)) await waitForImmediate();
   if (isConnecting(client)) throw failedHandshakeError();
   return result;
+}
+
+/** A timer would admit a second holder, because the client's next connection can be ready by the time it fires. */
+function waitForImmediate(): Promise<void> {
+  // biome-ignore lint/style/noRestrictedGlobals: node-redis cannot run without it either
+  return new Promise((resolve) => setImmediate(resolve));
 }
 
 function failedHandshakeError(): Error {

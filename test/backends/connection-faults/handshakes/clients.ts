@@ -19,6 +19,7 @@ import { ignore, SECRET } from "../entries.ts";
 export type SituationName =
   | "slowScript"
   | "busySelect"
+  | "quickReconnect"
   | "revokedSelect"
   | "revokedOthers"
   | "refusalBeforeAdapter"
@@ -186,7 +187,7 @@ export const HANDSHAKE_CLIENTS: HandshakeClient[] = [
   ]),
   {
     ...overNodeRedis(OLDEST_NODE_REDIS, ""),
-    limits: ["busySelect", "revokedSelect", "busyOwnSelect"],
+    limits: ["busySelect", "quickReconnect", "revokedSelect", "busyOwnSelect"],
     staysDisconnected: ["slowScript", "revokedOthers"],
     exempt: { refusalBeforeAdapter: "connect() rejects, so there is no client to give to holdfast." },
   },

@@ -1,5 +1,6 @@
 // A client selects its database again on each connection, and can end up in database 0, where a held lock looks free.
 import { setTimeout as sleep } from "node:timers/promises";
+import { vi } from "vitest";
 import type { Locks } from "../../../../src/index.ts";
 import { type Outcome, outcome } from "../../../support/outcome.ts";
 import { encode } from "../../../support/redis/resp.ts";
@@ -14,7 +15,8 @@ type Refusal = (fixture: Fixture, reconnect: () => Promise<unknown>) => Promise<
 /** Drops the client's connections, and runs `call` at some point before it is connected again. */
 type Reconnection = (fixture: Fixture, call: () => void) => Promise<void>;
 
-const SELECT = /\*2\r\n\$6\r\nselect\r\n\$1\r\n\d\r\n/i;
+export const BUSY_RESPONSE: string[] = ["EVAL", "return redis.error_reply('BUSY Redis is busy running a script')", "0"];
+export const SELECT: RegExp = /\*2\r\n\$6\r\nselect\r\n\$1\r\n\d\r\n/i;
 const LOGIN_REQUEST = new RegExp(`\r\n${LOGIN.username}\r\n`);
 
 const refuseNothing: Refusal = (_, reconnect) => reconnect();
@@ -29,7 +31,7 @@ const runSlowScript: Refusal = async ({ send, untilTraffic }, reconnect) => {
 
 /** Has the effect of a slow script that ends right after the SELECT, which a real one rarely does. */
 const refuseOneSelect: Refusal = ({ proxy, untilTraffic }, reconnect) => {
-  proxy.rewriteOnce(SELECT, encode(["EVAL", "return redis.error_reply('BUSY Redis is busy running a script')", "0"]));
+  proxy.rewriteOnce(SELECT, encode(BUSY_RESPONSE));
   return Promise.all([untilTraffic(/-BUSY/), reconnect()]);
 };
 
@@ -82,7 +84,7 @@ async function contendDuringReconnections(fixture: Fixture, locks: Locks, refuse
 
 interface Situation {
   title: string;
-  /** Whether its tests run in turn, because each keeps a core busy. */
+  /** Whether its tests run in turn, because each keeps a core busy or replaces a global. */
   isSequential?: boolean;
   run(fixture: Fixture): Promise<void>;
 }
@@ -104,6 +106,18 @@ function withOwnSelect(refuse: Refusal): Situation["run"] {
   return async (fixture) => contendDuringReconnections(fixture, await fixture.connectAndSelect(), refuse);
 }
 
+/** In a busy process, a client can be connected again before a timer fires. This makes that certain. */
+function withLateTimers(run: Situation["run"]): Situation["run"] {
+  return async (fixture) => {
+    const onTime = setTimeout;
+    const late = (callback: () => void, ms = 0, ...args: []) =>
+      onTime(callback, ms > 1 ? ms : 10 * RECONNECT_DELAY, ...args);
+
+    vi.stubGlobal("setTimeout", late);
+    await run(fixture).finally(vi.unstubAllGlobals);
+  };
+}
+
 export const SITUATIONS: Record<SituationName, Situation> = {
   slowScript: {
     title: "a reconnection during a slow script",
@@ -113,6 +127,11 @@ export const SITUATIONS: Record<SituationName, Situation> = {
   busySelect: {
     title: "a slow script that ends within the handshake",
     run: withDatabaseOption(refuseOneSelect),
+  },
+  quickReconnect: {
+    title: "a refused SELECT and a reconnection that is quicker than a timer",
+    isSequential: true,
+    run: withLateTimers(withDatabaseOption(refuseOneSelect)),
   },
   revokedSelect: {
     title: "a reconnection without +select",
