@@ -25,7 +25,7 @@ export interface Fixture extends AsyncDisposable {
 export const SECOND_HOLDER = "The lock has a second holder";
 export const NO_RECOVERY = "The client did not recover";
 
-const DATABASE = 2;
+export const DATABASE = 2;
 const PATIENT = { ttl: "10m", commandTimeout: "10s" } as const;
 
 export async function openFixture(client: HandshakeClient): Promise<Fixture> {
