@@ -56,6 +56,21 @@ export async function terminateGroup(
   timeLeft: () => number,
   cause: TerminationCause,
 ): Promise<boolean> {
+  if (await askGroupToExit(group, grace, timeLeft, cause)) return true;
+
+  // Check for strays before SIGKILL, because a nested `run` that is killed cannot terminate its own command.
+  const strays = group.hasStrays();
+  await killGroup(group);
+  return !strays && !group.hasRunningMembers();
+}
+
+/** Sends SIGTERM. Resolves to whether every process has exited within `grace`, and before `timeLeft` reached zero. */
+export async function askGroupToExit(
+  group: Group,
+  grace: number,
+  timeLeft: () => number,
+  cause: TerminationCause,
+): Promise<boolean> {
   const graceEnd = deadlineIn(grace);
   if (Math.min(grace, timeLeft()) > 0) {
     if (cause === "lost") group.signalAllMembers("SIGTERM");
@@ -66,17 +81,17 @@ export async function terminateGroup(
 
   for (;;) {
     const rest = Math.min(timeUntil(graceEnd), timeLeft());
-    if (rest <= 0) break;
+    if (rest <= 0) return false;
     if (!group.hasRunningMembers()) return true;
     await sleep(Math.min(rest, POLL_INTERVAL));
   }
+}
 
-  // Check for strays before SIGKILL, because a nested `run` that is killed cannot terminate its own command.
-  const strays = group.hasStrays();
+/** Sends SIGKILL until every process has exited or cannot be killed. */
+export async function killGroup(group: Group): Promise<void> {
   const end = deadlineIn(KILL_TIMEOUT);
   do {
     group.signalAllMembers("SIGKILL");
     await sleep(5);
   } while (group.hasRunningMembers() && timeUntil(end) > 0);
-  return !strays && !group.hasRunningMembers();
 }

@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import { type Group, groupOf } from "./group.ts";
 import type { Membership } from "./members.ts";
 import { hasEnvironmentEntry, listProcesses } from "./processes.ts";
-import { type Deadline, terminateGroup, timeUntil, watchdogDelay } from "./terminate.ts";
+import { askGroupToExit, type Deadline, killGroup, timeUntil, watchdogDelay } from "./terminate.ts";
 
 /** The command to terminate. */
 export interface WatchedCommand extends Omit<Membership, "pid"> {
@@ -56,7 +56,9 @@ async function terminateCommand(): Promise<void> {
   clearTimeout(timer);
   const { grace, margin } = command;
   group ??= groupOf({ ...command, pid });
-  await terminateGroup(group, grace, () => (deadline ? timeUntil(deadline) - margin : 0), "lost");
+  const hasExited = await askGroupToExit(group, grace, () => (deadline ? timeUntil(deadline) - margin : 0), "lost");
+  // Unlike `run`, this does not look for strays first, because reading every process can take longer than the margin.
+  if (!hasExited) await killGroup(group);
   process.exit();
 }
 

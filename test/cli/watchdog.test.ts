@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { listProcesses } from "../../cli/run/processes.ts";
@@ -134,4 +135,29 @@ test.concurrent("the watchdog exits if no command was started", async () => {
   announce();
   watchdog.stdin.end();
   expect(await gone).toBe(0);
+});
+
+/** Kills the watchdog as soon as it lists the processes, which can take seconds on a machine that has thousands. */
+const DIE_AT_FIRST_SCAN = `data:text/javascript,
+  import fs from "node:fs";
+  import { syncBuiltinESMExports } from "node:module";
+  fs.readdirSync = () => process.exit(3);
+  syncBuiltinESMExports();`;
+
+test.concurrent("at the deadline, the watchdog sends SIGKILL before it lists the processes", async ({
+  onTestFinished,
+}) => {
+  const sleeper = spawn("sleep", ["30"], { detached: true, stdio: "ignore" });
+  onTestFinished(() => void sleeper.kill("SIGKILL"));
+  const exited = once(sleeper, "exit");
+  const watchdog = spawn(process.execPath, ["--import", DIE_AT_FIRST_SCAN, WATCHDOG], {
+    stdio: ["pipe", "ignore", "ignore"],
+  });
+  const command = { pid: sleeper.pid, leads: true, mark: "", session: 0, grace: 100, margin: 100 };
+
+  watchdog.stdin.write(`${JSON.stringify({ command, deadline: deadlineIn(0), ending: true })}\n`);
+  expect(await once(watchdog, "exit")).toEqual([3, null]);
+  sleeper.kill("SIGTERM");
+
+  expect(await exited).toEqual([null, "SIGKILL"]);
 });
