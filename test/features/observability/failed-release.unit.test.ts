@@ -45,8 +45,9 @@ test("the diagnostics channel has a failed release when its call returns", async
   expect(messages).toMatchObject([{ name: "x", during: "release" }]);
 });
 
-test.for([["x"], ["x", "y"]])("a disposed lease's span ends as released after the outage: %j", async (names) => {
+test.for(["x", "x,y"])("a disposed lease's span ends as released after the outage: %s", async (list) => {
   const { traced, clock, network, span } = watching();
+  const names = list.split(",");
   const lease = await traced.acquire(names);
   startOutage(network);
 
