@@ -1,13 +1,13 @@
-import { LockOptionsError } from "../../../../src/api/errors.ts";
-import type { SharedLease } from "../../../../src/api/lease.ts";
-import { stateOf } from "../../../../src/core/hold/lease-state.ts";
-import { USE_ONE_VERSION } from "../../../../src/core/internals-revision.ts";
-import { rejectOption } from "../../../../src/core/validation.ts";
-import { limitOf } from "../../../../src/protocol/token.ts";
-import type { GuardedLease } from "../../dialect.ts";
-import { rowKeyOf } from "../../row-key.ts";
+import { LockOptionsError } from "../../src/api/errors.ts";
+import type { SharedLease } from "../../src/api/lease.ts";
+import { stateOf } from "../../src/core/hold/lease-state.ts";
+import { USE_ONE_VERSION } from "../../src/core/internals-revision.ts";
+import { rejectOption } from "../../src/core/validation.ts";
+import { limitOf } from "../../src/protocol/token.ts";
+import type { GuardedLease } from "./dialect.ts";
+import { rowKeyOf } from "./row-key.ts";
 
-/** Reads what a guard needs from a lease, or throws if it cannot be guarded. SQLite's guard uses this too. */
+/** Reads what a guard needs from a lease, or throws if it cannot be guarded. */
 export function toGuardedLease(lease: SharedLease): GuardedLease {
   const state = stateOf(lease);
   if (typeof lease?.release !== "function") rejectOption("lease", lease, "a lease from request, acquire or restore");
