@@ -86,8 +86,6 @@ export class Operator {
       wait: () => this.#untilInSync(),
       promote: () => this.#runOnSentinel(findCode(PAGE, "SENTINEL FAILOVER ")),
       forget: () => this.#runOnSentinel(findCode(PAGE, "SENTINEL RESET ")),
-      // Only "all" needs this step, but it must do no harm with a number.
-      recount: () => sendOnce(this.#primary.url, ...findCode(PAGE, "DEL ").split(" ")),
       "fail over": () => this.follow(stepsOf("fail over")),
     };
 
