@@ -1,4 +1,5 @@
 import { test } from "vitest";
+import { expectFigures } from "../../support/docs/prose.ts";
 import { expectRows } from "../../support/docs/tables.ts";
 import { LIMITS, mostRequests, SETUPS } from "./mixed-callers.ts";
 
@@ -9,5 +10,7 @@ test("a Worker behind a service's callers sends as many requests as the manual s
     rows.push([setup.label, ...counts.map(String)]);
   }
 
-  expectRows("docs/upstash-costs.md", rows);
+  expectRows("docs/internals/benchmarks.md", rows);
+  const most = Math.max(...rows.flatMap(([, ...counts]) => counts.map(Number)));
+  expectFigures("docs/upstash-costs.md", [most], "benchmarks.md#a-worker-in-a-wait-queue");
 });
