@@ -6,6 +6,7 @@ import { pipeline } from "node:stream/promises";
 import express, { type Express, type RequestHandler } from "express";
 import { Hono } from "hono";
 import { bearerAuth } from "hono/bearer-auth";
+import { timeout } from "hono/timeout";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks, isLockError } from "../../../src/index.ts";
@@ -179,6 +180,30 @@ test("the Hono example keeps the response of a middleware that throws a 401", as
 
   expect(response.status).toBe(401);
   expect(response.headers.has("www-authenticate")).toBe(true);
+});
+
+describe("Hono's timeout()", () => {
+  test("keeps the lock for a slow handler if it is registered before the middleware", async () => {
+    const { load, locks, calls } = setUp();
+    const app = new Hono().use(timeout(10)).route("/", load<{ app: Hono }>("new Hono").app);
+
+    const response = await app.request(pathOf("42"), { method: "POST" });
+    await expect.poll(() => calls.length, OFTEN).toBe(1);
+
+    expect(response.status).toBe(504);
+    expect(await locks.query("invoice:42")).toMatchObject({ held: true });
+  });
+
+  test("releases the lock of a slow handler if it is registered after the middleware", async () => {
+    const { load, locks, calls, charge } = setUp();
+    const { app } = load<{ app: Hono }>("new Hono");
+    app.post("/invoices/:id/refund", timeout(10), async (c) => c.text(await charge()));
+
+    const response = await app.request("/invoices/42/refund", { method: "POST" });
+
+    expect([response.status, calls.length]).toEqual([504, 1]);
+    expect(await locks.query("invoice:42")).toMatchObject({ held: false });
+  });
 });
 
 describe("the Hono Worker", () => {

@@ -1,4 +1,5 @@
 /** Checks what docs/concepts.md says about its examples. */
+import { setImmediate } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Lease } from "../../../src/index.ts";
@@ -16,6 +17,23 @@ test("the verify() example skips its step and rejects if the lock was force-rele
   const example = new AsyncFunction("locks", "charge", sampleBody("docs/concepts.md", "lease.verify()"));
   await expect(example({ request }, charge)).rejects.toMatchObject({ code: "LOST" });
   expect(charge).not.toHaveBeenCalled();
+});
+
+test.each([
+  { statement: "return await", held: true },
+  { statement: "return", held: false },
+])("with $statement, the await using example holds its lock during the work: $held", async ({ statement, held }) => {
+  await using locks = createLocks(memory());
+  let wasHeld: boolean | undefined;
+  async function fetchRates(): Promise<void> {
+    await setImmediate();
+    wasHeld = (await locks.query("rates")).held;
+  }
+  const body = sampleBody("docs/concepts.md", "refreshRates").replace("return await", statement);
+
+  await new AsyncFunction("locks", "fetchRates", body)(locks, fetchRates);
+
+  expect(wasHeld).toBe(held);
 });
 
 test("the long job stops at the next batch if its lease expired while no timer could run", async () => {
