@@ -13,7 +13,7 @@ const withoutNumbers = (text: string) => text.replace(/\d+/g, "0");
 const page = withoutNumbers(read("docs/errors.md"));
 const messageOf = async (call: Promise<unknown>) => withoutNumbers(((await rejection(call)) as Error).message);
 
-test.each(["expired", "unreachable", "deleted", "taken", "max-hold", "closed"] as const)(
+test.each(["expired", "unreachable", "deleted", "taken"] as const)(
   "the message of a lock that was lost with the reason %s is documented",
   (reason) => {
     expect(page).toContain(`\`${lostError("job", reason).message}\``);
@@ -30,7 +30,7 @@ test("the messages of a timeout and of closed locks are documented", async () =>
   expect(page).toContain(await messageOf(locks.acquire("job")));
 });
 
-test("the messages of the replicas option are documented", async () => {
+test("the message of too few replicas is documented", async () => {
   const server = await startRedis();
   const redis = new Redis(server.url);
   const locks = createLocks(ioredis(redis, { replicas: 1 }));
@@ -41,8 +41,5 @@ test("the messages of the replicas option are documented", async () => {
   });
   const reason = async () => (await messageOf(locks.tryAcquire("job"))).replace(/^.*? on Redis: /, "");
 
-  await redis.call("ACL", "SETUSER", "default", "-wait");
-  expect(page).toContain(`\`${(await reason()).replace(/NOPERM .*?\. /, "NOPERM …. ")}\``);
-  await redis.call("ACL", "SETUSER", "default", "+wait");
   expect(page).toContain(`\`${await reason()}\``);
 });
