@@ -44,7 +44,7 @@ async function lockInWorkerd(call: Call): Promise<string> {
     format: "esm",
     platform: "neutral",
   });
-  const miniflare = startWorkerd(workerOptionsFor(code));
+  const miniflare = startWorkerd({ ...workerOptionsFor(code) });
   onTestFinished(() => miniflare.dispose());
 
   const body = JSON.stringify({ ...call, options: OPTIONS });
