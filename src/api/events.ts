@@ -85,7 +85,8 @@ export interface LockFailureEvent extends LockEventBase {
  * - `failed`: a request to the backend failed. `during` names the operation, and `error` says why. A call that keeps
  *   waiting emits it with `retrying` at its first failure and then at most every 30 seconds. It emits one more, without
  *   `retrying`, if it rejects with a `LockBackendError`. On a quorum, a call that does not wait also emits it if it
- *   gives up without having seen a holder.
+ *   gives up without having seen a holder. A release emits it once, without `retrying`, when it gives up or when its
+ *   call stops waiting for it after one `commandTimeout`. In the second case it continues, so `released` may follow.
  *
  * No event is emitted when a wait times out, is aborted or is ended by `close()`, because the caller receives the
  * error. A multi-key lock emits events for each of its names.
