@@ -44,9 +44,12 @@ async function checkHandshake(client: Client, reply: Promise<unknown>): Promise<
     if (client.isReady === false) await nextTurn();
   }
 
+  if (!isConnecting(client)) return result;
+
   // In workerd, or with a replaced `Promise`, the client can need longer than that turn to report a good handshake.
-  if (isConnecting(client)) await waitForImmediate();
-  if (isConnecting(client)) throw failedHandshakeError();
+  await waitForImmediate();
+  // A client that has given up in the meantime is no longer connecting either.
+  if (!client.isReady) throw failedHandshakeError();
   return result;
 }
 

@@ -23,3 +23,9 @@ test.each(["connects", "reconnects"])("a single attempt succeeds while node-redi
 
   expect(await response.text()).toBe("ran");
 });
+
+test("a grant from database 0 does not count if node-redis gives up after its handshake", async () => {
+  const response = await miniflare.dispatchFetch("http://worker/gives-up");
+
+  expect(await response.text()).toMatch(/^LockBackendError/);
+});
