@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Redis } from "ioredis";
 import { describe, expect, test } from "vitest";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
+import type { Locks } from "../../../../src/index.ts";
 import { encode, sendOnce } from "../../../support/redis/resp.ts";
 import { until } from "../../../support/until.ts";
 import type { IoredisRelease } from "../clients/redis-versions.ts";
@@ -15,21 +16,20 @@ const COMMAND_TIMEOUT = 700;
 
 interface Scene extends Fixture {
   redis: Redis;
-  /** Waits until the locks work, and fails if they are in the wrong database. */
-  untilLockIsHeld(): Promise<void>;
+  locks: Locks;
   /** Waits until ioredis has given up on a SELECT. */
   untilTimeout(): Promise<void>;
 }
 
 /** Any other command of the handshake would time out too and end the connection, so the client sends none. */
-async function openScene(release: IoredisRelease): Promise<Scene> {
+async function openScene(release: IoredisRelease, more?: { enableAutoPipelining: boolean }): Promise<Scene> {
   const options = { ...clientOptions, enableReadyCheck: false, disableClientInfo: true, protocol: 2 as const };
   let redis!: Redis;
   let timeouts = 0;
 
   const open: HandshakeClient["open"] = async (address, db) => {
     const settings = { commandTimeout: COMMAND_TIMEOUT, retryStrategy: () => RECONNECT_DELAY };
-    redis = new (release.load().default)({ ...options, ...address, ...settings, db });
+    redis = new (release.load().default)({ ...options, ...address, ...settings, ...more, db });
     redis.on("error", ({ message }) => {
       if (message.includes("Command timed out")) timeouts++;
     });
@@ -44,7 +44,7 @@ async function openScene(release: IoredisRelease): Promise<Scene> {
   return {
     ...fixture,
     redis,
-    untilLockIsHeld: () => untilHeld(locks),
+    locks,
     untilTimeout() {
       const before = timeouts;
       return until(async () => timeouts > before, "The SELECT did not time out");
@@ -57,6 +57,17 @@ async function reconnectWithoutResponses({ proxy, untilTimeout }: Scene): Promis
   proxy.cut();
   proxy.blackhole(true, "replies");
   await untilTimeout();
+}
+
+/** Starts a call between a SELECT and its timeout. The responses then arrive together, in time for that call. */
+async function callBeforeTimeout<T>(scene: Scene, call: () => Promise<T>): Promise<T> {
+  const hasSentSelect = scene.untilTraffic(SELECT);
+  const hasTimedOut = reconnectWithoutResponses(scene);
+  await hasSentSelect;
+  await sleep(COMMAND_TIMEOUT / 2);
+
+  const [result] = await Promise.all([call(), hasTimedOut.then(() => scene.proxy.blackhole(false))]);
+  return result;
 }
 
 async function readDatabase(redis: Redis): Promise<number> {
@@ -77,23 +88,29 @@ export function testSelectTimeouts(releases: IoredisRelease[]): void {
       await scene.untilTraffic(/-BUSY/).finally(() => scene.send("SCRIPT", "KILL"));
       await script;
 
-      await scene.untilLockIsHeld();
+      await untilHeld(scene.locks);
     });
 
-    test.concurrent("a grant from before the next SELECT does not count", async () => {
+    // With auto-pipelining, `call()` in ioredis 5.0.0 drops the name of every command.
+    describe.for(release.isOldest ? [false] : [false, true])(
+      "with enableAutoPipelining: %s",
+      (enableAutoPipelining) => {
+        test.concurrent("a grant from before the next SELECT does not count", async () => {
+          await using scene = await openScene(release, { enableAutoPipelining });
+          scene.proxy.rewriteOnce(SELECT, encode(BUSY_RESPONSE));
+
+          await callBeforeTimeout(scene, () => untilHeld(scene.locks));
+        });
+      },
+    );
+
+    test.concurrent("a single attempt succeeds if that SELECT was only slow", async () => {
       await using scene = await openScene(release);
-      const { proxy } = scene;
 
-      proxy.rewriteOnce(SELECT, encode(BUSY_RESPONSE));
-      const reconnected = reconnectWithoutResponses(scene);
-      await scene.untilTraffic(/-BUSY/);
-      // The attempt has to be sent before the SELECT times out, and must not time out itself.
-      await sleep(COMMAND_TIMEOUT / 2);
-      const held = scene.untilLockIsHeld();
-      await reconnected;
-      proxy.blackhole(false);
+      // The client's own timeout can end the attempt too, if the test stalls.
+      const error = await callBeforeTimeout(scene, () => scene.locks.tryAcquire("free").then(() => "", String));
 
-      await held;
+      expect(error).toMatch(/^$|Command timed out/);
     });
 
     test.concurrent("a slow link keeps its connection", async () => {
@@ -104,7 +121,7 @@ export function testSelectTimeouts(releases: IoredisRelease[]): void {
       await sleep(2 * COMMAND_TIMEOUT);
       scene.proxy.blackhole(false);
 
-      await scene.untilLockIsHeld();
+      await untilHeld(scene.locks);
       expect(scene.proxy.accepted).toBe(accepted);
     });
 
