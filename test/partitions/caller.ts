@@ -16,6 +16,9 @@ const MAX_WORK_AFTER_LOSS = 1500;
 
 type Description = Omit<Extract<CallEvent, { type: "call" }>, "type" | "id">;
 
+/** What a call does while it holds its lock. */
+type Work = (lease: Lease, id: string) => Promise<void>;
+
 const namesOf = ({ name, names = [name] }: Lease | SharedLease): string[] => [...names];
 
 const nameOrNames = (names: string[]): string | string[] => (names.length > 1 ? names : (names[0] as string));
@@ -39,20 +42,25 @@ export class Caller {
     this.#options = options;
   }
 
-  /** Holds a lock for `ms`, through either `request` or `acquire`. */
+  /** Holds a lock for `ms`. */
   hold(names: string[], ms: number, more: CallOptions = {}): Promise<void> {
-    const { locks, choices } = this.#options;
-    const options = { wait: choices.pick(WAITS), ...more };
+    const options = { wait: this.#options.choices.pick(WAITS), ...more };
+    return this.holdDuring(names, options, (lease, id) => this.#increment(id, lease, ms));
+  }
 
-    if (choices.chance(1 / 2)) return this.request(names, options, (lease, id) => this.#increment(id, lease, ms));
+  /** Holds a lock while `work` runs, through either `request` or `acquire`. */
+  holdDuring(names: string[], options: CallOptions, work: Work): Promise<void> {
+    const { locks, choices } = this.#options;
+
+    if (choices.chance(1 / 2)) return this.request(names, options, work);
     return this.#call({ operation: "acquire", names, options }, async (id) => {
       const lease = await locks.acquire(nameOrNames(names), { ...options, owner: id, renew: true });
-      await this.#observe(id, lease, () => this.#increment(id, lease, ms));
+      await this.#observe(id, lease, () => work(lease as Lease, id));
       return lease.release();
     });
   }
 
-  request(names: string[], options: CallOptions, work: (lease: Lease, id: string) => Promise<void>): Promise<void> {
+  request(names: string[], options: CallOptions, work: Work): Promise<void> {
     return this.#call({ operation: "request", names, options }, (id) =>
       this.#options.locks.request(nameOrNames(names), { ...options, owner: id }, (lease) =>
         this.#observe(id, lease, () => work(lease as Lease, id)),
@@ -93,14 +101,20 @@ export class Caller {
 
   /** Force-releases the last holder that the store has seen, which may have released the lock by now. */
   async forceOut(name: string, by: Target["by"]): Promise<void> {
-    const { locks, ask } = this.#options;
-    const { id, fence } = await ask<{ id?: string; fence: number }>({ type: "last-holder", name });
-    if (!id) return;
+    const { id, fence } = await this.#options.ask<{ id?: string; fence: number }>({ type: "last-holder", name });
+    if (id) await this.forceRelease(name, { id, fence }, by);
+  }
 
+  /** Resolves to whether holdfast said that it has removed this holder. */
+  async forceRelease(name: string, { id, fence }: { id: string; fence: number }, by: Target["by"]): Promise<boolean> {
     const condition = by === "owner" ? { owner: id } : { fence };
-    await this.#call({ operation: "force", names: [name], options: {}, target: { id, by } }, () =>
-      locks.forceRelease(name, condition),
-    );
+
+    let isRemoved = false;
+    await this.#call({ operation: "force", names: [name], options: {}, target: { id, by } }, async () => {
+      isRemoved = await this.#options.locks.forceRelease(name, condition);
+      return isRemoved;
+    });
+    return isRemoved;
   }
 
   /** Says that these locks, or this part of the workload, work again. */

@@ -6,6 +6,7 @@ import { recoveriesIn } from "./checker/progress.ts";
 import type { JudgedFinding, Verdict } from "./checker/verdict.ts";
 import { faultsFor } from "./faults.ts";
 import { commandFor, type Run } from "./options.ts";
+import { QUIET } from "./quiet-lock.ts";
 import { setupNamed } from "./setups/all.ts";
 
 /** A run that has been recorded and checked. */
@@ -74,6 +75,9 @@ function countByKind(findings: readonly Finding[]): string {
 const endedInOutage = ({ options, grant, return: result }: Call): boolean =>
   !!options.maxOutage && !grant && result?.error?.code === "BACKEND";
 
+const removedQuietHolder = ({ operation, names: [name = ""], return: result }: Call): boolean =>
+  operation === "force" && name.startsWith(QUIET) && result?.value === true;
+
 function totalsOf({ run, history, verdict }: Checked): Record<string, string | number> {
   // The first recovery is the start.
   const recoveries = recoveriesIn(history).slice(1);
@@ -87,6 +91,7 @@ function totalsOf({ run, history, verdict }: Checked): Record<string, string | n
     "cron runs": history.leases.filter(({ options }) => options.minHold).length,
     terms: history.leases.filter(({ operation }) => operation === "term").length,
     "maxOutage errors": history.calls.filter(endedInOutage).length,
+    "quiet forced releases": history.calls.filter(removedQuietHolder).length,
     transfers: history.eventsOf("transfer").filter(({ outcome }) => outcome === "committed").length,
     "stale writes": history.eventsOf("write").filter(({ isAccepted }) => !isAccepted).length,
     violations: verdict.violations.length,

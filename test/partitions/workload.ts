@@ -6,6 +6,7 @@ import { PRIVATE } from "./checker/results.ts";
 import type { Choices } from "./choices.ts";
 import { runCronJob } from "./cron.ts";
 import { runLeaders } from "./leaders.ts";
+import { forceQuietLock } from "./quiet-lock.ts";
 
 /** The locks that all clients compete for. A quorum only has exclusive locks of one name, without a queue. */
 export function contendedNames(isQuorum: boolean): string[] {
@@ -39,7 +40,8 @@ const FAIL_FAST = { wait: 60_000, maxOutage: 3000 };
 
 const CONCURRENT_TRANSFERS = 2;
 
-function loopsOf(caller: Caller, { between, pick, chance }: Choices, { ttl, isQuorum, bank }: WorkloadOptions): Loop[] {
+function loopsOf(caller: Caller, choices: Choices, { ttl, isQuorum, bank }: WorkloadOptions): Loop[] {
+  const { between, pick, chance } = choices;
   const briefly = () => between(10, 400);
   const nameSets = isQuorum ? [["a"], ["b"]] : [["a"], ["b"], ["b", "a"]];
 
@@ -58,6 +60,7 @@ function loopsOf(caller: Caller, { between, pick, chance }: Choices, { ttl, isQu
     { pause: 1000, step: () => caller.hold([privateName()], 0) },
     { pause: 1000, step: () => caller.hold(["forced"], between(500, 0.8 * ttl)) },
     { pause: 8000, step: () => caller.forceOut("forced", pick(["owner", "fence"] as const)) },
+    { pause: 4000, step: () => forceQuietLock(caller, choices) },
     { pause: 1000, step: () => caller.compute("flight", between(50, 1500), { fresh: chance(1 / 3) }) },
     { pause: 1000, step: () => caller.hold(["max-outage"], between(200, 1500), FAIL_FAST) },
     { pause: 2000, step: () => caller.hold([privateName()], 0, FAIL_FAST) },
