@@ -70,8 +70,13 @@ export class Timeline {
 
   /** Whether a message between these hosts may have been lost or delayed at some time in the period. */
   wasDisturbed(one: string, other: string, period: Period): boolean {
-    const interruptions = [...this.#linksBetween(one, other), ...this.#stopsOf(one), ...this.#stopsOf(other)];
-    return interruptions.some(({ possible }) => overlap(withAftermath(possible), period));
+    return this.#disturbancesBetween(one, other).some((disturbance) => overlap(disturbance, period));
+  }
+
+  /** Until when a message that was sent in the period may be under way. A fault before then delays it further. */
+  delayedUntil(one: string, other: string, sent: Period): number {
+    const disturbances = this.#disturbancesBetween(one, other).sort((a, b) => a.from - b.from);
+    return disturbances.reduce((until, { from, to }) => (from <= until ? Math.max(until, to) : until), sent.to);
   }
 
   /** Whether a request to `server` and its response cannot both have arrived within the period. */
@@ -93,6 +98,11 @@ export class Timeline {
   setBackDuring(period: Period): number {
     const steps = this.#clockSteps.filter(({ since, at }) => overlap({ from: since, to: at }, period));
     return steps.reduce((sum, { setBack }) => sum + setBack, 0);
+  }
+
+  #disturbancesBetween(one: string, other: string): Period[] {
+    const interruptions = [...this.#linksBetween(one, other), ...this.#stopsOf(one), ...this.#stopsOf(other)];
+    return interruptions.map(({ possible }) => withAftermath(possible));
   }
 
   #linksBetween(one: string, other: string): BrokenLink[] {
