@@ -11,6 +11,7 @@ import { type HandshakeClient, LOGIN } from "./clients.ts";
 
 /** A private Redis behind a proxy, on which a plain client holds the lock "job" in `DATABASE`. */
 export interface Fixture extends AsyncDisposable {
+  client: HandshakeClient;
   proxy: TcpProxy;
   /** Sends a command as the administrator, and not through the proxy. */
   send(...command: string[]): Promise<string>;
@@ -69,6 +70,7 @@ export async function openFixture(client: HandshakeClient): Promise<Fixture> {
   }
 
   return {
+    client,
     proxy,
     send: (...args) => sendOnce(url, ...args),
     connect: () => connectTo(DATABASE),

@@ -30,9 +30,10 @@ const runSlowScript: Refusal = async ({ send, untilTraffic }, reconnect) => {
 };
 
 /** Has the effect of a slow script that ends right after the SELECT, which a real one rarely does. */
-const refuseOneSelect: Refusal = ({ proxy, untilTraffic }, reconnect) => {
+const refuseOneSelect: Refusal = ({ client, proxy, untilTraffic }, reconnect) => {
   proxy.rewriteOnce(SELECT, encode(BUSY_RESPONSE));
-  return Promise.all([untilTraffic(/-BUSY/), reconnect()]);
+  // A Sentinel client can replace that connection before it has a response.
+  return Promise.all([untilTraffic(client.hasSentinel ? SELECT : /-BUSY/), reconnect()]);
 };
 
 function revokePermissions(rules: string[], response: RegExp): Refusal {
@@ -51,7 +52,9 @@ const callBeforeDrop: Reconnection = async ({ proxy }, call) => {
 const callWhileDown: Reconnection = async ({ proxy }, call) => {
   await proxy.refuse();
   // Not every client reports a failed attempt. One that is late only gets its call at an earlier point.
-  await sleep(3 * RECONNECT_DELAY);
+  // After a stall, a single timer would fire before the client has noticed the drop, which is a known limit of
+  // node-redis with Sentinel.
+  for (let turn = 0; turn < 3; turn++) await sleep(RECONNECT_DELAY);
 
   call();
   await proxy.listen();
