@@ -190,3 +190,10 @@ export async function keysLike(client: RespClient, pattern: string): Promise<str
   } while (cursor !== "0");
   return [...found];
 }
+
+/** An encoded command that gets the response of a Redis that is running a slow script. */
+export const RESPOND_WITH_BUSY: string = encode([
+  "EVAL",
+  "return redis.error_reply('BUSY Redis is busy running a script')",
+  "0",
+]);

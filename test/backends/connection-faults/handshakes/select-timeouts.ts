@@ -4,13 +4,13 @@ import type { Redis } from "ioredis";
 import { describe, expect, test } from "vitest";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import type { Locks } from "../../../../src/index.ts";
-import { encode, sendOnce } from "../../../support/redis/resp.ts";
+import { RESPOND_WITH_BUSY, sendOnce } from "../../../support/redis/resp.ts";
 import { until } from "../../../support/until.ts";
 import type { IoredisRelease } from "../clients/redis-versions.ts";
 import { ignore } from "../entries.ts";
 import { type HandshakeClient, RECONNECT_DELAY } from "./clients.ts";
 import { DATABASE, type Fixture, openFixture, untilHeld } from "./fixture.ts";
-import { BUSY_RESPONSE, SELECT } from "./situations.ts";
+import { SELECT } from "./situations.ts";
 
 const COMMAND_TIMEOUT = 700;
 
@@ -97,7 +97,7 @@ export function testSelectTimeouts(releases: IoredisRelease[]): void {
       (enableAutoPipelining) => {
         test.concurrent("a grant from before the next SELECT does not count", async () => {
           await using scene = await openScene(release, { enableAutoPipelining });
-          scene.proxy.rewriteOnce(SELECT, encode(BUSY_RESPONSE));
+          scene.proxy.rewriteOnce(SELECT, RESPOND_WITH_BUSY);
 
           await callBeforeTimeout(scene, () => untilHeld(scene.locks));
         });

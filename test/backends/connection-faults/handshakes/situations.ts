@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { vi } from "vitest";
 import type { Locks } from "../../../../src/index.ts";
 import { type Outcome, outcome } from "../../../support/outcome.ts";
-import { encode } from "../../../support/redis/resp.ts";
+import { RESPOND_WITH_BUSY } from "../../../support/redis/resp.ts";
 import { until } from "../../../support/until.ts";
 import { times } from "../fixture.ts";
 import { LOGIN, RECONNECT_DELAY, type SituationName } from "./clients.ts";
@@ -15,7 +15,6 @@ type Refusal = (fixture: Fixture, reconnect: () => Promise<unknown>) => Promise<
 /** Drops the client's connections, and runs `call` at some point before it is connected again. */
 type Reconnection = (fixture: Fixture, call: () => void) => Promise<void>;
 
-export const BUSY_RESPONSE: string[] = ["EVAL", "return redis.error_reply('BUSY Redis is busy running a script')", "0"];
 export const SELECT: RegExp = /\*2\r\n\$6\r\nselect\r\n\$1\r\n\d\r\n/i;
 const LOGIN_REQUEST = new RegExp(`\r\n${LOGIN.username}\r\n`);
 
@@ -31,7 +30,7 @@ const runSlowScript: Refusal = async ({ send, untilTraffic }, reconnect) => {
 
 /** Has the effect of a slow script that ends right after the SELECT, which a real one rarely does. */
 const refuseOneSelect: Refusal = ({ client, proxy, untilTraffic }, reconnect) => {
-  proxy.rewriteOnce(SELECT, encode(BUSY_RESPONSE));
+  proxy.rewriteOnce(SELECT, RESPOND_WITH_BUSY);
   // A Sentinel client can replace that connection before it has a response.
   return Promise.all([untilTraffic(client.hasSentinel ? SELECT : /-BUSY/), reconnect()]);
 };
