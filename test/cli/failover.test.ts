@@ -50,12 +50,22 @@ test("a URL that leads to a replica is reported as READONLY, and nothing is left
   onTestFinished(stop);
   const there = ["--redis", replica.url];
 
-  for (const { code, stderr } of await Promise.all([
-    holdfast(["run", "job", ...there, "--wait", "2s", "--", "true"]),
-    holdfast(["lock", "job", ...there, "--wait", "2s", "--no-fence"]),
-  ])) {
+  const runBoth = (wait: string) =>
+    Promise.all([
+      holdfast(["run", "job", ...there, "--wait", wait, "--", "true"]),
+      holdfast(["lock", "job", ...there, "--wait", wait, "--no-fence"]),
+    ]);
+
+  for (const { code, stderr } of await runBoth("0")) {
     expect(code).toBe(3);
     for (const line of stderr.trim().split("\n")) expect(line).toContain("READONLY");
+  }
+
+  // A wait only leaves its last attempt about 10 ms. If that is not enough, the CLI rightly warns that it may hold the lock.
+  for (const { code, stderr } of await runBoth("2s")) {
+    expect(code).toBe(3);
+    expect(stderr).toContain("READONLY");
+    for (const line of stderr.trim().split("\n")) expect(line).toMatch(/READONLY|may have been acquired/);
   }
 
   const { code, stdout } = await runInSharedProcess(["doctor", ...there]);
