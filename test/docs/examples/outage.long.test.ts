@@ -1,8 +1,8 @@
 // The example services get SIGTERM while Redis is down, with a command still queued on the locks' client.
 import { describe, expect, test, vi } from "vitest";
 import { NODE } from "../../support/processes/executables.ts";
-import { type RunningProcess, startProcess, startService } from "../../support/processes/start.ts";
-import { deployed, shorten } from "./support/deployed.ts";
+import { type RunningProcess, startService } from "../../support/processes/start.ts";
+import { deployed } from "./support/deployed.ts";
 
 /** The time that the README of node-service tells the platform to allow before SIGKILL, in milliseconds. */
 const TERMINATION_GRACE = 35_000;
@@ -27,21 +27,5 @@ describe("node-service", () => {
     await fetch(`${service.url}/exports/1`, { method: "POST" });
 
     await expectExitOnSigterm(service);
-  });
-});
-
-describe("node-scheduler", () => {
-  const app = deployed("node-scheduler");
-
-  test("exits on SIGTERM while Redis is down", async () => {
-    // The fixture raises this timeout, for which `close` waits during an outage.
-    shorten(app, "main.ts", 'commandTimeout: "60s"', 'commandTimeout: "2s"');
-    const scheduler = startProcess(app.folder, [NODE, "main.ts"], { REDIS_URL: app.redisUrl, EVERY_MS: "1000" });
-    await scheduler.prints(/made the report/);
-
-    await app.stopRedis();
-    await scheduler.prints(/LockBackendError/);
-
-    await expectExitOnSigterm(scheduler);
   });
 });

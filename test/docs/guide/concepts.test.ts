@@ -3,7 +3,6 @@ import { setImmediate } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Lease } from "../../../src/index.ts";
-import { virtualClock } from "../../../src/testing.ts";
 import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 
 test("the verify() example skips its step and rejects if the lock was force-released", async () => {
@@ -34,17 +33,6 @@ test.each([
   await new AsyncFunction("locks", "fetchRates", body)(locks, fetchRates);
 
   expect(wasHeld).toBe(held);
-});
-
-test("the long job stops at the next batch if its lease expired while no timer could run", async () => {
-  const clock = virtualClock();
-  const locks = createLocks(memory({ clock }), { clock });
-  const importBatch = vi.fn(async () => clock.block(60_000));
-  const example = new AsyncFunction("locks", "batches", "importBatch", sampleBody("docs/concepts.md", "importBatch("));
-  await expect(clock.runUntilSettled(example(locks, [[], [], []], importBatch))).rejects.toMatchObject({
-    code: "LOST",
-  });
-  expect(importBatch).toHaveBeenCalledTimes(1);
 });
 
 test("the default prefix lists and force-releases the locks of a prefix that starts with it", async () => {

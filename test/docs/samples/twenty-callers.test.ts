@@ -36,8 +36,8 @@ test.concurrent.each(Object.entries(ONCE))(
   },
 );
 
-test.concurrent("docs/concepts.md: callers that arrive during the job skip it", async () => {
-  const [job] = await byTwenty("docs/concepts.md", /\bimportBatch\(/);
+test.concurrent("docs/usage.md: callers that arrive during the job skip it", async () => {
+  const [job] = await byTwenty("docs/usage.md", /\bimportBatch\(/);
   expect(job).toMatchObject({ how: "ran", calls: { importBatch: { atOnce: 1 } } });
   // A job has two batches. A caller that arrives after the job has finished runs it again.
   expect(job?.calls?.importBatch?.times).toBeLessThan(40);

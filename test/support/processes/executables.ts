@@ -7,5 +7,3 @@ export const DENO: string = path("test/package/runtimes/node_modules/.bin/deno")
 /** The native compiler, which starts ten times faster. */
 export const TSC: string = path("node_modules/typescript7/bin/tsc");
 export const BUN: string = path("test/node_modules/.bin/bun");
-/** Preload this to skew a process's clock by `CLOCK_AHEAD_MS`. */
-export const CLOCK_AHEAD: string = path("test/support/processes/clock-ahead.ts");

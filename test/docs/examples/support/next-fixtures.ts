@@ -113,7 +113,21 @@ export async function GET(): Promise<Response> {
   return Response.json({ ...times, sent });
 }`;
 
-/** Turns `cacheComponents` off, and adds a route in which Next.js caches every `fetch`. */
-export function addCachedRoute(folder: string): void {
-  addFiles(folder, ["// next.config.mjs\nexport default { experimental: { agentUpgrade: false } };", CACHED]);
+/** What docs/nextjs.md advises for a page with `revalidate`. */
+const REVALIDATED_PAGE = `// app/cached-report/page.tsx
+import { singleFlight } from "holdfast/single-flight";
+import { unstable_cache } from "next/cache";
+import { getLocks } from "../locks";
+import { buildReport } from "../shop";
+export const revalidate = 60;
+const compute = () => singleFlight(getLocks(), "cached-report", { keep: "1m" }, buildReport);
+const getReport = unstable_cache(compute, ["report"], { revalidate });
+export default async function Page() {
+  return <p>{await getReport()}</p>;
+}`;
+
+/** Turns `cacheComponents` off, and adds a page with `revalidate` and a route in which Next.js caches every `fetch`. */
+export function addCachedRoutes(folder: string): void {
+  const config = "// next.config.mjs\nexport default { experimental: { agentUpgrade: false } };";
+  addFiles(folder, [config, CACHED, REVALIDATED_PAGE]);
 }
