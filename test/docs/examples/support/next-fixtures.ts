@@ -71,13 +71,13 @@ export const GET = async () => new Response(await report());`;
 
 /** Streams the reply of `CHAT_URL` under a lock, and records the end of the body in Redis. */
 const STREAM = `// app/stream/route.ts
+import { Redis } from "@upstash/redis";
 import { respond } from "holdfast/respond";
-import { after } from "next/server";
-import { connect } from "../clients";
+import { getLocks } from "../../lib/locks";
 export async function POST(request: Request): Promise<Response> {
   const message = await request.text();
-  const { redis, locks } = connect();
-  return respond(locks, "stream", { ifAvailable: true, waitUntil: after }, async (lease) => {
+  const redis = Redis.fromEnv();
+  return respond(getLocks(), "stream", { ifAvailable: true }, async (lease) => {
     if (!lease) return new Response(null, { status: 409 });
     const { body } = await fetch(process.env.CHAT_URL as string, { method: "POST", signal: lease.signal });
     const flush = async () => void (await redis.rpush("finished", message));

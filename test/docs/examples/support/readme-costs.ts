@@ -11,13 +11,7 @@ const CASES: Record<string, string[]> = {
   "node-service": ["Export", "Request rejected with 409"],
   "oauth-refresh": ["Request with a valid token", "Request that refreshes the token"],
   "vercel-cron": ["Call that runs the job", "Duplicate call"],
-  "vercel-next": [
-    "Cache hit",
-    "Request that generates the summary",
-    "First poll of a waiting request",
-    "Each later poll",
-    "Waiter that acquires the lock and finds the summary",
-  ],
+  "vercel-next": ["Cache hit", "Request that generates the summary", "Each poll of a waiting request"],
 };
 
 /** Reads a cost from an example's README, in the table whose rows all end in a figure. */

@@ -1,7 +1,14 @@
 import { isLockError } from "holdfast";
-import { after } from "next/server";
-import { connect } from "../../../../clients";
+import { singleFlight } from "holdfast/single-flight";
+import { getLocks } from "../../../../../lib/locks";
 import { summarize } from "./summarize";
+
+const options = {
+  keep: "1h",
+  wait: "1m",
+  maxHold: "2m", // Aborts a model call that hangs.
+  maxOutage: "5s", // Otherwise, an outage holds each reader for all of `wait`.
+};
 
 export async function POST(
   _request: Request,
@@ -12,29 +19,22 @@ export async function POST(
   if (!Number.isSafeInteger(id))
     return new Response("Not found", { status: 404 });
 
-  const { redis, locks } = connect();
-  const key = `summary:${id}`;
-  const cached = await redis.get<string>(key);
-  if (cached !== null) return Response.json({ summary: cached, made: false });
   try {
-    // `after` keeps the function alive until the call and its cleanup have
-    // finished, even after a disconnect.
-    return await locks
-      .withOptions({ waitUntil: after })
-      .request(key, async (lease) => {
-        // The previous holder may have generated the summary while this request
-        // waited.
-        const meanwhile = await redis.get<string>(key);
-        if (meanwhile !== null)
-          return Response.json({ summary: meanwhile, made: false });
-        const summary = await summarize(id, lease.signal);
-        await redis.set(key, summary, { ex: 3600 });
-        return Response.json({ summary, made: true });
-      });
+    let made = false;
+    const summary = await singleFlight(
+      getLocks(),
+      `summary:${id}`,
+      options,
+      ({ signal }) => {
+        made = true;
+        return summarize(id, signal);
+      },
+    );
+    return Response.json({ summary, made });
   } catch (error) {
-    if (!isLockError(error, "TIMEOUT")) throw error;
+    if (!isLockError(error)) throw error;
     return Response.json(
-      { error: "still being written" },
+      { error: "try again later" },
       { status: 503, headers: { "retry-after": "5" } },
     );
   }

@@ -1,0 +1,18 @@
+import { hostname } from "node:os";
+import { createLocks, type Locks } from "holdfast";
+import { upstash } from "holdfast/upstash";
+import { after } from "next/server";
+
+let locks: Locks | undefined;
+
+/** Creates the locks on first use, so that a build needs no credentials. */
+export function getLocks(): Locks {
+  locks ??= createLocks(upstash.fromEnv(process.env), {
+    owner: `${hostname()}:${process.pid}`,
+    ttl: "20s",
+    // Keeps the function alive until the release, even after a disconnect.
+    waitUntil: after,
+    onEvent: ({ error }) => error && console.error(error.message),
+  });
+  return locks;
+}
