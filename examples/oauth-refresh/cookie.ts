@@ -2,8 +2,8 @@ import { singleFlight } from "holdfast/single-flight";
 import type { Services, TokenResponse } from "./tokens.ts";
 
 /**
- * Refreshes a token that a device keeps in a cookie. Set the new cookie only if
- * the response has a refresh token.
+ * Refreshes a token that arrives with the request, for example in a cookie. Set
+ * the new cookie only if the response has a refresh token.
  */
 export async function refreshCookie(
   { locks, askProvider, encrypt, decrypt }: Omit<Services, "grants">,

@@ -33,6 +33,9 @@ export function providerAt({
       const parsed: TokenResponse = Object(
         await response.json().catch(() => null),
       );
+      // Not response.ok, because a login or maintenance page has no token.
+      if (parsed.access_token) return parsed;
+
       return { error: `http_${response.status}`, ...parsed };
     } catch (error) {
       console.error(error);
