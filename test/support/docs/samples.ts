@@ -21,7 +21,7 @@ export const AsyncFunction = (async () => {}).constructor as new (
 ) => (...given: unknown[]) => Promise<never>;
 
 /** Strips the imports, exports and types from a module. A default export becomes `worker`. */
-function toFunctionBody(code: string): string {
+export function toFunctionBody(code: string): string {
   const body = code
     .replace(/^import [^;]*;\n|^export \{[^;]*;\n|^export (?=const|async|function|interface|type)/gm, "")
     .replace(/^export default/m, "const worker =");
