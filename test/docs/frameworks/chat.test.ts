@@ -129,7 +129,7 @@ describe.for(Object.entries(SERVERS))("%s", ([, start]) => {
     const chat = chatOn(aborting);
     await chat.send("first").receives("[DONE]");
     await chat.send("first", { isModelDown: true }).receives("[DONE]");
-    expect((await chat.saved()).texts).toEqual(["first", "Hello world", "first", ""]);
+    expect((await chat.saved()).texts).toEqual(["first", "Hello world"]);
   });
 
   test("a retried message is appended with an ID of its own", async () => {

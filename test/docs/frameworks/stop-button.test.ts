@@ -1,37 +1,16 @@
 /** Follows "Stop from another request" in docs/streaming.md, with clients that never disconnect. */
-import * as ai from "ai";
-import { expect, onTestFinished, test, vi } from "vitest";
+import type * as ai from "ai";
+import { expect, onTestFinished, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import { interruptSignal } from "../../../examples/patterns/interrupt.ts";
-import { createLocks, isLockError } from "../../../src/index.ts";
-import { respond } from "../../../src/respond.ts";
-import { read } from "../../support/docs/markdown.ts";
-import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
+import { createLocks } from "../../../src/index.ts";
 import { rejection } from "../../support/outcome.ts";
+import { clearTimersAfterTest, loadRoute, stoppableRoutesCode } from "./chat-routes.ts";
 import { mockModel } from "./chat-server.ts";
 
-const PAGE = "docs/streaming.md";
 const PARTIAL = expect.stringMatching(/^Hello\.*$/);
 
-type Route = (request: Request) => Promise<Response>;
-
-/** Both routes, with the page's diff applied. */
-function routesCode(): string {
-  let code = sampleBody(PAGE, "streamText(") + sampleBody(PAGE, "function DELETE(");
-  for (const [, removed = "", added = ""] of read(PAGE).matchAll(/^- +(.*)[,;]\n\+ +(.*)[,;]$/gm)) {
-    expect(code).toContain(removed);
-    code = code.replace(removed, added);
-  }
-  return code;
-}
-
 function setUp() {
-  // The last poll of `interruptSignal` is still scheduled when a reply ends.
-  const timers = vi.spyOn(globalThis, "setTimeout");
-  onTestFinished(() => {
-    for (const { value } of timers.mock.results) clearTimeout(value);
-    timers.mockRestore();
-  });
+  clearTimersAfterTest();
 
   const store = memory();
   const chat = { messages: [] as ai.UIMessage[], prompts: [] as number[], isSaveBlocked: false, isSaveBroken: false };
@@ -41,13 +20,8 @@ function setUp() {
     const locks = createLocks(store);
     onTestFinished(() => locks.close());
     const scope = {
-      ...ai,
-      isLockError,
-      respond,
       locks,
-      interruptSignal,
       model: mockModel(chat, async () => text === "endless"),
-      findChat: async () => ({ id: "42" }),
       loadChat: async () => chat.messages,
       async saveChat(_id: string, messages: ai.UIMessage[]) {
         await expect.poll(() => chat.isSaveBlocked, { message: "the save stays blocked" }).toBeFalsy();
@@ -55,8 +29,7 @@ function setUp() {
         chat.messages = messages;
       },
     };
-    const load = new AsyncFunction(...Object.keys(scope), `${routesCode()}return ${method};`);
-    const route: Route = await load(...Object.values(scope));
+    const route = await loadRoute(stoppableRoutesCode(), method, scope);
 
     const body = JSON.stringify({ id: "042", message: { id: text, role: "user", parts: [{ type: "text", text }] } });
     const response = await route(new Request("https://app.example/", { method, body }));

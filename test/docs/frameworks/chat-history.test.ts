@@ -1,0 +1,118 @@
+/** Checks what the model sees in the next turn, after a turn of the chat route in docs/streaming.md has gone wrong. */
+import { setTimeout as sleep } from "node:timers/promises";
+import * as ai from "ai";
+import { MockLanguageModelV4 } from "ai/test";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { z } from "zod";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks } from "../../../src/index.ts";
+import { sampleBody } from "../../support/docs/samples.ts";
+import { clearTimersAfterTest, loadRoute, stoppableRoutesCode } from "./chat-routes.ts";
+
+/** The provider calls the tool, ends the turn, or fails with this HTTP status. */
+type Step = "tool" | "stop" | number;
+
+function respondWith(step: Step) {
+  if (typeof step === "number") {
+    const responseHeaders = { "retry-after-ms": "1" };
+    throw new ai.APICallError({ message: "Failed", statusCode: step, responseHeaders, url: "", requestBodyValues: {} });
+  }
+
+  const calls = step === "tool" ? [{ type: "tool-call", toolCallId: "1", toolName: "refund", input: "{}" }] : [];
+  const usage = { inputTokens: { total: 1 }, outputTokens: { total: 1 } };
+  const finish = { type: "finish", finishReason: { unified: step === "tool" ? "tool-calls" : "stop" }, usage };
+  return { stream: ai.simulateReadableStream({ chunks: [...calls, finish] as never[] }) };
+}
+
+/** A chat whose provider takes these steps, and ends every turn after that. */
+function createChat(steps: Step[], code = sampleBody("docs/streaming.md", "streamText(")) {
+  clearTimersAfterTest();
+  const model = new MockLanguageModelV4({ doStream: async () => respondWith(steps.shift() ?? "stop") });
+  const refund = vi.fn(async (_input: object, _call: { abortSignal?: AbortSignal }) => "Refund 81 is paid");
+  const tools = { refund: ai.tool({ inputSchema: z.object({}), execute: refund }) };
+  const locks = createLocks(memory());
+  onTestFinished(() => locks.close());
+
+  let history: ai.UIMessage[] = [];
+  const scope = {
+    locks,
+    model,
+    streamText: (options: { model: never; messages: never }) =>
+      ai.streamText({ ...options, tools, stopWhen: ai.stepCountIs(3), onError() {} }),
+    loadChat: async () => history,
+    async saveChat(_id: string, messages: ai.UIMessage[]) {
+      history = structuredClone(messages);
+    },
+  };
+
+  async function send(method: "POST" | "DELETE", text: string, signal?: AbortSignal): Promise<void> {
+    const route = await loadRoute(code, method, scope);
+    const body = JSON.stringify({ id: "42", message: { role: "user", parts: [{ type: "text", text }] } });
+    const response = await route(new Request("https://app.example/", { method, body }));
+    await response.body?.pipeTo(new WritableStream(), { signal }).catch(() => {});
+  }
+
+  /** Resolves to the prompt of one more turn, which must reach the model. */
+  async function nextPrompt(): Promise<string> {
+    await send("POST", "Next message");
+    const prompt = JSON.stringify(model.doStreamCalls.at(-1)?.prompt);
+    expect(prompt).toContain("Next message");
+    return prompt;
+  }
+
+  return { send, nextPrompt, refund };
+}
+
+/** Starts a turn whose tool runs until it is aborted. */
+async function startEndlessTool({ send, refund }: ReturnType<typeof createChat>, signal?: AbortSignal) {
+  refund.mockImplementation((_input, { abortSignal }) => sleep(600_000, "", { signal: abortSignal }));
+  const ended = send("POST", "Refund order 81", signal);
+
+  await expect.poll(() => refund).toHaveBeenCalled();
+  return { ended };
+}
+
+test("the chat continues after a disconnect during a tool call", async () => {
+  const chat = createChat(["tool"]);
+  const client = new AbortController();
+  const { ended } = await startEndlessTool(chat, client.signal);
+
+  client.abort();
+  await ended;
+
+  expect(await chat.nextPrompt()).toContain("Refund order 81");
+});
+
+test("the chat continues after another request has stopped a tool call", async () => {
+  const chat = createChat(["tool"], stoppableRoutesCode());
+  const { ended } = await startEndlessTool(chat);
+
+  await chat.send("DELETE", "");
+  await ended;
+
+  expect(await chat.nextPrompt()).toContain("Refund order 81");
+});
+
+test("a message that the provider refuses is not sent again", async () => {
+  const chat = createChat([400]);
+
+  await chat.send("POST", "A huge image");
+
+  expect(await chat.nextPrompt()).not.toContain("A huge image");
+});
+
+test.for([429, 500])("a message is kept if the provider responds with %i until the retries run out", async (status) => {
+  const chat = createChat([status, status, status]);
+
+  await chat.send("POST", "Refund order 81");
+
+  expect(await chat.nextPrompt()).toContain("Refund order 81");
+});
+
+test("a tool's result is kept if the provider refuses the following step", async () => {
+  const chat = createChat(["tool", 402]);
+
+  await chat.send("POST", "Refund order 81");
+
+  expect(await chat.nextPrompt()).toContain("Refund 81 is paid");
+});
