@@ -27,11 +27,14 @@ test("acquireOrNull resolves to null after a long hold", async () => {
   expect(await acquireBehindHolder(4000)).toBe(null);
 });
 
-test("the port of auto_renewal keeps the lock for an hour", async () => {
+test.for([
+  { minutes: 14, advice: {} },
+  { minutes: 60, advice: { maxHold: Infinity } },
+])("the port of auto_renewal with $advice keeps the lock for $minutes minutes", async ({ minutes, advice }) => {
   const { clock, locks } = virtualLocks();
-  const lease = await locks.acquire("job", optionsInRow(PYTHON, "`auto_renewal=True`"));
+  const lease = await locks.acquire("job", { ...optionsInRow(PYTHON, "`auto_renewal=True`"), ...advice });
 
-  await clock.advance(HOUR);
+  await clock.advance(`${minutes}m`);
 
   expect(lease.held).toBe(true);
 });

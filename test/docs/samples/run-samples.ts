@@ -69,6 +69,7 @@ function surroundings(calls: Ended["calls"]): object {
   const send: Send = createFakeRedis();
   return {
     locks: createLocks(command(send)),
+    transport: command(send),
     env,
     url: env.UPSTASH_REDIS_REST_URL,
     token: env.UPSTASH_REDIS_REST_TOKEN,

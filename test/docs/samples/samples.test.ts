@@ -12,7 +12,12 @@ import { programOf, runPrograms } from "./programs.ts";
 import { typeCheck } from "./type-check.ts";
 
 const all = [...pages().flatMap(blocksOf), ...docstringExamples()];
-const samples = all.filter(({ language }) => language === "ts");
+/** The module from which docs/migrating.md imports the application's client. */
+const APP_CLIENT = '// redis.ts\nimport { Redis } from "@upstash/redis";\nexport const redis = Redis.fromEnv();\n';
+const samples: Block[] = [
+  ...all.filter(({ language }) => language === "ts"),
+  { page: "redis.ts", line: 1, language: "ts", runnable: false, code: APP_CLIENT },
+];
 const folder = mkdtempSync(join(tmpdir(), "holdfast-docs-"));
 let server: RedisServer;
 beforeAll(async () => {

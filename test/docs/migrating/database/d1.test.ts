@@ -1,11 +1,11 @@
-/** Runs the two releases of docs/migrating.md in workerd, alongside the original code, which locks with a D1 row. */
+/** Runs the two deploys of docs/migrating.md in workerd, alongside the original code, which locks with a D1 row. */
 import { expect, test } from "vitest";
 import { type Sample, startSample } from "../../../support/docs/worker-samples.ts";
-import { COMPATIBLE_RELEASES, codeOf, type Release } from "./releases.ts";
+import { COMPATIBLE_DEPLOYS, codeOf, type Deploy } from "./deploys.ts";
 
-const RELEASES: Release[] = ["the old lock", "both locks", "the new lock"];
+const DEPLOYS: Deploy[] = ["the old lock", "both locks", "the new lock"];
 
-/** Each request acts as an instance of the release in its path. */
+/** Each request acts as an instance of the deploy in its path. */
 const WORKER = `
 import { createLocks } from "holdfast";
 import { database } from "holdfast/database";
@@ -29,8 +29,8 @@ export default {
       }
     }
 
-    const release = decodeURIComponent(new URL(request.url).pathname.slice(1));
-    ${RELEASES.map((release) => `if (release === "${release}") { ${codeOf(release, "skipIfHeld: true")} }`).join("\n")}
+    const deploy = decodeURIComponent(new URL(request.url).pathname.slice(1));
+    ${DEPLOYS.map((deploy) => `if (deploy === "${deploy}") { ${codeOf(deploy, "skipIfHeld: true")} }`).join("\n")}
     return new Response("Done");
   },
 };`;
@@ -38,7 +38,7 @@ export default {
 interface App extends Sample {
   /** Resolves the work of each caller that has started it. */
   workers: (() => void)[];
-  call(release: Release): Promise<string>;
+  call(deploy: Deploy): Promise<string>;
 }
 
 async function startApp(): Promise<App> {
@@ -46,15 +46,15 @@ async function startApp(): Promise<App> {
   const sample = await startSample(WORKER, () => new Promise<void>((resolve) => void workers.push(resolve)));
   await sample.sql("CREATE TABLE app_locks (name TEXT PRIMARY KEY, token TEXT, expires_at INTEGER)");
 
-  return { ...sample, workers, call: (release) => sample.fetchText(`/${release}`) };
+  return { ...sample, workers, call: (deploy) => sample.fetchText(`/${deploy}`) };
 }
 
-/** Calls the releases at once. Resolves when each caller has either skipped the work or started it. */
-async function callTogether(app: App, releases: Release[]): Promise<Promise<string>[]> {
-  const expected = app.workers.length + releases.length;
+/** Calls the deploys at once. Resolves when each caller has either skipped the work or started it. */
+async function callTogether(app: App, deploys: Deploy[]): Promise<Promise<string>[]> {
+  const expected = app.workers.length + deploys.length;
   let finished = 0;
 
-  const responses = releases.map((release) => app.call(release).finally(() => finished++));
+  const responses = deploys.map((deploy) => app.call(deploy).finally(() => finished++));
   await expect.poll(() => finished + app.workers.length).toBe(expected);
   return responses;
 }
@@ -69,13 +69,13 @@ async function finishWork(app: App, responses: Promise<string>[]): Promise<numbe
 }
 
 /** Resolves to how many callers work if `second` arrives during the work of `first`. */
-async function countWorkers(app: App, first: Release, second: Release): Promise<number> {
+async function countWorkers(app: App, first: Deploy, second: Deploy): Promise<number> {
   const holder = await callTogether(app, [first]);
   const latecomer = await callTogether(app, [second]);
   return finishWork(app, [...holder, ...latecomer]);
 }
 
-test.each(COMPATIBLE_RELEASES)("instances with %s and with %s exclude each other", async (first, second) => {
+test.each(COMPATIBLE_DEPLOYS)("instances with %s and with %s exclude each other", async (first, second) => {
   const app = await startApp();
   const burst = Array.from({ length: 5 }, () => [first, second]).flat();
 

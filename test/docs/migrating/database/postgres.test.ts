@@ -1,4 +1,4 @@
-/** Runs the two releases of docs/migrating.md alongside the original code, which takes a PostgreSQL advisory lock. */
+/** Runs the two deploys of docs/migrating.md alongside the original code, which takes a PostgreSQL advisory lock. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Pool } from "pg";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
@@ -7,7 +7,7 @@ import { createLocks, type Locks, type LocksOptions } from "../../../../src/inde
 import { AsyncFunction } from "../../../support/docs/samples.ts";
 import { poolAt } from "../../../support/drivers/postgres.ts";
 import { type PostgresServer, startPostgres } from "../../../support/servers/postgres.ts";
-import { COMPATIBLE_RELEASES, codeOf, type Release } from "./releases.ts";
+import { COMPATIBLE_DEPLOYS, codeOf, type Deploy } from "./deploys.ts";
 
 type Work = () => Promise<unknown>;
 
@@ -41,7 +41,7 @@ async function withAdvisoryLock(pool: Pool, name: string, work: Work): Promise<v
   }
 }
 
-function startInstance(release: Release, defaults: LocksOptions = {}): Instance {
+function startInstance(deploy: Deploy, defaults: LocksOptions = {}): Instance {
   const appPool = poolAt(server.url, APP_POOL_SIZE);
   const lockPool = new Pool({ ...pgOptions, connectionString: server.url });
   const locks = createLocks(database(lockPool), defaults);
@@ -50,7 +50,7 @@ function startInstance(release: Release, defaults: LocksOptions = {}): Instance 
     await Promise.all([appPool.end(), lockPool.end()]);
   });
 
-  const handler = new AsyncFunction("locks", "withOldLock", "sendReport", codeOf(release, "pg_advisory_lock"));
+  const handler = new AsyncFunction("locks", "withOldLock", "sendReport", codeOf(deploy, "pg_advisory_lock"));
   const withOldLock = (name: string, work: Work) => withAdvisoryLock(appPool, name, work);
   return { locks, run: (work) => handler(locks, withOldLock, work) };
 }
@@ -76,8 +76,8 @@ async function countAdvisoryWaiters(): Promise<number | null> {
   return (await observer.query("SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted")).rowCount;
 }
 
-test.each(COMPATIBLE_RELEASES)("instances with %s and with %s take turns", async (first, second) => {
-  const instances = [first, second, first, second].map((release) => startInstance(release));
+test.each(COMPATIBLE_DEPLOYS)("instances with %s and with %s take turns", async (first, second) => {
+  const instances = [first, second, first, second].map((deploy) => startInstance(deploy));
   const callers = instances.flatMap((instance) => Array<Instance>(2 * APP_POOL_SIZE).fill(instance));
   const steps: string[] = [];
   async function work(): Promise<void> {

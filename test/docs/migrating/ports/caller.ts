@@ -82,11 +82,9 @@ async function connectNodeRedis({ url }: TcpProxy, servers: Servers): Promise<Co
 }
 
 function connectRest({ port }: TcpProxy, { rest: { token } }: Servers): Connection {
-  const url = `http://127.0.0.1:${port}`;
-  const client = new UpstashRedis({ url, token });
+  const client = new UpstashRedis({ url: `http://127.0.0.1:${port}`, token });
 
-  const transport = upstash.fromEnv({ UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token });
-  return { client, transport, flush: () => client.ping(), close: ignore };
+  return { client, transport: upstash(client), flush: () => client.ping(), close: ignore };
 }
 
 async function connect(call: Call, side: Side, proxy: TcpProxy, servers: Servers): Promise<Connection> {
@@ -112,7 +110,7 @@ async function outcomeOf(start: (work: Work) => Promise<unknown>, work: Work, si
 
 async function runIn<Result>(situation: Situation<Result>, call: Call, side: Side, servers: Servers): Promise<Result> {
   const name = randomUUID();
-  const prefix = call.library === "SET NX" ? "" : prefixOf(call.library);
+  const prefix = prefixOf(call.library);
 
   let hasRequested = false;
   const targetPort = call.client === "REST" ? Number(new URL(servers.rest.url).port) : servers.redis.port;

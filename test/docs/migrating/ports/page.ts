@@ -3,8 +3,8 @@ import type { Redis } from "ioredis";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { type AcquireOptions, isLockError, type Locks, type Transport } from "../../../../src/index.ts";
 import { inlineCodeIn } from "../../../support/docs/markdown.ts";
-import { AsyncFunction, sampleBody } from "../../../support/docs/samples.ts";
-import { findRow, findTable } from "../../../support/docs/tables.ts";
+import { AsyncFunction, findSample, sampleBody, toFunctionBody } from "../../../support/docs/samples.ts";
+import { findTable } from "../../../support/docs/tables.ts";
 import type { Work } from "./libraries.ts";
 
 export const PAGE = "docs/migrating.md";
@@ -12,27 +12,31 @@ export const PAGE = "docs/migrating.md";
 /** Runs the work under a lock. Rejects, or skips the work, if it cannot acquire the lock. */
 export type Port = (locks: Locks, name: string, work: Work) => Promise<unknown>;
 
-const SETUP = sampleBody(PAGE, "createLocks(ioredis(");
+/** Part of each library's example. */
+const EXAMPLES: Record<string, string> = {
+  redlock: "redlock.using(",
+  "redis-semaphore": "new Mutex(",
+  "redlock-universal": "createLock({",
+  "@upstash/lock": "new Lock(",
+  "simple-redis-mutex": "lock(redis,",
+  "SET NX": "redis.set(",
+};
 
-/** The library's key prefix. */
+const SETUP = sampleBody(PAGE, "redis.duplicate(");
+const ACQUIRE_OR_NULL = sampleBody(PAGE, "function acquireOrNull");
+
+/** The prefix that the library's example passes to `createLocks`. */
 export function prefixOf(library: string): string {
-  const row = findRow(PAGE, '`""`', library);
-  const prefix = inlineCodeIn(row.join(" ")).find((code) => code.startsWith('"'));
-  if (!prefix) throw new Error(`${PAGE} has no prefix for ${library}`);
+  const [, prefix] = /createLocks\(.*{ prefix: "(.*)" }\)/.exec(findSample(PAGE, EXAMPLES[library] ?? library)) ?? [];
+  if (prefix === undefined) throw new Error(`${PAGE} has no createLocks with only a prefix for ${library}`);
 
-  return JSON.parse(prefix);
+  return prefix;
 }
 
 /** Runs the page's setup on the application's client. `overrides` go after `clientOptions`. */
 export function runSetup(redis: Redis, overrides: object = {}): Promise<{ lockClient: Redis; transport: Transport }> {
-  const scope = {
-    redis,
-    ioredis,
-    clientOptions: { ...clientOptions, ...overrides },
-    createLocks: (transport: Transport) => transport,
-    console: { error() {} },
-  };
-  const body = `${SETUP} return { lockClient, transport: locks };`;
+  const scope = { redis, ioredis, clientOptions: { ...clientOptions, ...overrides }, console: { error() {} } };
+  const body = `${SETUP} return { lockClient, transport };`;
 
   return new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
 }
@@ -45,27 +49,41 @@ export function optionsInRow(page: string, oldCall: string): AcquireOptions {
   return new Function(`return { ${options.join(", ")} }`)();
 }
 
+/** The example that contains `part`, without the paragraphs that port another call. */
+function codeOfPort(part: string): string {
+  const paragraphs = findSample(PAGE, part).split("\n\n");
+  const own = paragraphs.filter((code) => code.includes(part) || !code.includes("await "));
+
+  return ACQUIRE_OR_NULL + toFunctionBody(own.join("\n"));
+}
+
 /** The port in the example that contains `part`, with its lock's name replaced. */
 export function portInSample(part: string): Port {
-  const sample = sampleBody(PAGE, part);
+  const code = codeOfPort(part);
 
   return (locks, name, work) => {
-    const scope = { locks, createLocks: () => locks, upstash: { fromEnv() {} }, sendReport: work, rebuildCache: work };
-    const body = sample.replace(/"(report|cache)"/g, JSON.stringify(name));
+    const setup = { createLocks: () => locks, transport: {}, upstash() {}, redis: {}, isLockError };
+    const scope = { ...setup, sendReport: work, rebuildCache: work };
+    const body = code.replace(/"(report|cache)"/g, JSON.stringify(name));
 
-    return new AsyncFunction(...Object.keys(scope), `{${body}}`)(...Object.values(scope));
+    return new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
   };
 }
 
-/** The options that the example with `part` passes to holdfast. */
+/** The options that the example with `part` passes to holdfast, including those of `withOptions`. */
 export async function optionsInSample(part: string): Promise<AcquireOptions> {
-  let options: AcquireOptions = {};
+  const options: AcquireOptions = {};
   function record(_name: unknown, given: AcquireOptions): AsyncDisposable {
-    options = given;
+    Object.assign(options, given);
     return { async [Symbol.asyncDispose]() {} };
   }
+  function withOptions(given: AcquireOptions): object {
+    Object.assign(options, given);
+    return recorder;
+  }
+  const recorder = { acquire: record, tryAcquire: record, request: record, withOptions };
 
-  await portInSample(part)({ acquire: record, request: record } as never, "report", async () => {});
+  await portInSample(part)(recorder as never, "report", async () => {});
   return options;
 }
 
@@ -81,12 +99,24 @@ export function portInRow(part: string, method: "acquire" | "tryAcquire", oldCal
   };
 }
 
+/** A single attempt over REST, with the example's `ttl` and the options of @upstash/lock's row. */
+export function singleAttemptOverRest(part: string): Port {
+  const sampleOptions = optionsInSample(part);
+
+  return async (locks, name, work) => {
+    const { ttl } = await sampleOptions;
+
+    await using lease = await locks.tryAcquire(name, { ttl, ...optionsInRow(PAGE, "`attempts: 1`") });
+    if (lease) await work();
+  };
+}
+
 /** The same call through `acquire`, which does not renew the lock. */
 export function portWithoutRenewal(part: string): Port {
   const sampleOptions = optionsInSample(part);
 
   return async (locks, name, work) => {
-    await using _lease = await locks.acquire(name, { ...(await sampleOptions), maxHold: undefined });
+    await using _lease = await locks.acquire(name, await sampleOptions);
     await work();
   };
 }
@@ -94,7 +124,7 @@ export function portWithoutRenewal(part: string): Port {
 /** The same call through the page's `acquireOrNull`. */
 export function portWithNull(part: string): Port {
   const sampleOptions = optionsInSample(part);
-  const body = `${sampleBody(PAGE, "function acquireOrNull")} return acquireOrNull(name, options);`;
+  const body = `${ACQUIRE_OR_NULL} return acquireOrNull(name, options);`;
   const acquireOrNull = new AsyncFunction("locks", "isLockError", "name", "options", body);
 
   return async (locks, name, work) => {

@@ -1,10 +1,10 @@
 /** Runs each call of table.ts beside its port. The slower situations are in ports.long.test.ts. */
 import { describe, expect, test } from "vitest";
 import { comparisonFixture } from "./caller.ts";
-import { expiresAfter, heldForRequests, outageAtAcquisition, outageAtRelease } from "./situations.ts";
+import { expiresAfter, heldForRequests, leftoverLifetime, outageAtAcquisition, outageAtRelease } from "./situations.ts";
 import { CALLS } from "./table.ts";
 
-const { compare } = comparisonFixture();
+const { compare, runPort } = comparisonFixture();
 
 describe.concurrent.for(CALLS.map((call) => [call.call, call] as const))("%s, and its port", ([, call]) => {
   test("with the lock held for one attempt, both run if they retry", async () => {
@@ -30,5 +30,9 @@ describe.concurrent.for(CALLS.map((call) => [call.call, call] as const))("%s, an
 
   test("both have the same expiry", async () => {
     expect(await compare(call, expiresAfter(call.expiry))).toEqual({ old: true, port: true });
+  });
+
+  test("the port leaves no key behind for more than two hours", async () => {
+    expect(await runPort(call, leftoverLifetime)).toBeLessThanOrEqual(2 * 3600);
   });
 });

@@ -69,6 +69,14 @@ export function outageAtAcquisition(ms: number): Situation<Outcome> {
   };
 }
 
+/** Resolves to the longest time, in seconds, for which a key of the lock outlasts its release. */
+export const leftoverLifetime: Situation<number> = async ({ run, observer, key }) => {
+  await run();
+
+  const lifetimes = await Promise.all((await observer.keys(`*${key}`)).map((leftover) => observer.ttl(leftover)));
+  return Math.max(0, ...lifetimes);
+};
+
 export function outageAtRelease(ms: number): Situation<Outcome> {
   return async (caller) => {
     let recovered: Promise<void> | undefined;

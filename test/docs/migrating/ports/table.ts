@@ -5,7 +5,7 @@ import type { Redis as UpstashRedis } from "@upstash/redis";
 import type { Redis } from "ioredis";
 import { Mutex } from "redis-semaphore";
 import { createUniversalLock, loadSimpleMutex, Redlock4, Redlock5, SesameRedlock, type Work } from "./libraries.ts";
-import { type Port, portInRow, portInSample, portWithNull, portWithoutRenewal } from "./page.ts";
+import { type Port, portInRow, portInSample, portWithNull, portWithoutRenewal, singleAttemptOverRest } from "./page.ts";
 
 /** What the tests expect from an old call, and so from its port. */
 export interface Behavior {
@@ -18,7 +18,7 @@ export interface Behavior {
 
 interface CallOn<Name, Client> extends Behavior {
   call: string;
-  /** The row of the page's table of prefixes. */
+  /** Whose example has the prefix. */
   library: string;
   client: Name;
   old(client: Client, name: string, work: Work): Promise<unknown>;
@@ -30,6 +30,7 @@ export type Call = CallOn<"ioredis", Redis> | CallOn<"node-redis", never> | Call
 const REDLOCK = { library: "redlock", expiry: 30 } as const;
 const SEMAPHORE = { library: "redis-semaphore", expiry: 10, renews: true } as const;
 const UNIVERSAL = { library: "redlock-universal", expiry: 30 } as const;
+const UPSTASH = { library: "@upstash/lock", expiry: 10, renews: false } as const;
 const SIMPLE = { library: "simple-redis-mutex", expiry: 30, renews: false } as const;
 const HAND_WRITTEN = { library: "SET NX", triesFor: 0, expiry: 1800, renews: false } as const;
 
@@ -55,6 +56,11 @@ async function acquireWithUniversal(redis: Redis, key: string, work: Work, setti
 async function tryWithSemaphore(redis: Redis, name: string, work: Work, settings = {}): Promise<void> {
   const mutex = new Mutex(redis, name, settings);
   if (await mutex.tryAcquire()) await workAndRelease(work, () => mutex.release());
+}
+
+async function acquireWithUpstash(redis: UpstashRedis, id: string, work: Work, settings = {}): Promise<void> {
+  const lock = new UpstashLock({ id, redis, ...settings });
+  if (await lock.acquire()) await workAndRelease(work, () => lock.release());
 }
 
 export const CALLS: Call[] = [
@@ -172,16 +178,19 @@ export const CALLS: Call[] = [
   },
   {
     call: "@upstash/lock: acquire",
-    library: "@upstash/lock",
+    ...UPSTASH,
     client: "REST",
     triesFor: 0.3,
-    expiry: 10,
-    renews: false,
-    async old(redis, id, work) {
-      const lock = new UpstashLock({ id, redis });
-      if (await lock.acquire()) await workAndRelease(work, () => lock.release());
-    },
+    old: acquireWithUpstash,
     port: portInSample("new Lock("),
+  },
+  {
+    call: "@upstash/lock: acquire with attempts: 1",
+    ...UPSTASH,
+    client: "REST",
+    triesFor: 0,
+    old: (redis, id, work) => acquireWithUpstash(redis, id, work, { retry: { attempts: 1, delay: 0 } }),
+    port: singleAttemptOverRest("new Lock("),
   },
   {
     call: "simple-redis-mutex: lock",
@@ -206,7 +215,8 @@ export const CALLS: Call[] = [
     call: "SET NX with ioredis",
     ...HAND_WRITTEN,
     client: "ioredis",
-    async old(redis, key, work) {
+    async old(redis, name, work) {
+      const key = `lock:${name}`;
       const isAcquired = await redis.set(key, randomUUID(), "EX", 1800, "NX");
       if (isAcquired) await workAndRelease(work, () => redis.del(key));
     },
@@ -216,10 +226,11 @@ export const CALLS: Call[] = [
     call: "SET NX over REST",
     ...HAND_WRITTEN,
     client: "REST",
-    async old(redis, key, work) {
+    async old(redis, name, work) {
+      const key = `lock:${name}`;
       const isAcquired = await redis.set(key, randomUUID(), { nx: true, ex: 1800 });
       if (isAcquired) await workAndRelease(work, () => redis.del(key));
     },
-    port: portInSample("redis.set("),
+    port: singleAttemptOverRest("redis.set("),
   },
 ];

@@ -1,0 +1,64 @@
+/** Checks that the port of @upstash/lock sends its commands through the application's own client. */
+import { Redis } from "@upstash/redis";
+import { expect, onTestFinished, test } from "vitest";
+import { upstash } from "../../../adapters/upstash.ts";
+import { createLocks, isLockError } from "../../../src/index.ts";
+import { expectFigures } from "../../support/docs/prose.ts";
+import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
+import { serveHttp } from "../../support/network/http.ts";
+import { startRedis } from "../../support/servers/redis.ts";
+import { type RestServer, startRestServer } from "../../support/upstash/server.ts";
+import { PAGE } from "./ports/page.ts";
+
+const SYNC_TOKEN = "upstash-sync-token";
+
+async function startUpstash(): Promise<RestServer> {
+  const backend = await startRedis();
+  const server = await startRestServer({ redisUrl: backend.url });
+  onTestFinished(() => server.close().then(() => backend.stop()));
+  return server;
+}
+
+function runPort(url: string, token: string, work: (redis: Redis) => unknown): Promise<void> {
+  const redis = new Redis({ url, token });
+  const process = { env: { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token } };
+  const scope = { createLocks, isLockError, upstash, redis, process, sendReport: () => work(redis) };
+  const body = sampleBody(PAGE, "function acquireOrNull") + sampleBody(PAGE, "new Lock(");
+
+  return new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
+}
+
+// An Upstash replica waits for the writes up to the token that a read carries.
+test("the first read inside the lock carries the sync token of the acquisition", async () => {
+  const server = await startUpstash();
+  const exchanges: { received: unknown; issued: string }[] = [];
+  const gateway = await serveHttp(async ({ url, headers }, body, response) => {
+    const issued = `token-${exchanges.length}`;
+    exchanges.push({ received: headers[SYNC_TOKEN], issued });
+
+    const forwarded = {
+      authorization: `${headers.authorization}`,
+      "upstash-encoding": `${headers["upstash-encoding"]}`,
+    };
+    const reply = await fetch(server.url + url, { method: "POST", body, headers: forwarded });
+    response.writeHead(reply.status, { [SYNC_TOKEN]: issued }).end(await reply.text());
+  });
+  onTestFinished(gateway.close);
+
+  let untilRead: typeof exchanges = [];
+  await runPort(gateway.url, server.token, async (redis) => {
+    await redis.get("done");
+    untilRead = [...exchanges];
+  });
+
+  const [acquisition, read] = untilRead.slice(-2);
+  expect(read).toMatchObject({ received: acquisition?.issued });
+});
+
+test("the port bills the documented number of commands", async () => {
+  const server = await startUpstash();
+
+  const { billed } = await server.countBilled(() => runPort(server.url, server.token, () => {}));
+
+  expectFigures(PAGE, [billed], "upstash-costs.md#commands-per-call");
+});
