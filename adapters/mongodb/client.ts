@@ -3,7 +3,9 @@ import { AdapterError } from "../../src/backend/adapter-error.ts";
 import { clientAdvice } from "../../src/backend/client-errors.ts";
 import { formatError } from "../../src/backend/redact.ts";
 import { withTimeLimit } from "../support/timers.ts";
+import { type DatabaseInternals, driverClientOf } from "./driver-client.ts";
 import { withAdvice } from "./errors.ts";
+import { abortIfStuck } from "./late-commands.ts";
 
 /** The part of the official driver's `Db` that the adapter uses. */
 export interface MongoDatabase {
@@ -17,17 +19,6 @@ export interface MongooseConnection {
   readonly db: MongoDatabase | undefined;
   /** Resolves when a connection attempt in progress has succeeded. */
   asPromise(): Promise<unknown>;
-}
-
-/** The members of a `Db` that the adapter reads. They are not in the public type, so that any database still matches it. */
-export interface DatabaseInternals {
-  client?: DriverClient;
-  /** Older drivers have no public `client`. */
-  s?: { client?: DriverClient };
-}
-
-interface DriverClient {
-  options?: { directConnection?: boolean; maxPoolSize?: number };
 }
 
 /** The fields that the adapter reads in the response to any command, or to `hello`. */
@@ -68,9 +59,7 @@ export class Client {
 
   /** Resolves to the command's response. */
   async send<Response>(command: object): Promise<Response> {
-    const response = await withTimeLimit(this.#run(command), TIMEOUT).catch((error) =>
-      Promise.reject(withAdvice(error)),
-    );
+    const response = await this.#runWithTimeLimit(command).catch((error) => Promise.reject(withAdvice(error)));
 
     // A standalone server sends no time. It can be converted to a replica set, and back.
     const hasTime = !!(response as ServerResponse)?.operationTime;
@@ -88,16 +77,30 @@ export class Client {
     return this.#isStandalone;
   }
 
-  async #run(command: object): Promise<unknown> {
+  async #runWithTimeLimit(command: object): Promise<unknown> {
+    const controller = new AbortController();
+    const response = this.#run(command, { ...COMMAND_OPTIONS, signal: controller.signal });
+    const settled = response.catch(() => {});
+
+    try {
+      await withTimeLimit(settled, TIMEOUT);
+    } catch (timeoutError) {
+      abortIfStuck(driverClientOf(this.#client), { settled, controller });
+      throw timeoutError;
+    }
+    return response;
+  }
+
+  async #run(command: object, options: object): Promise<unknown> {
     const db = "asPromise" in this.#client ? await databaseOf(this.#client) : this.#client;
     // Over a direct connection, the driver ignores the read preference and lets a secondary respond.
     const isDirect = (db as DatabaseInternals).client?.options?.directConnection;
     if ("aggregate" in command && isDirect && !this.#isStandalone) {
-      const hello = (await db.command({ hello: 1 }, COMMAND_OPTIONS)) as ServerResponse;
+      const hello = (await db.command({ hello: 1 }, options)) as ServerResponse;
       const hint = 'Connect to the whole replica set, without "directConnection"';
       if (!hello?.isWritablePrimary) throw new AdapterError("this server is not the primary", { hint });
     }
-    return db.command(command, COMMAND_OPTIONS);
+    return db.command(command, options);
   }
 }
 

@@ -133,14 +133,8 @@ export async function runTrial({ locks, proxy, holder }: Contest, trial: Trial):
   expect(recovery, `The client did not recover from ${description}`).toEqual({ value: true });
 }
 
-function chooseTrials({ client, scale }: Cell): Trial[] {
-  if (!scale.isLong) return WORST_TRIALS.slice(0, 1);
-  if (client.hangsOnClosedConnection) return ALL_TRIALS.filter(({ drop }) => drop === "reset");
-  return ALL_TRIALS;
-}
-
 export async function callBesideDrop(cell: Cell): Promise<void> {
-  const { server } = cell;
+  const { server, scale } = cell;
   const prefix = uniquePrefix();
   await using rival = await openPatient(cell, server.url, POOL_SIZE, prefix);
   await using fixture = await openPatient(cell, server.url, POOL_SIZE, prefix);
@@ -148,7 +142,8 @@ export async function callBesideDrop(cell: Cell): Promise<void> {
   acceptClientInfo(proxy);
   await rival.locks.acquire("held", { ttl: "10m", wait: "1m" });
 
-  for (const trial of chooseTrials(cell)) {
+  const trials = scale.isLong ? ALL_TRIALS : WORST_TRIALS.slice(0, 1);
+  for (const trial of trials) {
     await fixture.warm(POOL_SIZE);
     await runTrial({ locks, proxy, holder: rival.locks }, trial);
   }

@@ -55,8 +55,6 @@ export interface Client<ServerName extends string = string> {
   isLongOnly?: boolean;
   /** How long it waits for a silent connection, in milliseconds, if no option shortens that. */
   fixedTimeout?: number;
-  /** Whether it can hang, even in `close`, after a call beside a closed connection. It then only gets the resets. */
-  hangsOnClosedConnection?: boolean;
   /** The settings without which it does not survive a fault, as the manual writes them. */
   needs?: Partial<Record<FaultName, string[]>>;
   /** The faults that it does not survive, and the error with which their tests must fail. */
