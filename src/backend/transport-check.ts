@@ -1,13 +1,16 @@
 import { LockOptionsError } from "../api/errors.ts";
 import type { Transport } from "../api/transport.ts";
 
-/** Methods that only raw clients have, and the adapter for each. */
-const OTHER_CLIENTS_METHODS = {
-  defineCommand: "ioredis",
-  sendCommand: "node-redis",
-  customCommand: "command",
-  send: "command",
-};
+/** Returns the adapter for a raw client, or `undefined` if an object with these methods may be an adapter itself. */
+function adapterForRawClient(has: (method: string) => boolean): string | undefined {
+  if (has("defineCommand")) return "ioredis";
+  // Even without `get`, this may be a thin wrapper of node-redis.
+  if (has("sendCommand")) return has("EVAL") ? "node-redis" : "command";
+
+  // A custom adapter may have a helper with one of these names, but has no use for `get`.
+  const canSend = has("customCommand") || has("send");
+  return canSend && has("get") ? "command" : undefined;
+}
 
 /**
  * Throws unless this is an adapter. Raw clients look like one, but node-redis ignores the `nx` in our `set` call and
@@ -21,10 +24,10 @@ export function assertTransport(candidate: unknown): Transport {
   }
 
   const has = (method: string) => typeof Object(candidate)[method] === "function";
-  const raw = Object.entries(OTHER_CLIENTS_METHODS).find(([method]) => has(method));
-  if (raw) {
+  const adapter = adapterForRawClient(has);
+  if (adapter) {
     throw new LockOptionsError(
-      `Expected an adapter but got a raw client. Wrap it in the adapter from "holdfast/${raw[1]}".`,
+      `Expected an adapter but got a raw client. Wrap it in the adapter from "holdfast/${adapter}".`,
     );
   }
 

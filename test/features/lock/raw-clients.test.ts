@@ -26,6 +26,14 @@ test.each<[string, () => Transport]>([
   expect(() => createLocks(createTransport())).not.toThrow();
 });
 
+test.each(["send", "customCommand", "get"])("a custom adapter may have a method named %s", async (name) => {
+  const locks = createLocks({ ...memory(), [name]: method });
+
+  const rival = await locks.request("job", () => locks.tryAcquire("job"));
+
+  expect(rival).toBeNull();
+});
+
 test.each<[string, () => Transport[]]>([
   ["ioredis", () => [new Redis(lazy)].map(ioredis)],
   ["nodeRedis", () => [createClient()].map(nodeRedis)],
@@ -47,7 +55,9 @@ describe.each<[string, string, () => object]>([
   ["redis 5 client", "holdfast/node-redis", () => createClient5()],
   ["redis 4 client", "holdfast/node-redis", () => createClient4()],
   ["one like Valkey GLIDE's", "holdfast/command", () => ({ set: method, get: method, customCommand: method })],
-  ["one like Bun's", "holdfast/command", () => ({ set: method, get: method, send: method })],
+  ["one like Bun's", "holdfast/command", () => ({ set: method, get: method, eval: method, send: method })],
+  ["one like Deno's", "holdfast/command", () => ({ set: method, get: method, eval: method, sendCommand: method })],
+  ["a wrapper of node-redis", "holdfast/command", () => ({ set: method, eval: method, sendCommand: method })],
 ])("a raw client (%s)", (_, subpath, createRawClient) => {
   test("is rejected with the name of its adapter", () => {
     const client = createRawClient() as Transport;
