@@ -3,10 +3,10 @@ import type { Session } from "./session.ts";
 import { listenForInterrupt } from "./signals.ts";
 
 /**
- * How long to wait for Redis after a termination signal, in milliseconds, so that a double Ctrl-C still releases the
- * lock.
+ * How long to wait for the backend after a termination signal, in milliseconds. That is enough for a distant one,
+ * because the user may not be impatient at all: npm forwards Ctrl-C, so a single one can arrive twice.
  */
-const INTERRUPTED_TIMEOUT = 250;
+const INTERRUPTED_TIMEOUT = 1000;
 
 /**
  * Releases a lease, even if it has expired by the local clock. Resolves to whether the lease was still held, or to
