@@ -1,6 +1,7 @@
 // node-redis 5 writes its queue in a `setImmediate`, even if the socket has been reset in the meantime. It then waits for
 // responses that never come, so on its next connection, every command gets another command's response. This file takes
 // our commands out of the queue before that write, and fails them like those in flight, so that they are resent.
+import { SharedState } from "../support/shared-state.ts";
 import { isSentinel, type NodeRedisClient, type NodeRedisSentinel } from "./node-redis-client.ts";
 
 interface Client extends NodeRedisClient {
@@ -19,7 +20,7 @@ interface Lender {
 }
 
 /** An application may create a transport for every request. */
-const SIGNAL_BY_CLIENT = /* @__PURE__ */ new WeakMap<object, ResetSignal>();
+const RESET_SIGNALS = /* @__PURE__ */ new SharedState<ResetSignal>("holdfast.resetSignal");
 
 /** Returns an object to send commands through. For other versions, that is the client itself. */
 export function withResetProtection<Given extends NodeRedisClient | NodeRedisSentinel>(client: Given): Given {
@@ -51,7 +52,7 @@ class ProtectedClient implements NodeRedisClient {
 
   constructor(client: Client) {
     this.#client = client;
-    this.#signal = SIGNAL_BY_CLIENT.get(client._self) ?? watchResets(client);
+    this.#signal = RESET_SIGNALS.getOrCreate(client._self, () => watchResets(client));
   }
 
   get isOpen(): boolean | undefined {
@@ -79,14 +80,14 @@ class ProtectedClient implements NodeRedisClient {
 
 function watchResets(client: Client): ResetSignal {
   const signal = new ResetSignal();
-  SIGNAL_BY_CLIENT.set(client._self, signal);
   client.on("reconnecting", () => signal.cancelUnwritten());
   return signal;
 }
 
 /**
  * Stands in for the `AbortSignal` of all our commands on one client, because real ones would slow every lock down. The
- * client adds a listener for each command, and removes it when it writes that command.
+ * client adds a listener for each command, and removes it when it writes that command. Other versions of holdfast call
+ * its public methods.
  */
 class ResetSignal {
   /** Oldest first. */

@@ -162,6 +162,28 @@ describe.each(Object.entries(RELEASES))("node-redis %s", (_, { createClient }) =
 
     expect(client.listenerCount("reconnecting")).toBe(1);
   });
+
+  test("a sealed client also gets only one listener", async () => {
+    await using fixture = await openFixture();
+    // Unlike the original, a duplicate is its own `_self`.
+    const client = Object.seal(await fixture.connect(createClient(fixture.options).duplicate()));
+
+    await times(20, () => fixture.openLocks(client).query("job"));
+
+    expect(client.listenerCount("reconnecting")).toBe(1);
+  });
+
+  test("a hot reload of holdfast adds no listener to the client", async () => {
+    await using fixture = await openFixture();
+    const client = await fixture.connect(createClient(fixture.options));
+    nodeRedis(client);
+
+    vi.resetModules();
+    const reloaded = await import("../../../adapters/node-redis.ts");
+    reloaded.nodeRedis(client);
+
+    expect(client.listenerCount("reconnecting")).toBe(1);
+  });
 });
 
 test("node-redis 5.12.5 is not granted a held lock after a reset that follows a large write", async () => {
