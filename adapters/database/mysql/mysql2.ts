@@ -1,3 +1,4 @@
+import { SharedState } from "../../support/shared-state.ts";
 import { createMethodCheck } from "../query.ts";
 import type { Driver, Result, Session } from "./client.ts";
 
@@ -25,7 +26,7 @@ const PLAIN_ROWS = {
 };
 
 /** One for each pool, so that listeners do not accumulate if many transports share it. */
-const watchedPools = new WeakMap<Mysql2Pool, WatchedPool>();
+const DRIVERS = /* @__PURE__ */ new SharedState<Driver>("holdfast.mysql2Driver");
 
 /** Returns the driver, if the client is a pool from mysql2 or mysql2/promise. */
 export function mysql2DriverOf(client: unknown): Driver | undefined {
@@ -34,9 +35,7 @@ export function mysql2DriverOf(client: unknown): Driver | undefined {
   );
   if (!pool) return undefined;
 
-  const driver = watchedPools.get(pool) ?? new WatchedPool(pool);
-  watchedPools.set(pool, driver);
-  return driver;
+  return DRIVERS.getOrCreate(pool, () => new WatchedPool(pool));
 }
 
 /**
