@@ -11,6 +11,13 @@ export type BoundScript = (store: Keyspace) => unknown;
 /** The prefix of the lock's own entry. */
 export const LOCK_ENTRY_PREFIX = "";
 
+/** An entry that has not expired. */
+interface LiveEntry {
+  value: string;
+  /** In milliseconds since 1970. */
+  expires: number;
+}
+
 /** The token in a lock's value. A shared lock has none, but it gets a new fencing token each time it is opened. */
 const holderOf = (value = ""): string => (sharedFenceOf(value) ? "" : withoutMarker(value));
 
@@ -43,7 +50,10 @@ export class Draft implements Keyspace {
 
     // The record lasts as long as the row, so that no fencing token is reused while a guard may compare it.
     const record = this.#entries.get(RECORD_PREFIX);
-    if (record) this.#entries.set(RECORD_PREFIX, [record[0], Math.max(record[1], this.now)]);
+    if (record) {
+      const [value, expires] = record;
+      this.#entries.set(RECORD_PREFIX, [value, Math.max(expires, this.now)]);
+    }
   }
 
   get isChanged(): boolean {
@@ -61,13 +71,15 @@ export class Draft implements Keyspace {
   }
 
   run(script: BoundScript): { reply: unknown } {
-    const [holder, fence] = this.#lastGrant();
+    const before = this.#lastGrant();
     const reply = script(this);
+    const after = this.#lastGrant();
 
-    const [newHolder, newFence] = this.#lastGrant();
-    if (newFence > fence || (newHolder && newHolder !== holder)) {
+    const hasNewFence = after.fence > before.fence;
+    const hasNewHolder = !!after.holder && after.holder !== before.holder;
+    if (hasNewFence || hasNewHolder) {
       this.#kind = "grant";
-      this.#fence = newFence > fence ? newFence : 0;
+      this.#fence = hasNewFence ? after.fence : 0;
     }
     return { reply };
   }
@@ -75,7 +87,7 @@ export class Draft implements Keyspace {
   /** Runs a script that reads `overrides` instead of the stored entries, and undoes it if it grants the lock. */
   runUnlessItGrants(script: BoundScript, overrides: State = {}): { reply: unknown } | undefined {
     this.#storeSorted();
-    const [entries, messages, kind, fence] = [new Map(this.#entries), [...this.#messages], this.#kind, this.#fence];
+    const undo = this.#createUndo();
 
     this.#overrides = overrides;
     const result = this.run(script);
@@ -83,37 +95,57 @@ export class Draft implements Keyspace {
     this.#overrides = {};
     if (this.#kind !== "grant") return result;
 
-    [this.#entries, this.#messages, this.#kind, this.#fence] = [entries, messages, kind, fence];
+    undo();
     return undefined;
+  }
+
+  /** Returns a function that discards every change from now on. */
+  #createUndo(): () => void {
+    const entries = new Map(this.#entries);
+    const messages = [...this.#messages];
+    const kind = this.#kind;
+    const fence = this.#fence;
+
+    return () => {
+      this.#entries = entries;
+      this.#messages = messages;
+      this.#kind = kind;
+      this.#fence = fence;
+    };
   }
 
   change(): Change {
     this.#storeSorted();
     const live = [...this.#entries].filter(([prefix]) => this.#liveEntry(prefix));
+    const expiries = live.map(([_prefix, [_value, expires]]) => expires);
+
     return {
       from: this.#row,
       // A version must never repeat, even after the row was deleted or a crash lost a write that somebody has read.
       version: Math.max(this.#row.version + 1, this.#time),
       fence: this.#fence,
-      expires: this.#liveEntry(LOCK_ENTRY_PREFIX)?.[1] ?? 0,
+      expires: this.#liveEntry(LOCK_ENTRY_PREFIX)?.expires ?? 0,
       // Rounded up to the hour, because an update that changes no indexed column is much cheaper.
-      lives: Math.ceil(Math.max(this.now, ...live.map(([, [, expires]]) => expires)) / HOUR) * HOUR,
+      lives: Math.ceil(Math.max(this.now, ...expiries) / HOUR) * HOUR,
       state: Object.fromEntries(live),
       kind: this.#kind ?? "lazy",
       messages: this.#messages,
     };
   }
 
-  #lastGrant(): [holder: string, fence: number] {
-    return [
-      holderOf(this.#liveEntry(LOCK_ENTRY_PREFIX)?.[0]),
-      Number(readRecord(this.#liveEntry(RECORD_PREFIX)?.[0]).lastFence),
-    ];
+  #lastGrant(): { holder: string; fence: number } {
+    return {
+      holder: holderOf(this.#liveEntry(LOCK_ENTRY_PREFIX)?.value),
+      fence: Number(readRecord(this.#liveEntry(RECORD_PREFIX)?.value).lastFence),
+    };
   }
 
-  #liveEntry(prefix: string): Entry | undefined {
+  #liveEntry(prefix: string): LiveEntry | undefined {
     const entry = this.#overrides[prefix] ?? this.#entries.get(prefix);
-    return entry && this.now <= entry[1] ? entry : undefined;
+    if (!entry) return undefined;
+
+    const [value, expires] = entry;
+    return this.now <= expires ? { value, expires } : undefined;
   }
 
   /** Every key of a lock ends with the lock's own key. A script may be called without a key that its port reads. */
@@ -126,7 +158,7 @@ export class Draft implements Keyspace {
   }
 
   get(key: string): string | undefined {
-    return this.#liveEntry(this.#prefixOf(key))?.[0];
+    return this.#liveEntry(this.#prefixOf(key))?.value;
   }
 
   set(key: string, value: string, px: number): void {
@@ -160,7 +192,7 @@ export class Draft implements Keyspace {
 
   pttl(key: string): number {
     const entry = this.#liveEntry(this.#prefixOf(key));
-    return this.#sortedSets.get(key)?.px ?? (entry ? entry[1] - this.now : -2);
+    return this.#sortedSets.get(key)?.px ?? (entry ? entry.expires - this.now : -2);
   }
 
   prolong(key: string, px: number): void {
