@@ -1,6 +1,6 @@
 import { RECORD_PREFIX } from "../../src/protocol/keys.ts";
 import { LOCK_ENTRY_PREFIX } from "./draft.ts";
-import type { Change, Row } from "./row.ts";
+import { type Change, NOT_RESERVED, type Row } from "./row.ts";
 
 /** Bounds the memory for locks that are never released. Forgetting one only costs a read. */
 const MAX_ROWS = 10_000;
@@ -21,7 +21,7 @@ export class HeldRows {
     }
 
     if (this.#rows.size >= MAX_ROWS) this.#rows.clear();
-    const row = { time: from.time, version, reservedAt: 0, fence, lives, state };
+    const row = { time: from.time, version, reservedAt: NOT_RESERVED, fence, lives, state };
     this.#rows.set(lock, { row, until: readAt + expires - from.time / 1000 });
   }
 

@@ -4,7 +4,10 @@ export interface Row {
   time: number;
   /** Grows with every write, and is 0 if the lock has no row. */
   version: number;
-  /** When the row was reserved, in milliseconds since 1970, negated by a preempting renewal. A write resets it to 0. */
+  /**
+   * The reservation as it is stored: when it was made, in milliseconds since 1970, and negated if it is `preempting`. A
+   * write resets it to `NOT_RESERVED`. Read it with `reservationTimeOf` and `isPreempted`.
+   */
   reservedAt: number;
   /** The fencing token that guards compare with. 0 lets no guard pass. */
   fence: number;
@@ -40,7 +43,20 @@ export type Reservation = "ordinary" | "preempting";
 /** How long a reservation lasts, in milliseconds. It is short because the process that made it may have died. */
 export const RESERVATION_TTL = 1000;
 
+export const NOT_RESERVED = 0;
+
 export const HOUR = 3_600_000;
 
-export const isReserved = ({ time, reservedAt }: Row): boolean =>
-  reservedAt !== 0 && Math.abs(time / 1000 - Math.abs(reservedAt)) < RESERVATION_TTL;
+/** When the row was reserved, in milliseconds since 1970. */
+export const reservationTimeOf = ({ reservedAt }: Pick<Row, "reservedAt">): number => Math.abs(reservedAt);
+
+/** Whether the row's last reservation is a `preempting` one. */
+export const isPreempted = ({ reservedAt }: Row): boolean => reservedAt < 0;
+
+export function isReserved(row: Row): boolean {
+  if (row.reservedAt === NOT_RESERVED) return false;
+
+  const age = row.time / 1000 - reservationTimeOf(row);
+  // The age is negative if the database's clock was set back.
+  return Math.abs(age) < RESERVATION_TTL;
+}
