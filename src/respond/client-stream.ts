@@ -4,13 +4,23 @@ import type { Clock, Timer } from "../api/clock.ts";
 const READ_AHEAD = 1_048_576;
 /** A smaller chunk counts as this many bytes, because each one also costs an object. */
 const MIN_CHUNK = 128;
-/** A client that reads nothing for this many milliseconds, although data is waiting, counts as disconnected. */
+/**
+ * A client counts as disconnected if its connection accepts nothing for this many milliseconds, although data is
+ * waiting. Sockets buffer megabytes, so that includes a slow reader, but a longer limit would let a stalled one hold
+ * the lock for minutes.
+ */
 const STALL_TIMEOUT = 30_000;
 
 /** Besides bytes, runtimes accept an `ArrayBuffer`, a string or a `Blob`. */
 function sizeOf(chunk: unknown): number {
   const { byteLength, length, size } = Object(chunk);
   return Math.max(byteLength || length || size || 0, MIN_CHUNK);
+}
+
+function stalledClientError(): Error {
+  return new Error(
+    `The response was cut off because its connection accepted no data for ${STALL_TIMEOUT} ms: the client has stalled or reads slowly. Write a large body to a file under the lock, and send that file afterward.`,
+  );
 }
 
 /**
@@ -115,8 +125,6 @@ export class ClientStream {
   #restartStallTimer(): void {
     this.#stallTimer?.cancel();
     if (!this.#chunks.length || !this.#onDisconnect) return;
-    this.#stallTimer = this.#clock.timer(STALL_TIMEOUT, () =>
-      this.#disconnect(new Error(`The response was cut off because the client read nothing for ${STALL_TIMEOUT} ms.`)),
-    );
+    this.#stallTimer = this.#clock.timer(STALL_TIMEOUT, () => this.#disconnect(stalledClientError()));
   }
 }
