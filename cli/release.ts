@@ -3,8 +3,8 @@ import type { Session } from "./session.ts";
 import { listenForInterrupt } from "./signals.ts";
 
 /**
- * How long to wait for the backend after a termination signal, in milliseconds. That is enough for a distant one,
- * because the user may not be impatient at all: npm forwards Ctrl-C, so a single one can arrive twice.
+ * How long to wait for the backend after a termination signal, in milliseconds. This has to be enough for a distant
+ * server, because npm forwards Ctrl-C, so that a single one can arrive twice.
  */
 const INTERRUPTED_TIMEOUT = 1000;
 
