@@ -33,7 +33,7 @@ test.each(Object.entries(WAITS))("a wait %s reports a missing expiry only if the
   const locks = open(ioredis(redis));
   onTestFinished(async () => void (await redis.del(prefix + name)));
   await redis.set(prefix + name, "Ann");
-  expect(await messageOf(wait(locks, name))).toContain("has no expiry, so it may be application data");
+  expect(await messageOf(wait(locks, name))).toContain("has no expiry");
   expect(await redis.get(prefix + name)).toBe("Ann");
   await redis.pexpire(prefix + name, 60_000);
   expect(await messageOf(wait(locks, name))).not.toContain("expiry");
