@@ -1,3 +1,10 @@
+/** What is stored on a client. */
+interface Mark<State> {
+  /** A `Proxy` shows the mark of its target, but may lead to another client, so the state is only for this object. */
+  owner: object;
+  state: State;
+}
+
 /**
  * State that all copies of holdfast keep only once per client. A development server evaluates holdfast again after
  * every edit while the client lives on, and each copy would otherwise add its own listeners. Other versions use the
@@ -14,14 +21,16 @@ export class SharedState<State> {
   }
 
   getOrCreate(client: object, createState: () => State): State {
-    const known: State | undefined =
-      this.#stateByClient.get(client) ?? Object.getOwnPropertyDescriptor(client, this.#key)?.value;
+    const known = this.#stateByClient.get(client);
     if (known) return known;
+
+    const mark: Mark<State> | undefined = Object.getOwnPropertyDescriptor(client, this.#key)?.value;
+    if (mark?.owner === client) return mark.state;
 
     const state = createState();
     this.#stateByClient.set(client, state);
     // Unless the property is configurable, a `Proxy` that does not report it would throw.
-    Reflect.defineProperty(client, this.#key, { value: state, configurable: true });
+    Reflect.defineProperty(client, this.#key, { value: { owner: client, state }, configurable: true });
     return state;
   }
 }
