@@ -79,7 +79,7 @@ export class Client {
 
   async #runWithTimeLimit(command: object): Promise<unknown> {
     const controller = new AbortController();
-    const response = this.#run(command, { ...COMMAND_OPTIONS, signal: controller.signal });
+    const response = this.#run(command, controller.signal);
     const settled = response.catch(() => {});
 
     try {
@@ -91,8 +91,10 @@ export class Client {
     return response;
   }
 
-  async #run(command: object, options: object): Promise<unknown> {
+  async #run(command: object, signal: AbortSignal): Promise<unknown> {
     const db = "asPromise" in this.#client ? await databaseOf(this.#client) : this.#client;
+    const options = acceptsSignal(db, signal) ? { ...COMMAND_OPTIONS, signal } : COMMAND_OPTIONS;
+
     // Over a direct connection, the driver ignores the read preference and lets a secondary respond.
     const isDirect = (db as DatabaseInternals).client?.options?.directConnection;
     if ("aggregate" in command && isDirect && !this.#isStandalone) {
@@ -102,6 +104,14 @@ export class Client {
     }
     return db.command(command, options);
   }
+}
+
+function acceptsSignal(db: MongoDatabase, signal: AbortSignal): boolean {
+  // An application's wrapper may copy the options, and its commands are never aborted.
+  if (!driverClientOf(db)) return false;
+
+  // The driver calls this method, which polyfills lack.
+  return "throwIfAborted" in signal;
 }
 
 async function databaseOf(connection: MongooseConnection): Promise<MongoDatabase> {

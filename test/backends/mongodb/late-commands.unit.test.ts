@@ -1,5 +1,5 @@
 // Aborting a command closes its connection. closed-socket.test.ts has the real driver.
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { Client, TIMEOUT } from "../../../adapters/mongodb/client.ts";
 import { outcome } from "../../support/outcome.ts";
 
@@ -75,4 +75,27 @@ test.each([undefined, 0, 2 ** 31])("a socketTimeoutMS of %s aborts nothing withi
   await vi.advanceTimersByTimeAsync(86_400_000);
 
   expect(aborts()).toEqual([false]);
+});
+
+test("a polyfill's signal, on which the driver would fail, is not passed on", () => {
+  const { commands, send } = createSilentServer(SOCKET_TIMEOUT);
+  vi.stubGlobal(
+    "AbortController",
+    class {
+      signal = new EventTarget();
+    },
+  );
+  onTestFinished(() => void vi.unstubAllGlobals());
+
+  send();
+
+  expect(commands).toMatchObject([{ signal: undefined }]);
+});
+
+test("an application's wrapper of a database gets no signal, which it may be unable to forward", async () => {
+  const command = vi.fn(async (_command: object, _options?: object) => ({}));
+
+  await new Client({ command }).send({ ping: 1 });
+
+  expect(command.mock.lastCall?.[1]).not.toHaveProperty("signal");
 });
