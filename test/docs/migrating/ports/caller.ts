@@ -82,7 +82,11 @@ async function connectNodeRedis({ url }: TcpProxy, servers: Servers): Promise<Co
 }
 
 function connectRest({ port }: TcpProxy, { rest: { token } }: Servers): Connection {
-  const client = new UpstashRedis({ url: `http://127.0.0.1:${port}`, token });
+  const client = new UpstashRedis({
+    url: `http://127.0.0.1:${port}`,
+    token,
+    retry: { retries: 20, backoff: reconnectSoon },
+  });
 
   return { client, transport: upstash(client), flush: () => client.ping(), close: ignore };
 }

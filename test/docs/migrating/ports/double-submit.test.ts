@@ -5,11 +5,12 @@
 import { randomUUID } from "node:crypto";
 import { Redis as UpstashRedis } from "@upstash/redis";
 import { Redis } from "ioredis";
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { upstash } from "../../../../adapters/upstash.ts";
 import { createLocks } from "../../../../src/index.ts";
 import { type RedisServer, startRedis } from "../../../support/servers/redis.ts";
 import type { Work } from "./libraries.ts";
+import type { Port } from "./page.ts";
 import { CALLS } from "./table.ts";
 
 type Submit = (client: UpstashRedis, name: string, work: Work) => Promise<unknown>;
@@ -29,6 +30,13 @@ afterAll(async () => {
   redis.disconnect();
   await server.stop();
 });
+
+beforeEach(async () => {
+  await redis.ping();
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date", "performance"] });
+  vi.stubGlobal("fetch", fetchPipeline);
+});
+afterEach(() => void vi.useRealTimers().unstubAllGlobals());
 
 const sleep = (ms: number) => new Promise<void>((resolve) => void setTimeout(resolve, ms));
 
@@ -63,9 +71,9 @@ async function countRuns(submit: Submit, outageMs: number): Promise<number> {
 }
 
 /** Resolves to how often the work ran after each of the outages. */
-async function countRunsPerOutage(submit: Submit): Promise<number[]> {
+async function countRunsPerOutage(submit: Submit, outagesMs: number[]): Promise<number[]> {
   let isDone = false;
-  const runs = Promise.all(OUTAGES_MS.map((ms) => countRuns(submit, ms)));
+  const runs = Promise.all(outagesMs.map((ms) => countRuns(submit, ms)));
   const stop = () => {
     isDone = true;
   };
@@ -78,17 +86,21 @@ async function countRunsPerOutage(submit: Submit): Promise<number[]> {
   return runs;
 }
 
+function submitThrough(port: Port): Submit {
+  return (client, name, work) => port(createLocks(upstash(client), { prefix: "" }), name, work);
+}
+
 const overRest = CALLS.filter((call) => call.client === "REST");
 
 test.for(overRest)("$call and its port run a double submit once", async ({ old, port }) => {
-  await redis.ping();
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date", "performance"] });
-  vi.stubGlobal("fetch", fetchPipeline);
-  onTestFinished(() => void vi.useRealTimers().unstubAllGlobals());
-  const submitPort: Submit = (client, name, work) => port(createLocks(upstash(client), { prefix: "" }), name, work);
-
-  const runs = { old: await countRunsPerOutage(old), port: await countRunsPerOutage(submitPort) };
-
   const once = OUTAGES_MS.map(() => 1);
-  expect(runs).toEqual({ old: once, port: once });
+
+  expect(await countRunsPerOutage(old, OUTAGES_MS)).toEqual(once);
+  expect(await countRunsPerOutage(submitThrough(port), OUTAGES_MS)).toEqual(once);
+});
+
+test.for(overRest)("the port of $call outlasts the client's own retries", async ({ port }) => {
+  const [runs] = await countRunsPerOutage(submitThrough(port), [7000]);
+
+  expect(runs).toBeGreaterThan(0);
 });
