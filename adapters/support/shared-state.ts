@@ -12,7 +12,7 @@ interface Mark<State> {
  */
 export class SharedState<State> {
   readonly #key: symbol;
-  /** For clients that are sealed. */
+  /** For clients that cannot be marked. */
   readonly #stateByClient = new WeakMap<object, State>();
 
   /** `key` is registered with `Symbol.for`. */
@@ -29,8 +29,16 @@ export class SharedState<State> {
 
     const state = createState();
     this.#stateByClient.set(client, state);
-    // Unless the property is configurable, a `Proxy` that does not report it would throw.
-    Reflect.defineProperty(client, this.#key, { value: { owner: client, state }, configurable: true });
+    this.#markClient({ owner: client, state });
     return state;
+  }
+
+  #markClient(mark: Mark<State>): void {
+    try {
+      // Unless the property is configurable, a `Proxy` that does not report it would throw.
+      Object.defineProperty(mark.owner, this.#key, { value: mark, configurable: true });
+    } catch {
+      // The client is sealed, or behind a read-only `Proxy`, so each copy of holdfast keeps its own state.
+    }
   }
 }
