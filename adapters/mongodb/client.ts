@@ -9,7 +9,10 @@ import { abortIfStuck } from "./late-commands.ts";
 
 /** The part of the official driver's `Db` that the adapter uses. */
 export interface MongoDatabase {
-  /** Runs a database command. */
+  /**
+   * Runs a database command. If a wrapper also exposes the driver's `client`, `options` has an `AbortSignal`, so pass
+   * it on without serializing it.
+   */
   command(command: object, options?: object): Promise<unknown>;
 }
 
