@@ -40,7 +40,7 @@ function setUp(sample: string) {
 }
 
 test.each([0, 2500, 600_000])("at least once: a run starts if its timer is %i ms late", async (lateBy) => {
-  const { sendReport, runInstance } = setUp(sampleBody(PAGE, "SIGTERM"));
+  const { sendReport, runInstance } = setUp(sampleBody(PAGE, "missedExecutionTolerance"));
 
   await runInstance(lateBy);
 

@@ -1,16 +1,9 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { root } from "../../support/docs/markdown.ts";
+import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findSample } from "../../support/docs/samples.ts";
-
-const INSTALLED = {
-  "@nestjs": "test/docs/frameworks/node_modules/@nestjs",
-  holdfast: ".",
-};
 
 test("the example in docs/frameworks.md runs under Nest, and closes the locks after the workers and before the database", () => {
   const sample = findSample("docs/frameworks.md", "@nestjs/");
@@ -22,18 +15,12 @@ test("the example in docs/frameworks.md runs under Nest, and closes the locks af
       emitDecoratorMetadata: true,
     },
   });
-  const folder = mkdtempSync(join(tmpdir(), "holdfast-nestjs-"));
-  try {
-    mkdirSync(join(folder, "node_modules"));
-    for (const [name, from] of Object.entries(INSTALLED))
-      symlinkSync(join(root, from), join(folder, "node_modules", name), "junction");
-    writeFileSync(join(folder, "invoices.mjs"), outputText);
-    const program = join(import.meta.dirname, "over-memory.ts");
-    const printed = execFileSync(process.execPath, [program, join(folder, "invoices.mjs")], { encoding: "utf8" });
-    expect(printed).toBe("true settled 7\nnull\nsettled 8\nsettled last\njob finished\nCLOSED\nsettled 10\n");
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const folder = createNodeProject({ "invoices.mjs": outputText });
+
+  const program = join(import.meta.dirname, "over-memory.ts");
+  const printed = execFileSync(process.execPath, [program, join(folder, "invoices.mjs")], { encoding: "utf8" });
+
+  expect(printed).toBe("true settled 7\nnull\nsettled 8\nsettled last\njob finished\nCLOSED\nsettled 10\n");
 });
 
 test("with @locked above @Cron, three instances schedule the job and one runs it", () => {

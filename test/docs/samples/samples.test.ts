@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Block, blocksOf, docstringExamples, pages, root } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { programOf, runPrograms } from "./programs.ts";
@@ -14,9 +15,11 @@ import { typeCheck } from "./type-check.ts";
 const all = [...pages().flatMap(blocksOf), ...docstringExamples()];
 /** The module from which docs/migrating.md imports the application's client. */
 const APP_CLIENT = '// redis.ts\nimport { Redis } from "@upstash/redis";\nexport const redis = Redis.fromEnv();\n';
+const LOCKS_FILE = findSample("docs/production.md", "function closeLocks(");
 const samples: Block[] = [
   ...all.filter(({ language }) => language === "ts"),
   { page: "redis.ts", line: 1, language: "ts", runnable: false, code: APP_CLIENT },
+  { page: "locks.ts", line: 1, language: "ts", runnable: false, code: `// locks.ts\n${LOCKS_FILE}` },
 ];
 const folder = mkdtempSync(join(tmpdir(), "holdfast-docs-"));
 let server: RedisServer;

@@ -50,6 +50,9 @@ export function typeCheck(samples: Block[], options: object = {}): string {
         ai: [join(root, "test/docs/frameworks/node_modules/ai/dist/index.d.ts")],
         express: [join(root, "test/docs/frameworks/node_modules/@types/express/index.d.ts")],
         hono: [join(root, "test/docs/frameworks/node_modules/hono/dist/index.d.ts")],
+        "http-graceful-shutdown": [
+          join(root, "test/docs/frameworks/node_modules/http-graceful-shutdown/lib/index.d.ts"),
+        ],
         bullmq: [join(root, "test/docs/migrating/node_modules/bullmq/dist/esm/index.d.ts")],
         "drizzle-orm/*": ["*/index.d.ts", "*.d.ts"].map((file) =>
           join(root, "test/backends/database/node_modules/drizzle-orm", file),

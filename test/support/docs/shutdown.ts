@@ -1,0 +1,14 @@
+// The shutdown code of the manual, for programs that already contain a `locks.ts`.
+import { findSample } from "./samples.ts";
+
+/** The sample with another server in place of its own. */
+export function shutdownOf(server: string): string {
+  return findSample("docs/production.md", "const server = ")
+    .replace(/^import .* from "\.\/locks\.ts";\n/m, "")
+    .replace(/^const server = .*/m, `const server = ${server};`);
+}
+
+/** The sample as docs/frameworks.md adapts it to the Nest application `app`. */
+export function nestShutdown(): string {
+  return shutdownOf("app.getHttpServer()").replace("closeLocks()", "app.close()");
+}
