@@ -1,4 +1,4 @@
-/** A client of the export samples in docs/streaming.md disconnects while it waits for the lock. */
+/** A client of the export samples disconnects before its response has started. */
 import { once } from "node:events";
 import { createServer, get, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -12,6 +12,10 @@ import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { respond } from "../../../src/respond.ts";
 import { sampleExports } from "../../support/docs/samples.ts";
+import { latch } from "../../support/network/fault-plan.ts";
+import { serveHttp } from "../../support/network/http.ts";
+
+const API_PAGE = "docs/api/respond.md";
 
 const MODULES = {
   express,
@@ -40,21 +44,53 @@ const LISTENERS: Record<string, (locks: Locks) => RequestListener> = {
   },
 };
 
-test.for(Object.entries(LISTENERS))("in %s, the next export gets the lock", async ([, createListener]) => {
-  await using locks = createLocks(memory());
-  const server = createServer(createListener(locks)).listen(0, "127.0.0.1");
+/** Starts a server until the test ends, and requests an export from it. */
+async function requestExport(listener: RequestListener): Promise<{ disconnect(): Promise<void> }> {
+  const server = createServer(listener).listen(0, "127.0.0.1");
   await once(server, "listening");
   onTestFinished(async () => void (await once(server.close(), "close")));
   const { port } = server.address() as AddressInfo;
 
-  const firstExport = await locks.acquire("export:7");
   const request = get({ host: "127.0.0.1", port, path: "/exports/7", agent: false }).on("error", () => {});
   const [, response] = await once(server, "request");
+  return {
+    async disconnect() {
+      request.destroy();
+      await once(response, "close");
+    },
+  };
+}
+
+test.for(Object.entries(LISTENERS))("in %s, the next export gets the lock", async ([, createListener]) => {
+  await using locks = createLocks(memory());
+  const firstExport = await locks.acquire("export:7");
+  const client = await requestExport(createListener(locks));
   await expect.poll(async () => (await locks.query("export:7")).waiting).toBe(1);
 
-  request.destroy();
-  await once(response, "close");
+  await client.disconnect();
   await firstExport.release();
 
   expect(await locks.request("export:7", { wait: "10s", fair: true }, () => "acquired")).toBe("acquired");
+});
+
+test("the example of respond frees its lock if the client leaves while a large report is prepared", async () => {
+  const { opened: isRequested, open: onRequest } = latch();
+  const { opened: isPrepared, open: finishReport } = latch();
+  const reports = await serveHttp(async (_request, _body, response) => {
+    onRequest();
+    await isPrepared;
+    response.end(Buffer.alloc(3_000_000));
+  });
+  onTestFinished(() => reports.close());
+
+  await using locks = createLocks(memory());
+  const globals = { locks, fetch: (_url: string, options: RequestInit) => fetch(reports.url, options) };
+  const { POST } = sampleExports<{ POST(request: Request): Promise<Response> }>(API_PAGE, "POST(", MODULES, globals);
+  const client = await requestExport(getRequestListener(POST, { overrideGlobalObjects: false }));
+  await isRequested;
+
+  await client.disconnect();
+  finishReport();
+
+  expect(await locks.request("export:42", { wait: "10s" }, () => "acquired")).toBe("acquired");
 });

@@ -18,7 +18,8 @@ function respondWith(step: Step) {
     throw new ai.APICallError({ message: "Failed", statusCode: step, responseHeaders, url: "", requestBodyValues: {} });
   }
 
-  const calls = step === "tool" ? [{ type: "tool-call", toolCallId: "1", toolName: "refund", input: "{}" }] : [];
+  const call = { type: "tool-call", toolCallId: ai.generateId(), toolName: "refund", input: "{}" };
+  const calls = step === "tool" ? [call] : [];
   const usage = { inputTokens: { total: 1 }, outputTokens: { total: 1 } };
   const finish = { type: "finish", finishReason: { unified: step === "tool" ? "tool-calls" : "stop" }, usage };
   return { stream: ai.simulateReadableStream({ chunks: [...calls, finish] as never[] }) };
@@ -91,6 +92,19 @@ test("the chat continues after another request has stopped a tool call", async (
   await ended;
 
   expect(await chat.nextPrompt()).toContain("Refund order 81");
+});
+
+test("a stopped turn keeps the result of a tool that has finished", async () => {
+  const chat = createChat(["tool", "tool"]);
+  chat.refund.mockResolvedValueOnce("Refund 80 is paid");
+  const client = new AbortController();
+  const { ended } = await startEndlessTool(chat, client.signal);
+  await expect.poll(() => chat.refund).toHaveBeenCalledTimes(2);
+
+  client.abort();
+  await ended;
+
+  expect(await chat.nextPrompt()).toContain("Refund 80 is paid");
 });
 
 test("a message that the provider refuses is not sent again", async () => {

@@ -50,7 +50,6 @@ const SERVERS: Record<"Node.js" | "workerd", (abortsSignal: boolean) => Promise<
 };
 
 const WHOLE = expect.stringMatching(/^Hello\.* world$/);
-const PARTIAL = expect.stringMatching(/^Hello\.*$/);
 
 /** A client for a new chat. */
 function chatOn({ url }: HttpServer) {
@@ -99,6 +98,9 @@ const bothTurns = (firstReply: unknown) => ({
   texts: ["first", firstReply, "second", "Hello world"],
   savedUnderLock: [true, true],
 });
+
+/** Both messages, but only the second reply. */
+const STOPPED_TURN = { texts: ["first", "second", "Hello world"], savedUnderLock: [true, true] };
 
 describe.for(Object.entries(SERVERS))("%s", ([, start]) => {
   let aborting: HttpServer;
@@ -185,7 +187,7 @@ describe.for(Object.entries(SERVERS))("%s", ([, start]) => {
       ["before the response", "load"],
       ["during the reply", "reply"],
       ["during the save", "save"],
-    ] as const)("no turn is lost to a disconnect %s", async ([, stage]) => {
+    ] as const)("no message is lost to a disconnect %s", async ([, stage]) => {
       const chat = chatOn(server());
       const first = chat.send("first", { pauseIn: stage });
       await chat.pausesIn(stage);
@@ -193,28 +195,28 @@ describe.for(Object.entries(SERVERS))("%s", ([, start]) => {
       const second = chat.sendNext();
       await chat.command("resume");
       await second.receives("[DONE]");
-      // The disconnect may cut the reply short at any point.
-      const reply = stage === "save" ? WHOLE : expect.any(String);
-      expect(await chat.saved()).toMatchObject(bothTurns(reply));
+      // Before the save, the reply may still finish before the disconnect is noticed.
+      const texts = [bothTurns(WHOLE).texts, ...(stage === "save" ? [] : [STOPPED_TURN.texts])];
+      expect(await chat.saved()).toMatchObject({ texts: expect.toBeOneOf(texts), savedUnderLock: [true, true] });
     });
 
-    test("Stop saves the partial reply and releases the lock", async () => {
+    test("Stop saves the message without the partial reply, and releases the lock", async () => {
       const chat = chatOn(server());
       const first = chat.send("first", { pauseIn: "reply" });
       await first.receives("Hello");
       first.disconnect();
       // The default drain would outlast this wait.
       expect(await chat.send("second", { options: { wait: "20s" } }).status()).toBe(200);
-      expect(await chat.saved()).toMatchObject(bothTurns(PARTIAL));
+      expect(await chat.saved()).toMatchObject(STOPPED_TURN);
     });
 
-    test("a reply that outlasts a longer drain is saved under the lock", async () => {
+    test("a message whose reply outlasts a longer drain is saved under the lock", async () => {
       const chat = chatOn(server());
       const first = chat.send("first", { pauseIn: "reply", options: { drain: 200 } });
       await first.receives("Hello");
       first.disconnect();
       await chat.sendNext().receives("[DONE]");
-      expect(await chat.saved()).toMatchObject(bothTurns(PARTIAL));
+      expect(await chat.saved()).toMatchObject(STOPPED_TURN);
     });
   });
 });
@@ -227,5 +229,5 @@ test("an aborted request.signal stops the reply without waiting for the drain", 
   await first.receives("Hello");
   first.disconnect();
   await chat.sendNext().receives("[DONE]");
-  expect(await chat.saved()).toMatchObject(bothTurns(PARTIAL));
+  expect(await chat.saved()).toMatchObject(STOPPED_TURN);
 });

@@ -7,8 +7,6 @@ import { rejection } from "../../support/outcome.ts";
 import { clearTimersAfterTest, loadRoute, stoppableRoutesCode } from "./chat-routes.ts";
 import { mockModel } from "./chat-server.ts";
 
-const PARTIAL = expect.stringMatching(/^Hello\.*$/);
-
 function setUp() {
   clearTimersAfterTest();
 
@@ -48,13 +46,13 @@ function setUp() {
   };
 }
 
-test("Stop responds with the saved partial reply, whose stream reports the abort", async () => {
+test("Stop responds with the saved message, and the reply's stream reports the abort", async () => {
   const { chat, send, replying, saved } = setUp();
   const reply = send("POST", "endless");
   await replying();
 
   expect(JSON.parse(await send("DELETE"))).toEqual(chat.messages);
-  expect(saved()).toEqual(["endless", PARTIAL]);
+  expect(saved()).toEqual(["endless"]);
   expect(await reply).toContain('"type":"abort"');
   expect(await reply).not.toContain('"type":"finish"');
 });
@@ -82,5 +80,5 @@ test("new messages interrupt the reply, and all of them are saved", async () => 
 
   await Promise.all([first, second]);
   expect(await third).toContain('"type":"finish"');
-  expect(saved()).toEqual(["endless", PARTIAL, "second", expect.any(String), "third", "Hello world"]);
+  expect(saved()).toEqual(["endless", "second", "third", "Hello world"]);
 });

@@ -23,9 +23,9 @@ function buildWith(settings: object): Promise<string> {
 }
 
 test("the Hyperdrive Worker builds with the setting that the steps name", async () => {
-  const settings = JSON.parse(`{${findCode(PAGE, "compatibility_flags")}}`);
+  const flag = JSON.parse(findCode(PAGE, "nodejs_compat"));
 
-  expect(await buildWith(settings)).toContain("Total Upload");
+  expect(await buildWith({ compatibility_flags: [flag] })).toContain("Total Upload");
 });
 
 test("the Hyperdrive Worker does not build without that setting", async () => {
