@@ -2,7 +2,7 @@
 import type { Redis } from "ioredis";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { type AcquireOptions, isLockError, type Locks, type Transport } from "../../../../src/index.ts";
-import { inlineCodeIn } from "../../../support/docs/markdown.ts";
+import { inlineCodeIn, read } from "../../../support/docs/markdown.ts";
 import { AsyncFunction, findSample, sampleBody, toFunctionBody } from "../../../support/docs/samples.ts";
 import { findTable } from "../../../support/docs/tables.ts";
 import type { Work } from "./libraries.ts";
@@ -129,6 +129,28 @@ export function portWithNull(part: string): Port {
 
   return async (locks, name, work) => {
     await using lease: AsyncDisposable | null = await acquireOrNull(locks, isLockError, name, await sampleOptions);
+    if (lease) await work();
+  };
+}
+
+/** The port of a hand-written loop, which uses `acquireOrNull` if the section of the example links to it. */
+export function portOfLoop(counted: AcquireOptions): Port {
+  const [, afterExample = ""] = read(PAGE).split(findSample(PAGE, "redis.set("));
+  const [section = ""] = afterExample.split(/^#/m);
+  const call = section.includes("[`acquireOrNull`]") ? "acquireOrNull" : "locks.tryAcquire";
+  const acquire = new AsyncFunction(
+    "locks",
+    "isLockError",
+    "name",
+    "options",
+    `${ACQUIRE_OR_NULL} return ${call}(name, options);`,
+  );
+  const sampleOptions = optionsInSample("redis.set(");
+
+  return async (locks, name, work) => {
+    const options = { ...(await sampleOptions), ...counted };
+
+    await using lease: AsyncDisposable | null = await acquire(locks, isLockError, name, options);
     if (lease) await work();
   };
 }

@@ -1,11 +1,20 @@
 /** Each old library's common calls beside their ports, and what both must do. */
 import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Lock as UpstashLock } from "@upstash/lock";
 import type { Redis as UpstashRedis } from "@upstash/redis";
 import type { Redis } from "ioredis";
 import { Mutex } from "redis-semaphore";
 import { createUniversalLock, loadSimpleMutex, Redlock4, Redlock5, SesameRedlock, type Work } from "./libraries.ts";
-import { type Port, portInRow, portInSample, portWithNull, portWithoutRenewal, singleAttemptOverRest } from "./page.ts";
+import {
+  type Port,
+  portInRow,
+  portInSample,
+  portOfLoop,
+  portWithNull,
+  portWithoutRenewal,
+  singleAttemptOverRest,
+} from "./page.ts";
 
 /** What the tests expect from an old call, and so from its port. */
 export interface Behavior {
@@ -221,6 +230,20 @@ export const CALLS: Call[] = [
       if (isAcquired) await workAndRelease(work, () => redis.del(key));
     },
     port: portInSample("redis.set("),
+  },
+  {
+    call: "SET NX in a loop",
+    ...HAND_WRITTEN,
+    client: "ioredis",
+    triesFor: 2,
+    async old(redis, name, work) {
+      const key = `lock:${name}`;
+      for (let attempt = 1; attempt <= 21; attempt++) {
+        if (await redis.set(key, randomUUID(), "EX", 1800, "NX")) return workAndRelease(work, () => redis.del(key));
+        await sleep(100);
+      }
+    },
+    port: portOfLoop({ maxAttempts: 21, retry: () => 100, wait: Infinity }),
   },
   {
     call: "SET NX over REST",
