@@ -1,5 +1,6 @@
 /**
- * Utilities for testing code that uses locks: a virtual clock and fault injection. See `docs/testing.md` for examples.
+ * Utilities for testing code that uses locks: a virtual clock and fault injection. For examples, see `docs/testing.md`
+ * and `docs/testing-clocks.md`.
  *
  * @module holdfast/testing
  */

@@ -2,7 +2,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
 import { findSample } from "../../support/docs/samples.ts";
-import { type Sample, startD1Sample, startSample, walkthroughWorker } from "../../support/docs/worker-samples.ts";
+import { SYNC_PATH, withWorkerLocks } from "../../support/docs/walkthroughs.ts";
+import {
+  type Sample,
+  startD1Sample,
+  startSample,
+  walkthroughWorker,
+  withWaiting,
+} from "../../support/docs/worker-samples.ts";
 
 const LONG = { timeout: 120_000 };
 
@@ -18,8 +25,8 @@ interface Program {
 describe.each<Program>([
   {
     name: "the walkthrough",
-    start: (work) => startSample(walkthroughWorker(), work),
-    call: ({ fetchText }) => fetchText("/orders/42"),
+    start: (work) => startSample(withWaiting(walkthroughWorker()), work),
+    call: ({ fetchText }) => fetchText(SYNC_PATH, { method: "POST" }),
     answer: "200 Synced\n",
     runs: 2,
   },
@@ -32,13 +39,13 @@ describe.each<Program>([
   },
   {
     name: "the nightly job example",
-    start: (work) => startSample(findSample("docs/cron-jobs.md", "durableObject("), work),
+    start: (work) => startSample(withWorkerLocks(findSample("docs/cron-jobs.md", "async scheduled(")), work),
     call: ({ runScheduled }) => runScheduled("2026-12-01T03:00Z"),
     answer: "ok",
   },
   {
     name: "the queue example",
-    start: (work) => startSample(findSample("docs/job-queues.md", "handleMessage"), work),
+    start: (work) => startSample(withWorkerLocks(findSample("docs/job-queues.md", "handleMessage")), work),
     call: ({ deliver }) => deliver("a1"),
     answer: { acked: ["a1"], retried: [] },
     runs: 2,

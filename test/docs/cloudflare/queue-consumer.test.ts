@@ -1,6 +1,7 @@
 /** Runs the queue consumer of docs/job-queues.md in workerd, on Durable Objects. */
 import { expect, test } from "vitest";
 import { findSample } from "../../support/docs/samples.ts";
+import { withWorkerLocks } from "../../support/docs/walkthroughs.ts";
 import { startSample } from "../../support/docs/worker-samples.ts";
 
 test.each([
@@ -9,7 +10,7 @@ test.each([
 ])("a queue consumer that loses its lock and acknowledges %s", async (_, ack, expected) => {
   const losesLock = `locks.forceRelease("customer:a")${ack}`;
   const code = findSample("docs/job-queues.md", "async queue(").replace(/handleMessage\(.*\)/, losesLock);
-  const { deliver } = await startSample(code);
+  const { deliver } = await startSample(withWorkerLocks(code));
 
   expect(await deliver("a1")).toEqual(expected);
 });

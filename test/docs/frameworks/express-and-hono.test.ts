@@ -1,4 +1,4 @@
-/** Runs the Express and Hono examples from docs/frameworks.md and docs/streaming.md against the real packages. */
+/** Runs the Express and Hono examples of the frameworks and streaming pages against the real packages. */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
@@ -7,7 +7,7 @@ import express, { type Express, type RequestHandler } from "express";
 import { Hono } from "hono";
 import { bearerAuth } from "hono/bearer-auth";
 import { timeout } from "hono/timeout";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks, isLockError } from "../../../src/index.ts";
 import { respond } from "../../../src/respond.ts";
@@ -66,41 +66,33 @@ async function serve(app: Express) {
     await once(server.close(), "close");
   });
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  let disconnects = 0;
-  server.on("request", (_, response) => response.on("close", () => response.writableEnded || disconnects++));
   return {
     post: (signal: AbortSignal | null = null, id = "42") => fetch(url + pathOf(id), { method: "POST", signal }),
     get: (path: string) => fetch(url + path),
-    disconnected: () => expect.poll(() => disconnects, OFTEN).toBeGreaterThan(0),
   };
 }
 
 type Load = ReturnType<typeof setUp>["load"];
-type Client = Omit<Awaited<ReturnType<typeof serve>>, "get">;
 
-const FRAMEWORKLOADS: Record<string, (load: Load) => Promise<Client>> = {
-  Express: (load) => serve(load<{ app: Express }>("express()").app),
-  async Hono(load) {
-    const { app } = load<{ app: Hono }>("new Hono");
-    // A runtime reports a disconnect to Hono by aborting the request's signal.
-    return {
-      post: async (signal = null, id = "42") => app.request(pathOf(id), { method: "POST", signal }),
-      disconnected: async () => {},
-    };
-  },
-};
+/** A runtime reports a disconnect to Hono by aborting the request's signal. */
+function startHono(load: Load) {
+  const { app } = load<{ app: Hono }>("new Hono");
+  return {
+    post: async (signal: AbortSignal | null = null, id = "42") => app.request(pathOf(id), { method: "POST", signal }),
+  };
+}
 
-describe.each(Object.entries(FRAMEWORKLOADS))("the %s example", (_, start) => {
+describe("the Hono example", () => {
   test("responds with 404 and does no work if the ID is not an integer", async () => {
     const { load, calls } = setUp();
-    const { post } = await start(load);
+    const { post } = startHono(load);
     for (const id of ["abc", "4.2", "9007199254740993"]) expect((await post(null, id)).status).toBe(404);
     expect(calls).toEqual([]);
   });
 
   test("charges once for six concurrent requests, however they spell the ID", async () => {
     const { load, calls, queued } = setUp();
-    const { post } = await start(load);
+    const { post } = startHono(load);
     const responses = Promise.all(["42", "42", "42", "042", "+42", "%2042"].map((id) => post(null, id)));
     await queued(5);
     await expect.poll(() => calls.length, OFTEN).toBeGreaterThan(0);
@@ -111,12 +103,11 @@ describe.each(Object.entries(FRAMEWORKLOADS))("the %s example", (_, start) => {
 
   test("holds the lock until the handler finishes, even if the client disconnects", async () => {
     const { load, calls, queued } = setUp();
-    const { post, disconnected } = await start(load);
+    const { post } = startHono(load);
     const client = new AbortController();
     const first = post(client.signal).catch(() => {});
     await expect.poll(() => calls.length, OFTEN).toBe(1);
     client.abort();
-    await disconnected();
     const second = post();
     await queued(1);
     expect(calls).toHaveLength(1);
@@ -127,47 +118,42 @@ describe.each(Object.entries(FRAMEWORKLOADS))("the %s example", (_, start) => {
 
   test("releases the lock and responds with 500 if the handler throws", async () => {
     const { load, calls, locks } = setUp();
-    const response = (await start(load)).post();
+    const response = startHono(load).post();
     await expect.poll(() => calls.length, OFTEN).toBe(1);
     calls[0]?.reject(new Error("declined"));
     expect((await response).status).toBe(500);
     expect(await locks.query("invoice:42")).toMatchObject({ held: false });
   });
 
-  test("a charge that hangs stops blocking the invoice after a minute", async () => {
+  test("responds with 409 if the invoice stays locked", async () => {
     const clock = virtualClock();
     const { load, calls, locks } = setUp({ clock });
-    const response = (await start(load)).post();
-    await expect.poll(() => calls.length, OFTEN).toBe(1);
-    await clock.advance(90_000);
-    const { held } = await locks.query("invoice:42");
-    calls[0]?.resolve("paid");
-    expect([held, (await response).status]).toEqual([false, 503]);
+    await locks.acquire("invoice:42");
+
+    expect((await clock.runUntilSettled(startHono(load).post())).status).toBe(409);
+    expect(calls).toEqual([]);
   });
 
-  test("responds with 503 if the lock is lost", async () => {
+  test("does not invite a retry if the lock is lost", async () => {
     const { load, calls, locks } = setUp();
-    const response = (await start(load)).post();
+    const response = startHono(load).post();
     await expect.poll(() => calls.length, OFTEN).toBe(1);
     await locks.close();
     calls[0]?.resolve("paid");
-    expect((await response).status).toBe(503);
+    expect((await response).status).toBe(500);
   });
 
-  test("responds with 503 if the lease's signal aborts the work", async () => {
-    const { load, calls, locks } = setUp();
-    const response = (await start(load)).post();
-    await expect.poll(() => calls.length, OFTEN).toBe(1);
+  test("responds with 503 once the locks are closed", async () => {
+    const { load, locks } = setUp();
     await locks.close();
-    calls[0]?.reject(new Error("aborted", { cause: await locks.acquire("closed").catch((error) => error) }));
-    expect((await response).status).toBe(503);
+    expect((await startHono(load).post()).status).toBe(503);
   });
 
   test("responds with 503 and does no work if the backend rejects the command", async () => {
     const { load, calls, network } = setUp();
     const error = Object.assign(new Error("NOPERM no permissions"), { definitive: true });
     network.next("fail", { times: Infinity, error });
-    expect((await (await start(load)).post()).status).toBe(503);
+    expect((await startHono(load).post()).status).toBe(503);
     expect(calls).toEqual([]);
   });
 });
@@ -203,42 +189,6 @@ describe("Hono's timeout()", () => {
 
     expect([response.status, calls.length]).toEqual([504, 1]);
     expect(await locks.query("invoice:42")).toMatchObject({ held: false });
-  });
-});
-
-describe("the Hono Worker", () => {
-  const contextOf = () => ({ waitUntil: vi.fn(), passThroughOnException() {}, props: {} });
-  type Context = ReturnType<typeof contextOf>;
-
-  interface Worker {
-    fetch(request: Request, env: object, ctx?: Context): Promise<Response>;
-    queue(batch: object, env: object, ctx: Context): Promise<void>;
-    scheduled(controller: object, env: object, ctx: Context): Promise<void>;
-  }
-
-  /** Loads the Worker on `memory()`, with work that only takes a moment. */
-  function loadWorker(): Worker {
-    const backend = memory({ wakeups: false });
-    const modules = {
-      hono: { Hono },
-      holdfast: { createLocks },
-      "holdfast/upstash": { upstash: { fromEnv: () => backend } },
-    };
-    const globals = { console: { log() {} }, setTimeout: setImmediate };
-    return sampleExports<{ default: Worker }>("docs/frameworks.md", "getLocks", modules, globals).default;
-  }
-
-  const post = () => new Request("http://localhost/sync", { method: "POST" });
-
-  test.each(["fetch", "queue", "scheduled"] as const)("keeps %s alive with its execution context", async (handler) => {
-    const context = contextOf();
-    await loadWorker()[handler](post(), {}, context);
-
-    expect(context.waitUntil).toHaveBeenCalled();
-  });
-
-  test("responds in a test that has no execution context", async () => {
-    expect((await loadWorker().fetch(post(), {})).status).toBe(200);
   });
 });
 

@@ -45,10 +45,8 @@ await job.release();
 await closed;
 console.log(await invoices.settle("9").catch(({ code }: { code: string }) => code));
 
-// A user's test replaces the provider.
-const overridden = await Test.createTestingModule({ imports: [LocksModule], providers: [Invoices] })
-  .overrideProvider(LOCKS)
-  .useValue(createLocks(memory()))
-  .compile();
-console.log(await overridden.get(Invoices).settle("10"));
-await overridden.close();
+// A user's test gives the next application new locks, as `resetLocks` does.
+Object.assign(locks, createLocks(memory()));
+const next = await Test.createTestingModule({ imports: [LocksModule], providers: [Invoices] }).compile();
+console.log(await next.get(Invoices).settle("10"));
+await next.close();

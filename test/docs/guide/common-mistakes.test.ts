@@ -150,7 +150,7 @@ test.each([
 
 test.each([
   { comment: "Wrong: charge never learns", received: ["invoice"] },
-  { comment: "Right: charge gets both", received: ["invoice", "signal", "fence"] },
+  { comment: "Right: charge gets both", received: ["invoice", "idempotencyKey", "signal", "fence"] },
 ])('after "$comment", the work receives $received', async ({ comment, received }) => {
   const charge = vi.fn();
 

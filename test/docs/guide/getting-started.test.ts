@@ -40,7 +40,15 @@ test("the invoice example charges twice without a lock", { timeout: 60_000 }, as
   expect(await outputOf(bug, runBug, '(await redis.get("paying")) === "2"')).toEqual(linesOf(chargedTwice));
 });
 
-test("the invoice example charges once when its last two lines are replaced", { timeout: 60_000 }, async () => {
-  const fixed = bug.replace(/(.*\n){2}$/, fix);
+test("the invoice example charges once with the lock", { timeout: 60_000 }, async () => {
+  const fixed = bug.replace(/^async function charge.*/ms, () => fix);
   expect(await outputOf(fixed, runFix, "(await locks.query(invoice)).waiting")).toEqual(linesOf(chargedOnce));
+});
+
+test("the invoice example does not charge once its lock is lost", { timeout: 60_000 }, async () => {
+  const losesLock = fix.replace('"already paid";', "$& await locks.close();");
+  const script = bug.replace(/^async function charge.*/ms, () => losesLock);
+
+  // A payment would end the process successfully.
+  await expect(outputOf(script, "node charge.mjs 3", "process.exit()")).rejects.toThrow("LockLostError");
 });

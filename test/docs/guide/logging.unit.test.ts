@@ -29,7 +29,7 @@ test("the logger example logs each event at its level, with all fields and the e
 
 test("the console example logs only lost and failed events, with the error", async () => {
   const console = { error: vi.fn() };
-  const [, listener] = /onEvent: (.*),/.exec(findSample("docs/production.md", "onEvent: ")) ?? [];
+  const [, listener] = /onEvent: (.*),/.exec(findSample("docs/nodejs.md", "onEvent: ")) ?? [];
   const onEvent: Listener = await new AsyncFunction("console", `return ${listener}`)(console);
 
   const events = await triggerEveryEvent(onEvent);

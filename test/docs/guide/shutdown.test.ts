@@ -10,7 +10,7 @@ import { type RunningProcess, startProcess, startService } from "../../support/p
 import { type RespClient, respClient } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 
-const LOCKS_FILE = findSample("docs/production.md", "function closeLocks(");
+const LOCKS_FILE = findSample("docs/nodejs.md", "function closeLocks(");
 const SHUTDOWN = shutdownOf("createServer()");
 const LISTEN = 'server.listen(0, "127.0.0.1", () => console.log(server.address()));';
 

@@ -6,23 +6,15 @@ import { mock } from "node:test";
 import { parentPort, workerData } from "node:worker_threads";
 import { command } from "../../../adapters/command.ts";
 import { createLocks } from "../../../src/index.ts";
-import {
-  createFakeNamespace,
-  createFakeRedis,
-  REDIS_URL,
-  Redis,
-  type Send,
-  servers,
-} from "../../support/docs/fake-clients.ts";
+import { createFakeRedis, REDIS_URL, Redis, type Send, servers } from "../../support/docs/fake-clients.ts";
 import type { Ended, Program } from "./programs.ts";
+import { env, variables } from "./workers-module.ts";
 
 const { programs, callers } = workerData as { programs: Program[]; callers: number };
 const done = async () => {};
-const variables = { UPSTASH_REDIS_REST_URL: "https://example.upstash.io", UPSTASH_REDIS_REST_TOKEN: "token" };
 // The examples that run here create database clients, but never connect them.
 const urls = { REDIS_URL, DATABASE_URL: "postgres://db.invalid/app", MONGODB_URL: "mongodb://db.invalid" };
 Object.assign(process.env, variables, urls);
-const env = { ...variables, LOCKS: createFakeNamespace() };
 // Node 20 has no `navigator`.
 Reflect.deleteProperty(globalThis, "navigator");
 

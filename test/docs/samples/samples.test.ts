@@ -7,19 +7,25 @@ import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Block, blocksOf, docstringExamples, pages, root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
+import { NODE_LOCKS, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { programOf, runPrograms } from "./programs.ts";
 import { typeCheck } from "./type-check.ts";
 
 const all = [...pages().flatMap(blocksOf), ...docstringExamples()];
-/** The module from which docs/migrating.md imports the application's client. */
-const APP_CLIENT = '// redis.ts\nimport { Redis } from "@upstash/redis";\nexport const redis = Redis.fromEnv();\n';
-const LOCKS_FILE = findSample("docs/production.md", "function closeLocks(");
+/** The application's own modules that a page's samples import. */
+const APP_MODULES: [page: string, code: string][] = [
+  [
+    "docs/migrating.md",
+    '// redis.ts\nimport { Redis } from "@upstash/redis";\nexport const redis = Redis.fromEnv();\n',
+  ],
+  ["docs/production.md", NODE_LOCKS],
+  ["src/conformance/index.ts", findSample("docs/internals/writing-an-adapter.md", "// my-adapter.ts")],
+];
 const samples: Block[] = [
   ...all.filter(({ language }) => language === "ts"),
-  { page: "redis.ts", line: 1, language: "ts", runnable: false, code: APP_CLIENT },
-  { page: "locks.ts", line: 1, language: "ts", runnable: false, code: `// locks.ts\n${LOCKS_FILE}` },
+  ...APP_MODULES.map(([page, code]) => ({ page, line: 1, language: "ts", runnable: false, code })),
 ];
 const folder = mkdtempSync(join(tmpdir(), "holdfast-docs-"));
 let server: RedisServer;
@@ -33,10 +39,10 @@ afterAll(async () => {
 
 test("every example type-checks", { timeout: 120_000 }, () => {
   const nest = ({ code }: Block) => code.includes("@nestjs/");
-  // test/docs/wrangler checks these against the types that Wrangler and cf generate.
-  const needsPlugin = ({ page, code }: Block) => page === "docs/testing.md" && code.includes("cloudflare");
+  // test/docs/wrangler and test/docs/walkthroughs check these in their own projects.
+  const hasProject = ({ page, runnable }: Block) => [WORKERS_PAGE, "docs/testing.md"].includes(page) && !runnable;
   const needsCf = ({ page, code }: Block) => page === "docs/cf.md" && code.includes("defineConfig");
-  expect(typeCheck(samples.filter((sample) => !nest(sample) && !needsPlugin(sample) && !needsCf(sample)))).toBe("");
+  expect(typeCheck(samples.filter((sample) => !nest(sample) && !hasProject(sample) && !needsCf(sample)))).toBe("");
   // The compiler options of a Nest project.
   const options = { experimentalDecorators: true, emitDecoratorMetadata: true, erasableSyntaxOnly: false };
   expect(typeCheck(samples.filter(nest), options)).toBe("");

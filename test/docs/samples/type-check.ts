@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type Block, read, root } from "../../support/docs/markdown.ts";
@@ -15,13 +15,17 @@ export const SOURCES: Record<string, string> = Object.fromEntries(
 /** The entry point of `node-cron`. */
 export const NODE_CRON: string = join(root, "test/docs/examples/node_modules/node-cron/dist/node-cron.js");
 
+export const WORKERS_MODULE: string = join(root, "test/docs/samples/workers-module.ts");
+
 /** Type-checks each example as a separate module, as a user's compiler would. Errors give the page and line. */
 export function typeCheck(samples: Block[], options: object = {}): string {
   const folder = mkdtempSync(join(tmpdir(), "holdfast-samples-"));
   try {
     const files = samples.map(({ page, line, code }) => {
-      // An example that another one imports starts with its file name in a comment.
-      const file = /^\/\/ (\S+\.ts)\n/.exec(code)?.[1] ?? `${page.replaceAll("/", "-")}-${line}.ts`;
+      // An example that another one of its page imports starts with its file name in a comment.
+      const name = /^\/\/ (\S+\.ts)\n/.exec(code)?.[1];
+      const isFree = name && !existsSync(join(folder, page, name));
+      const file = join(page, isFree ? name : `${line}.ts`);
       mkdirSync(dirname(join(folder, file)), { recursive: true });
       writeFileSync(join(folder, file), "\n".repeat(line - 1) + code);
       return file;
@@ -59,6 +63,8 @@ export function typeCheck(samples: Block[], options: object = {}): string {
         ),
         mongodb: [join(root, "test/backends/mongodb/node_modules/mongodb/mongodb.d.ts")],
         "mysql2/promise": [join(root, "test/backends/database/node_modules/mysql2/promise.d.ts")],
+        "cloudflare:workers": [WORKERS_MODULE],
+        supertest: [join(root, "test/docs/frameworks/node_modules/@types/supertest/index.d.ts")],
         "node-cron": [NODE_CRON.replace(".js", ".d.ts")],
         "@vercel/functions": [join(root, "test/support/docs/fake-clients.ts")],
       },

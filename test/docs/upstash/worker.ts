@@ -1,12 +1,11 @@
 import { Response } from "miniflare";
 import { onTestFinished } from "vitest";
-import { findSample } from "../../support/docs/samples.ts";
-import { type Sample, startSample } from "../../support/docs/worker-samples.ts";
+import { type Sample, startSample, walkthroughWorker } from "../../support/docs/worker-samples.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
 
 export const PAGE = "docs/upstash.md";
-export const WORKER: string = findSample(PAGE, "ExecutionContext");
+const WORKER: string = walkthroughWorker("upstash");
 
 /** Starts an emulator of Upstash until the test ends. `variables` are the Worker's secrets. */
 export async function startUpstash(): Promise<{ url: string; token: string; variables: Record<string, string> }> {
@@ -16,11 +15,11 @@ export async function startUpstash(): Promise<{ url: string; token: string; vari
   return { url, token, variables: { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token } };
 }
 
-/** Runs a Worker on Upstash until the test ends, with `work` in place of its timer or its `syncInventory`. */
+/** Runs a Worker on Upstash until the test ends, with `work` as its `syncInventory`. */
 export async function startWorker(work: () => unknown, isDown = () => false, code: string = WORKER): Promise<Sample> {
   const { url, token, variables } = await startUpstash();
   return startSample(
-    code.replace(/new Promise\(.*\)/, "syncInventory()"),
+    code,
     async (request) => {
       if (!request.url.startsWith(url)) return work();
       if (isDown()) return new Response("Service Unavailable", { status: 503 });

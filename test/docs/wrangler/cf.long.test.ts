@@ -4,6 +4,7 @@ import { DEV_VARIABLES } from "../../support/docs/dev-server.ts";
 import { read } from "../../support/docs/markdown.ts";
 import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
+import { SYNC_PATH, WORKERS_PAGE, type WorkerAdapter, workerFiles } from "../../support/docs/walkthroughs.ts";
 import type { RunningProcess } from "../../support/processes/start.ts";
 import { freePort } from "../../support/servers/free-port.ts";
 import { createEmptyProject, type PackedProject } from "./packed-project.ts";
@@ -16,8 +17,8 @@ const LONG = { timeout: 900_000 };
 const PAGE = "docs/cf.md";
 const TURN = ["sync started", "sync finished"];
 
-/** Runs `cf init`, installs holdfast, and saves the Worker of a walkthrough. */
-async function createCfProject(walkthrough: string): Promise<PackedProject> {
+/** Runs `cf init`, installs holdfast, and saves the files of the Workers walkthrough. */
+async function createCfProject(adapter: WorkerAdapter): Promise<PackedProject> {
   const project = createEmptyProject();
   await project.install(`npx --yes cf@${CF_VERSION} init . --no-install --package-manager npm`);
   await project.run(`npm pkg set devDependencies.cf=${CF_VERSION}`);
@@ -25,7 +26,9 @@ async function createCfProject(walkthrough: string): Promise<PackedProject> {
 
   await project.pack();
   await project.install("npm install ./holdfast-*.tgz");
-  project.save("src/index.ts", findSample(walkthrough, "sync started"));
+  const { "worker.ts": main = "", ...files } = workerFiles(adapter);
+  project.save("src/index.ts", main);
+  for (const file of ["locks.ts", "locks.mock.ts", "sync.test.ts"]) project.save(`src/${file}`, files[file] ?? "");
   return project;
 }
 
@@ -41,54 +44,56 @@ async function withWorker(
   expect(original).toContain("[cloudflare()]");
   project.save("vite.config.ts", original.replace("[cloudflare()]", options));
 
-  const cf = project.start(findSample(PAGE, "cf dev"));
-  await cf.prints(new RegExp(`Local: .*:${port}`));
-  await use(port, cf);
+  try {
+    const cf = project.start(findSample(PAGE, "cf dev"));
+    await cf.prints(new RegExp(`Local: .*:${port}`));
+    await use(port, cf);
 
-  process.kill(-cf.pid, "SIGINT");
-  await cf.ended;
-  project.save("vite.config.ts", original);
+    process.kill(-cf.pid, "SIGINT");
+    await cf.ended;
+  } finally {
+    project.save("vite.config.ts", original);
+  }
 }
 
+/** The locks are created at import, so the Worker does not start. */
 async function expectFailure(project: PackedProject, message: string): Promise<void> {
-  await withWorker(project, async (port) => {
-    const response = await project.run(`curl --silent --include localhost:${port}`);
-    expect(response).toMatch(/^HTTP\/1.1 500/);
-    expect(response).toContain(message);
-  });
+  await expect(withWorker(project, async () => {})).rejects.toThrow(message);
 }
 
-async function expectTurns(project: PackedProject): Promise<void> {
+async function expectOneSync(project: PackedProject): Promise<void> {
   await withWorker(project, async (port, cf) => {
-    const requests = `${findCode(PAGE, "curl").replaceAll("5173", `${port}`)}; wait`;
-    expect((await project.run(requests)).match(/^Synced$|Synced\n/gm)).toHaveLength(2);
-    await expect.poll(() => cf.printed().match(/sync (started|finished)/g)).toEqual([...TURN, ...TURN]);
+    const requests = findSample(WORKERS_PAGE, "curl").replace("8787", `${port}`);
+    expect((await project.run(requests)).match(/Synced|Already syncing/g)?.sort()).toEqual([
+      "Already syncing",
+      "Synced",
+    ]);
+    await expect.poll(() => cf.printed().match(/sync (started|finished)/g)).toEqual(TURN);
   });
 }
 
-async function expectChecksToPass(project: PackedProject, workerTest: string): Promise<void> {
-  await project.install(findSample("docs/testing.md", "vitest-plugin"));
+async function expectChecksToPass(project: PackedProject): Promise<void> {
+  await project.install(findSample(WORKERS_PAGE, "--save-dev vitest"));
   project.save("vitest.config.ts", findSample(PAGE, "cloudflareTest"));
-  project.save("worker.test.ts", workerTest);
-  expect(await project.run("npx vitest run")).toMatch(/Tests +1 passed \(1\)/);
+  expect(await project.run("npx vitest run")).toMatch(/Tests +3 passed \(3\)/);
 
-  // The project's own settings leave out the two files for Vitest.
+  // The project's own settings leave out the configuration of Vitest.
   const config = JSON.parse(project.read("tsconfig.json"));
-  config.include.push("vitest.config.ts", "worker.test.ts");
+  config.include.push("vitest.config.ts");
   project.save("tsconfig.json", JSON.stringify(config));
   expect(await project.run("npx tsc --listFiles")).toContain("shop/cloudflare.config.ts");
 }
 
-function workerTestWithoutSpy(): string {
-  const withoutSpy = findSample("docs/testing.md", "cloudflare:workers").replace(/^beforeEach\(.*?^}\);/ms, "");
-  expect(withoutSpy).not.toContain("fromEnv");
-  return withoutSpy;
-}
+const TEST_WITHOUT_MOCK = `import { exports } from "cloudflare:workers";
+import { expect, test } from "vitest";
+test("syncs", async () => {
+  expect((await exports.default.fetch("http://localhost${SYNC_PATH}", { method: "POST" })).status).toBe(200);
+});`;
 
 /** The project's variables lead nowhere, so its test only passes if the script overrides them. */
 async function expectCiScriptToPass(project: PackedProject, variables: string): Promise<void> {
   project.save(".dev.vars", variables.replace(/:\d+/, `:${await freePort()}`));
-  project.save("worker.test.ts", workerTestWithoutSpy());
+  project.save("src/sync.test.ts", TEST_WITHOUT_MOCK);
   project.save("ci.sh", findSample("docs/cli.md", "trap "));
   await project.run("npm pkg set scripts.test='vitest run'");
 
@@ -106,15 +111,15 @@ test("Supported versions names the cf that these tests use", () => {
 });
 
 test("on Upstash, the declarations give a cf project a lock, a passing test and its secrets", LONG, async () => {
-  const project = await createCfProject("docs/upstash.md");
+  const project = await createCfProject("upstash");
   const devServer = project.start(`${findCode(PAGE, "npx holdfast dev")} --port 0`);
   const [variables] = await devServer.prints(DEV_VARIABLES);
   project.save(".dev.vars", variables);
   await expectFailure(project, "neither UPSTASH_REDIS_REST_URL nor KV_REST_API_URL is set");
 
   project.save("cloudflare.config.ts", findSample(PAGE, "bindings.secret"));
-  await expectTurns(project);
-  await expectChecksToPass(project, findSample("docs/testing.md", "cloudflare:workers"));
+  await expectOneSync(project);
+  await expectChecksToPass(project);
   await expectCiScriptToPass(project, variables);
 
   project.save(".env.holdfast", variables);
@@ -124,13 +129,13 @@ test("on Upstash, the declarations give a cf project a lock, a passing test and 
 });
 
 test("on Durable Objects, the declarations give a cf project a lock, a passing test and its class", LONG, async () => {
-  const project = await createCfProject("docs/durable-objects.md");
+  const project = await createCfProject("durableObject");
   await expectFailure(project, "cloudflare.config.ts");
 
   project.save("cloudflare.config.ts", findSample(PAGE, "bindings.durableObject"));
-  await expectTurns(project);
+  await expectOneSync(project);
 
-  await expectChecksToPass(project, workerTestWithoutSpy());
+  await expectChecksToPass(project);
 
   expect(await deployDryRun(project, "cf deploy\n")).toMatch(/env\.LOCKS \(LocksObject.*Durable Object/);
 });

@@ -7,10 +7,10 @@ import { createProject } from "./project.ts";
 
 const PAGE = "docs/d1-and-hyperdrive.md";
 
-/** Starts from the project of the Upstash page, as the steps do. */
+/** Starts from the project of a new Worker, as the steps do. */
 function buildWith(settings: object): Promise<string> {
   const config = {
-    ...JSON.parse(findSample("docs/upstash.md", "compatibility_date")),
+    ...JSON.parse(findSample("docs/installing.md", "compatibility_date")),
     ...JSON.parse(`{${findSample(PAGE, "localConnectionString")}}`),
     ...settings,
   };

@@ -1,38 +1,45 @@
-// Follows the Upstash guide and the testing page with the tools that they name.
+// Follows the Workers walkthrough with the tools that it names.
 import { expect, test } from "vitest";
 import { devVarsOf } from "../../support/docs/dev-server.ts";
 import { read } from "../../support/docs/markdown.ts";
 import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
+import { WORKER_ADAPTERS, WORKERS_PAGE, workerFiles } from "../../support/docs/walkthroughs.ts";
 import { startMockService } from "../examples/support/mock-service.ts";
 import { createProject } from "./project.ts";
 
 const [, moduleType = "commonjs"] = /npm pkg set type=(\w+)/.exec(findSample("README.md", "npm init")) ?? [];
 
-const FILES = {
-  "package.json": JSON.stringify({ type: moduleType }),
-  "wrangler.jsonc": findSample("docs/upstash.md", "compatibility_date"),
-  "worker.ts": findSample("docs/upstash.md", "ExecutionContext"),
-  "vitest.config.ts": findSample("docs/testing.md", "cloudflareTest"),
-  "worker.test.ts": findSample("docs/testing.md", "cloudflare:workers"),
-};
+const PACKAGE = { "package.json": JSON.stringify({ type: moduleType }) };
 
-test("the manual's Worker and its test type-check, before and after its secrets exist", async () => {
+/** The Durable Objects project without its tests, so that a test can add its own. */
+const { "sync.test.ts": _tests, ...FILES } = { ...PACKAGE, ...workerFiles("durableObject") } as Record<string, string>;
+
+test.for(WORKER_ADAPTERS)("with %s, the Worker and its tests type-check without any secrets", async (adapter) => {
   const handler = 'import worker from "./worker.js"; worker satisfies ExportedHandler<Env>;';
-  const { run, save } = createProject({ ...FILES, "handler.ts": handler });
+  const { run } = createProject({ ...PACKAGE, ...workerFiles(adapter), "handler.ts": handler });
   await run("wrangler types && tsc --init");
-  expect(await run("tsc --noEmit")).toBe("");
 
-  save(".dev.vars", devVarsOf("docs/upstash.md", "https://upstash.invalid"));
-  expect(await run("wrangler types")).toContain("UPSTASH_REDIS_REST_TOKEN");
   expect(await run("tsc --noEmit")).toBe("");
 });
 
-test("the manual's Worker passes the manual's test in the Vitest plugin, without a server", async () => {
-  const server = await startMockService(() => ({ status: 401, body: "" }));
-  const { run } = createProject({ ...FILES, ".dev.vars": devVarsOf("docs/upstash.md", server.url) });
+test("the Upstash Worker type-checks once its secrets exist", async () => {
+  const devVars = devVarsOf(WORKERS_PAGE, "https://upstash.invalid");
+  const { run } = createProject({ ...PACKAGE, ...workerFiles("upstash"), ".dev.vars": devVars });
 
-  expect(await run("vitest run")).toMatch(/Tests +1 passed \(1\)/);
+  expect(await run("wrangler types && tsc --init")).toContain("UPSTASH_REDIS_REST_TOKEN");
+  expect(await run("tsc --noEmit")).toBe("");
+});
+
+test.for(WORKER_ADAPTERS)("with %s, the Worker passes its tests in the plugin, without a server", async (adapter) => {
+  const server = await startMockService(() => ({ status: 401, body: "" }));
+  const { run } = createProject({
+    ...PACKAGE,
+    ...workerFiles(adapter),
+    ".dev.vars": devVarsOf(WORKERS_PAGE, server.url),
+  });
+
+  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
   expect(server.calls).toEqual([]);
 });
 
@@ -61,6 +68,7 @@ test("prints its variables", () => console.log(Object.keys(env)));`,
 test("memory() serves every API in the plugin, across requests and within one", async () => {
   const { run } = createProject({
     ...FILES,
+    "wrangler.jsonc": findSample("docs/installing.md", "compatibility_date"),
     "worker.ts": read("test/docs/wrangler/every-api/worker.js"),
     "worker.test.ts": read("test/docs/wrangler/every-api/tests.js"),
   });

@@ -6,6 +6,8 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
 import { AsyncFunction, sampleBody, sampleExports } from "../../support/docs/samples.ts";
 
+const MODULES = { holdfast: { createLocks }, "holdfast/memory": { memory }, "holdfast/testing": { faulty } };
+
 const cached = (locks: Locks, value: string) => singleFlight(locks, "cached", { keep: "1h" }, () => value);
 
 async function leaveState(locks: Locks): Promise<void> {
@@ -20,8 +22,7 @@ async function expectFree(locks: Locks): Promise<void> {
 }
 
 test("resetLocks removes locks and results, and rejects waiters and what was derived from the old instance", async () => {
-  const modules = { holdfast: { createLocks }, "holdfast/memory": { memory } };
-  const shared = sampleExports<{ locks: Locks; resetLocks(): void }>("docs/testing.md", "resetLocks", modules);
+  const shared = sampleExports<{ locks: Locks; resetLocks(): void }>("docs/testing.md", "resetLocks", MODULES);
   // node:test's `mock.module` also reads each export only once.
   const { locks, resetLocks } = shared;
   const [scoped, wrapped] = [locks.withOptions({}), locks.wrap(() => {}, { name: "other" })];
@@ -37,8 +38,7 @@ test("resetLocks removes locks and results, and rejects waiters and what was der
 });
 
 test("the mock has the closeLocks of locks.ts", async () => {
-  const modules = { holdfast: { createLocks }, "holdfast/memory": { memory } };
-  const mock = sampleExports<{ locks: Locks; closeLocks(): Promise<void> }>("docs/testing.md", "resetLocks", modules);
+  const mock = sampleExports<{ locks: Locks; closeLocks(): Promise<void> }>("docs/testing.md", "resetLocks", MODULES);
 
   await mock.closeLocks();
 
@@ -48,7 +48,7 @@ test("the mock has the closeLocks of locks.ts", async () => {
 test("resetLocks does not wait for the test's clock after a simulated outage", async () => {
   const clock = virtualClock();
   const network = faulty(memory({ clock }));
-  const modules = { holdfast: { createLocks: () => createLocks(network, { clock }) }, "holdfast/memory": { memory } };
+  const modules = { ...MODULES, holdfast: { createLocks: () => createLocks(network, { clock }) } };
   const shared = sampleExports<{ locks: Locks; resetLocks(): unknown }>("docs/testing.md", "resetLocks", modules);
   network.next("fail", { times: Infinity });
   await expect(clock.runUntilSettled(shared.locks.tryAcquire("job"))).rejects.toMatchObject({ code: "BACKEND" });

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import { createLocks } from "../../../src/index.ts";
+import { createLocks, type LocksOptions } from "../../../src/index.ts";
 import { dateClock, faulty } from "../../../src/testing.ts";
 import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 
@@ -62,7 +62,7 @@ test("the vitest example in the docs passes", async () => {
   vi.useRealTimers();
   const register = vi.fn();
   const scope = { createLocks, faulty, memory, expect, vi, afterEach() {}, test: register };
-  await new AsyncFunction(...Object.keys(scope), sampleBody("docs/testing.md", "vi.useFakeTimers()"))(
+  await new AsyncFunction(...Object.keys(scope), sampleBody("docs/testing-clocks.md", "vi.useFakeTimers()"))(
     ...Object.values(scope),
   );
   await register.mock.lastCall?.[1]();
@@ -75,4 +75,23 @@ test("changing the system time is harmless before acquiring, but a jump past the
   nextDay();
   await locks.request("x", () => {});
   await expect(locks.request("x", nextDay)).rejects.toMatchObject({ code: "LOST", reason: "expired" });
+});
+
+test.for([
+  ["the lock is held", 0, "waiting"],
+  ["its commands fail", Infinity, "failed"],
+] as const)("if %s, a call's first event comes before time advances", async ([, times, type]) => {
+  const network = faulty(memory({ wakeups: false }));
+  await createLocks(network).acquire("job");
+  if (times) network.next("fail", { times });
+  let onEvent: LocksOptions["onEvent"];
+  const firstEvent = new Promise((resolve) => (onEvent = resolve));
+
+  const call = createLocks(network, { onEvent })
+    .acquire("job")
+    .catch(() => {});
+
+  expect(await firstEvent).toMatchObject({ type });
+  await vi.advanceTimersByTimeAsync(60_000);
+  await call;
 });

@@ -7,9 +7,19 @@ import { root } from "./markdown.ts";
 
 /** The packages that a program can import, by the folder that installs them. */
 const PACKAGES: Record<string, string[]> = {
-  ".": ["ioredis", "pg"],
+  ".": ["@types/node", "ioredis", "pg", "vitest"],
   "test/docs/examples": ["node-cron"],
-  "test/docs/frameworks": ["@nestjs", "http-graceful-shutdown", "rxjs", "ws"],
+  "test/docs/frameworks": [
+    "@nestjs",
+    "@types/express",
+    "@types/supertest",
+    "@vercel",
+    "express",
+    "http-graceful-shutdown",
+    "rxjs",
+    "supertest",
+    "ws",
+  ],
 };
 
 /** Creates a project with these files, which lasts until the test ends, and returns its folder. */
@@ -18,7 +28,7 @@ export function createNodeProject(files: Record<string, string>): string {
   onTestFinished(() => rmSync(folder, { recursive: true }));
 
   const modules = join(folder, "node_modules");
-  mkdirSync(modules);
+  mkdirSync(join(modules, "@types"), { recursive: true });
   symlinkSync(root, join(modules, "holdfast"), "junction");
   for (const [source, names] of Object.entries(PACKAGES)) {
     for (const name of names) symlinkSync(join(root, source, "node_modules", name), join(modules, name), "junction");

@@ -4,7 +4,7 @@ import { findSample } from "./samples.ts";
 /** The sample with another server in place of its own. */
 export function shutdownOf(server: string): string {
   return findSample("docs/production.md", "const server = ")
-    .replace(/^import .* from "\.\/locks\.ts";\n/m, "")
+    .replace(/^import .* from "\.\/locks\.js";\n/m, "")
     .replace(/^const server = .*/m, `const server = ${server};`);
 }
 

@@ -58,7 +58,7 @@ export const BACKENDS: Backend[] = [
   {
     name: "Durable Objects",
     adapterModule: `import { durableObject } from "holdfast/durable-object";
-      const createAdapter = () => durableObject(env.LOCKS);`,
+      function createAdapter() { return durableObject(env.LOCKS); }`,
     failure: "resets",
     outages: ["resets", "hangs"],
     start: async () => ({
@@ -70,7 +70,7 @@ export const BACKENDS: Backend[] = [
   {
     name: "Upstash",
     adapterModule: `import { upstash } from "holdfast/upstash";
-      const createAdapter = () => upstash.fromEnv(env);`,
+      function createAdapter() { return upstash.fromEnv(env); }`,
     failure: "responds with 502",
     outages: ["responds with 502", "refuses connections", "resets", "hangs"],
     start: startUpstash,

@@ -43,6 +43,8 @@ const env = {
   },
 };
 
+const locks = createLocks(createAdapter(), { waitUntil });
+
 async function callTest(name, { signal, value = null } = {}) {
   const response = await fetch(env.WORK_URL + "/" + name, { method: "POST", body: JSON.stringify(value), signal });
   if (!response.ok) throw new Error(name + " failed");
@@ -77,9 +79,7 @@ export default {
     request.signal.addEventListener("abort", () => (record.client = "disconnected"));
 
     try {
-      const ctx = { waitUntil };
-      const locks = createLocks(createAdapter(), { ttl: "10s", waitUntil: ctx });
-      return await currentRecord.run(record, () => handleRequest(request, locks, ctx));
+      return await currentRecord.run(record, () => handleRequest(request));
     } catch (error) {
       return new Response(error.name, { status: 500 });
     } finally {

@@ -1,4 +1,4 @@
-/** Reads the ports from docs/migrating.md, so that the tests run what a reader would copy. */
+/** Reads the ports from the migration guides, so that the tests run what a reader would copy. */
 import type { Redis } from "ioredis";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { type AcquireOptions, isLockError, type Locks, type Transport } from "../../../../src/index.ts";
@@ -8,6 +8,7 @@ import { findTable } from "../../../support/docs/tables.ts";
 import type { Work } from "./libraries.ts";
 
 export const PAGE = "docs/migrating.md";
+export const SET_NX_PAGE = "docs/migrating-set-nx.md";
 
 /** Runs the work under a lock. Rejects, or skips the work, if it cannot acquire the lock. */
 export type Port = (locks: Locks, name: string, work: Work) => Promise<unknown>;
@@ -25,9 +26,16 @@ const EXAMPLES: Record<string, string> = {
 const SETUP = sampleBody(PAGE, "redis.duplicate(");
 const ACQUIRE_OR_NULL = sampleBody(PAGE, "function acquireOrNull");
 
+/** The example that contains `part`. That of `SET NX` includes its page's setup. */
+function findPort(part: string): string {
+  if (part !== EXAMPLES["SET NX"]) return findSample(PAGE, part);
+
+  return `${findSample(SET_NX_PAGE, "createLocks(").replace(/^const transport.*/m, "")}\n${findSample(SET_NX_PAGE, part)}`;
+}
+
 /** The prefix that the library's example passes to `createLocks`. */
 export function prefixOf(library: string): string {
-  const [, prefix] = /createLocks\(.*{ prefix: "(.*)" }\)/.exec(findSample(PAGE, EXAMPLES[library] ?? library)) ?? [];
+  const [, prefix] = /createLocks\(.*{ prefix: "(.*)" }\)/.exec(findPort(EXAMPLES[library] ?? library)) ?? [];
   if (prefix === undefined) throw new Error(`${PAGE} has no createLocks with only a prefix for ${library}`);
 
   return prefix;
@@ -51,7 +59,7 @@ export function optionsInRow(page: string, oldCall: string): AcquireOptions {
 
 /** The example that contains `part`, without the paragraphs that port another call. */
 function codeOfPort(part: string): string {
-  const paragraphs = findSample(PAGE, part).split("\n\n");
+  const paragraphs = findPort(part).split("\n\n");
   const own = paragraphs.filter((code) => code.includes(part) || !code.includes("await "));
 
   return ACQUIRE_OR_NULL + toFunctionBody(own.join("\n"));
@@ -135,7 +143,7 @@ export function portWithNull(part: string): Port {
 
 /** The port of a hand-written loop, which uses `acquireOrNull` if the section of the example links to it. */
 export function portOfLoop(counted: AcquireOptions): Port {
-  const [, afterExample = ""] = read(PAGE).split(findSample(PAGE, "redis.set("));
+  const [, afterExample = ""] = read(SET_NX_PAGE).split(findSample(SET_NX_PAGE, "redis.set("));
   const [section = ""] = afterExample.split(/^#/m);
   const call = section.includes("[`acquireOrNull`]") ? "acquireOrNull" : "locks.tryAcquire";
   const acquire = new AsyncFunction(

@@ -1,0 +1,143 @@
+/** Holds the route of every walkthrough to the same behavior, on locks in memory. */
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import express, { type Express } from "express";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, isLockError } from "../../../src/index.ts";
+import { faulty } from "../../../src/testing.ts";
+import { sampleExports } from "../../support/docs/samples.ts";
+import { NODE_PAGE, VERCEL_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
+import { latch } from "../../support/network/fault-plan.ts";
+
+type Handler = (request: Request) => Promise<Response>;
+type Work = { signal: AbortSignal };
+
+/** Evaluates the page's route. */
+type Load = <T>(page: string) => T;
+
+/** Like the platforms, this responds with 500 to an error that the handler throws. */
+function withErrorPage(handle: Handler): Handler {
+  return (request) => handle(request).catch(() => new Response(null, { status: 500 }));
+}
+
+async function serveExpress(load: Load): Promise<Handler> {
+  // Stops Express from logging the errors that the tests cause.
+  const server = load<{ app: Express }>(NODE_PAGE).app.set("env", "test").listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(async () => {
+    server.closeAllConnections();
+    await once(server.close(), "close");
+  });
+
+  const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return ({ url, method, signal }) => fetch(url.replace("localhost", host), { method, signal });
+}
+
+const ROUTES: Record<string, (load: Load) => Handler | Promise<Handler>> = {
+  Workers: (load) => withErrorPage(load<{ default: { fetch: Handler } }>(WORKERS_PAGE).default.fetch),
+  Vercel: (load) => withErrorPage(load<{ POST: Handler }>(VERCEL_PAGE).POST),
+  "Next.js": (load) => withErrorPage(load<{ POST: Handler }>("docs/nextjs.md").POST),
+  "Node.js": serveExpress,
+};
+
+/** `work` replaces the stand-in's timer, and lasts until `finishWork` is called. */
+async function setUp(start: (typeof ROUTES)[string]) {
+  const backend = faulty(memory({ wakeups: false }));
+  const locks = createLocks(backend);
+  onTestFinished(() => {
+    backend.clear();
+    return locks.close();
+  });
+
+  const { opened, open: finishWork } = latch();
+  const work = vi.fn((_work: Work) => opened);
+  const app = { locks, getLocks: () => locks, syncShop: (_shop: number, options: Work) => work(options) };
+  const modules = {
+    express,
+    holdfast: { isLockError },
+    "node:timers/promises": { setTimeout: (_ms: number, _value: null, options: Work) => work(options) },
+    ...Object.fromEntries(["./locks.js", "../lib/locks.js", "../../locks", "../../shop"].map((path) => [path, app])),
+  };
+  const globals = { console: { log() {} }, scheduler: { wait: (_ms: number, options: Work) => work(options) } };
+  const handle = await start((page) => sampleExports(page, "Invalid shop", modules, globals));
+
+  async function post(query = "shop=42", signal?: AbortSignal): Promise<number> {
+    const response = await handle(new Request(`http://localhost/api/sync?${query}`, { method: "POST", signal }));
+    await response.text();
+    return response.status;
+  }
+  const waitForWork = () => expect.poll(() => work).toHaveBeenCalled();
+
+  return { backend, locks, work, finishWork, waitForWork, post };
+}
+
+describe.for(Object.entries(ROUTES))("the %s route", ([, start]) => {
+  test("responds with 400 and does no work if the ID is missing or invalid", async () => {
+    const { post, work } = await setUp(start);
+
+    for (const query of ["", "shop=", "shop=abc", "shop=4.2", "shop=9007199254740993"]) {
+      expect(await post(query), query).toBe(400);
+    }
+    expect(work).not.toHaveBeenCalled();
+  });
+
+  test("refuses a second request during the first, however it spells the ID", async () => {
+    const { post, waitForWork, finishWork } = await setUp(start);
+    const first = post();
+    await waitForWork();
+
+    const others = await Promise.all(["42", "042", "+42", "42.0"].map((id) => post(`shop=${id}`)));
+    finishWork();
+
+    expect([await first, ...others]).toEqual([200, 409, 409, 409, 409]);
+  });
+
+  test("holds the lock until the work ends, even if the client disconnects", async () => {
+    const { post, waitForWork, finishWork } = await setUp(start);
+    const client = new AbortController();
+    post("shop=42", client.signal).catch(() => {});
+    await waitForWork();
+
+    client.abort();
+    expect(await post()).toBe(409);
+
+    finishWork();
+    await expect.poll(() => post()).toBe(200);
+  });
+
+  test("releases the lock and responds with 500 if the work throws", async () => {
+    const { post, work, locks } = await setUp(start);
+    work.mockRejectedValue(new Error("The shop is down"));
+
+    expect(await post()).toBe(500);
+    expect(await locks.query("shop:42")).toMatchObject({ held: false });
+  });
+
+  test("stops the work, and does not invite a retry, if the lock is lost", async () => {
+    const { post, work, waitForWork, locks } = await setUp(start);
+    work.mockImplementation(({ signal }) => sleep(600_000, undefined, { signal }));
+    const status = post();
+    await waitForWork();
+
+    await locks.close();
+
+    expect(await status).toBe(500);
+  });
+
+  test("responds with 503 and does no work in an outage", async () => {
+    const { post, work, backend } = await setUp(start);
+    backend.next("fail", { times: Infinity });
+
+    expect(await post()).toBe(503);
+    expect(work).not.toHaveBeenCalled();
+  });
+});
+
+test("the Node.js route responds with 503 during a shutdown", async () => {
+  const { post, locks } = await setUp(serveExpress);
+  await locks.close();
+
+  expect(await post()).toBe(503);
+});

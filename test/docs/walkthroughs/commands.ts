@@ -1,0 +1,41 @@
+// Runs a walkthrough's commands in the reader's project.
+import { join } from "node:path";
+import { root } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { NODE } from "../../support/processes/executables.ts";
+import { startProcess } from "../../support/processes/start.ts";
+
+export const TSX: string = join(root, "test/docs/frameworks/node_modules/.bin/tsx");
+
+/** Resolves to the summary of the tests, such as "3 passed". */
+export async function runVitest(folder: string): Promise<string | undefined> {
+  const vitest = [NODE, join(root, "node_modules/vitest/vitest.mjs"), "run", "--testTimeout", "60000"];
+  const printed = await startProcess(folder, vitest, { XDG_DATA_HOME: folder }).succeeds();
+
+  return /Tests +(.*) \(/.exec(printed)?.[1];
+}
+
+/** Resolves to the type errors, with the settings that the manual gives a Node.js project. */
+export async function checkTypes(folder: string): Promise<string> {
+  const tsc = [NODE, join(root, "node_modules/typescript7/bin/tsc")];
+  await startProcess(folder, [...tsc, "--init", "--types", "node"]).succeeds();
+
+  // Declarations cannot name the types of a linked package.
+  const check = [...tsc, "--noEmit", "--declaration", "false", "--declarationMap", "false"];
+  return (await startProcess(folder, check).ended).printed;
+}
+
+/** Sends the page's two requests to this server, and resolves to the sorted responses. */
+export async function sendTwoRequests(page: string, url: string): Promise<string[] | undefined> {
+  const command = findSample(page, "curl ").replace(/localhost:\d+/, url);
+  const printed = await startProcess(root, ["/bin/sh", "-ec", command]).succeeds();
+
+  return printed.match(/Synced|Already syncing/g)?.sort();
+}
+
+/** Makes the stand-in last until the other request has been refused, however slow the machine is. */
+export function withWorkUntilRefusal(route: string): string {
+  const refusal = "let onRefusal = () => {}; const refused = new Promise<void>((resolve) => (onRefusal = resolve));";
+
+  return `${route.replace(/await sleep\(.*/, "await refused;").replace('"TIMEOUT")) {', "$& onRefusal();")}${refusal}`;
+}

@@ -1,0 +1,63 @@
+// Follows the Node.js walkthrough, with the tools that it names.
+import { expect, onTestFinished, test } from "vitest";
+import { builtCli, MANUAL_REDIS_URL } from "../../support/docs/dev-server.ts";
+import { root } from "../../support/docs/markdown.ts";
+import { createNodeProject } from "../../support/docs/node-project.ts";
+import { findCode } from "../../support/docs/prose.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { filesOf, NODE_PAGE, SYNC_PATH } from "../../support/docs/walkthroughs.ts";
+import { startProcess, startService } from "../../support/processes/start.ts";
+import { startRedis } from "../../support/servers/redis.ts";
+import { checkTypes, runVitest, sendTwoRequests, TSX, withWorkUntilRefusal } from "./commands.ts";
+
+const FILES = filesOf(NODE_PAGE);
+
+/** Starts the page's server on a free port, and on a Redis of its own. */
+async function startServer() {
+  const redis = await startRedis();
+  onTestFinished(() => redis.stop());
+
+  const listen = 'const server = app.listen(0, "127.0.0.1", () => console.log(server.address()))';
+  const folder = createNodeProject({
+    ...FILES,
+    "app.ts": withWorkUntilRefusal(findSample(NODE_PAGE, "// app.ts")),
+    "server.ts": findSample(NODE_PAGE, "// server.ts").replace("app.listen(3000)", listen),
+  });
+  const command = findSample(NODE_PAGE, "npx tsx").replace(MANUAL_REDIS_URL, redis.url).replace("npx tsx", `"${TSX}"`);
+
+  return { redis, server: await startService(folder, ["/bin/sh", "-ec", command], { TSX_DISABLE_CACHE: "1" }) };
+}
+
+test("of two requests, one syncs and the other is refused", async () => {
+  const { server } = await startServer();
+
+  expect(await sendTwoRequests(NODE_PAGE, server.url)).toEqual(["Already syncing", "Synced"]);
+});
+
+test("the status command names the process that holds the lock", async () => {
+  const { server, redis } = await startServer();
+  fetch(server.url + SYNC_PATH, { method: "POST" }).catch(() => {});
+  await server.prints(/sync started/);
+
+  const status = startProcess(root, builtCli(findCode(NODE_PAGE, "holdfast status")), { REDIS_URL: redis.url });
+
+  expect(await status.succeeds()).toMatch(/^shop:42 +held .*:\d+$/m);
+});
+
+test("while Redis is down, the route responds with 503 and the failure is logged", async () => {
+  const { server, redis } = await startServer();
+  await redis.kill("SIGKILL");
+
+  const response = await fetch(server.url + SYNC_PATH, { method: "POST" });
+
+  expect(`${response.status} ${await response.text()}`).toBe("503 Try again later\n");
+  await server.prints(/Could not acquire lock "shop:42"/);
+});
+
+test("the page's tests pass without a Redis", async () => {
+  expect(await runVitest(createNodeProject(FILES))).toBe("3 passed");
+});
+
+test("the page's files type-check", async () => {
+  expect(await checkTypes(createNodeProject(FILES))).toBe("");
+});

@@ -1,0 +1,43 @@
+// Follows the Vercel walkthrough. `vercel dev` needs an account, so a plain server calls the function instead.
+import { expect, test } from "vitest";
+import { devVarsOf, startDevServer } from "../../support/docs/dev-server.ts";
+import { createNodeProject } from "../../support/docs/node-project.ts";
+import { findCode } from "../../support/docs/prose.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { filesOf, VERCEL_PAGE } from "../../support/docs/walkthroughs.ts";
+import { startService } from "../../support/processes/start.ts";
+import { checkTypes, runVitest, sendTwoRequests, TSX, withWorkUntilRefusal } from "./commands.ts";
+
+const FILES = filesOf(VERCEL_PAGE);
+
+const SERVER = `
+import { createServer } from "node:http";
+import { POST } from "./api/sync.js";
+
+const server = createServer(async ({ url, method }, response) => {
+  const result = await POST(new Request("http://localhost" + url, { method }));
+  response.writeHead(result.status).end(await result.text());
+});
+server.listen(0, "127.0.0.1", () => console.log(server.address()));`;
+
+test("on holdfast dev, one of two requests syncs and the other is refused", async () => {
+  const devServer = await startDevServer(findCode(VERCEL_PAGE, /^npx holdfast dev/));
+  const folder = createNodeProject({
+    ...FILES,
+    "api/sync.ts": withWorkUntilRefusal(findSample(VERCEL_PAGE, "// api/sync.ts")),
+    ".env": devVarsOf(VERCEL_PAGE, devServer.url),
+    "server.ts": SERVER,
+  });
+
+  const { url } = await startService(folder, [TSX, "--env-file=.env", "server.ts"], { TSX_DISABLE_CACHE: "1" });
+
+  expect(await sendTwoRequests(VERCEL_PAGE, url)).toEqual(["Already syncing", "Synced"]);
+});
+
+test("the page's tests pass without credentials", async () => {
+  expect(await runVitest(createNodeProject(FILES))).toBe("3 passed");
+});
+
+test("the page's files type-check", async () => {
+  expect(await checkTypes(createNodeProject(FILES))).toBe("");
+});

@@ -1,0 +1,63 @@
+// The files that the walkthroughs have their reader save.
+import { findSample, samplesOf } from "./samples.ts";
+
+export const WORKERS_PAGE = "docs/cloudflare-workers.md";
+export const NODE_PAGE = "docs/nodejs.md";
+export const VERCEL_PAGE = "docs/vercel.md";
+
+/** The adapter in each tab of the Workers walkthrough. */
+export type WorkerAdapter = "durableObject" | "upstash";
+export const WORKER_ADAPTERS: WorkerAdapter[] = ["durableObject", "upstash"];
+
+/** The request that every walkthrough's route handles. */
+export const SYNC_PATH = "/api/sync?shop=42";
+
+export const NODE_LOCKS: string = findSample(NODE_PAGE, "// locks.ts");
+export const CLASS_EXPORT: string = findSample(WORKERS_PAGE, "export { LocksObject }");
+
+/** The page's samples that start with their path in a comment, by path. Of two alternatives, it has the first. */
+export function filesOf(page: string): Record<string, string> {
+  const files: Record<string, string> = {};
+  for (const code of samplesOf(page)) {
+    const [, path] = /^\/\/ (\S+\.ts)\n/.exec(code) ?? [];
+    if (path) files[path] ??= code;
+  }
+  return files;
+}
+
+export function workerLocks(adapter: WorkerAdapter): string {
+  return findSample(WORKERS_PAGE, "// locks.ts", `createLocks(${adapter}`);
+}
+
+/** The configuration of a new Worker, with what the walkthrough adds to it. */
+export function workerConfig(adapter: WorkerAdapter): Record<string, unknown> {
+  const additions = adapter === "durableObject" ? findSample(WORKERS_PAGE, '"durable_objects"') : "";
+
+  return { ...JSON.parse(findSample("docs/installing.md", "compatibility_date")), ...JSON.parse(`{${additions}}`) };
+}
+
+/** Every file of a new Worker that has followed the walkthrough. */
+export function workerFiles(adapter: WorkerAdapter): Record<string, string> {
+  const files = filesOf(WORKERS_PAGE);
+
+  return {
+    ...files,
+    "locks.ts": workerLocks(adapter),
+    "worker.ts": files["worker.ts"] + (adapter === "durableObject" ? CLASS_EXPORT : ""),
+    "wrangler.jsonc": JSON.stringify(workerConfig(adapter)),
+  };
+}
+
+/** The Worker as one module. */
+export function workerModule(adapter: WorkerAdapter): string {
+  const files = workerFiles(adapter);
+  const code = `${files["locks.ts"]}${files["worker.ts"]}`;
+
+  // workerd would take an exported `locks` for an entry point.
+  return code.replace("export const locks", "const locks").replace(/^import .* from "\.\/locks\.js";\n/m, "");
+}
+
+/** A fragment that uses the Worker's `locks`, as one module on Durable Objects. */
+export function withWorkerLocks(fragment: string): string {
+  return workerLocks("durableObject").replace("export const", "const") + CLASS_EXPORT + fragment;
+}
