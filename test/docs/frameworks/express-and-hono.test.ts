@@ -134,12 +134,21 @@ describe("the Hono example", () => {
     expect(calls).toEqual([]);
   });
 
-  test("does not invite a retry if the lock is lost", async () => {
+  test("responds with the receipt although the lock is lost during the charge", async () => {
     const { load, calls, locks } = setUp();
     const response = startHono(load).post();
     await expect.poll(() => calls.length, OFTEN).toBe(1);
     await locks.close();
     calls[0]?.resolve("paid");
+    expect(await (await response).json()).toEqual({ receipt: "paid" });
+  });
+
+  test("does not invite a retry if a lost lock aborts the charge", async () => {
+    const { load, calls, locks } = setUp();
+    const response = startHono(load).post();
+    await expect.poll(() => calls.length, OFTEN).toBe(1);
+    await locks.close();
+    calls[0]?.reject(new Error("aborted"));
     expect((await response).status).toBe(500);
   });
 

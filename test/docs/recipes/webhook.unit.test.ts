@@ -40,7 +40,7 @@ test("a deploy causes a 503, and the next delivery charges with the same idempot
 
 test.each([
   ["with the lock", 1, 'await locks.request("invoice:42", (lease) => chargeOnce(42, lease));'],
-  ["without the lock", 2, "await chargeOnce(42, {});"],
+  ["without the lock", 2, "await chargeOnce(42, new AbortController());"],
 ])("if other code pays the invoice %s, the number of charges is %i", async (_, charges, adminPage) => {
   const { provider, run, deliver } = setUp({ ...PAID, ms: 3000 });
   await deliver();

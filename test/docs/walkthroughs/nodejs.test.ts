@@ -17,7 +17,7 @@ async function startServer() {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
 
-  const listen = 'const server = app.listen(0, "127.0.0.1", () => console.log(server.address()))';
+  const listen = 'app.listen(0, "127.0.0.1", () => console.log(server.address()))';
   const folder = createNodeProject({
     ...FILES,
     "app.ts": withWorkUntilRefusal(findSample(NODE_PAGE, "// app.ts")),

@@ -43,6 +43,7 @@ const env = {
   },
 };
 
+const createOwnLocks = () => createLocks(createAdapter());
 const locks = createLocks(createAdapter(), { waitUntil });
 
 async function callTest(name, { signal, value = null } = {}) {
@@ -79,7 +80,7 @@ export default {
     request.signal.addEventListener("abort", () => (record.client = "disconnected"));
 
     try {
-      return await currentRecord.run(record, () => handleRequest(request));
+      return await currentRecord.run(record, () => handleRequest(request, { waitUntil }));
     } catch (error) {
       return new Response(error.name, { status: 500 });
     } finally {

@@ -35,8 +35,8 @@ function findPort(part: string): string {
 
 /** The prefix that the library's example passes to `createLocks`. */
 export function prefixOf(library: string): string {
-  const [, prefix] = /createLocks\(.*{ prefix: "(.*)" }\)/.exec(findPort(EXAMPLES[library] ?? library)) ?? [];
-  if (prefix === undefined) throw new Error(`${PAGE} has no createLocks with only a prefix for ${library}`);
+  const [, prefix] = /createLocks\(.*{\s+prefix: "(.*)"/.exec(findPort(EXAMPLES[library] ?? library)) ?? [];
+  if (prefix === undefined) throw new Error(`${PAGE} has no createLocks with a prefix for ${library}`);
 
   return prefix;
 }
