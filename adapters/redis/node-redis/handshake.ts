@@ -1,8 +1,8 @@
 // node-redis writes its queue along with its handshake, and settles it before it reports the outcome. If Redis refuses
 // the SELECT, those commands run in database 0, where every lock looks free.
-import { AdapterError } from "../../src/backend/adapter-error.ts";
-import { nextTurn } from "../support/timers.ts";
-import { type NodeRedisClient, STRING_REPLIES } from "./node-redis-client.ts";
+import { AdapterError } from "../../../src/backend/adapter-error.ts";
+import { nextTurn } from "../../support/timers.ts";
+import { type NodeRedisClient, STRING_REPLIES } from "./client.ts";
 
 interface Client extends NodeRedisClient {
   /** node-redis 4.0 lacks it. */

@@ -1,6 +1,6 @@
 // What the node-redis adapter knows about the application's client.
 
-import { KEY_PREFIX_UNSUPPORTED, wrongClientAdvice } from "./errors.ts";
+import { KEY_PREFIX_UNSUPPORTED, wrongClientAdvice } from "../errors.ts";
 
 /** The members of a node-redis client or pool that the adapter uses. */
 export interface NodeRedisClient {

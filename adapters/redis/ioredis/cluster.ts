@@ -1,7 +1,7 @@
 // Sends a command through an ioredis `Cluster`.
 
-import { translateRedirection } from "./errors.ts";
-import type { IoredisCluster } from "./ioredis-client.ts";
+import { translateRedirection } from "../errors.ts";
+import type { IoredisCluster } from "./client.ts";
 
 interface Cluster extends IoredisCluster {
   refreshSlotsCache?(): void;

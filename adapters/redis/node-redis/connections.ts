@@ -1,8 +1,8 @@
 // The connections that the node-redis adapter duplicates from the application's client.
 
-import type { Subscriber, SubscriberEvents } from "../support/subscriptions.ts";
-import type { DedicatedConnection } from "./confirming-connection.ts";
-import { clientClosedError } from "./errors.ts";
+import type { Subscriber, SubscriberEvents } from "../../support/subscriptions.ts";
+import type { DedicatedConnection } from "../confirming-connection.ts";
+import { clientClosedError } from "../errors.ts";
 import {
   isCluster,
   isSentinel,
@@ -10,7 +10,7 @@ import {
   type NodeRedisCluster,
   type NodeRedisSentinel,
   STRING_REPLIES,
-} from "./node-redis-client.ts";
+} from "./client.ts";
 
 /** A client that can be duplicated. */
 interface OriginalClient {

@@ -1,9 +1,9 @@
 // The connections that the ioredis adapter duplicates from the application's client.
 
-import type { Subscriber, SubscriberEvents } from "../support/subscriptions.ts";
-import { withTimeLimit } from "../support/timers.ts";
-import type { DedicatedConnection } from "./confirming-connection.ts";
-import { createWriteBatcher } from "./write-batcher.ts";
+import type { Subscriber, SubscriberEvents } from "../../support/subscriptions.ts";
+import { withTimeLimit } from "../../support/timers.ts";
+import type { DedicatedConnection } from "../confirming-connection.ts";
+import { createWriteBatcher } from "../write-batcher.ts";
 
 /** The members of the application's client that the adapter uses to open another connection. */
 interface OriginalClient {

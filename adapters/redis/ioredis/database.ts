@@ -1,6 +1,7 @@
 // Keeps the locks in the client's database. It never chooses one, which would also move the application's own commands.
-import { type ConnectionState, connectionOptionsOf, type IoredisClient, isCluster } from "./ioredis-client.ts";
-import { overtakenByReleaseError, type TokenRequests } from "./open-requests.ts";
+
+import { overtakenByReleaseError, type TokenRequests } from "../open-requests.ts";
+import { type ConnectionState, connectionOptionsOf, type IoredisClient, isCluster } from "./client.ts";
 
 /** Why Redis refused a socket's SELECT. All copies of holdfast read it, because only one watches the client. */
 const REFUSED: unique symbol = /* @__PURE__ */ Symbol.for("holdfast.refusedSelect");

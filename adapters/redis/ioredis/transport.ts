@@ -1,15 +1,15 @@
 // Sends the commands of the ioredis adapter.
 
-import type { Transport } from "../../src/api/transport.ts";
-import { Backlog } from "./backlog.ts";
-import { clientClosedError } from "./errors.ts";
-import { type ConnectionState, connectionOptionsOf, type IoredisClient, isCluster } from "./ioredis-client.ts";
-import { callOnCluster } from "./ioredis-cluster.ts";
-import { openDedicatedConnection } from "./ioredis-connections.ts";
-import { callInDatabase, refusalOf } from "./ioredis-database.ts";
-import type { TokenRequests } from "./open-requests.ts";
-import { withReplicas } from "./replicas.ts";
-import { createWriteBatcher, type HasSocket } from "./write-batcher.ts";
+import type { Transport } from "../../../src/api/transport.ts";
+import { Backlog } from "../backlog.ts";
+import { clientClosedError } from "../errors.ts";
+import type { TokenRequests } from "../open-requests.ts";
+import { withReplicas } from "../replicas.ts";
+import { createWriteBatcher, type HasSocket } from "../write-batcher.ts";
+import { type ConnectionState, connectionOptionsOf, type IoredisClient, isCluster } from "./client.ts";
+import { callOnCluster } from "./cluster.ts";
+import { openDedicatedConnection } from "./connections.ts";
+import { callInDatabase, refusalOf } from "./database.ts";
 
 /** ioredis lowercases every command name to look it up, which is faster if the name is already lowercase. */
 const LOWERCASE_COMMANDS: Record<string, string> = { SET: "set", EVAL: "eval", EVALSHA: "evalsha" };

@@ -1,10 +1,12 @@
 // Sends the commands of the node-redis adapter.
 
-import type { Transport } from "../../src/api/transport.ts";
-import { AdapterError } from "../../src/backend/adapter-error.ts";
-import { Backlog } from "./backlog.ts";
-import { clientClosedError, translateRedirection } from "./errors.ts";
-import { withResetProtection } from "./node-redis-5.ts";
+import type { Transport } from "../../../src/api/transport.ts";
+import { AdapterError } from "../../../src/backend/adapter-error.ts";
+import { Backlog } from "../backlog.ts";
+import { clientClosedError, translateRedirection } from "../errors.ts";
+import { withReplicas } from "../replicas.ts";
+import { routingKey } from "../slot.ts";
+import { createRedisTransport, primariesOrPlaceholder, type SendCommand } from "../transport.ts";
 import {
   type AnyNodeRedisClient,
   isCluster,
@@ -13,12 +15,10 @@ import {
   type NodeRedisCluster,
   type NodeRedisSentinel,
   STRING_REPLIES,
-} from "./node-redis-client.ts";
-import { openDedicatedConnection } from "./node-redis-connections.ts";
-import { createCheckedSender } from "./node-redis-handshake.ts";
-import { withReplicas } from "./replicas.ts";
-import { routingKey } from "./slot.ts";
-import { createRedisTransport, primariesOrPlaceholder, type SendCommand } from "./transport.ts";
+} from "./client.ts";
+import { openDedicatedConnection } from "./connections.ts";
+import { createCheckedSender } from "./handshake.ts";
+import { withResetProtection } from "./version-5.ts";
 
 /** Sends over the client's own connections. transport.ts builds the commands. */
 export function createClientTransport(client: AnyNodeRedisClient): Transport {

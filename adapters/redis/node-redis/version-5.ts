@@ -1,8 +1,8 @@
 // node-redis 5 writes its queue in a `setImmediate`, even if the socket has been reset in the meantime. It then waits for
 // responses that never come, so on its next connection, every command gets another command's response. This file takes
 // our commands out of the queue before that write, and fails them like those in flight, so that they are resent.
-import { SharedState } from "../support/shared-state.ts";
-import { isSentinel, type NodeRedisClient, type NodeRedisSentinel } from "./node-redis-client.ts";
+import { SharedState } from "../../support/shared-state.ts";
+import { isSentinel, type NodeRedisClient, type NodeRedisSentinel } from "./client.ts";
 
 interface Client extends NodeRedisClient {
   isReady: boolean;

@@ -1,10 +1,10 @@
 // The shards of an ioredis `Cluster`, which `list()` scans one by one. `nodes()` alone is not enough, because it lacks
 // a primary whose connection has closed, and returns the seed nodes while the client connects.
 
-import type { Transport } from "../../src/api/transport.ts";
-import { connectionOptionsOf, type IoredisClient, type IoredisCluster } from "./ioredis-client.ts";
-import { createClientTransport } from "./ioredis-transport.ts";
-import { createRedisTransport } from "./transport.ts";
+import type { Transport } from "../../../src/api/transport.ts";
+import { createRedisTransport } from "../transport.ts";
+import { connectionOptionsOf, type IoredisClient, type IoredisCluster } from "./client.ts";
+import { createClientTransport } from "./transport.ts";
 
 /** What the client knows about its slots. It is not in the public type, so that any client still matches that. */
 interface SlotMap {
