@@ -1,5 +1,5 @@
 /** What is stored on a client. */
-interface Mark<State> {
+export interface Mark<State> {
   /** A `Proxy` shows the mark of its target, but may lead to another client, so the state is only for this object. */
   owner: object;
   state: State;
@@ -8,7 +8,8 @@ interface Mark<State> {
 /**
  * State that all copies of holdfast keep only once per client. A development server evaluates holdfast again after
  * every edit while the client lives on, and each copy would otherwise add its own listeners. Other versions use the
- * same state, so its members are a contract: do not remove one, or change its meaning, without changing the key.
+ * same state, so list its members in test/protocol/compat/contract.ts, and do not remove one, or change its meaning,
+ * without changing the key.
  */
 export class SharedState<State> {
   readonly #key: symbol;

@@ -3,7 +3,7 @@ import { LockOptionsError } from "../api/errors.ts";
 /**
  * The revision of the internals that subpath modules share with `createLocks`. They may come from different copies of
  * the package: its ESM and CommonJS builds, two bundles, or two versions. Released versions have this revision, so
- * `Context`, `LockStore`, `LeaseState` and everything that they expose must stay compatible. See CONTRIBUTING.md.
+ * the names in test/protocol/compat/contract.ts must stay, with their meanings. Every other internal name is free.
  */
 export const REVISION = 4;
 

@@ -89,7 +89,7 @@ function watchResets(client: Client): ResetSignal {
  * client adds a listener for each command, and removes it when it writes that command. Other versions of holdfast call
  * its public methods.
  */
-class ResetSignal {
+export class ResetSignal {
   /** Oldest first. */
   readonly #listeners = new Set<() => void>();
   #unsettledCommands = 0;
