@@ -25,6 +25,9 @@ const PLAIN_ROWS = {
     new TextDecoder("utf-8", { ignoreBOM: true }).decode(field.buffer() ?? undefined),
 };
 
+/** How many connections a pool without a limit is assumed to hold. This is the server's default `max_connections`. */
+const UNLIMITED_POOL_CAPACITY = 151;
+
 /** One for each pool, so that listeners do not accumulate if many transports share it. */
 const DRIVERS = /* @__PURE__ */ new SharedState<Driver>("holdfast.mysql2Driver");
 
@@ -46,17 +49,27 @@ class WatchedPool implements Driver {
   readonly database: string | undefined;
   readonly connections: number;
   readonly #pool: Mysql2Pool;
+  /** How many connections the pool can hold. */
+  readonly #capacity: number;
   #untouched = new WeakSet<PoolConnection>();
   #releasing: PoolConnection | undefined;
-  /** The connections that were opened since one had to be replaced. Undefined until then. */
-  #recent: WeakSet<PoolConnection> | undefined;
+  /** The connections that the pool has announced since the last failure. */
+  #recent = new WeakSet<PoolConnection>();
+  /**
+   * How many connections from before that failure may remain. Without this bound, replacing them would never end if no
+   * new one is recognized, as when a `Proxy` wraps each connection, or the application has removed our listener.
+   */
+  #oldConnectionsLeft = 0;
 
   constructor(pool: Mysql2Pool) {
-    this.database = pool.config.connectionConfig.database;
-    this.connections = pool.config.connectionLimit || 10;
+    const { connectionConfig, connectionLimit } = pool.config;
+    const hasLimit = connectionLimit > 0 && connectionLimit < Infinity;
+    this.database = connectionConfig.database;
+    this.connections = connectionLimit || 10;
     this.#pool = pool;
+    this.#capacity = hasLimit ? connectionLimit : UNLIMITED_POOL_CAPACITY;
 
-    pool.on("connection", (connection) => this.#recent?.add(connection));
+    pool.on("connection", (connection) => this.#recent.add(connection));
     pool.on("release", (connection) => {
       if (connection === this.#releasing) this.#untouched.add(connection);
       else this.#untouched.delete(connection);
@@ -71,7 +84,7 @@ class WatchedPool implements Driver {
     return new Promise((resolve, reject) => {
       this.#pool.getConnection((error, connection) => {
         if (error) return reject(error);
-        if (this.#isRecent(connection)) return resolve(this.#sessionOf(connection));
+        if (!this.#mayBeOld(connection)) return resolve(this.#sessionOf(connection));
         this.#replace(connection);
         resolve(this.checkOut());
       });
@@ -92,14 +105,20 @@ class WatchedPool implements Driver {
 
   /** Closes a connection. The older ones follow when they are next used, because each could cost another timeout. */
   #replace(connection: PoolConnection): void {
-    if (this.#isRecent(connection)) this.#recent = new WeakSet();
+    const isNewFailure = !this.#mayBeOld(connection);
+    if (isNewFailure) {
+      this.#recent = new WeakSet();
+      this.#oldConnectionsLeft = this.#capacity;
+    }
+
+    this.#oldConnectionsLeft--;
     connection.destroy();
     // That only half-closes the socket, which keeps the process alive if the server never responds.
     connection.stream?.destroy();
   }
 
-  #isRecent(connection: PoolConnection): boolean {
-    return this.#recent?.has(connection) ?? true;
+  #mayBeOld(connection: PoolConnection): boolean {
+    return this.#oldConnectionsLeft > 0 && !this.#recent.has(connection);
   }
 
   #release(connection: PoolConnection, { isClean }: { isClean: boolean }): void {
