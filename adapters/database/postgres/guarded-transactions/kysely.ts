@@ -1,7 +1,7 @@
 import { codeOf } from "../../errors.ts";
+import { ignoreErrorEvents, type PgProtocolEmitter, surviveDisconnect } from "../error-events.ts";
 import { ABORTED_CODE, transactionEndedError } from "./errors.ts";
 import { isCommit, Loan, type Reply, withMethods } from "./loan.ts";
-import { ignoreErrorEvents } from "./pg.ts";
 
 /** Kysely, bound to one connection. */
 export interface BoundKysely {
@@ -15,11 +15,6 @@ interface CompiledQuery extends Record<string, unknown> {
 interface KyselyConnection {
   executeQuery(query: CompiledQuery, ...more: unknown[]): Promise<Reply>;
   streamQuery(...args: unknown[]): unknown;
-}
-
-/** Forwards server messages and socket events to a pg client. */
-interface PgProtocolEmitter {
-  emit(event: string, ...args: unknown[]): boolean;
 }
 
 /** Wraps raw SQL as a compiled Kysely query. */
@@ -107,20 +102,4 @@ async function ignoreHiddenClientErrors(connection: KyselyConnection): Promise<v
   });
 
   await connection.executeQuery(toCompiledQuery(probe)).catch(() => {});
-}
-
-/**
- * When the connection drops, a client without an error listener throws from these events. The next statement reports
- * the error.
- */
-function surviveDisconnect(wire: PgProtocolEmitter): void {
-  const emit = wire.emit.bind(wire);
-  wire.emit = (event, ...args) => {
-    try {
-      return emit(event, ...args);
-    } catch (error) {
-      if (!["error", "errorMessage", "end"].includes(event)) throw error;
-      return true;
-    }
-  };
 }

@@ -1,5 +1,6 @@
 // The connection handling that pg leaves to users of its pool, and that query builders omit.
 
+import { ignoreErrorEvents } from "../error-events.ts";
 import { transactionEndedError } from "./errors.ts";
 import { Loan, type Reply, withMethods } from "./loan.ts";
 
@@ -22,11 +23,6 @@ interface PgQuery {
 }
 
 const ignore = () => {};
-
-/** pg emits an error when a connection drops, which crashes the process unless someone listens. The next statement reports it. */
-export function ignoreErrorEvents(emitter: unknown): void {
-  Object(emitter).off?.("error", ignore).on("error", ignore);
-}
 
 /** Returns the callback's `tx`, whose `query` reports a refused statement wherever pg would report a failed one. */
 function lendConnection(connection: PgConnection, loan: Loan): PgConnection {
