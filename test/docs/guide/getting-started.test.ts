@@ -1,21 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { root } from "../../support/docs/markdown.ts";
+import { expect, onTestFinished, test } from "vitest";
+import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { startProcess } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
 const PAGE = "docs/getting-started.md";
-const folder = mkdtempSync(join(tmpdir(), "holdfast-getting-started-"));
-afterAll(() => rmSync(folder, { recursive: true }));
-
-beforeAll(() => {
-  mkdirSync(join(folder, "node_modules"));
-  symlinkSync(root, join(folder, "node_modules/holdfast"));
-  symlinkSync(join(root, "node_modules/ioredis"), join(folder, "node_modules/ioredis"));
-});
 
 const bug = findSample(PAGE, "function charge(");
 const runBug = findSample(PAGE, "charge.mjs 1");
@@ -28,7 +17,7 @@ const chargedOnce = findSample(PAGE, "charged invoice:2");
 async function outputOf(script: string, command: string, condition: string): Promise<string[]> {
   const payment = `await redis.incr("paying"); while (!(${condition})) await sleep(10);`;
   expect(script).toMatch(/await sleep\(\d+\);/);
-  writeFileSync(join(folder, "charge.mjs"), script.replace(/await sleep\(\d+\);/, payment));
+  const folder = createNodeProject({ "charge.mjs": script.replace(/await sleep\(\d+\);/, payment) });
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
   return linesOf(await startProcess(folder, ["/bin/sh", "-ec", command], { REDIS_URL: redis.url }).succeeds());

@@ -5,12 +5,12 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { nestShutdown, shutdownOf } from "../../support/docs/shutdown.ts";
+import { NODE_LOCKS } from "../../support/docs/walkthroughs.ts";
 import { NODE } from "../../support/processes/executables.ts";
 import { type RunningProcess, startProcess, startService } from "../../support/processes/start.ts";
 import { type RespClient, respClient } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 
-const LOCKS_FILE = findSample("docs/nodejs.md", "function closeLocks(");
 const SHUTDOWN = shutdownOf("createServer()");
 const LISTEN = 'server.listen(0, "127.0.0.1", () => console.log(server.address()));';
 
@@ -36,7 +36,7 @@ afterAll(async () => {
 
 /** The arguments that start `locks.ts` and this code, with less time for the requests, the holders and the exit. */
 function prepareProgram(code: string): Parameters<typeof startService> {
-  const source = (LOCKS_FILE + code)
+  const source = (NODE_LOCKS + code)
     .replace("timeout: 15_000", "timeout: 100")
     .replace(/grace: "10s"/g, "grace: 100")
     .replace("process.exit(), 5000", "process.exit(), 3000");

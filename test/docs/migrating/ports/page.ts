@@ -35,8 +35,10 @@ function findPort(part: string): string {
 
 /** The prefix that the library's example passes to `createLocks`. */
 export function prefixOf(library: string): string {
-  const [, prefix] = /createLocks\(.*{\s+prefix: "(.*)"/.exec(findPort(EXAMPLES[library] ?? library)) ?? [];
-  if (prefix === undefined) throw new Error(`${PAGE} has no createLocks with a prefix for ${library}`);
+  // Besides the prefix, the example may only log.
+  const onlyPrefix = /createLocks\(.*{\s+prefix: "([^"]*)"(?:,\s+onEvent: .*,)?\s+}\)/;
+  const [, prefix] = onlyPrefix.exec(findPort(EXAMPLES[library] ?? library)) ?? [];
+  if (prefix === undefined) throw new Error(`The port of ${library} has no createLocks with only a prefix`);
 
   return prefix;
 }
