@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { transformSync } from "esbuild";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createNodeProject } from "../../support/docs/node-project.ts";
+import { findCode, findSection } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { nestShutdown, shutdownOf } from "../../support/docs/shutdown.ts";
 import { NODE_LOCKS } from "../../support/docs/walkthroughs.ts";
@@ -34,10 +35,9 @@ afterAll(async () => {
   await server?.stop();
 });
 
-/** The arguments that start `locks.ts` and this code, with less time for the requests, the holders and the exit. */
+/** The arguments that start `locks.ts` and this code, with less time for the holders and the exit. */
 function prepareProgram(code: string): Parameters<typeof startService> {
   const source = (NODE_LOCKS + code)
-    .replace("timeout: 15_000", "timeout: 100")
     .replace(/grace: "10s"/g, "grace: 100")
     .replace("process.exit(), 5000", "process.exit(), 3000");
   const tsconfigRaw = { compilerOptions: { experimentalDecorators: true } };
@@ -70,8 +70,26 @@ test("alongside another Redis client, a server exits once an aborted job has sav
   expect(await redis.send("EXISTS", "lock:import")).toBe(0);
 });
 
-test("a WebSocket is disconnected before the locks close, and the server exits", async () => {
+test("a request that was accepted before the signal gets its response", async () => {
   const program = `${SHUTDOWN}${LISTEN}
+    server.on("request", async (_request, response) => {
+      const signaled = new Promise((resolve) => process.once("SIGTERM", resolve));
+      console.log("accepted");
+      await signaled;
+      await new Promise((resolve) => setTimeout(resolve, 1000));
+      response.end(await locks.request("shop", () => "Synced"));
+    });`;
+  const service = await startService(...prepareProgram(program));
+  const body = fetch(service.url).then((response) => response.text(), String);
+  await service.prints(/accepted/);
+
+  await terminate(service);
+
+  expect(await body).toBe("Synced");
+});
+
+test("a WebSocket is disconnected immediately, before the locks close", async () => {
+  const program = `${SHUTDOWN.replace("timeout: 15_000", "timeout: 600_000")}${LISTEN}
     import { WebSocketServer } from "ws";
     new WebSocketServer({ server }).on("connection", (socket) => {
       socket.on("close", () => console.log("disconnected"));
@@ -108,6 +126,29 @@ test("a failure to close is logged, and the server still exits", async () => {
   expect(service.printed()).toContain("Closed twice");
 });
 
+test("a failure to stop the workers is logged, and the locks are still released", async () => {
+  const shutdown = SHUTDOWN.replace(/\/\/ .*queue workers.*/, 'throw new Error("Already stopped");');
+  const program = `${shutdown}${ENDLESS_WORK}${LISTEN} await locks.request("mail", work).catch(() => {});`;
+  const service = await startService(...prepareProgram(program));
+  await service.prints(/working/);
+
+  await terminate(service);
+
+  expect(service.printed()).toContain("Already stopped");
+  expect(await redis.send("EXISTS", "lock:mail")).toBe(0);
+});
+
+test("the line for Fastify closes the application, and logs the error of a hook", async () => {
+  const lastLine = findCode("docs/production.md", "app.close().catch");
+  const program = `${SHUTDOWN.replace(/\.unref\(\);/, `$& ${lastLine};`)}${LISTEN}
+    const app = { close: () => Promise.reject(new Error("Could not flush")) };`;
+  const service = await startService(...prepareProgram(program));
+
+  await terminate(service);
+
+  expect(await service.succeeds()).toContain("Could not flush");
+});
+
 test("the cron sample does not keep a server running after SIGTERM", async () => {
   const program = `${findSample("docs/cron-jobs.md", "missedExecutionTolerance")}
     import { createServer } from "node:http";
@@ -119,6 +160,52 @@ test("the cron sample does not keep a server running after SIGTERM", async () =>
   await terminate(service);
 
   expect(await service.ended).toMatchObject({ signal: "SIGTERM" });
+});
+
+/** The guide gives its default before the alternative for long requests. */
+function findDefaultNestShutdown(): string {
+  const [firstCall = ""] = /app\.\w+\(\)/.exec(findSection("docs/frameworks.md", "enableShutdownHooks")) ?? [];
+  return firstCall === "app.getHttpServer()" ? nestShutdown() : firstCall;
+}
+
+test("a Nest application serves requests during its shutdown delay, and then releases its locks", async () => {
+  const program = `${findSample("docs/frameworks.md", "class LocksModule")}
+    import { Controller, Get } from "@nestjs/common";
+    import { NestFactory } from "@nestjs/core";
+
+    const delay = Promise.withResolvers();
+
+    @Controller()
+    class Shops {
+      beforeApplicationShutdown() {
+        console.log("delaying");
+        return delay.promise;
+      }
+
+      @Get()
+      async sync() {
+        await locks.acquire("delayed");
+        delay.resolve();
+        return "Synced";
+      }
+    }
+
+    @Module({ imports: [LocksModule], controllers: [Shops] })
+    class AppModule {}
+
+    const app = await NestFactory.create(AppModule, { logger: ["error"] });
+    ${findDefaultNestShutdown()}
+    await app.listen(0, "127.0.0.1");
+    console.log(app.getHttpServer().address());`;
+  const service = await startService(...prepareProgram(program));
+  service.kill("SIGTERM");
+  await service.prints(/delaying/);
+
+  const response = await fetch(service.url, { headers: { connection: "close" } });
+
+  expect(await response.text()).toBe("Synced");
+  await service.ended;
+  expect(await redis.send("EXISTS", "lock:delayed")).toBe(0);
 });
 
 test("a Nest application releases its locks and exits although an event stream is open", async () => {
@@ -139,7 +226,7 @@ test("a Nest application releases its locks and exits although an event stream i
     class AppModule {}
 
     const app = await NestFactory.create(AppModule, { logger: ["error"] });
-    ${nestShutdown()}
+    ${nestShutdown().replace("timeout: 15_000", "timeout: 100")}
     await app.listen(0, "127.0.0.1");
     console.log(server.address());
     await locks.request("job", work).catch(() => {});`;
