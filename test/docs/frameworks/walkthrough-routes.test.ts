@@ -42,7 +42,9 @@ const ROUTES: Record<string, (load: Load) => Handler | Promise<Handler>> = {
   "Node.js": serveExpress,
 };
 
-/** `work` replaces the stand-in's timer, and lasts until `finishWork` is called. */
+const APP_MODULES = ["locks", "shop"].flatMap((name) => [`./${name}.js`, `../lib/${name}.js`, `../../${name}`]);
+
+/** `work` replaces the stand-in, and lasts until `finishWork` is called. */
 async function setUp(start: (typeof ROUTES)[string]) {
   const backend = faulty(memory({ wakeups: false }));
   const locks = createLocks(backend);
@@ -57,11 +59,9 @@ async function setUp(start: (typeof ROUTES)[string]) {
   const modules = {
     express,
     holdfast: { isLockError },
-    "node:timers/promises": { setTimeout: (_ms: number, _value: null, options: Work) => work(options) },
-    ...Object.fromEntries(["./locks.js", "../lib/locks.js", "../../locks", "../../shop"].map((path) => [path, app])),
+    ...Object.fromEntries(APP_MODULES.map((path) => [path, app])),
   };
-  const globals = { console: { log() {} }, scheduler: { wait: (_ms: number, options: Work) => work(options) } };
-  const handle = await start((page) => sampleExports(page, "Invalid shop", modules, globals));
+  const handle = await start((page) => sampleExports(page, "Invalid shop", modules));
 
   async function post(query = "shop=42", signal?: AbortSignal): Promise<number> {
     const response = await handle(new Request(`http://localhost/api/sync?${query}`, { method: "POST", signal }));
@@ -141,3 +141,18 @@ test("the Node.js route responds with 503 during a shutdown", async () => {
 
   expect(await post()).toBe(503);
 });
+
+test.for([WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE, "docs/nextjs.md"])(
+  "the stand-in of %s only needs setTimeout, and stops if its signal has aborted meanwhile",
+  async (page) => {
+    type Shop = { syncShop(shop: number, work: Work): Promise<void> };
+    const globals = { console: { log() {} }, setTimeout: (callback: () => void) => queueMicrotask(callback) };
+    const { syncShop } = sampleExports<Shop>(page, "function syncShop(", {}, globals);
+    const lease = new AbortController();
+
+    const work = syncShop(42, lease);
+    lease.abort(new Error("Lost"));
+
+    await expect(work).rejects.toThrow("Lost");
+  },
+);

@@ -1,14 +1,16 @@
-/** Checks that the port of @upstash/lock sends its commands through the application's own client. */
+/** Checks that the ports on Upstash send their commands through the application's own client. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "@upstash/redis";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks, isLockError } from "../../../src/index.ts";
+import { headingsOf, read } from "../../support/docs/markdown.ts";
 import { expectFigures } from "../../support/docs/prose.ts";
 import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 import { serveHttp } from "../../support/network/http.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { type RestServer, startRestServer } from "../../support/upstash/server.ts";
-import { PAGE } from "./ports/page.ts";
+import { PAGE, portOfLoop, SET_NX_PAGE } from "./ports/page.ts";
 
 const SYNC_TOKEN = "upstash-sync-token";
 
@@ -51,8 +53,8 @@ test("the first read inside the lock carries the sync token of the acquisition",
     untilRead = [...exchanges];
   });
 
-  const [acquisition, read] = untilRead.slice(-2);
-  expect(read).toMatchObject({ received: acquisition?.issued });
+  const [acquisition, firstRead] = untilRead.slice(-2);
+  expect(firstRead).toMatchObject({ received: acquisition?.issued });
 });
 
 test("the port bills the documented number of commands", async () => {
@@ -61,4 +63,24 @@ test("the port bills the documented number of commands", async () => {
   const { billed } = await server.countBilled(() => runPort(server.url, server.token, () => {}));
 
   expectFigures(PAGE, [billed], "upstash-costs.md#commands-per-call");
+});
+
+/** Whether the page for `SET NX` links to a section that sets up the locks on the application's client. */
+function linksToClientSetup(): boolean {
+  const sections = read(PAGE).split(/^(?=#+ )/m);
+  const setups = sections.filter((section) => section.includes("createLocks(upstash(redis)"));
+
+  return [...headingsOf(setups.join("")).keys()].some((anchor) => read(SET_NX_PAGE).includes(`.md#${anchor})`));
+}
+
+test("the port of a SET NX loop outlasts an outage that is longer than its attempts", async () => {
+  const { url, token, faults } = await startUpstash();
+  await using locks = createLocks(linksToClientSetup() ? upstash(new Redis({ url, token })) : upstash({ url, token }));
+  const runLoop = portOfLoop({ maxAttempts: 3, retry: () => 100, wait: Infinity });
+  const work = vi.fn();
+
+  faults.next("reset", { times: Infinity });
+  await Promise.all([runLoop(locks, "cache", work), sleep(1200).then(() => faults.clear())]);
+
+  expect(work).toHaveBeenCalledOnce();
 });

@@ -59,8 +59,10 @@ function counted(calls: Ended["calls"]): object {
 function surroundings(calls: Ended["calls"]): object {
   servers.clear();
   const send: Send = createFakeRedis();
+  const locks = createLocks(command(send));
   return {
-    locks: createLocks(command(send)),
+    locks,
+    getLocks: () => locks,
     transport: command(send),
     env,
     url: env.UPSTASH_REDIS_REST_URL,

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
+import { WORK_TIMER } from "../../support/docs/walkthroughs.ts";
 import { NODE } from "../../support/processes/executables.ts";
 import { startProcess } from "../../support/processes/start.ts";
 
@@ -34,8 +35,10 @@ export async function sendTwoRequests(page: string, url: string): Promise<string
 }
 
 /** Makes the stand-in last until the other request has been refused, however slow the machine is. */
-export function withWorkUntilRefusal(route: string): string {
-  const refusal = "let onRefusal = () => {}; const refused = new Promise<void>((resolve) => (onRefusal = resolve));";
+export function withWorkUntilRefusal(files: Record<string, string>): Record<string, string> {
+  const refusal = "(globalThis.refusal ??= Promise.withResolvers())";
+  const editFile = (code: string): string =>
+    code.replace(WORK_TIMER, `${refusal}.promise`).replace('"TIMEOUT")) {', `$& ${refusal}.resolve();`);
 
-  return `${route.replace(/await sleep\(.*/, "await refused;").replace('"TIMEOUT")) {', "$& onRefusal();")}${refusal}`;
+  return Object.fromEntries(Object.entries(files).map(([path, code]) => [path, editFile(code)]));
 }

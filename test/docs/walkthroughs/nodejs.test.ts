@@ -19,8 +19,7 @@ async function startServer() {
 
   const listen = 'app.listen(0, "127.0.0.1", () => console.log(server.address()))';
   const folder = createNodeProject({
-    ...FILES,
-    "app.ts": withWorkUntilRefusal(findSample(NODE_PAGE, "// app.ts")),
+    ...withWorkUntilRefusal(FILES),
     "server.ts": findSample(NODE_PAGE, "// server.ts").replace("app.listen(3000)", listen),
   });
   const command = findSample(NODE_PAGE, "npx tsx").replace(MANUAL_REDIS_URL, redis.url).replace("npx tsx", `"${TSX}"`);
@@ -52,6 +51,16 @@ test("while Redis is down, the route responds with 503 and the failure is logged
 
   expect(`${response.status} ${await response.text()}`).toBe("503 Try again later\n");
   await server.prints(/Could not acquire lock "shop:42"/);
+});
+
+test("a script that imports the application exits", async () => {
+  const redis = await startRedis();
+  onTestFinished(() => redis.stop());
+  const folder = createNodeProject({ ...FILES, "seed.ts": 'import "./app.js"; console.log("seeded");' });
+
+  const script = startProcess(folder, [TSX, "seed.ts"], { REDIS_URL: redis.url, TSX_DISABLE_CACHE: "1" });
+
+  expect(await script.succeeds()).toBe("seeded\n");
 });
 
 test("the page's tests pass without a Redis", async () => {

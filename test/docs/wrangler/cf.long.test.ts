@@ -28,7 +28,8 @@ async function createCfProject(adapter: WorkerAdapter): Promise<PackedProject> {
   await project.install("npm install ./holdfast-*.tgz");
   const { "worker.ts": main = "", ...files } = workerFiles(adapter);
   project.save("src/index.ts", main);
-  for (const file of ["locks.ts", "locks.mock.ts", "sync.test.ts"]) project.save(`src/${file}`, files[file] ?? "");
+  for (const file of ["locks.ts", "shop.ts", "locks.mock.ts", "sync.test.ts"])
+    project.save(`src/${file}`, files[file] ?? "");
   return project;
 }
 
@@ -56,9 +57,15 @@ async function withWorker(
   }
 }
 
-/** The locks are created at import, so the Worker does not start. */
+/** The Worker starts, but its locked route fails. */
 async function expectFailure(project: PackedProject, message: string): Promise<void> {
-  await expect(withWorker(project, async () => {})).rejects.toThrow(message);
+  await withWorker(project, async (port, cf) => {
+    const response = await fetch(`http://localhost:${port}${SYNC_PATH}`, { method: "POST" });
+    await response.text();
+
+    expect(response.status).toBe(500);
+    await expect.poll(() => cf.printed()).toContain(message);
+  });
 }
 
 async function expectOneSync(project: PackedProject): Promise<void> {

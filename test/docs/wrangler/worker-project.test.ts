@@ -4,7 +4,13 @@ import { devVarsOf } from "../../support/docs/dev-server.ts";
 import { read } from "../../support/docs/markdown.ts";
 import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { WORKER_ADAPTERS, WORKERS_PAGE, workerFiles } from "../../support/docs/walkthroughs.ts";
+import {
+  WORKER_ADAPTERS,
+  WORKERS_PAGE,
+  workerConfig,
+  workerFiles,
+  workerLocks,
+} from "../../support/docs/walkthroughs.ts";
 import { startMockService } from "../examples/support/mock-service.ts";
 import { createProject } from "./project.ts";
 
@@ -19,6 +25,16 @@ test.for(WORKER_ADAPTERS)("with %s, the Worker and its tests type-check without 
   const handler = 'import worker from "./worker.js"; worker satisfies ExportedHandler<Env>;';
   const { run } = createProject({ ...PACKAGE, ...workerFiles(adapter), "handler.ts": handler });
   await run("wrangler types && tsc --init");
+
+  expect(await run("tsc --noEmit")).toBe("");
+});
+
+test("with a hand-written Env, the Worker type-checks after the page's cast", async () => {
+  const { run, save } = createProject({ ...FILES, "wrangler.jsonc": JSON.stringify(workerConfig("upstash")) });
+  await run("wrangler types && tsc --init");
+  await expect(run("tsc --noEmit")).rejects.toThrow("LOCKS");
+
+  save("locks.ts", workerLocks("durableObject").replace("env.LOCKS", findCode(WORKERS_PAGE, "env as ")));
 
   expect(await run("tsc --noEmit")).toBe("");
 });

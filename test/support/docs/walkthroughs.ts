@@ -12,6 +12,9 @@ export const WORKER_ADAPTERS: WorkerAdapter[] = ["durableObject", "upstash"];
 /** The request that every walkthrough's route handles. */
 export const SYNC_PATH = "/api/sync?shop=42";
 
+/** Matches the timer that the stand-in work awaits. */
+export const WORK_TIMER: RegExp = /new Promise\(.*setTimeout.*\)/;
+
 export const NODE_LOCKS: string = findSample(NODE_PAGE, "// locks.ts");
 export const CLASS_EXPORT: string = findSample(WORKERS_PAGE, "export { LocksObject }");
 
@@ -48,16 +51,20 @@ export function workerFiles(adapter: WorkerAdapter): Record<string, string> {
   };
 }
 
+/** workerd would take an exported function for an entry point. */
+function withoutFunctionExports(code: string): string {
+  return code.replace(/^export (?=(async )?function)/gm, "");
+}
+
 /** The Worker as one module. */
 export function workerModule(adapter: WorkerAdapter): string {
   const files = workerFiles(adapter);
-  const code = `${files["locks.ts"]}${files["worker.ts"]}`;
+  const code = `${files["locks.ts"]}${files["shop.ts"]}${files["worker.ts"]}`;
 
-  // workerd would take an exported `locks` for an entry point.
-  return code.replace("export const locks", "const locks").replace(/^import .* from "\.\/locks\.js";\n/m, "");
+  return withoutFunctionExports(code).replace(/^import .* from "\.\/.*\n/gm, "");
 }
 
-/** A fragment that uses the Worker's `locks`, as one module on Durable Objects. */
+/** A fragment that uses the Worker's `getLocks`, as one module on Durable Objects. */
 export function withWorkerLocks(fragment: string): string {
-  return workerLocks("durableObject").replace("export const", "const") + CLASS_EXPORT + fragment;
+  return withoutFunctionExports(workerLocks("durableObject")) + CLASS_EXPORT + fragment;
 }

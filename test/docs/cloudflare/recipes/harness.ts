@@ -45,6 +45,7 @@ const env = {
 
 const createOwnLocks = () => createLocks(createAdapter());
 const locks = createLocks(createAdapter(), { waitUntil });
+const getLocks = () => locks;
 
 async function callTest(name, { signal, value = null } = {}) {
   const response = await fetch(env.WORK_URL + "/" + name, { method: "POST", body: JSON.stringify(value), signal });
