@@ -1,9 +1,11 @@
 /**
- * Utilities for testing code that uses locks: a virtual clock and fault injection. For examples, see `docs/testing.md`
- * and `docs/testing-clocks.md`.
+ * Utilities for testing code that uses locks: a mock, a virtual clock and fault injection. For examples, see
+ * `docs/testing.md` and `docs/testing-clocks.md`.
  *
  * @module holdfast/testing
  */
+export type { MockLocks } from "./mock-locks.ts";
+export { mockLocks } from "./mock-locks.ts";
 export { dateClock } from "./testing/date-clock.ts";
 export type { Fault, FaultOptions, FaultyRequest, FaultyTransport } from "./testing/faulty.ts";
 export { faulty } from "./testing/faulty.ts";

@@ -1,0 +1,170 @@
+// This is not in src/testing, because that folder may not import `createLocks`.
+
+import type { Clock } from "./api/clock.ts";
+import type { Locks, WrapOptions } from "./api/locks.ts";
+import type { LocksOptions } from "./api/options.ts";
+import type { Transport } from "./api/transport.ts";
+import { type HasInternals, INTERNALS, internalsOf } from "./core/context.ts";
+import { asyncDisposeMembers } from "./core/disposable.ts";
+import { readObject } from "./core/validation.ts";
+import { withLengthOf } from "./core/wrapper-length.ts";
+import { createLocks } from "./create-locks.ts";
+import { type FaultyTransport, faulty } from "./testing/faulty.ts";
+
+declare const navigator: { userAgent?: string } | undefined;
+
+/** `memory()` responds without a timer. This is several times as many microtasks as a release takes. */
+const RESPONSE_MICROTASKS = 100;
+
+/** Locks in memory that each test can reset. Create them with {@link mockLocks}. */
+export interface MockLocks {
+  /**
+   * The locks to give your application, which also work without a reset. They always use the current backend, as does
+   * anything that `withOptions` or `wrap` returns.
+   *
+   * Closing or disposing of them first clears the faults and cancels pending cleanups, so that a simulated outage does
+   * not delay it. In workerd, it cancels no cleanups. The locks then stay closed until the next reset.
+   */
+  readonly locks: Locks;
+  /**
+   * Switches to a new, empty backend, and returns it so that the test can inject faults. It closes the previous locks,
+   * which ends their waiters, leases and leaders. In workerd, it only clears their faults, because ending another
+   * request's work would fail the test run.
+   *
+   * `overrides` are options for `createLocks`, and last until the next reset. The options of `withOptions` and of each
+   * call take precedence. An invalid option throws a `LockOptionsError`, and nothing is reset.
+   */
+  readonly resetLocks: (overrides?: LocksOptions) => FaultyTransport;
+}
+
+/** What the mock uses between two resets. */
+interface Instance {
+  backend: FaultyTransport;
+  locks: Locks;
+}
+
+/**
+ * Creates locks in memory that replace your application's locks in tests. See `docs/testing.md#mock-your-locks`.
+ *
+ * @param memory The `memory` function from `holdfast/memory`, which each reset calls with `clock` and `wakeups`.
+ * @param options The options for `createLocks`, and `wakeups: false` if your waiters poll in production.
+ * @throws {TypeError} if `memory` is not a function.
+ * @throws {LockOptionsError} if an option is invalid.
+ * @example
+ * ```ts
+ * import assert from "node:assert/strict";
+ * import { memory } from "holdfast/memory";
+ * import { mockLocks } from "holdfast/testing";
+ *
+ * const { locks, resetLocks } = mockLocks(memory, { wakeups: false });
+ * const job = locks.wrap(() => "ran", { name: "job" });
+ *
+ * const backend = resetLocks({ maxAttempts: 1 });
+ * backend.next("fail", { times: Infinity });
+ * await assert.rejects(job(), { code: "BACKEND" });
+ *
+ * resetLocks();
+ * assert.equal(await job(), "ran");
+ * ```
+ */
+export function mockLocks(
+  memory: (options: { clock: Clock | undefined; wakeups: boolean | undefined }) => Transport,
+  options: LocksOptions & { wakeups?: boolean | undefined } = {},
+): MockLocks {
+  if (typeof memory !== "function") {
+    throw new TypeError(
+      'mockLocks() needs the memory function from "holdfast/memory", because each reset calls it. Write mockLocks(memory), not mockLocks(memory()).',
+    );
+  }
+
+  const { wakeups, ...defaults } = copyOptions(options);
+  let current = createInstance(defaults);
+
+  function createInstance(lockOptions: LocksOptions): Instance {
+    const backend = faulty(memory({ clock: lockOptions.clock, wakeups }));
+    return { backend, locks: createLocks(backend, lockOptions) };
+  }
+
+  // The default value makes its `length` 0. Otherwise, `beforeEach` in Jest and Bun would wait for a `done` callback.
+  function resetLocks(overrides: LocksOptions = {}): FaultyTransport {
+    // Vitest's `beforeEach` passes the test's context, which is a function.
+    const given = typeof overrides === "function" ? {} : copyOptions(overrides);
+    const previous = current;
+    current = createInstance({ ...defaults, ...given });
+
+    if (isWorkerd()) previous.backend.clear();
+    else void closeInstance(previous);
+
+    return current.backend;
+  }
+
+  const close: Locks["close"] = (closeOptions) => closeInstance(current, closeOptions);
+  return { locks: createForwardingLocks(() => current.locks, close), resetLocks };
+}
+
+/** Leaves out `undefined`, so that it erases no default. The real locks check the names and values. */
+function copyOptions<Options>(options: Options): Options {
+  return readObject(options, "options", Object.keys(Object(options))) as Options;
+}
+
+/** Does not look for `WebSocketPair`, because tests in Node.js stub it. */
+function isWorkerd(): boolean {
+  return typeof navigator !== "undefined" && navigator.userAgent === "Cloudflare-Workers";
+}
+
+function closeInstance({ backend, locks }: Instance, options?: Parameters<Locks["close"]>[0]): Promise<void> {
+  backend.clear();
+
+  // In workerd, a cleanup can belong to another request, and ending it would fail the test run.
+  if (!isWorkerd()) void cancelCleanUps(locks);
+
+  return locks.close(options);
+}
+
+/** Cancels the cleanups and releases that are waiting for a retry, or for a response that never comes. */
+async function cancelCleanUps(locks: Locks): Promise<void> {
+  const { cleanUps } = internalsOf(locks, "mockLocks").context;
+  const pending = [...cleanUps];
+
+  // Lets a healthy release finish, or an unawaited one would reject. A timer would not do, because it may be fake.
+  for (let turn = 0; turn < RESPONSE_MICROTASKS; turn++) await undefined;
+
+  for (const cleanUp of pending) cleanUp.end();
+}
+
+/** Creates locks that look up their target at every call, so that they outlive a reset. */
+function createForwardingLocks(getTarget: () => Locks, close: Locks["close"]): Locks {
+  // The async methods must reject if `getTarget` throws, as it does if a reset conflicts with `withOptions`.
+  const locks: Locks & HasInternals = {
+    [INTERNALS]: () => internalsOf(getTarget(), "mockLocks"),
+    request: async (...args: unknown[]) => Reflect.apply(getTarget().request, undefined, args),
+    acquire: async (...args) => getTarget().acquire(...args),
+    tryAcquire: async (...args) => getTarget().tryAcquire(...args),
+    query: async (...args) => getTarget().query(...args),
+    forceRelease: async (...args: unknown[]) => Reflect.apply(getTarget().forceRelease, undefined, args),
+    list: () => getTarget().list(),
+    restore: (...args) => getTarget().restore(...args),
+
+    wrap<This, Args extends unknown[], Result>(fn: (this: This, ...args: Args) => Result, options: WrapOptions<Args>) {
+      // Validates the arguments now, as the real locks do.
+      getTarget().wrap(fn, options);
+
+      const savedOptions = { ...options };
+      return withLengthOf(fn, async function (this: This, ...args: Args) {
+        return getTarget().wrap(fn, savedOptions).apply(this, args);
+      });
+    },
+
+    withOptions(overrides) {
+      // Validates the options now, as the real locks do.
+      getTarget().withOptions(overrides);
+
+      const savedOverrides = { ...overrides };
+      return createForwardingLocks(() => getTarget().withOptions(savedOverrides), close);
+    },
+
+    close,
+    ...asyncDisposeMembers(() => locks.close()),
+  };
+  return locks;
+}
