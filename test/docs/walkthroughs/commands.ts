@@ -8,9 +8,12 @@ import { startProcess } from "../../support/processes/start.ts";
 
 export const TSX: string = join(root, "test/docs/frameworks/node_modules/.bin/tsx");
 
-/** Resolves to the summary of the tests, such as "3 passed". */
-export async function runVitest(folder: string): Promise<string | undefined> {
-  const vitest = [NODE, join(root, "node_modules/vitest/vitest.mjs"), "run", "--testTimeout", "60000"];
+/** Resolves to the summary of the tests, such as "3 passed". The default flags allow for a busy machine. */
+export async function runVitest(
+  folder: string,
+  flags: string[] = ["--testTimeout", "60000"],
+): Promise<string | undefined> {
+  const vitest = [NODE, join(root, "node_modules/vitest/vitest.mjs"), "run", ...flags];
   const printed = await startProcess(folder, vitest, { XDG_DATA_HOME: folder }).succeeds();
 
   return /Tests +(.*) \(/.exec(printed)?.[1];

@@ -63,8 +63,10 @@ test("a script that imports the application exits", async () => {
   expect(await script.succeeds()).toBe("seeded\n");
 });
 
-test("the page's tests pass without a Redis", async () => {
-  expect(await runVitest(createNodeProject(FILES))).toBe("3 passed");
+test("the page's tests pass without a Redis, and without the real work", async () => {
+  const shop = 'export function syncShop() { throw new Error("The real work ran"); }';
+
+  expect(await runVitest(createNodeProject({ ...FILES, "shop.ts": shop }))).toBe("3 passed");
 });
 
 test("the page's files type-check", async () => {

@@ -1,21 +1,24 @@
 // Runs the tests of docs/testing.md in Vitest, against its function and against broken copies of it.
 import { expect, test } from "vitest";
 import { createNodeProject } from "../../support/docs/node-project.ts";
+import { findCode } from "../../support/docs/prose.ts";
 import { findSample, samplesOf } from "../../support/docs/samples.ts";
 import { filesOf, NODE_LOCKS, NODE_PAGE, VERCEL_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
 import { checkTypes, runVitest } from "./commands.ts";
 
 const PAGE = "docs/testing.md";
 const FUNCTION = findSample(PAGE, "// sync.ts");
+const LOCKED_CALL = /await locks\.request.*?\n {4}\);/s;
 const FURTHER_TESTS = samplesOf(PAGE).filter((code) => code.startsWith("test("));
 
-function createProject(sync: string = FUNCTION): string {
+function createProject(files: Record<string, string> = {}): string {
   return createNodeProject({
     ...filesOf(PAGE),
+    "vitest.config.ts": findSample(NODE_PAGE, "setupFiles"),
     "locks.ts": NODE_LOCKS,
     "shop.ts": "export async function syncShop(_shop: number, _work: { signal: AbortSignal }) {}",
-    "sync.ts": sync,
     "sync.test.ts": [findSample(PAGE, "// sync.test.ts"), ...FURTHER_TESTS].join("\n"),
+    ...files,
   });
 }
 
@@ -28,16 +31,32 @@ test("the page's files type-check", async () => {
 });
 
 test("each of the page's tests fails if the function does not use the lock", async () => {
-  const withoutLock = FUNCTION.replace(
-    /await locks\.request.*?\n {4}\);/s,
-    "await syncShop(shop, { signal: new AbortController().signal });",
+  const withoutLock = FUNCTION.replace(LOCKED_CALL, "await syncShop(shop, { signal: new AbortController().signal });");
+
+  await expect(runVitest(createProject({ "sync.ts": withoutLock }))).rejects.toThrow(/Tests +4 failed/);
+});
+
+test("the test of two requests fails if the lock is released before the work ends", async () => {
+  const releasesEarly = FUNCTION.replace(
+    LOCKED_CALL,
+    'const [work] = await locks.request("shop:" + shop, (lease) => [syncShop(shop, lease)]); await work;',
   );
 
-  await expect(runVitest(createProject(withoutLock))).rejects.toThrow(/Tests +4 failed/);
+  await expect(runVitest(createProject({ "sync.ts": releasesEarly }))).rejects.toThrow(/FAIL.*take turns/);
+});
+
+test("a test that unmocks locks.ts gets the real file", async () => {
+  const realTest = `import { expect, test, vi } from "vitest";
+    import { locks } from "./locks.js";
+    ${findCode(PAGE, "vi.unmock")};
+    test("is real", () => expect(locks).toBe("real"));`;
+  const folder = createProject({ "locks.ts": 'export const locks = "real";', "real.test.ts": realTest });
+
+  expect(await runVitest(folder)).toBe("5 passed");
 });
 
 test.each([WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE])("%s has the same mock", (page) => {
-  const mockOf = (path: string) => findSample(path, "function resetLocks(").replace(/^.*\n/, "");
+  const mockOf = (path: string) => findSample(path, "mockLocks(").replace(/^.*\n/, "");
 
   expect(mockOf(page)).toBe(mockOf(PAGE));
 });

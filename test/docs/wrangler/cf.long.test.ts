@@ -28,8 +28,9 @@ async function createCfProject(adapter: WorkerAdapter): Promise<PackedProject> {
   await project.install("npm install ./holdfast-*.tgz");
   const { "worker.ts": main = "", ...files } = workerFiles(adapter);
   project.save("src/index.ts", main);
-  for (const file of ["locks.ts", "shop.ts", "locks.mock.ts", "sync.test.ts"])
+  for (const file of ["locks.ts", "shop.ts", "locks.mock.ts", "locks.setup.ts", "sync.test.ts"]) {
     project.save(`src/${file}`, files[file] ?? "");
+  }
   return project;
 }
 
@@ -92,8 +93,11 @@ async function expectChecksToPass(project: PackedProject): Promise<void> {
 }
 
 const TEST_WITHOUT_MOCK = `import { exports } from "cloudflare:workers";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import * as locksFile from "./locks.js";
+vi.unmock("./locks.js");
 test("syncs", async () => {
+  expect(Object.keys(locksFile)).toEqual(["getLocks"]);
   expect((await exports.default.fetch("http://localhost${SYNC_PATH}", { method: "POST" })).status).toBe(200);
 });`;
 

@@ -59,6 +59,30 @@ test.for(WORKER_ADAPTERS)("with %s, the Worker passes its tests in the plugin, w
   expect(server.calls).toEqual([]);
 });
 
+test("the Worker's tests get the mock although another setup file loads the Worker", async () => {
+  const { run } = createProject({
+    ...PACKAGE,
+    ...workerFiles("durableObject"),
+    "migrations.ts": 'import "cloudflare:test";',
+    "merged.config.ts": `import { mergeConfig } from "vitest/config";
+import config from "./vitest.config.ts";
+export default mergeConfig(config, { test: { setupFiles: ["./migrations.ts"] } });`,
+  });
+
+  expect(await run("vitest run --config merged.config.ts --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
+});
+
+test("in the plugin, resetting or closing the mock does not fail the run with another request's work", async () => {
+  const { run } = createProject({
+    ...FILES,
+    "wrangler.jsonc": findSample("docs/installing.md", "compatibility_date"),
+    "worker.ts": read("test/docs/wrangler/mock-reset/worker.js"),
+    "worker.test.ts": read("test/docs/wrangler/mock-reset/tests.js"),
+  });
+
+  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +5 passed \(5\)/);
+});
+
 // Wrangler only reads `.env` and its variants if there is no `.dev.vars`.
 test.each([
   ["wrangler types --include-runtime=false", ".dev.vars"],

@@ -1,6 +1,9 @@
-import { writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
+import { MOCK_SUITE } from "../../support/docs/mock-suite.ts";
+import { findSample, sampleAsCommonJs } from "../../support/docs/samples.ts";
+import { NODE_PAGE } from "../../support/docs/walkthroughs.ts";
 import { nodeBinary } from "../../support/processes/nodes.ts";
 import { installedPackage } from "./support/project.ts";
 import { run, setUpConsumerTests } from "./support/run.ts";
@@ -50,4 +53,30 @@ test("a default Jest project can use each client, with and without fair, and can
   expect(await run(folder, nodeBinary("24"), ["node_modules/jest/bin/jest.js", "--listTests"])).toMatch(
     /lock\.test\.js\n/,
   );
+});
+
+test("in Jest, the manual's mock works in hooks, and its test notices an early release", {
+  timeout: 600_000,
+}, async () => {
+  const { folder } = await installedPackage();
+  const packages = ["jest@30.2.0", "express@5.3.0", "supertest@7.3.2"];
+  await run(folder, "npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", ...packages], {}, 500_000);
+  const files = {
+    "app.js": sampleAsCommonJs(NODE_PAGE, "// app.ts"),
+    "locks.js": sampleAsCommonJs(NODE_PAGE, "// locks.ts"),
+    "shop.js": sampleAsCommonJs(NODE_PAGE, "// shop.ts"),
+    "locks.mock.js": findSample("docs/testing.md", "// locks.mock.js"),
+    "sync.test.js": findSample("docs/testing.md", "// sync.test.js"),
+    "hooks.test.js": `const assert = require("node:assert/strict");
+const { closeLocks, locks, resetLocks } = require("./locks.mock");
+${MOCK_SUITE}`,
+  };
+  await mkdir(join(folder, "shop"));
+  for (const [name, code] of Object.entries(files)) await writeFile(join(folder, "shop", name), code);
+  const runJest = () => run(folder, nodeBinary("24"), ["node_modules/jest/bin/jest.js", "--rootDir", "shop", "--json"]);
+
+  expect(await runJest()).toContain('"numPassedTests":4');
+
+  await writeFile(join(folder, "shop/app.js"), files["app.js"].replace("({ signal }) =>", "$& void"));
+  await expect(runJest()).rejects.toThrow("Expected: 409");
 });
