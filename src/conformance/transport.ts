@@ -104,11 +104,12 @@ export function testTransport(scenario: Scenario): void {
     const keys = Array.from({ length: 10 }, (_, index) => String(index));
     for (const key of keys.filter((_, index) => index % 2)) await setIfAbsent(transport, prefix + key, 20_000);
 
-    const answers = await Promise.all(keys.map((key) => setIfAbsent(transport, prefix + key, 20_000)));
+    // Queries come first, while only half of the keys exist, so that their replies differ.
     const snapshots = await Promise.all(keys.map((key) => locks.query(key)));
+    const answers = await Promise.all(keys.map((key) => setIfAbsent(transport, prefix + key, 20_000)));
     for (const [index, key] of keys.entries()) {
       equal(answers[index], index % 2 ? null : "OK", `the reply to concurrent set() ${key} of 10`);
-      equal(snapshots[index]?.held, true, `whether the key of set() ${key} exists`);
+      equal(snapshots[index]?.held, index % 2 === 1, `the reply to concurrent query() ${key} of 10`);
     }
 
     await Promise.all(keys.map((key) => locks.forceRelease(key)));

@@ -1,5 +1,6 @@
 import { equal, ok, rejects, rejectsWithCode } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
+import { sleep } from "./time.ts";
 
 /** `wrap` and `withOptions`. */
 export function testWrapping(scenario: Scenario): void {
@@ -39,7 +40,7 @@ export function testWrapping(scenario: Scenario): void {
     const once = locks.wrap(
       async () => {
         equal(++inside, 1, "concurrent calls");
-        await Promise.resolve();
+        await sleep(30);
         inside--;
       },
       { name: "a", wait: "1m" },

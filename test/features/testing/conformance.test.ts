@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { MemoryTransport } from "../../../adapters/memory.ts";
 import { memory } from "../../../adapters/memory.ts";
@@ -127,6 +128,37 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
     },
     "port: concurrent requests get their own replies",
     /the reply to concurrent set\(\) \d+ of 10/,
+  ],
+  [
+    "swaps the replies of concurrent scripts",
+    (inner) => {
+      const replies: Promise<unknown>[] = [];
+      return {
+        async eval(...args) {
+          replies.push(inner.eval(...args));
+          await setImmediate();
+          return replies.pop();
+        },
+      };
+    },
+    "port: concurrent requests get their own replies",
+    /the reply to concurrent query\(\) \d+ of 10/,
+  ],
+  [
+    "gives each token its own keys",
+    (inner) => ({
+      async eval(script, keys, args) {
+        // The replies arrive one by one, as they do over HTTP.
+        await setImmediate();
+        return inner.eval(
+          script,
+          keys.map((key) => key + args[0]),
+          args,
+        );
+      },
+    }),
+    "wrapping: calls of a wrapped function exclude one another",
+    /concurrent calls: expected 1, got 2/,
   ],
   [
     "returns arrays as JSON",
