@@ -44,7 +44,10 @@ export class LastWrite {
     }
   }
 
-  /** A deposed primary is also behind. Only the real one can confirm a write, whose time then covers all earlier ones. */
+  /**
+   * Replaces a forgotten time with that of an empty write, which waits until a majority has the server's last write.
+   * That does not prove that the server is still the primary, because a deposed one can confirm an empty write too.
+   */
   async #currentTime(): Promise<ClusterTime | undefined> {
     while (this.#timesRecovered < this.#timesForgotten) {
       const forgotten = this.#timesForgotten;

@@ -42,7 +42,7 @@ export function createMetrics(meter: Meter): Metrics {
   const contentions = counter(
     "holdfast.contentions",
     "{contention}",
-    "Calls that found the lock held by another caller.",
+    "Locks that a call found held by another caller. Each held name of a multi-key call counts.",
   );
   const renewals = counter("holdfast.renewals", "{renewal}", "Automatic renewals that succeeded.");
   const losses = counter("holdfast.losses", "{loss}", "Locks that were lost before they were released.");
