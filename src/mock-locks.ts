@@ -13,7 +13,7 @@ import { type FaultyTransport, faulty } from "./testing/faulty.ts";
 
 declare const navigator: { userAgent?: string } | undefined;
 
-/** `memory()` responds without a timer. This is several times as many microtasks as a release takes. */
+/** How many microtasks to wait for a healthy release, with a wide margin. `memory()` needs no timer to respond. */
 const RESPONSE_MICROTASKS = 100;
 
 /** Locks in memory that each test can reset. Create them with {@link mockLocks}. */
@@ -22,14 +22,15 @@ export interface MockLocks {
    * The locks to give your application, which also work without a reset. They always use the current backend, as does
    * anything that `withOptions` or `wrap` returns.
    *
-   * Closing or disposing of them first clears the faults and cancels pending cleanups, so that a simulated outage does
-   * not delay it. In workerd, it cancels no cleanups. The locks then stay closed until the next reset.
+   * So that a simulated outage does not delay it, `close()` first clears the faults. Outside workerd, it also cancels
+   * pending cleanups, and a `release()` that is still retrying rejects. Disposing of the locks does the same, and they
+   * stay closed until the next reset.
    */
   readonly locks: Locks;
   /**
    * Switches to a new, empty backend, and returns it so that the test can inject faults. It closes the previous locks,
    * which ends their waiters, leases and leaders. In workerd, it only clears their faults, because ending another
-   * request's work would fail the test run.
+   * request's work would fail the test run. Stop your own loops first, because their next call uses the new backend.
    *
    * `overrides` are options for `createLocks`, and last until the next reset. The options of `withOptions` and of each
    * call take precedence. An invalid option throws a `LockOptionsError`, and nothing is reset.
@@ -89,12 +90,13 @@ export function mockLocks(
   function resetLocks(overrides: LocksOptions = {}): FaultyTransport {
     // Vitest's `beforeEach` passes the test's context, which is a function.
     const given = typeof overrides === "function" ? {} : copyOptions(overrides);
-    const previous = current;
-    current = createInstance({ ...defaults, ...given });
+    const next = createInstance({ ...defaults, ...given });
 
-    if (isWorkerd()) previous.backend.clear();
-    else void closeInstance(previous);
+    // Closing runs abort listeners, which must not acquire locks on the new backend.
+    if (isWorkerd()) current.backend.clear();
+    else void closeInstance(current);
 
+    current = next;
     return current.backend;
   }
 
@@ -134,7 +136,7 @@ async function cancelCleanUps(locks: Locks): Promise<void> {
 
 /** Creates locks that look up their target at every call, so that they outlive a reset. */
 function createForwardingLocks(getTarget: () => Locks, close: Locks["close"]): Locks {
-  // The async methods must reject if `getTarget` throws, as it does if a reset conflicts with `withOptions`.
+  // `async` turns an error of `getTarget` into a rejection, as when a reset's `ttl` exceeds a derived `maxHold`.
   const locks: Locks & HasInternals = {
     [INTERNALS]: () => internalsOf(getTarget(), "mockLocks"),
     request: async (...args: unknown[]) => Reflect.apply(getTarget().request, undefined, args),

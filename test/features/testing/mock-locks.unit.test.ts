@@ -176,6 +176,20 @@ describe("a reset", () => {
     expect(service.stop).toHaveBeenCalledOnce();
   });
 
+  test("keeps a leader's abort listener off the new backend", async () => {
+    const { locks, resetLocks } = createMock();
+    const flush = vi.fn(() => outcomeOf(locks.acquire("flush")));
+    const leading = lead(locks, "leader", ({ signal }) => {
+      return new Promise((resolve) => signal.addEventListener("abort", () => resolve(flush())));
+    });
+    await settle();
+
+    resetLocks();
+
+    await leading;
+    expect(flush).toHaveResolvedWith("CLOSED");
+  });
+
   test("leaves no timer of an outage behind", async () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
