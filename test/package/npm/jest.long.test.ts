@@ -67,15 +67,18 @@ test("in Jest, the manual's mock works in hooks, and its test notices an early r
     "shop.js": sampleAsCommonJs(NODE_PAGE, "// shop.ts"),
     "locks.mock.js": findSample("docs/testing.md", "// locks.mock.js"),
     "sync.test.js": findSample("docs/testing.md", "// sync.test.js"),
+    "setup.js": 'jest.mock("./locks", () => require("./locks.mock")); require("./app");',
     "hooks.test.js": `const assert = require("node:assert/strict");
 const { closeLocks, locks, resetLocks } = require("./locks.mock");
 ${MOCK_SUITE}`,
   };
   await mkdir(join(folder, "shop"));
   for (const [name, code] of Object.entries(files)) await writeFile(join(folder, "shop", name), code);
-  const runJest = () => run(folder, nodeBinary("24"), ["node_modules/jest/bin/jest.js", "--rootDir", "shop", "--json"]);
+  const runJest = (...flags: string[]) =>
+    run(folder, nodeBinary("24"), ["node_modules/jest/bin/jest.js", "--rootDir", "shop", "--json", ...flags]);
 
   expect(await runJest()).toContain('"numPassedTests":4');
+  expect(await runJest("--setupFiles", "./setup.js")).toContain('"numPassedTests":4');
 
   await writeFile(join(folder, "shop/app.js"), files["app.js"].replace("({ signal }) =>", "$& void"));
   await expect(runJest()).rejects.toThrow("Expected: 409");
