@@ -14,7 +14,6 @@ const FURTHER_TESTS = samplesOf(PAGE).filter((code) => code.startsWith("test("))
 function createProject(files: Record<string, string> = {}): string {
   return createNodeProject({
     ...filesOf(PAGE),
-    "vitest.config.ts": findSample(NODE_PAGE, "setupFiles"),
     "locks.ts": NODE_LOCKS,
     "shop.ts": "export async function syncShop(_shop: number, _work: { signal: AbortSignal }) {}",
     "sync.test.ts": [findSample(PAGE, "// sync.test.ts"), ...FURTHER_TESTS].join("\n"),
