@@ -12,7 +12,7 @@ import {
   workerLocks,
 } from "../../support/docs/walkthroughs.ts";
 import { startMockService } from "../examples/support/mock-service.ts";
-import { createProject } from "./project.ts";
+import { createProject, type Project } from "./project.ts";
 
 const [, moduleType = "commonjs"] = /npm pkg set type=(\w+)/.exec(findSample("README.md", "npm init")) ?? [];
 
@@ -20,6 +20,16 @@ const PACKAGE = { "package.json": JSON.stringify({ type: moduleType }) };
 
 /** The Durable Objects project without its tests, so that a test can add its own. */
 const { "sync.test.ts": _tests, ...FILES } = { ...PACKAGE, ...workerFiles("durableObject") } as Record<string, string>;
+
+/** A project without bindings, whose Worker and tests come from a folder next to this file. */
+function createFixtureProject(folder: string): Project {
+  return createProject({
+    ...FILES,
+    "wrangler.jsonc": findSample("docs/installing.md", "compatibility_date"),
+    "worker.ts": read(`test/docs/wrangler/${folder}/worker.js`),
+    "worker.test.ts": read(`test/docs/wrangler/${folder}/tests.js`),
+  });
+}
 
 test.for(WORKER_ADAPTERS)("with %s, the Worker and its tests type-check without any secrets", async (adapter) => {
   const handler = 'import worker from "./worker.js"; worker satisfies ExportedHandler<Env>;';
@@ -73,12 +83,7 @@ export default mergeConfig(config, { test: { setupFiles: ["./migrations.ts"] } }
 });
 
 test("in the plugin, resetting or closing the mock does not fail the run with another request's work", async () => {
-  const { run } = createProject({
-    ...FILES,
-    "wrangler.jsonc": findSample("docs/installing.md", "compatibility_date"),
-    "worker.ts": read("test/docs/wrangler/mock-reset/worker.js"),
-    "worker.test.ts": read("test/docs/wrangler/mock-reset/tests.js"),
-  });
+  const { run } = createFixtureProject("mock-reset");
 
   expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +5 passed \(5\)/);
 });
@@ -106,12 +111,7 @@ test("prints its variables", () => console.log(Object.keys(env)));`,
 });
 
 test("memory() serves every API in the plugin, across requests and within one", async () => {
-  const { run } = createProject({
-    ...FILES,
-    "wrangler.jsonc": findSample("docs/installing.md", "compatibility_date"),
-    "worker.ts": read("test/docs/wrangler/every-api/worker.js"),
-    "worker.test.ts": read("test/docs/wrangler/every-api/tests.js"),
-  });
+  const { run } = createFixtureProject("every-api");
 
   expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +\d+ passed \(/);
 });

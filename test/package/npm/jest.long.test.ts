@@ -10,6 +10,15 @@ import { run, setUpConsumerTests } from "./support/run.ts";
 
 setUpConsumerTests();
 
+/** Resolves to the folder of a project that has holdfast, Jest and these packages. */
+async function installJestWith(packages: string[]): Promise<string> {
+  const { folder } = await installedPackage();
+  const args = ["install", "--prefer-offline", "--no-audit", "--no-fund", "jest@30.2.0", ...packages];
+
+  await run(folder, "npm", args, {}, 500_000);
+  return folder;
+}
+
 const TEST = `
 const { createLocks } = require("holdfast");
 const { ioredis } = require("holdfast/ioredis");
@@ -43,9 +52,7 @@ test("an automatic mock", () => {
 test("a default Jest project can use each client, with and without fair, and can automock the package", {
   timeout: 600_000,
 }, async () => {
-  const { folder } = await installedPackage();
-  const packages = ["jest@30.2.0", "ioredis@6.2.0", "redis@6.4.0"];
-  await run(folder, "npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", ...packages], {}, 500_000);
+  const folder = await installJestWith(["ioredis@6.2.0", "redis@6.4.0"]);
   await writeFile(join(folder, "lock.test.js"), TEST);
   await writeFile(join(folder, "mocked.test.js"), MOCKED);
   const env = { REDIS: inject("redisUrl"), PREFIX: `${inject("redisPrefix")}jest:` };
@@ -58,9 +65,7 @@ test("a default Jest project can use each client, with and without fair, and can
 test("in Jest, the manual's mock works in hooks, and its test notices an early release", {
   timeout: 600_000,
 }, async () => {
-  const { folder } = await installedPackage();
-  const packages = ["jest@30.2.0", "express@5.3.0", "supertest@7.3.2"];
-  await run(folder, "npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", ...packages], {}, 500_000);
+  const folder = await installJestWith(["express@5.3.0", "supertest@7.3.2"]);
   const files = {
     "app.js": sampleAsCommonJs(NODE_PAGE, "// app.ts"),
     "locks.js": sampleAsCommonJs(NODE_PAGE, "// locks.ts"),
