@@ -23,8 +23,8 @@ export interface MockLocks {
    * anything that `withOptions` or `wrap` returns.
    *
    * So that a simulated outage does not delay it, `close()` first clears the faults. Outside workerd, it also cancels
-   * pending cleanups, and a `release()` that is still retrying rejects. Disposing of the locks does the same, and they
-   * stay closed until the next reset.
+   * pending cleanups, and a `release()` that is still retrying rejects. It does wait for a pending `verify` or `extend`.
+   * Disposing of the locks does the same, and they stay closed until the next reset.
    */
   readonly locks: Locks;
   /**
@@ -92,7 +92,7 @@ export function mockLocks(
     const given = typeof overrides === "function" ? {} : copyOptions(overrides);
     const next = createInstance({ ...defaults, ...given });
 
-    // Closing runs abort listeners, which must not acquire locks on the new backend.
+    // Closing runs a leader's abort listeners synchronously, and they must not acquire locks on the new backend.
     if (isWorkerd()) current.backend.clear();
     else void closeInstance(current);
 
