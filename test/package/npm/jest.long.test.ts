@@ -1,6 +1,6 @@
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdtemp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, inject, test } from "vitest";
+import { describe, expect, inject, test } from "vitest";
 import { MOCK_SUITE } from "../../support/docs/mock-suite.ts";
 import { findSample, sampleAsCommonJs } from "../../support/docs/samples.ts";
 import { NODE_PAGE } from "../../support/docs/walkthroughs.ts";
@@ -62,29 +62,50 @@ test("a default Jest project can use each client, with and without fair, and can
   );
 });
 
-test("in Jest, the manual's mock works in hooks, and its test notices an early release", {
-  timeout: 600_000,
-}, async () => {
+const WALKTHROUGH = {
+  "app.js": sampleAsCommonJs(NODE_PAGE, "// app.ts"),
+  "locks.js": sampleAsCommonJs(NODE_PAGE, "// locks.ts"),
+  "shop.js": sampleAsCommonJs(NODE_PAGE, "// shop.ts"),
+  "locks.mock.js": findSample("docs/testing.md", "// locks.mock.js"),
+  "sync.test.js": findSample("docs/testing.md", "// sync.test.js"),
+};
+
+/** Runs Jest on the walkthrough's files and these, and resolves to its JSON report. */
+async function runWalkthrough(files: Record<string, string>, config: object = {}): Promise<unknown> {
   const folder = await installJestWith(["express@5.3.0", "supertest@7.3.2"]);
-  const files = {
-    "app.js": sampleAsCommonJs(NODE_PAGE, "// app.ts"),
-    "locks.js": sampleAsCommonJs(NODE_PAGE, "// locks.ts"),
-    "shop.js": sampleAsCommonJs(NODE_PAGE, "// shop.ts"),
-    "locks.mock.js": findSample("docs/testing.md", "// locks.mock.js"),
-    "sync.test.js": findSample("docs/testing.md", "// sync.test.js"),
-    "setup.js": 'jest.mock("./locks", () => require("./locks.mock")); require("./app");',
-    "hooks.test.js": `const assert = require("node:assert/strict");
-const { closeLocks, locks, resetLocks } = require("./locks.mock");
-${MOCK_SUITE}`,
-  };
-  await mkdir(join(folder, "shop"));
-  for (const [name, code] of Object.entries(files)) await writeFile(join(folder, "shop", name), code);
-  const runJest = (...flags: string[]) =>
-    run(folder, nodeBinary("24"), ["node_modules/jest/bin/jest.js", "--rootDir", "shop", "--json", ...flags]);
+  const rootDir = await mkdtemp(join(folder, "shop-"));
+  for (const [name, code] of Object.entries({ ...WALKTHROUGH, ...files })) await writeFile(join(rootDir, name), code);
 
-  expect(await runJest()).toContain('"numPassedTests":4');
-  expect(await runJest("--setupFiles", "./setup.js")).toContain('"numPassedTests":4');
+  const args = ["node_modules/jest/bin/jest.js", "--json", "--config", JSON.stringify({ rootDir, ...config })];
+  return JSON.parse(await run(folder, nodeBinary("24"), args));
+}
 
-  await writeFile(join(folder, "shop/app.js"), files["app.js"].replace("({ signal }) =>", "$& void"));
-  await expect(runJest()).rejects.toThrow("Expected: 409");
+describe("in Jest, the manual's", { timeout: 600_000 }, () => {
+  test("mock works in hooks", async () => {
+    const hooks = `const assert = require("node:assert/strict");
+      const { closeLocks, locks, resetLocks } = require("./locks.mock");
+      ${MOCK_SUITE}`;
+
+    expect(await runWalkthrough({ "hooks.test.js": hooks })).toMatchObject({ numPassedTests: 4 });
+  });
+
+  test("test notices an early release", async () => {
+    const app = WALKTHROUGH["app.js"].replace("({ signal }) =>", "$& void");
+
+    await expect(runWalkthrough({ "app.js": app })).rejects.toThrow("Expected: 409");
+  });
+
+  test("test shares the application's modules with an existing setup file", async () => {
+    const files = {
+      "db.js": "globalThis.connections = (globalThis.connections ?? 0) + 1;",
+      "shop.js": `${WALKTHROUGH["shop.js"]} require("./db");`,
+      "locks.setup.js": 'jest.mock("./locks", () => require("./locks.mock"));',
+      "setup.js": `require("./db");
+        beforeEach(() => void require("./app"));
+        afterEach(() => expect(globalThis.connections).toBe(1));`,
+    };
+    const config = { setupFiles: ["./locks.setup.js"], setupFilesAfterEnv: ["./setup.js"] };
+
+    expect(await runWalkthrough(files, config)).toMatchObject({ numPassedTests: 1 });
+  });
 });
