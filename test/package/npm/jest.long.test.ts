@@ -1,6 +1,6 @@
 import { mkdtemp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { describe, expect, inject, test } from "vitest";
+import { beforeAll, describe, expect, inject, test } from "vitest";
 import { MOCK_SUITE } from "../../support/docs/mock-suite.ts";
 import { findSample, sampleAsCommonJs } from "../../support/docs/samples.ts";
 import { NODE_PAGE } from "../../support/docs/walkthroughs.ts";
@@ -70,17 +70,22 @@ const WALKTHROUGH = {
   "sync.test.js": findSample("docs/testing.md", "// sync.test.js"),
 };
 
-/** Runs Jest on the walkthrough's files and these, and resolves to its JSON report. */
-async function runWalkthrough(files: Record<string, string>, config: object = {}): Promise<unknown> {
-  const folder = await installJestWith(["express@5.3.0", "supertest@7.3.2"]);
-  const rootDir = await mkdtemp(join(folder, "shop-"));
-  for (const [name, code] of Object.entries({ ...WALKTHROUGH, ...files })) await writeFile(join(rootDir, name), code);
-
-  const args = ["node_modules/jest/bin/jest.js", "--json", "--config", JSON.stringify({ rootDir, ...config })];
-  return JSON.parse(await run(folder, nodeBinary("24"), args));
-}
-
 describe("in Jest, the manual's", { timeout: 600_000 }, () => {
+  let folder: string;
+
+  beforeAll(async () => {
+    folder = await installJestWith(["express@5.3.0", "supertest@7.3.2"]);
+  }, 600_000);
+
+  /** Runs Jest on the walkthrough's files and these, and resolves to its JSON report. */
+  async function runWalkthrough(files: Record<string, string>, config: object = {}): Promise<unknown> {
+    const rootDir = await mkdtemp(join(folder, "shop-"));
+    for (const [name, code] of Object.entries({ ...WALKTHROUGH, ...files })) await writeFile(join(rootDir, name), code);
+
+    const args = ["node_modules/jest/bin/jest.js", "--json", "--config", JSON.stringify({ rootDir, ...config })];
+    return JSON.parse(await run(folder, nodeBinary("24"), args));
+  }
+
   test("mock works in hooks", async () => {
     const hooks = `const assert = require("node:assert/strict");
       const { closeLocks, locks, resetLocks } = require("./locks.mock");
