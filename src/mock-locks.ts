@@ -23,8 +23,8 @@ export interface MockLocks {
    * anything that `withOptions` or `wrap` returns.
    *
    * So that a simulated outage does not delay it, `close()` first clears the faults. Outside workerd, it also cancels
-   * pending cleanups, and a `release()` that is still retrying rejects. It does wait for a pending `verify` or `extend`.
-   * Disposing of the locks does the same, and they stay closed until the next reset.
+   * pending cleanups, and a `release()` that is still retrying rejects. It still waits for a pending `verify` or
+   * `extend`. Disposing of the locks calls `close()`, and they stay closed until the next reset.
    */
   readonly locks: Locks;
   /**
