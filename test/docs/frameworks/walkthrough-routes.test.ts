@@ -36,7 +36,7 @@ async function serveExpress(load: Load): Promise<Handler> {
 }
 
 const ROUTES: Record<string, (load: Load) => Handler | Promise<Handler>> = {
-  Workers: (load) => withErrorPage(load<{ default: { fetch: Handler } }>(WORKERS_PAGE).default.fetch),
+  Workers: (load) => withErrorPage(load<{ handleSync: Handler }>(WORKERS_PAGE).handleSync),
   Vercel: (load) => withErrorPage(load<{ POST: Handler }>(VERCEL_PAGE).POST),
   "Next.js": (load) => withErrorPage(load<{ POST: Handler }>("docs/nextjs.md").POST),
   "Node.js": serveExpress,

@@ -2,10 +2,14 @@
 import { expect, test } from "vitest";
 import { MOCK_SUITE } from "../../support/docs/mock-suite.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
+import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
+import { filesOf, NODE_LOCKS } from "../../support/docs/walkthroughs.ts";
 import { BUN, DENO } from "../../support/processes/executables.ts";
-import { NODE_VERSIONS } from "../../support/processes/nodes.ts";
+import { NODE_VERSIONS, nodeBinary } from "../../support/processes/nodes.ts";
 import { startProcess } from "../../support/processes/start.ts";
+
+const PAGE = "docs/testing.md";
 
 test.for([
   ...NODE_VERSIONS.map(({ major, file }) => ({
@@ -23,7 +27,7 @@ test.for([
 ])("the mock resets and closes its locks in the hooks of $runtime", async ({ command, imports }) => {
   const folder = createNodeProject({
     "package.json": JSON.stringify({ type: "module", dependencies: { holdfast: "*" } }),
-    "locks.mock.js": findSample("docs/testing.md", "// locks.mock.ts"),
+    "locks.mock.js": findSample(PAGE, "// locks.mock.ts"),
     "job.test.js": `${imports}
 import assert from "node:assert/strict";
 import { closeLocks, locks, resetLocks } from "./locks.mock.js";
@@ -32,4 +36,39 @@ ${MOCK_SUITE}`,
   const env = { DENO_DIR: `${folder}/.deno`, DENO_NO_UPDATE_CHECK: "1" };
 
   expect(await startProcess(folder, [...command, "./job.test.js"], env).succeeds()).toMatch(/\b3 pass|pass 3\b/);
+});
+
+const BUSY_TEST = `import assert from "node:assert/strict";
+import { test } from "node:test";
+import { locks, resetLocks } from "./locks.mock.js";
+import { sync } from "./sync.js";
+
+test("is busy", async () => {
+  resetLocks({ maxAttempts: 1 });
+  await locks.acquire("shop:42");
+  assert.equal(await sync(42), 409);
+});`;
+
+const PRELOAD_FLAGS = findCode(PAGE, "--import").split(" ");
+
+const PRELOAD_FILES = {
+  ...filesOf(PAGE),
+  "locks.ts": NODE_LOCKS,
+  "shop.ts": "export async function syncShop() {}",
+  "sync.test.ts": BUSY_TEST,
+};
+
+test.for(NODE_VERSIONS)("the preload file mocks locks.ts in Node.js $major with tsx", async ({ file }) => {
+  const folder = createNodeProject(PRELOAD_FILES);
+  const command = [file, "--import", "tsx", "--test", ...PRELOAD_FLAGS, "sync.test.ts"];
+
+  expect(await startProcess(folder, command, { TSX_DISABLE_CACHE: "1" }).succeeds()).toMatch(/pass 1\b/);
+});
+
+test.for(["22", "24", "26"])("the preload file mocks locks.ts in Node.js %s without tsx", async (major) => {
+  const files = Object.entries(PRELOAD_FILES).map(([path, code]) => [path, code.replaceAll('.js"', '.ts"')]);
+  const folder = createNodeProject(Object.fromEntries(files));
+  const command = [nodeBinary(major), "--test", ...PRELOAD_FLAGS, "sync.test.ts"];
+
+  expect(await startProcess(folder, command).succeeds()).toMatch(/pass 1\b/);
 });

@@ -1,5 +1,5 @@
 // Runs the tests of docs/testing.md in Vitest, against its function and against broken copies of it.
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findCode } from "../../support/docs/prose.ts";
 import { findSample, samplesOf } from "../../support/docs/samples.ts";
@@ -44,6 +44,37 @@ test("the test of two requests fails if the lock is released before the work end
   await expect(runVitest(createProject({ "sync.ts": releasesEarly }))).rejects.toThrow(/FAIL.*take turns/);
 });
 
+test("the test of two requests also notices an early release if waiters poll rarely", async () => {
+  const releasesEarly = FUNCTION.replace(
+    LOCKED_CALL,
+    `const lease = await locks.acquire("shop:" + shop, { retry: () => 2000 });
+    await Promise.all([syncShop(shop, lease), lease.release()]);`,
+  );
+
+  await expect(runVitest(createProject({ "sync.ts": releasesEarly }))).rejects.toThrow(/FAIL.*take turns/);
+});
+
+test("after vi.resetModules(), the function and the test still share one mock", async () => {
+  const resetTest = `import { expect, test, vi } from "vitest";
+    import { locks, resetLocks } from "./locks.mock.js";
+    test("is busy", async () => {
+      resetLocks({ maxAttempts: 1 });
+      await locks.acquire("shop:42");
+      vi.resetModules();
+      const { sync } = await import("./sync.js");
+      expect(await sync(42)).toBe(409);
+    });`;
+
+  expect(await runVitest(createProject({ "sync.test.ts": resetTest }))).toBe("1 passed");
+});
+
+test("the outage ends with its test", async () => {
+  const existingTest = 'test("syncs", async () => expect(await sync(7)).toBe(200));';
+  const tests = [findSample(PAGE, "// sync.test.ts"), findSample(PAGE, 'next("fail"'), existingTest];
+
+  expect(await runVitest(createProject({ "sync.test.ts": tests.join("\n") }))).toBe("3 passed");
+});
+
 test("a test that unmocks locks.ts gets the real file", async () => {
   const realTest = `import { expect, test, vi } from "vitest";
     import { locks } from "./locks.js";
@@ -54,8 +85,15 @@ test("a test that unmocks locks.ts gets the real file", async () => {
   expect(await runVitest(folder)).toBe("5 passed");
 });
 
-test.each([WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE])("%s has the same mock", (page) => {
-  const mockOf = (path: string) => findSample(path, "mockLocks(").replace(/^.*\n/, "");
+describe.for([WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE])("%s", (page) => {
+  test.for([
+    { name: "mock", pattern: /import { memory }.*mockLocks\(.*/s },
+    { name: "setup file", pattern: /vi\.mock\(.*/s },
+    { name: "afterEach hook", pattern: /afterEach\(.*?\n\n/s },
+  ])("has the same $name", ({ pattern }) => {
+    const codeIn = (path: string) => samplesOf(path).flatMap((code) => code.match(pattern) ?? []);
 
-  expect(mockOf(page)).toBe(mockOf(PAGE));
+    expect(codeIn(page)).toHaveLength(1);
+    expect(codeIn(page)).toEqual(codeIn(PAGE));
+  });
 });

@@ -28,7 +28,7 @@ async function createCfProject(adapter: WorkerAdapter): Promise<PackedProject> {
   await project.install("npm install ./holdfast-*.tgz");
   const { "worker.ts": main = "", ...files } = workerFiles(adapter);
   project.save("src/index.ts", main);
-  for (const file of ["locks.ts", "shop.ts", "locks.mock.ts", "locks.setup.ts", "sync.test.ts"]) {
+  for (const file of ["locks.ts", "shop.ts", "sync.ts", "locks.mock.ts", "locks.setup.ts", "sync.test.ts"]) {
     project.save(`src/${file}`, files[file] ?? "");
   }
   return project;

@@ -82,6 +82,35 @@ export default mergeConfig(config, { test: { setupFiles: ["./migrations.ts"] } }
   expect(await run("vitest run --config merged.config.ts --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
 });
 
+test("the Worker's tests do not load its main file", async () => {
+  const { run } = createProject({
+    ...PACKAGE,
+    ...workerFiles("upstash"),
+    "worker.ts": 'throw new Error("The main file was loaded");',
+  });
+
+  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
+});
+
+test("the Worker's tests pass in an existing Vitest project that lacks the plugin", async () => {
+  const { run } = createProject({
+    ...PACKAGE,
+    ...workerFiles("durableObject"),
+    "vitest.config.ts": 'export default { test: { setupFiles: ["./locks.setup.ts"] } };',
+  });
+
+  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
+});
+
+test("the Worker's tests can include its router", async () => {
+  const throughRouter = findSample(WORKERS_PAGE, "// sync.test.ts")
+    .replace(/import { handleSync }.*/, 'import { exports } from "cloudflare:workers";')
+    .replace("handleSync", findCode(WORKERS_PAGE, "exports.default"));
+  const { run } = createProject({ ...FILES, "sync.test.ts": throughRouter });
+
+  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
+});
+
 test("in the plugin, resetting or closing the mock does not fail the run with another request's work", async () => {
   const { run } = createFixtureProject("mock-reset");
 

@@ -18,6 +18,7 @@ const PACKAGES: Record<string, string[]> = {
     "http-graceful-shutdown",
     "rxjs",
     "supertest",
+    "tsx",
     "ws",
   ],
 };

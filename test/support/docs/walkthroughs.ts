@@ -59,7 +59,7 @@ function withoutFunctionExports(code: string): string {
 /** The Worker as one module. */
 export function workerModule(adapter: WorkerAdapter): string {
   const files = workerFiles(adapter);
-  const code = `${files["locks.ts"]}${files["shop.ts"]}${files["worker.ts"]}`;
+  const code = ["locks.ts", "shop.ts", "sync.ts", "worker.ts"].map((path) => files[path]).join("");
 
   return withoutFunctionExports(code).replace(/^import .* from "\.\/.*\n/gm, "");
 }
