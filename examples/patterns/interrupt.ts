@@ -8,7 +8,8 @@ const OPTIONS = { fair: true, wait: "1m" };
 
 /**
  * Returns a signal that aborts when someone is queued for the lock, or when the
- * lock is lost. Needs `AbortSignal.any`, which Next.js's Edge runtime lacks.
+ * lock is lost. Needs `AbortSignal.any`, which the Edge runtimes of Vercel and
+ * Next.js lack.
  */
 export async function interruptSignal(
   locks: Locks,
