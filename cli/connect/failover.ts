@@ -11,7 +11,8 @@ export interface FailoverOptions {
 
 /**
  * Replaces a Redis connection whose server may no longer be the primary, because only a new connection finds the new
- * one. The other backends' clients do this themselves.
+ * one. pg and the MySQL adapter drop such a connection, and `followSwitchovers` replaces postgres.js's pool. MongoDB's
+ * driver finds the primary, except with `directConnection`.
  *
  * The old connection stays in use until the new one is ready. ioredis's `socketTimeout` and `reconnectOnError` close it
  * first, which without an offline queue fails the next renewal, and hides READONLY behind a connection error.

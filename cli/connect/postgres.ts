@@ -9,8 +9,10 @@ import { loadDriver } from "./drivers.ts";
 import type { Server } from "./servers.ts";
 import { withTimeout } from "./timeout.ts";
 
+const READ_ONLY_TRANSACTION = "25006";
+
 /** A pool from either driver. It connects on the first query. */
-interface Pool {
+export interface Pool {
   client: object;
   query(text: string, values?: string[]): Promise<unknown[]>;
   end(): Promise<void>;
@@ -67,6 +69,50 @@ function createPostgresJsPool(driver: typeof postgres, url: string, timeout: num
 }
 
 /**
+ * Replaces a postgres.js pool after a read-only error. Unlike pg, that driver keeps a connection after an error, so it
+ * would stay on a former primary.
+ */
+export function followSwitchovers(createPool: () => Pool): Pool {
+  let pool = createPool();
+  let statementsInFlight = 0;
+  // Only the statement that was sent last counts, or a listing on a standby would log in again for each page.
+  let latest = { wasReadOnly: false };
+  let hasEnded = false;
+
+  function replacePool(): void {
+    if (hasEnded) return;
+
+    pool.end().catch(() => {});
+    pool = createPool();
+  }
+
+  async function query(text: string, values?: string[]): Promise<unknown[]> {
+    // Not right after the error, because the address may move later. Ending a pool fails the statements in flight.
+    if (latest.wasReadOnly && statementsInFlight === 0) replacePool();
+
+    const statement = { wasReadOnly: false };
+    latest = statement;
+    statementsInFlight++;
+    try {
+      return await pool.query(text, values);
+    } catch (error) {
+      statement.wasReadOnly = (error as { code?: string }).code === READ_ONLY_TRANSACTION;
+      throw error;
+    } finally {
+      statementsInFlight--;
+    }
+  }
+
+  function end(): Promise<void> {
+    hasEnded = true;
+    return pool.end();
+  }
+
+  const listen: postgres.Sql["listen"] = (...args) => (pool.client as postgres.Sql).listen(...args);
+  return { client: { ...pool.client, unsafe: query, listen }, query, end };
+}
+
+/**
  * In libpq, `sslrootcert=system` means full verification against the default CAs. pg would look for a file named
  * "system", so this replaces it with the `sslmode` that means the same to both drivers.
  */
@@ -85,7 +131,7 @@ export async function connectPostgres(server: Server, timeout: number): Promise<
   const url = translateSystemCa(server.url);
   const createPool = await loadDriver({
     pg: (driver: typeof pg) => () => createPgPool(driver, url, timeout),
-    postgres: (driver: typeof postgres) => () => createPostgresJsPool(driver, url, timeout),
+    postgres: (driver: typeof postgres) => () => followSwitchovers(() => createPostgresJsPool(driver, url, timeout)),
   });
 
   const pool = orUsageError(createPool, (reason) => `the driver rejected the URL in ${from}: ${reason}.`);
