@@ -15,9 +15,11 @@ const PERMISSIONS = "this role USAGE on the schema, and SELECT, INSERT, UPDATE a
 const CHECK_POOLER = "Check the database name and the pooler's settings";
 
 const ADVICE: readonly Advice[] = [
+  [/^28\w+ .*pg_hba/, "Enable TLS in the client if the server requires it, or check the username and pg_hba.conf"],
   [/^28\w+ |SASL/, Hint.login],
   [/^3D000/, "Check the database name"],
   [/^42501 .*row-level/, "Create a policy that gives only this role access to every row of the lock table"],
+  [/^42501 .*permission denied for database/, "Grant this role CONNECT on the database"],
   [/^42501/, `Grant ${PERMISSIONS}`],
   [/^42703/, Hint.otherTable],
   [/^22P05/, "Use only characters from the database's encoding in lock names"],
