@@ -11,6 +11,7 @@ export const CHECK_REDIS_RUNNING = "Check that the server is running and the URL
 const REDIS_CAUSES: readonly (readonly [reason: RegExp, advice: string])[] = [
   [REDIS_DENIED, "Check the password or token"],
   [PLAN_LIMIT, "Upgrade the plan of this database, or raise its budget"],
+  [/max number of clients/, "Close unused connections, or raise maxclients"],
   [REDIS_SELECT_FAILED, "Remove the database number from the URL, or grant this user +select"],
   [
     /self.signed certificate|unable to (verify the first|get (local )?issuer) certificate/,

@@ -15,11 +15,12 @@ let plain: string;
 let secure: string;
 let socket: string;
 let certificate: string;
+let relay: (client: Socket) => void;
 
 // TLS and the Unix socket go through proxies, because Redis may be built without TLS or run in a container.
 beforeAll(async () => {
   const { host, port } = await ownRedis("--requirepass", SECRET);
-  const relay = (client: Socket) => pipeline(client, connect(port, host), client, () => {});
+  relay = (client) => pipeline(client, connect(port, host), client, () => {});
   const { file, ...credentials } = await selfSigned("IP:127.0.0.1");
   [certificate, socket] = [file, freshFile()];
   const tls = createTlsServer(credentials, relay);
@@ -89,6 +90,45 @@ test("both suggested fixes for a self-signed certificate work", async () => {
   for (const [name, value] of Object.entries(remedies)) {
     expect(await holdfast(["status"], { REDIS_URL: `rediss://${secure}`, [name]: value })).toMatchObject({ code: 0 });
   }
+});
+
+test("a server that has reached maxclients is not blamed on TLS", async () => {
+  const { url, client } = await ownRedis();
+  await client.send("CONFIG", "SET", "maxclients", "1");
+
+  for (const command of [["run", "job", "--", "true"], ["status"], ["doctor"]]) {
+    const { code, stdout, stderr } = await holdfast(command, { REDIS_URL: url });
+    expect(code).toBe(3);
+    expect(stdout + stderr).toMatch(/max number of clients reached.*raise maxclients/s);
+    expect(stdout + stderr).not.toContain("rediss://");
+  }
+});
+
+test.for([
+  ["redis.test:PORT", "redis.test"],
+  ["redis.test.:PORT", "redis.test"],
+  ["127.0.0.1:PORT", false],
+  ["localhost?path=SOCKET", false],
+] as const)("the TLS server name of rediss://%s is %s", async ([address, expected]) => {
+  const { file, ...credentials } = await selfSigned("DNS:redis.test,DNS:localhost,IP:127.0.0.1");
+  const names = new Set<unknown>();
+  const proxy = createTlsServer(credentials, (client) => {
+    names.add(client.servername);
+    relay(client);
+  });
+  const path = freshFile();
+  const listenOn = address.includes("SOCKET") ? { path } : { port: 0, host: "127.0.0.1" };
+  await once(closedLater(proxy).listen(listenOn), "listening");
+  const target = address.replace("PORT", `${(proxy.address() as AddressInfo).port}`).replace("SOCKET", path);
+
+  const status = await holdfast(["status"], {
+    REDIS_URL: `rediss://:${SECRET}@${target}`,
+    NODE_EXTRA_CA_CERTS: file,
+    NODE_OPTIONS: `--import ${new URL("loopback-dns.ts", import.meta.url)}`,
+  });
+
+  expect(status).toMatchObject({ code: 0, stderr: "" });
+  expect([...names]).toEqual([expected]);
 });
 
 test("keyPrefix is a usage error that suggests --prefix", async () => {
