@@ -4,10 +4,11 @@
  *
  * @module holdfast/testing
  */
-export type { MockLocks } from "./mock-locks.ts";
-export { mockLocks } from "./mock-locks.ts";
+
 export { dateClock } from "./testing/date-clock.ts";
 export type { Fault, FaultOptions, FaultyRequest, FaultyTransport } from "./testing/faulty.ts";
 export { faulty } from "./testing/faulty.ts";
+export type { MockLocks } from "./testing/mock-locks.ts";
+export { mockLocks } from "./testing/mock-locks.ts";
 export type { VirtualClock } from "./testing/virtual-clock.ts";
 export { virtualClock } from "./testing/virtual-clock.ts";

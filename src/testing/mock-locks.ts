@@ -1,15 +1,13 @@
-// This is not in src/testing, because that folder may not import `createLocks`.
-
-import type { Clock } from "./api/clock.ts";
-import type { Locks, WrapOptions } from "./api/locks.ts";
-import type { LocksOptions } from "./api/options.ts";
-import type { Transport } from "./api/transport.ts";
-import { type HasInternals, INTERNALS, internalsOf } from "./core/context.ts";
-import { asyncDisposeMembers } from "./core/disposable.ts";
-import { readObject } from "./core/validation.ts";
-import { withLengthOf } from "./core/wrapper-length.ts";
-import { createLocks } from "./create-locks.ts";
-import { type FaultyTransport, faulty } from "./testing/faulty.ts";
+import type { Clock } from "../api/clock.ts";
+import type { Locks, WrapOptions } from "../api/locks.ts";
+import type { LocksOptions } from "../api/options.ts";
+import type { Transport } from "../api/transport.ts";
+import { type HasInternals, INTERNALS, internalsOf } from "../core/context.ts";
+import { asyncDisposeMembers } from "../core/disposable.ts";
+import { readObject } from "../core/validation.ts";
+import { withLengthOf } from "../core/wrapper-length.ts";
+import { createLocks } from "../create-locks.ts";
+import { type FaultyTransport, faulty } from "./faulty.ts";
 
 declare const navigator: { userAgent?: string } | undefined;
 
