@@ -100,6 +100,14 @@ describe("in Jest, the manual's", { timeout: 600_000 }, () => {
     await expect(runWalkthrough({ "app.js": app })).rejects.toThrow("Expected: 409");
   });
 
+  test("test ends an outage before the next test", async () => {
+    const tests = `${WALKTHROUGH["sync.test.js"]}
+      test("outage", () => void resetLocks({ maxAttempts: 1 }).next("fail", { times: Infinity }));
+      test("existing", async () => expect((await post()).status).toBe(200));`;
+
+    expect(await runWalkthrough({ "sync.test.js": tests })).toMatchObject({ numPassedTests: 3 });
+  });
+
   test("test shares the application's modules with an existing setup file", async () => {
     const files = {
       "db.js": "globalThis.connections = (globalThis.connections ?? 0) + 1;",
