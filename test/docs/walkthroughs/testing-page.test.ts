@@ -89,7 +89,7 @@ describe.for([WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE])("%s", (page) => {
   test.for([
     { name: "mock", pattern: /import { memory }.*mockLocks\(.*/s },
     { name: "setup file", pattern: /vi\.mock\(.*/s },
-    { name: "afterEach hook", pattern: /afterEach\(.*?\n\n/s },
+    { name: "afterEach hook for Vitest", pattern: /afterEach\([^;]*vi\..*?\n\n/s },
   ])("has the same $name", ({ pattern }) => {
     const codeIn = (path: string) => samplesOf(path).flatMap((code) => code.match(pattern) ?? []);
 
