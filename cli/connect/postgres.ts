@@ -48,6 +48,8 @@ function createPostgresJsPool(driver: typeof postgres, url: string, timeout: num
     prepare: false,
     // Some versions of PgBouncer and Supavisor lose the responses to pipelined statements.
     max_pipeline: 1,
+    // No statement needs array types, and version 3 crashes if a pool ends while it is fetching them.
+    fetch_types: false,
     // By default, notices go to stdout, where scripts read the token.
     onnotice({ routine, severity }) {
       // Unlike the message, these are not translated.
@@ -74,6 +76,9 @@ function createPostgresJsPool(driver: typeof postgres, url: string, timeout: num
  */
 export function followSwitchovers(createPool: () => Pool): Pool {
   let pool = createPool();
+  // A new pool would start again at the first host, which may be the former primary.
+  if ((pool.client as postgres.Sql).options.host.length > 1) return pool;
+
   let statementsInFlight = 0;
   // Only the statement that was sent last counts, or a listing on a standby would log in again for each page.
   let latest = { wasReadOnly: false };
@@ -87,7 +92,7 @@ export function followSwitchovers(createPool: () => Pool): Pool {
   }
 
   async function query(text: string, values?: string[]): Promise<unknown[]> {
-    // Not right after the error, because the address may move later. Ending a pool fails the statements in flight.
+    // Reconnecting as late as possible gives the address time to move. Ending a pool fails its statements in flight.
     if (latest.wasReadOnly && statementsInFlight === 0) replacePool();
 
     const statement = { wasReadOnly: false };

@@ -1,5 +1,5 @@
-import { cpSync, existsSync, mkdirSync, symlinkSync } from "node:fs";
-import { basename, join } from "node:path";
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "vitest";
 import type { Finding } from "../../cli/doctor/findings.ts";
 import { COMMAND, type Finished, freshFile, launch, type Running } from "./support.ts";
@@ -11,6 +11,10 @@ export const SECRET = "s3cr3t";
 /** A copy of the package outside any project, like the one in the npx cache. */
 let cached = "";
 
+function readPackageName(folder: string): string {
+  return JSON.parse(readFileSync(join(ROOT, folder, "package.json"), "utf8")).name;
+}
+
 /** Starts the cached CLI in a subdirectory of a project that has only the package at this path of the repository. */
 export function startInProject(driver: string | undefined, args: string[], env: Record<string, string>): Running {
   if (!existsSync(cached)) {
@@ -19,7 +23,8 @@ export function startInProject(driver: string | undefined, args: string[], env: 
   }
   const project = freshFile();
   for (const folder of ["node_modules", "src"]) mkdirSync(join(project, folder), { recursive: true });
-  if (driver) symlinkSync(join(ROOT, driver), join(project, "node_modules", basename(driver)));
+  // An alias such as postgres3 is linked under its real name.
+  if (driver) symlinkSync(join(ROOT, driver), join(project, "node_modules", readPackageName(driver)));
   return launch([process.execPath, join(cached, "dist/cli/main.js"), ...args], env, undefined, join(project, "src"));
 }
 
