@@ -104,6 +104,19 @@ test("a server that has reached maxclients is not blamed on TLS", async () => {
   }
 });
 
+test("the reason of a full server survives the reset that follows it", async () => {
+  // Redis closes the socket without reading HELLO, which resets the connection if HELLO has already arrived.
+  const full = createServer((client) => {
+    client.once("data", () => client.write("-ERR max number of clients reached\r\n", () => client.resetAndDestroy()));
+  });
+  await once(closedLater(full).listen(0, "127.0.0.1"), "listening");
+
+  const status = await holdfast(["status"], { REDIS_URL: `redis://127.0.0.1:${(full.address() as AddressInfo).port}` });
+
+  expect(status.code).toBe(3);
+  expect(status.stderr).toMatch(/max number of clients reached.*raise maxclients/);
+});
+
 test.for([
   ["redis.test:PORT", "redis.test"],
   ["redis.test.:PORT", "redis.test"],
