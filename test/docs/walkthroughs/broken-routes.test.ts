@@ -1,6 +1,7 @@
 // Checks that a walkthrough's tests notice the usual mistakes in its route.
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { createNodeProject } from "../../support/docs/node-project.ts";
+import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { filesOf, NODE_PAGE, VERCEL_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
 import { runVitest } from "./commands.ts";
@@ -30,6 +31,24 @@ test.for([
 
   // Without flags, because only Vitest's default timeout is shorter than the default wait.
   await expect(runVitest(folder, [])).rejects.toThrow(failure);
+});
+
+describe.for([NODE_PAGE, VERCEL_PAGE])("the command of %s", (page) => {
+  const flags = [...findCode(page, "vitest run").split(" ").slice(3), "--testTimeout", "60000"];
+
+  test("runs the page's tests", async () => {
+    expect(await runVitest(createNodeProject(filesOf(page)), flags)).toBe("3 passed");
+  });
+
+  test("fails if test.include leaves them out", async () => {
+    const folder = createNodeProject({
+      ...filesOf(page),
+      "vitest.config.ts": 'export default { test: { globals: true, include: ["src/*.test.ts"] } };',
+      "src/existing.test.ts": 'test("passes", () => {});',
+    });
+
+    await expect(runVitest(folder, flags)).rejects.toThrow("No test files found");
+  });
 });
 
 test.for([WORKERS_PAGE, VERCEL_PAGE])("%s has the same tests", (page) => {

@@ -1,23 +1,30 @@
 // Resolves the walkthroughs' test packages against the npm registry, without downloading them.
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { findCode } from "../../support/docs/prose.ts";
-import { NODE_PAGE, VERCEL_PAGE } from "../../support/docs/walkthroughs.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { NODE_PAGE, VERCEL_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
 import { createEmptyProject } from "../wrangler/packed-project.ts";
 
-const INSTALL = "--save-dev vitest";
+const INSTALL = "install --save-dev";
 
-// create-next-app writes this range.
-const MANIFEST = JSON.stringify({ devDependencies: { "@types/node": "^20" } });
+describe.for([
+  { page: WORKERS_PAGE, command: findSample(WORKERS_PAGE, INSTALL).trim() },
+  { page: VERCEL_PAGE, command: findCode(VERCEL_PAGE, INSTALL) },
+  { page: NODE_PAGE, command: `${findCode(NODE_PAGE, INSTALL)} ${findCode(NODE_PAGE, "vitest@")}` },
+])("$page installs Vitest and Vite", { timeout: 600_000 }, ({ command }) => {
+  test.for([
+    // create-next-app writes this range.
+    { situation: "in a project that has @types/node 20", devDependencies: { "@types/node": "^20" }, flags: "" },
+    { situation: "in a project that has Vite 5", devDependencies: { vite: "^5" }, flags: "" },
+    { situation: "without installing peers, as Yarn does", devDependencies: {}, flags: "--legacy-peer-deps" },
+  ])("$situation", async ({ devDependencies, flags }) => {
+    const project = createEmptyProject();
+    project.save("package.json", JSON.stringify({ devDependencies }));
+    await project.install("npm install --package-lock-only");
 
-test.for([
-  { page: VERCEL_PAGE, getCommand: () => findCode(VERCEL_PAGE, INSTALL) },
-  { page: NODE_PAGE, getCommand: () => findCode(NODE_PAGE, INSTALL).replace("vitest", findCode(NODE_PAGE, "vitest@")) },
-])("$page installs Vitest in a project that has @types/node 20", { timeout: 600_000 }, async ({ getCommand }) => {
-  const project = createEmptyProject();
-  project.save("package.json", MANIFEST);
-  await project.install("npm install --package-lock-only");
+    await project.install(`${command} --package-lock-only ${flags}`);
 
-  await project.install(`${getCommand()} --package-lock-only`);
-
-  expect(project.read("package-lock.json")).toContain("node_modules/vitest");
+    const { packages } = JSON.parse(project.read("package-lock.json"));
+    expect(Object.keys(packages)).toEqual(expect.arrayContaining(["node_modules/vitest", "node_modules/vite"]));
+  });
 });

@@ -1,5 +1,7 @@
 // Runs the manual's mock in each runtime's own test runner. test/package/npm/jest.long.test.ts covers Jest.
+import { join } from "node:path";
 import { expect, test } from "vitest";
+import { root } from "../../support/docs/markdown.ts";
 import { MOCK_SUITE } from "../../support/docs/mock-suite.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findCode } from "../../support/docs/prose.ts";
@@ -58,6 +60,12 @@ const PRELOAD_FILES = {
   "sync.test.ts": BUSY_TEST,
 };
 
+/** Returns those files with another extension in their imports. */
+function preloadFilesWith(extension: string): Record<string, string> {
+  const files = Object.entries(PRELOAD_FILES).map(([path, code]) => [path, code.replaceAll('.js"', `${extension}"`)]);
+  return Object.fromEntries(files);
+}
+
 test.for(NODE_VERSIONS)("the preload file mocks locks.ts in Node.js $major with tsx", async ({ file }) => {
   const folder = createNodeProject(PRELOAD_FILES);
   const command = [file, "--import", "tsx", "--test", ...PRELOAD_FLAGS, "sync.test.ts"];
@@ -66,9 +74,27 @@ test.for(NODE_VERSIONS)("the preload file mocks locks.ts in Node.js $major with 
 });
 
 test.for(["22", "24", "26"])("the preload file mocks locks.ts in Node.js %s without tsx", async (major) => {
-  const files = Object.entries(PRELOAD_FILES).map(([path, code]) => [path, code.replaceAll('.js"', '.ts"')]);
-  const folder = createNodeProject(Object.fromEntries(files));
+  const folder = createNodeProject(preloadFilesWith(".ts"));
   const command = [nodeBinary(major), "--test", ...PRELOAD_FLAGS, "sync.test.ts"];
 
   expect(await startProcess(folder, command).succeeds()).toMatch(/pass 1\b/);
+});
+
+/** Like ts-node/register, this compiles TypeScript for `require` only, and does not map ".js" to ".ts". */
+const REGISTER = `const { readFileSync } = require("node:fs");
+const { transformSync } = require(${JSON.stringify(join(root, "node_modules/esbuild"))});
+
+require.extensions[".ts"] = (module, file) =>
+  module._compile(transformSync(readFileSync(file, "utf8"), { loader: "ts", format: "cjs" }).code, file);`;
+
+test.for(NODE_VERSIONS)("the CommonJS preload file mocks locks.ts in Node.js $major", async ({ file }) => {
+  const folder = createNodeProject({
+    ...preloadFilesWith(""),
+    "package.json": "{}",
+    "register.cjs": REGISTER,
+    "locks.preload.cjs": findSample(PAGE, "// locks.preload.cjs"),
+  });
+  const flags = ["--require", "./register.cjs", ...findCode(PAGE, "--require").split(" ")];
+
+  expect(await startProcess(folder, [file, "--test", ...flags, "sync.test.ts"]).succeeds()).toMatch(/pass 1\b/);
 });

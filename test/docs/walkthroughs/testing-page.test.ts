@@ -54,6 +54,15 @@ test("the test of two requests also notices an early release if waiters poll rar
   await expect(runVitest(createProject({ "sync.ts": releasesEarly }))).rejects.toThrow(/FAIL.*take turns/);
 });
 
+test("the test of two requests fails if the lock is never released, but expires", async () => {
+  const neverReleases = FUNCTION.replace(
+    LOCKED_CALL,
+    'await syncShop(shop, await locks.acquire("shop:" + shop, { ttl: "3s", retry: () => 50 }));',
+  );
+
+  await expect(runVitest(createProject({ "sync.ts": neverReleases }))).rejects.toThrow(/FAIL.*take turns/);
+});
+
 test("after vi.resetModules(), the function and the test still share one mock", async () => {
   const resetTest = `import { expect, test, vi } from "vitest";
     import { locks, resetLocks } from "./locks.mock.js";

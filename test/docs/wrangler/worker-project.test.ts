@@ -117,6 +117,28 @@ test("in the plugin, resetting or closing the mock does not fail the run with an
   expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +5 passed \(5\)/);
 });
 
+/** Like Cloudflare's Vite plugin, this bundles the Worker, and points Wrangler at the bundle. */
+const BUILD = {
+  "package.json": JSON.stringify({
+    type: moduleType,
+    scripts: { build: "wrangler deploy --config wrangler.jsonc --dry-run --outdir dist" },
+  }),
+  ".wrangler/deploy/config.json": JSON.stringify({ configPath: "../../dist/wrangler.json" }),
+  "dist/wrangler.json": JSON.stringify({ ...workerConfig("upstash"), main: "worker.js" }),
+  "dist/worker.js": 'export default { fetch: () => new Response("Built before the lock was added") };',
+};
+
+test.for([
+  { project: "has no build", files: PACKAGE },
+  { project: "has an outdated build", files: BUILD },
+])("the deploy command uploads the lock if the project $project", async ({ files }) => {
+  const { run } = createProject({ ...workerFiles("upstash"), ...files });
+
+  await run(`${findSample(WORKERS_PAGE, "wrangler deploy").trim()} --dry-run --outdir "$PWD/upload"`);
+
+  expect(await run("cat upload/worker.js")).toContain("getLocks");
+});
+
 // Wrangler only reads `.env` and its variants if there is no `.dev.vars`.
 test.each([
   ["wrangler types --include-runtime=false", ".dev.vars"],
