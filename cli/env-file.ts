@@ -9,16 +9,23 @@ const MAX_NATIVE_VARIABLES = 1000;
 
 /** `NAME=value`, where the value is either quoted and may span lines, or ends at a comment. */
 const ASSIGNMENT =
-  /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=[ \t]*(?:(["'`])((?:\\\2|(?!\2)[\s\S])*)\2[ \t]*(?:#.*)?$|([^#\n]*))/gm;
+  /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=[ \t]*(?:((["'`])(?:\\\3|(?!\3)[\s\S])*\3)[ \t]*(?:#.*)?$|([^#\n]*))/gm;
 
 /** Parses the dotenv format. `util.parseEnv` needs Node 20.12, and its results differ between runtimes. */
 export function parseEnv(text: string): Map<string, string> {
   const variables = new Map<string, string>();
   const lines = text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
-  for (const [, name = "", quote, quoted, bare = ""] of lines.matchAll(ASSIGNMENT)) {
-    variables.set(name, (quote === '"' ? quoted?.replaceAll("\\n", "\n") : quoted) ?? bare.trim());
+  for (const [, name = "", quoted, _quote, bare = ""] of lines.matchAll(ASSIGNMENT)) {
+    variables.set(name, unquoteValue(quoted ?? bare.trim()));
   }
   return variables;
+}
+
+/** A value may contain its own quote without escaping it, as `vercel env pull` writes JSON. */
+function unquoteValue(value: string): string {
+  const [, quote, content] = /^(["'`])(.*)\1$/s.exec(value) ?? [];
+  if (content === undefined) return value;
+  return quote === '"' ? content.replaceAll("\\n", "\n") : content;
 }
 
 /** Counts the bytes as they arrive, because a pipe has no size. */
