@@ -116,10 +116,10 @@ export function summarizeFailure(reason: string, { kind }: Server): string {
 
 /**
  * If only one side uses TLS, the server disconnects, hangs or sends data that the client cannot parse. An outage can
- * look the same.
+ * look the same. A TLS alert starts with byte 21, which ioredis reads as a RESP type.
  */
 const NO_HANDSHAKE =
-  /ECONNRESET|EPIPE|ETIMEDOUT|Connection is closed|no response within|timed out|Protocol error|wrong version number|packet length too long|before secure TLS/;
+  /ECONNRESET|EPIPE|ETIMEDOUT|Connection is closed|no response within|timed out|Protocol error|Unknown RESP type 21\b|wrong version number|packet length too long|before secure TLS/;
 
 const NOT_LISTENING = /ECONNREFUSED|fetch failed|Unable to connect|error sending request/;
 

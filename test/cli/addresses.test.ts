@@ -69,6 +69,20 @@ test("a Unix socket reaches the same locks as TCP and supports pub/sub", async (
   expect(stdout).toMatch(/ok +pub\/sub/);
 });
 
+test.for(["status", "doctor"])("%s suggests rediss:// if the port responds with a TLS alert", async (command) => {
+  const decodeErrorAlert = Buffer.from("15030300020232", "hex");
+  const server = createServer((client) =>
+    client.on("error", () => {}).once("data", () => client.end(decodeErrorAlert)),
+  );
+  await once(closedLater(server).listen(0, "127.0.0.1"), "listening");
+  const REDIS_URL = `redis://127.0.0.1:${(server.address() as AddressInfo).port}`;
+
+  const { code, stdout, stderr } = await runInSharedProcess([command], { REDIS_URL });
+
+  expect(code).toBe(3);
+  expect(stdout + stderr).toContain("use rediss:// instead of redis://");
+});
+
 test("a connection error states the cause without leaking secrets", async () => {
   for (const [REDIS_URL, timeout, advice] of [
     [`redis://${secure}`, "5s", "use rediss:// instead of redis://"],
