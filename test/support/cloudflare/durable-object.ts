@@ -14,8 +14,8 @@ export interface Declaration {
 }
 
 interface Options {
-  /** Where the objects' storage is kept. */
-  storage: string;
+  /** Where the objects' storage is kept. Without it, workerd keeps the data in memory, with no SQLite underneath. */
+  storage?: string;
   /** How the class is declared. @default with SQLite */
   durableObject?: Declaration;
 }
@@ -31,7 +31,7 @@ export async function startWorker(entry: URL, { storage, durableObject }: Option
     name: "worker",
     ...workerOptionsFor(contents),
     durableObjects: { LOCKS: durableObject ?? { className: "LocksObject", useSQLite: true } },
-    resourcePersistencePath: storage,
+    ...(storage ? { resourcePersistencePath: storage } : { unsafeEphemeralDurableObjects: true }),
     // Where `wrangler dev` looks for other Workers.
     ...(durableObject?.scriptName && { unsafeDevRegistryPath: `${storage}/registry` }),
     ...QUIET,
