@@ -20,6 +20,9 @@ export function findLatestArrival(lease: Lease, history: History): number {
   return Math.max(...disturbanceEnds, ...stallEnds);
 }
 
+/** The time that this query showed as left for this lease's orphan. */
+export const findOrphanTimeLeft = (query: Call, lease: Lease): number => findShownHolder(query, lease)?.remaining ?? 0;
+
 /** The time from the first query that showed this lease's orphan until the expiry that `query` showed. */
 export function measureOrphanLifetime(query: Call, lease: Lease, history: History): number {
   const { fence, remaining = 0 } = findShownHolder(query, lease) ?? {};
