@@ -9,7 +9,7 @@ const SHORTEST_DELAY = 5;
  * Returns the delay before attempt `attempt + 1`, in milliseconds. `random` is between 0 and 1.
  *
  * This is based on "Exponential Backoff And Jitter" (AWS Architecture Blog, 2015), except that jitter preserves the
- * average delay. Halving the average would double the number of requests per wait.
+ * average delay as long as no delay reaches `max`. Halving the average would double the number of requests per wait.
  */
 export function backoff(attempt: number, random: number, retry: Required<RetryOptions>): number {
   const mean = Math.min(retry.max, retry.min * retry.factor ** (attempt - 1));
