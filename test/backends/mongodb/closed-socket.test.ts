@@ -50,6 +50,7 @@ test.each(Object.entries(CLIENTS))("%s gets back a connection that closed as a c
   const { transport, close } = await open(`mongodb://127.0.0.1:${proxy.port}/test`);
   onTestFinished(() => close());
   const locks = createLocks(transport);
+  onTestFinished(() => locks.close());
   await locks.query("job");
 
   await callOnClosedSocket(locks, proxy);

@@ -1,14 +1,14 @@
 // Aborting a command closes its connection. closed-socket.test.ts has the real driver.
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { aroundEach, expect, onTestFinished, test, vi } from "vitest";
 import { Client, TIMEOUT } from "../../../adapters/mongodb/client.ts";
 import { outcome } from "../../support/outcome.ts";
+import { withOwnFakeTimers } from "../../support/own-timers.ts";
 
 const SOCKET_TIMEOUT = 4000;
 /** Every time limit takes a tick longer. */
 const SLACK = 10;
 
-beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
+aroundEach((runTest) => withOwnFakeTimers(runTest));
 
 interface SentCommand {
   signal: AbortSignal;

@@ -1,5 +1,5 @@
 import { setImmediate as settle } from "node:timers/promises";
-import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { locked } from "../../../src/decorators.ts";
 import type { LockEvent, Locks } from "../../../src/index.ts";
@@ -9,6 +9,7 @@ import { respond } from "../../../src/respond.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { mockLocks, virtualClock } from "../../../src/testing.ts";
 import { rejection } from "../../support/outcome.ts";
+import { withOwnFakeTimers } from "../../support/own-timers.ts";
 
 const OUTAGE = { times: Infinity };
 const OPTIONS_ERROR = expect.objectContaining({ code: "OPTIONS" });
@@ -190,20 +191,19 @@ describe("a reset", () => {
     expect(flush).toHaveResolvedWith("CLOSED");
   });
 
-  test("leaves no timer of an outage behind", async () => {
-    vi.useFakeTimers();
-    onTestFinished(() => void vi.useRealTimers());
-    const { locks, resetLocks } = mockLocks(memory);
-    resetLocks().next("fail", OUTAGE);
-    await rejection(locks.tryAcquire("job"));
-    await settle();
-    expect(vi.getTimerCount()).toBeGreaterThan(0);
+  test("leaves no timer of an outage behind", () =>
+    withOwnFakeTimers(async () => {
+      const { locks, resetLocks } = mockLocks(memory);
+      resetLocks().next("fail", OUTAGE);
+      await rejection(locks.tryAcquire("job"));
+      await settle();
+      expect(vi.getTimerCount()).toBeGreaterThan(0);
 
-    resetLocks();
+      resetLocks();
 
-    await settle();
-    expect(vi.getTimerCount()).toBe(0);
-  });
+      await settle();
+      expect(vi.getTimerCount()).toBe(0);
+    }));
 
   describe("as a hook", () => {
     const { locks, resetLocks } = createMock();
