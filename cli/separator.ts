@@ -4,7 +4,7 @@ import { usageError } from "./exits.ts";
 
 const USAGE = "Usage: holdfast run NAME -- COMMAND [ARGUMENT…]";
 
-/** Those tools remove the first `--` and the flags before it, so a second one anywhere else still loses flags. */
+/** Yarn 1 and npm exec remove the first `--` and the flags before it, so a second one elsewhere still loses flags. */
 const MISSING_SEPARATOR = `expected -- before COMMAND. ${USAGE}. Yarn 1 and npm exec need another -- directly after holdfast.`;
 
 /** commander also finds `-V` at the start of combined flags, such as `-Vx`. */
@@ -29,7 +29,12 @@ export function commandAfterDashes(args: readonly string[], name: string, comman
  */
 export function rejectHelpInCommand(args: readonly string[], program: Command): void {
   const words = wordsBeforeHelp(args, program);
-  const [subcommand, _name, executable] = words.filter((word) => word !== "--");
+  const subcommands = ["help", ...program.commands.flatMap((command) => [command.name(), ...command.aliases()])];
+  // The value of an unknown or removed option can come before the subcommand.
+  const start = words.findIndex((word) => subcommands.includes(word));
+  if (start < 0) return;
+
+  const [subcommand, _name, executable] = words.slice(start).filter((word) => word !== "--");
   if (subcommand !== "run") return;
   if (executable === undefined) return;
 
