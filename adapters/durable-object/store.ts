@@ -7,6 +7,11 @@ import type { ObjectState, Socket } from "./platform.ts";
  */
 type Entry = [value: string, expires: number];
 
+/** A wrapper of the class, such as Sentry's, can keep its own values in the same storage. */
+function isEntry(stored: unknown): stored is Entry {
+  return Array.isArray(stored) && typeof stored[0] === "string" && Number.isFinite(stored[1]);
+}
+
 /**
  * How long an object outlives its last key, in milliseconds. After that, fencing tokens depend only on the clock, which
  * may be that of another machine.
@@ -71,8 +76,8 @@ export class ObjectStore implements Keyspace {
   }
 
   #liveEntry(key: string): Entry | undefined {
-    const entry = this.#state.storage.kv.get(key) as Entry | undefined;
-    return entry && this.#now() <= entry[1] ? entry : undefined;
+    const entry = this.#state.storage.kv.get(key);
+    return isEntry(entry) && this.#now() <= entry[1] ? entry : undefined;
   }
 
   get(key: string): string | undefined {
@@ -130,10 +135,12 @@ export class ObjectStore implements Keyspace {
   }
 
   /**
-   * Deletes everything if the last key expired at least `EMPTY_OBJECT_TTL` ago. Otherwise sets the alarm for that time.
+   * Deletes everything, including foreign keys, if our last entry expired at least `EMPTY_OBJECT_TTL` ago. Otherwise sets
+   * the alarm for that time.
    */
   async empty(): Promise<void> {
-    const ends = [...this.#state.storage.kv.list()].map(([, entry]) => (entry as Entry)[1]);
+    const values = [...this.#state.storage.kv.list()].map(([, value]) => value);
+    const ends = values.filter(isEntry).map(([, expires]) => expires);
     const at = Math.max(0, ...ends) + EMPTY_OBJECT_TTL;
     if (at > Date.now()) return this.setAlarmBy(at);
 

@@ -13,6 +13,9 @@ export interface VirtualObject {
   invocation(): { locks: Locks; sent: string[] };
   /** The object's next transactions throw these errors. */
   storageErrors: Error[];
+  /** The object's storage. */
+  entries: Map<string, unknown>;
+  hasAlarm(): boolean;
 }
 
 export function virtualObject(): VirtualObject {
@@ -25,6 +28,17 @@ export function virtualObject(): VirtualObject {
   const channels = new Map<Socket, string>();
   const storageErrors: Error[] = [];
   let alarm: Timer | undefined;
+
+  function cancelAlarm(): void {
+    alarm?.cancel();
+    alarm = undefined;
+  }
+
+  function fireAlarm(): void {
+    alarm = undefined;
+    void object.alarm();
+  }
+
   const object: NamedObject = new NamedObject({
     storage: {
       kv: {
@@ -40,10 +54,10 @@ export function virtualObject(): VirtualObject {
       },
       getAlarm: async () => null,
       async setAlarm(at) {
-        alarm?.cancel();
-        alarm = clock.timer(at - clock.now(), () => void object.alarm());
+        cancelAlarm();
+        alarm = clock.timer(at - clock.now(), fireAlarm);
       },
-      deleteAlarm: async () => alarm?.cancel(),
+      deleteAlarm: async () => cancelAlarm(),
       deleteAll: async () => entries.clear(),
     },
     blockConcurrencyWhile: (run) => run(),
@@ -83,5 +97,5 @@ export function virtualObject(): VirtualObject {
     return { sent, locks: createLocks(transport, { clock, wait: "1m" }) };
   }
 
-  return { clock, invocation, storageErrors };
+  return { clock, invocation, storageErrors, entries, hasAlarm: () => alarm !== undefined };
 }
