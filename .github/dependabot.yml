@@ -9,6 +9,7 @@ updates:
       - /demo
       - /docs/.vitepress
       - /test/backends/database
+      - /test/backends/durable-object/sentry
       - /test/backends/mongodb
       - /test/docs/examples
       - /test/docs/frameworks
