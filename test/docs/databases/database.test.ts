@@ -19,7 +19,8 @@ const GUARDED = findSample("docs/guarded-transactions.md", "new Pool");
 const RECORDS_COMMIT = findSample("docs/guarded-transactions.md", "isCommitted");
 const SQLITE = findSample("docs/sqlite.md", "createLocks(");
 const SQLITE_WRITE = findSample("docs/sqlite.md", "store.guard(");
-const GUARDED_SQLITE = SQLITE.replace(/^await locks.*/ms, SQLITE_WRITE.replace(/^import .*/, ""));
+const SQLITE_IN_APP_FILE = SQLITE.replace("locks.db", "app.db");
+const GUARDED_SQLITE = SQLITE_IN_APP_FILE.replace(/^await locks.*/ms, SQLITE_WRITE.replace(/^import .*/, ""));
 const WORK = /sleep\(3000.*/;
 const WITH_PG = findSample("docs/database-migrations.md", "migrate(tx)");
 const DRIZZLE = findSample("docs/database-migrations.md", "drizzle(db)");
@@ -97,7 +98,7 @@ test("three processes take turns in a new SQLite file, and exit", async () => {
       appendFileSync("turns", ")");
     }`;
   const folder = createProject([SQLITE.replace(WORK, "takeTurn();"), work]);
-  const enableWal = 'new (require("node:sqlite").DatabaseSync)("app.db").exec("PRAGMA journal_mode = WAL")';
+  const enableWal = 'new (require("node:sqlite").DatabaseSync)("locks.db").exec("PRAGMA journal_mode = WAL")';
   await startProcess(folder, [process.execPath, "-e", enableWal], {}).succeeds();
   await Promise.all([1, 2, 3].map(() => startProcess(folder, [process.execPath, "main.mjs"], {}).succeeds()));
   expect(readFileSync(join(folder, "turns"), "utf8")).toBe("()()()");
