@@ -75,7 +75,7 @@ export class ConfirmingConnection {
 
   async #drain(): Promise<void> {
     this.#isSending = true;
-    clearTimeout(this.#idleTimer as number);
+    clearTimeout(this.#idleTimer as ReturnType<typeof setTimeout>);
 
     while (this.#requests.length) {
       const batch = this.#requests.splice(0);
@@ -148,7 +148,7 @@ export class ConfirmingConnection {
     const connection = this.#connection;
     this.#connection = undefined;
     this.#requiredForAll = 0;
-    clearTimeout(this.#idleTimer as number);
+    clearTimeout(this.#idleTimer as ReturnType<typeof setTimeout>);
     (this.#source.client as Emitter).off?.("end", this.#close);
     connection?.close();
   };

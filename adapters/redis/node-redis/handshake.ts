@@ -4,6 +4,9 @@ import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { nextTurn } from "../../support/timers.ts";
 import { type NodeRedisClient, STRING_REPLIES } from "./client.ts";
 
+// node-redis cannot run without it either, but Deno checks this file with the project's types, which may lack it.
+declare function setImmediate(callback: () => void): unknown;
+
 interface Client extends NodeRedisClient {
   /** node-redis 4.0 lacks it. */
   isReady?: boolean;
@@ -55,7 +58,6 @@ async function checkHandshake(client: Client, reply: Promise<unknown>): Promise<
 
 /** A timer would admit a second holder, because the client's next connection can be ready by the time it fires. */
 function waitForImmediate(): Promise<void> {
-  // biome-ignore lint/style/noRestrictedGlobals: node-redis cannot run without it either
   return new Promise((resolve) => setImmediate(resolve));
 }
 

@@ -4,6 +4,9 @@
 import { SharedState } from "../../support/shared-state.ts";
 import { isSentinel, type NodeRedisClient, type NodeRedisSentinel } from "./client.ts";
 
+// Deno checks this file with the project's types, which may lack it.
+declare function setImmediate(callback: () => void): unknown;
+
 interface Client extends NodeRedisClient {
   isReady: boolean;
   /** Private to node-redis. It is the same for every object that is derived from a client, and so shares its queue. */
@@ -125,7 +128,7 @@ export class ResetSignal {
     this.#listeners.clear();
 
     this.#heldCommands ??= [];
-    // biome-ignore lint/style/noRestrictedGlobals: this has to run after the client's own immediate
+    // This has to run after the client's own immediate.
     setImmediate(() => this.#sendHeldCommands());
   }
 
