@@ -82,12 +82,12 @@ async function expectOneSync(project: PackedProject): Promise<void> {
 
 async function expectChecksToPass(project: PackedProject): Promise<void> {
   await project.install(findSample(WORKERS_PAGE, "--save-dev vitest"));
-  project.save("vitest.config.ts", findSample(PAGE, "cloudflareTest"));
+  project.save("vitest.config.mts", findSample(PAGE, "cloudflareTest"));
   expect(await project.run("npx vitest run")).toMatch(/Tests +3 passed \(3\)/);
 
   // The project's own settings leave out the configuration of Vitest.
   const config = JSON.parse(project.read("tsconfig.json"));
-  config.include.push("vitest.config.ts");
+  config.include.push("vitest.config.mts");
   project.save("tsconfig.json", JSON.stringify(config));
   expect(await project.run("npx tsc --listFiles")).toContain("shop/cloudflare.config.ts");
 }

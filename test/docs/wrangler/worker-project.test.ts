@@ -69,13 +69,19 @@ test.for(WORKER_ADAPTERS)("with %s, the Worker passes its tests in the plugin, w
   expect(server.calls).toEqual([]);
 });
 
+test("the Worker's tests pass without a package type, as in Cloudflare's templates", async () => {
+  const { run } = createProject({ "package.json": "{}", ...workerFiles("durableObject") });
+
+  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
+});
+
 test("the Worker's tests get the mock although another setup file loads the Worker", async () => {
   const { run } = createProject({
     ...PACKAGE,
     ...workerFiles("durableObject"),
     "migrations.ts": 'import "cloudflare:test";',
     "merged.config.ts": `import { mergeConfig } from "vitest/config";
-import config from "./vitest.config.ts";
+import config from "./vitest.config.mts";
 export default mergeConfig(config, { test: { setupFiles: ["./migrations.ts"] } });`,
   });
 
@@ -96,7 +102,7 @@ test("the Worker's tests pass in an existing Vitest project that lacks the plugi
   const { run } = createProject({
     ...PACKAGE,
     ...workerFiles("durableObject"),
-    "vitest.config.ts": 'export default { test: { setupFiles: ["./locks.setup.ts"] } };',
+    "vitest.config.mts": 'export default { test: { setupFiles: ["./locks.setup.ts"] } };',
   });
 
   expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);

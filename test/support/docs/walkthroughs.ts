@@ -22,7 +22,7 @@ export const CLASS_EXPORT: string = findSample(WORKERS_PAGE, "export { LocksObje
 export function filesOf(page: string): Record<string, string> {
   const files: Record<string, string> = {};
   for (const code of samplesOf(page)) {
-    const [, path] = /^\/\/ (\S+\.ts)\n/.exec(code) ?? [];
+    const [, path] = /^\/\/ (\S+\.m?ts)\n/.exec(code) ?? [];
     if (path) files[path] ??= code;
   }
   return files;
