@@ -76,7 +76,8 @@ export interface LockFailureEvent extends LockEventBase {
  * An event passed to `onEvent`. Its `error` is redacted like any lock error. Use `type` to tell them apart:
  *
  * - `waiting`: the call found the lock held. Emitted once per call, even if the call does not wait. `singleFlight` can
- *   emit it again after each result that `accept` rejects.
+ *   emit it again after each result that `accept` rejects. Single-flight calls that share a wait emit one `waiting`
+ *   between them.
  * - `acquired`: the call acquired the lock after `ms` milliseconds and `attempts` requests.
  * - `renewed`: the lock was renewed automatically. Calling `extend` does not emit an event.
  * - `released`: the lock was released after being held for `ms` milliseconds.

@@ -77,9 +77,9 @@ function readWaitUntil(value: WaitUntil, name: string): WaitUntil {
 }
 
 /**
- * Whether this is a platform's `waitUntil` method that throws when detached from its object, as `ctx.waitUntil` does.
- * Only platform methods are probed, because the application's own function may count its calls or only work inside a
- * request.
+ * Whether this is a `waitUntil` method that throws when detached from its object, as `ctx.waitUntil` does. Only methods
+ * and native functions of that name are probed, including an application's own method. Other functions are not, because
+ * they may count their calls or only work inside a request.
  */
 function isUnboundMethod(waitUntil: (promise: Promise<unknown>) => unknown): boolean {
   if (waitUntil.name !== "waitUntil" || !/^waitUntil\(|\[native code]/.test(String(waitUntil))) return false;

@@ -14,7 +14,7 @@ import { callInDatabase, refusalOf } from "./database.ts";
 /** ioredis lowercases every command name to look it up, which is faster if the name is already lowercase. */
 const LOWERCASE_COMMANDS: Record<string, string> = { SET: "set", EVAL: "eval", EVALSHA: "evalsha" };
 
-/** Sends over the client's own connection. transport.ts builds the commands. */
+/** Sends over the client's own connection. adapters/redis/transport.ts builds the commands. */
 export function createClientTransport(client: IoredisClient & HasSocket): Transport {
   const batchNextWrite = createWriteBatcher(client);
   function send(args: string[], _key?: string, _timeout?: number, requests?: TokenRequests): Promise<unknown> {

@@ -20,7 +20,7 @@ import { openDedicatedConnection } from "./connections.ts";
 import { createCheckedSender } from "./handshake.ts";
 import { withResetProtection } from "./version-5.ts";
 
-/** Sends over the client's own connections. transport.ts builds the commands. */
+/** Sends over the client's own connections. adapters/redis/transport.ts builds the commands. */
 export function createClientTransport(client: AnyNodeRedisClient): Transport {
   if (isCluster(client)) return createClusterTransport(client);
   return backlogOf(client).transport(withClosedCheck(client, createSender(client)));
@@ -47,7 +47,7 @@ function createClusterTransport(cluster: NodeRedisCluster): Transport {
     ...createRedisTransport(cluster, withClosedCheck(cluster, send)),
     nodes: () => {
       const transports = cluster.masters.map((node) => {
-        // `nodeClient` returns a promise in version 4, and the client itself later. It connects on first use.
+        // `nodeClient` returns the client or a promise, and always a promise in version 6. It connects on first use.
         const getNodeClient = async () => cluster.nodeClient(node) as Promise<NodeRedisClient>;
         return createRedisTransport(node, async (args) => (await getNodeClient()).sendCommand(args, STRING_REPLIES));
       });
