@@ -135,8 +135,8 @@ export class ObjectStore implements Keyspace {
   }
 
   /**
-   * Deletes everything, including foreign keys, if our last entry expired at least `EMPTY_OBJECT_TTL` ago. Otherwise sets
-   * the alarm for that time.
+   * Deletes everything, including other tools' keys, if our last entry expired at least `EMPTY_OBJECT_TTL` ago.
+   * Otherwise sets the alarm for that time.
    */
   async empty(): Promise<void> {
     const values = [...this.#state.storage.kv.list()].map(([, value]) => value);

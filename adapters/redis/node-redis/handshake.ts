@@ -4,7 +4,7 @@ import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { nextTurn } from "../../support/timers.ts";
 import { type NodeRedisClient, STRING_REPLIES } from "./client.ts";
 
-// node-redis cannot run without it either, but Deno checks this file with the project's types, which may lack it.
+// node-redis needs this global too. It is declared because Deno checks this file with the project's own types.
 declare function setImmediate(callback: () => void): unknown;
 
 interface Client extends NodeRedisClient {

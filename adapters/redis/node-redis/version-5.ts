@@ -4,7 +4,7 @@
 import { SharedState } from "../../support/shared-state.ts";
 import { isSentinel, type NodeRedisClient, type NodeRedisSentinel } from "./client.ts";
 
-// Deno checks this file with the project's types, which may lack it.
+// node-redis needs this global too. It is declared because Deno checks this file with the project's own types.
 declare function setImmediate(callback: () => void): unknown;
 
 interface Client extends NodeRedisClient {
