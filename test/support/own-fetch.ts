@@ -11,5 +11,6 @@ export async function withOwnFetch<T>(stub: typeof fetch, work: () => Promise<T>
     return await isInWork.run(true, work);
   } finally {
     globalThis.fetch = realFetch;
+    isInWork.disable();
   }
 }
