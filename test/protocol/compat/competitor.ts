@@ -1,7 +1,6 @@
 /**
  * A process of one version, started by versions.test.ts, that runs the callers for each contested lock. Callers keep
- * going until every caller of a version with a wait queue has had its turns, so that the lock stays contended. Callers
- * of 1e1ffc4 stop after their own turns, because they ignore the queue and could starve the others.
+ * going until every caller has had its turns, so that the lock stays contended.
  */
 import { Redis } from "ioredis";
 import { type Caller, CONTESTED, TURNS, VERSIONS, type Version } from "./versions.ts";
@@ -17,18 +16,14 @@ const over = {
   TCP: createLocks(ioredis(redis), { prefix }),
   REST: createLocks(upstash({ url: restUrl, token, allowHttp: true }), { prefix }),
 };
-const isFirst = version === "1e1ffc4";
 
 async function compete(name: string, { over: way, options }: Caller, callers: number): Promise<void> {
-  const { limit: asked = 1, mode, ...others } = options;
-  // The first version has no shared locks, so it acquires exclusively.
-  const limit = isFirst ? 1 : mode === "shared" ? ALONE - 1 : asked;
-  const sharing = limit === 1 ? {} : mode ? { mode } : { limit };
+  const limit = options.mode === "shared" ? ALONE - 1 : (options.limit ?? 1);
   const weight = limit === 1 ? ALONE : 1;
   const finished = `${prefix}finished:${name}`;
-  const goesOn = async () => Number(await witness.get(finished)) < callers * (Object.keys(VERSIONS).length - 1);
-  for (let turn = 1; turn <= TURNS || (!isFirst && (await goesOn())); turn++) {
-    await over[way].request(name, { wait: "10m", ...others, ...sharing }, async (lease) => {
+  const goesOn = async () => Number(await witness.get(finished)) < callers * Object.keys(VERSIONS).length;
+  for (let turn = 1; turn <= TURNS || (await goesOn()); turn++) {
+    await over[way].request(name, { wait: "10m", ...options }, async (lease) => {
       const inside = await witness.incrby(`${prefix}inside:${name}`, weight);
       const isAllowed = limit === 1 ? inside === ALONE : inside <= limit;
       const fence = options.fence !== false && lease.fence;
@@ -36,7 +31,7 @@ async function compete(name: string, { over: way, options }: Caller, callers: nu
       await new Promise((resolve) => setTimeout(resolve, 5));
       await witness.decrby(`${prefix}inside:${name}`, weight);
     });
-    if (turn === TURNS && !isFirst) await witness.incr(finished);
+    if (turn === TURNS) await witness.incr(finished);
   }
 }
 

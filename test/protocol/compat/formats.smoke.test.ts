@@ -22,7 +22,6 @@ test("the stored formats are those that released versions read", () => {
     ENTRY_TTL: 3000,
     MAX_ENTRY_TTL: 11_000,
     IMPOSSIBLE_ENTRY_TTL: 12_000,
-    SUBSCRIBER_FRACTION: 0.25,
     QUEUE_TTL: 60_000,
     MAX_SKIPPED: 200,
     TOMBSTONE_TTL: 20_000,

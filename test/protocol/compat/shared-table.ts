@@ -1,11 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
-import { database } from "../../../adapters/database.ts";
-import { type AcquireOptions, createLocks } from "../../../src/index.ts";
+import type { AcquireOptions } from "../../../src/index.ts";
 import { poolAt } from "../../support/drivers/postgres.ts";
-import * as released from "./released/8a1e511.js";
-
-const VERSIONS = [{ database, createLocks }, released as never];
+import { released, today, type Version } from "./versions.ts";
 
 export const WORKLOADS: [string, AcquireOptions][] = [
   ["queued", {}],
@@ -15,7 +12,7 @@ export const WORKLOADS: [string, AcquireOptions][] = [
 ];
 
 /**
- * Clients of 8a1e511 and of this version take turns on one lock, until each has had `turns`. The holders of an exclusive
+ * Clients of the release and of this version take turns on one lock, until each has had `turns`. The holders of an exclusive
  * lock increment a counter in guarded transactions, without a row lock.
  */
 export async function shareTable(url: string, options: AcquireOptions, clients: number, turns: number): Promise<void> {
@@ -26,7 +23,7 @@ export async function shareTable(url: string, options: AcquireOptions, clients: 
   const fences: number[] = [];
   let [holders, mostHolders] = [0, 0];
 
-  async function compete(version: { database: typeof database; createLocks: typeof createLocks }): Promise<void> {
+  async function compete(version: Version): Promise<void> {
     const pool = poolAt(url, 2);
     const store = version.database(pool);
     const locks = version.createLocks(store, { wait: "100s", commandTimeout: "30s" });
@@ -49,7 +46,7 @@ export async function shareTable(url: string, options: AcquireOptions, clients: 
     await pool.end();
   }
 
-  await Promise.all(Array.from({ length: clients }, (_, index) => compete(VERSIONS[index % 2] as never)));
+  await Promise.all(Array.from({ length: clients }, (_, index) => compete(index % 2 ? released : today)));
   const { rows } = await db.query(`TABLE ${name}`).finally(() => db.end());
   expect(mostHolders).toBeLessThanOrEqual(limit);
   if (limit > 1) return;

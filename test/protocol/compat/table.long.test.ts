@@ -10,7 +10,7 @@ afterAll(() => pooler.stop().then(server.stop));
 describe.each([
   ["directly", server.url],
   ["through PgBouncer", pooler.url],
-])("clients of 8a1e511 and of this version share a table, %s", (_, url) => {
+])("clients of the release and of this version share a table, %s", (_, url) => {
   // On a busy machine, these 480 turns take minutes. A caller that is stuck still fails after its `wait`.
   test.each(WORKLOADS)("%s", (_, options) => shareTable(url, options, 12, 40), 600_000);
 });

@@ -1,34 +1,25 @@
+import { database } from "../../../adapters/database.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
+import { memory } from "../../../adapters/memory.ts";
+import { mongodb } from "../../../adapters/mongodb.ts";
 import { upstash } from "../../../adapters/upstash.ts";
 import { type AcquireOptions, createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import * as v1e1ffc4 from "./released/1e1ffc4.js";
-import * as v8a1e511 from "./released/8a1e511.js";
-import * as vab04b0e from "./released/ab04b0e.js";
-import * as vcd281c22 from "./released/cd281c22.js";
-import * as vd8d891c from "./released/d8d891c.js";
+import * as da0144dc from "./released/da0144dc.js";
 
 /** The exports that the tests need from each version. */
-export interface Version {
-  createLocks: typeof createLocks;
-  ioredis: typeof ioredis;
-  quorum: typeof quorum;
-  singleFlight: typeof singleFlight;
-  upstash: typeof upstash;
-}
+export type Version = typeof da0144dc;
 
-export const today: Version = { createLocks, ioredis, quorum, singleFlight, upstash };
+export const released: Version = da0144dc;
+export const today: Version = { createLocks, database, ioredis, memory, mongodb, quorum, singleFlight, upstash };
+export const VERSIONS: Record<string, Version> = { released, today };
 
-/** The released versions, by commit. The first supports fewer options than this type suggests. */
-export const RELEASED: Record<string, Version> = {
-  "1e1ffc4": v1e1ffc4 as Version,
-  ab04b0e: vab04b0e as Version,
-  d8d891c: vd8d891c as Version,
-  "8a1e511": v8a1e511 as Version,
-  cd281c22: vcd281c22 as Version,
-};
-export const VERSIONS: Record<string, Version> = { ...RELEASED, today };
+/** Each version, once as the holder and once as the contender. */
+export const PAIRS: { holder: string; other: string; ours: Version; theirs: Version }[] = [
+  { holder: "the release", other: "this version", ours: released, theirs: today },
+  { holder: "this version", other: "the release", ours: today, theirs: released },
+];
 
 /** One caller in a process. It polls over REST and uses pub/sub over TCP. */
 export interface Caller {

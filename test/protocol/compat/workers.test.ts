@@ -4,12 +4,17 @@ import { useClientWorkers } from "../../support/cloudflare/client-workers.ts";
 import type { LockRequest } from "../../support/cloudflare/entries/clients.ts";
 import { until } from "../../support/until.ts";
 
-const VERSIONS = ["today", "d8d891c"] as const;
+const VERSIONS = ["today", "da0144dc"] as const;
 const open = useClientWorkers(...VERSIONS);
 
 const MIXES = VERSIONS.flatMap((objects) =>
   VERSIONS.flatMap((holder) =>
-    [["today"], ["d8d891c"], VERSIONS].map((workers) => ({ objects, holder, workers, waiters: workers.join(" and ") })),
+    [["today"], ["da0144dc"], VERSIONS].map((workers) => ({
+      objects,
+      holder,
+      workers,
+      waiters: workers.join(" and "),
+    })),
   ),
 ).filter(({ objects, holder, workers }) => [objects, holder, ...workers].includes("today"));
 

@@ -1,4 +1,4 @@
-// An adapter that predates a member of `Transport` may use its name for something else.
+// A custom adapter may use the name of an optional member of `Transport` for something else.
 import { expect, test } from "vitest";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";

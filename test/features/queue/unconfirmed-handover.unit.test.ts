@@ -1,4 +1,4 @@
-// The build ab04b0e starts work as soon as it is notified, and only confirms the handover with its first renewal.
+// A failover can lose the write that confirmed a handover, so that the holder finds its lock reserved again.
 import { expect, test } from "vitest";
 import { createUnconfirmedHandover } from "../../support/virtual/unconfirmed-handover.ts";
 

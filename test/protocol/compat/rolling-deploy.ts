@@ -1,0 +1,63 @@
+import { describe, expect, onTestFinished, test } from "vitest";
+import type { Locks } from "../../../src/index.ts";
+import { PAIRS, type Version } from "./versions.ts";
+
+/** Runs the release and this version side by side. `createLocksOf` must connect both to one backend. */
+export function testRollingDeploy(backend: string, createLocksOf: (version: Version) => Locks): void {
+  function openLocks(version: Version): Locks {
+    const locks = createLocksOf(version);
+    onTestFinished(() => locks.close());
+    return locks.withOptions({ ttl: "1m", wait: "5m", commandTimeout: "30s" });
+  }
+
+  describe.each(PAIRS)(`on ${backend}, $holder and then $other`, ({ holder, ...versions }) => {
+    const openBoth = () => [openLocks(versions.ours), openLocks(versions.theirs)] as const;
+    const nameFor = (purpose: string) => `${backend}, ${holder}, ${purpose}`;
+
+    test("exclude each other", async () => {
+      const [ours, theirs] = openBoth();
+      const name = nameFor("exclusion");
+      const lease = await ours.acquire(name, { owner: "worker 7" });
+
+      expect(await theirs.tryAcquire(name)).toBeNull();
+      expect((await theirs.query(name)).holders).toMatchObject([{ owner: "worker 7", fence: lease.fence }]);
+    });
+
+    test("hand over a lease, whose release serves the waiters of both", async () => {
+      const [ours, theirs] = openBoth();
+      const name = nameFor("handover");
+      const lease = await ours.acquire(name);
+      const waiters = [ours, theirs].map((locks) => locks.request(name, ({ fence }) => fence));
+
+      const restored = theirs.restore(JSON.parse(JSON.stringify(lease.handOver())));
+      expect(await restored.verify()).toBe(true);
+      await restored.extend("2m");
+      expect(Math.ceil((await ours.query(name)).remaining / 60_000)).toBe(2);
+
+      expect(await restored.release()).toBe(true);
+      for (const fence of await Promise.all(waiters)) expect(fence).toBeGreaterThan(lease.fence);
+    });
+
+    test("notice a forced release, and leave the next holder alone", async () => {
+      const [ours, theirs] = openBoth();
+      const name = nameFor("force");
+      const stale = await ours.acquire(name);
+
+      expect(await theirs.forceRelease(name)).toBe(true);
+      const later = await theirs.acquire(name);
+
+      expect(later.fence).toBeGreaterThan(stale.fence);
+      await expect(stale.extend()).rejects.toMatchObject({ code: "LOST", reason: "taken" });
+      expect([await stale.release(), await later.verify()]).toEqual([false, true]);
+    });
+
+    test("share a single-flight result", async () => {
+      const [ours, theirs] = openBoth();
+      const name = nameFor("result");
+
+      await versions.ours.singleFlight(ours, name, { keep: "1m" }, () => ({ by: 1 }));
+
+      expect(await versions.theirs.singleFlight(theirs, name, { keep: "1m" }, () => ({ by: 2 }))).toEqual({ by: 1 });
+    });
+  });
+}
