@@ -1,9 +1,9 @@
 import { LockOptionsError } from "../../src/api/errors.ts";
 import type { SharedLease } from "../../src/api/lease.ts";
 import { stateOf } from "../../src/core/hold/lease-state.ts";
-import { USE_ONE_VERSION } from "../../src/core/internals-revision.ts";
 import { rejectOption } from "../../src/core/validation.ts";
 import { limitOf } from "../../src/protocol/token.ts";
+import { USE_ONE_VERSION } from "../../src/protocol/version.ts";
 import type { GuardedLease } from "./dialect.ts";
 import { rowKeyOf } from "./row-key.ts";
 
@@ -12,7 +12,7 @@ export function toGuardedLease(lease: SharedLease): GuardedLease {
   const state = stateOf(lease);
   if (typeof lease?.release !== "function") rejectOption("lease", lease, "a lease from request, acquire or restore");
   if (!state) {
-    throw new LockOptionsError(`This lease was created by an incompatible version of holdfast. ${USE_ONE_VERSION}`);
+    throw new LockOptionsError(`This lease was created by another version of holdfast. ${USE_ONE_VERSION}.`);
   }
 
   // The other backends of the quorum can grant the lock without this one.

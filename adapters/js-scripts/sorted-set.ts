@@ -8,7 +8,7 @@ export class SortedSet {
   readonly #scores: Map<string, number>;
 
   constructor(json = "[]") {
-    // Earlier versions stored a lock's holders in the order in which they arrived.
+    // A permit can outlive a deploy, so stored holders may still be in the order in which they arrived.
     this.#members = (JSON.parse(json) as Member[]).sort(compareMembers);
     this.#scores = new Map(this.#members);
   }

@@ -1,5 +1,6 @@
 import { LockOptionsError } from "../api/errors.ts";
 import type { Transport } from "../api/transport.ts";
+import { USE_ONE_VERSION, VERSION } from "../protocol/version.ts";
 
 /** Returns the adapter for a raw client, or `undefined` if an object with these methods may be an adapter itself. */
 function adapterForRawClient(has: (method: string) => boolean): string | undefined {
@@ -36,5 +37,16 @@ export function assertTransport(candidate: unknown): Transport {
       "Expected an adapter. Call the one for your backend and pass its result, such as ioredis(client), durableObject(env.LOCKS), upstash.fromEnv(env), database(pool) or memory().",
     );
   }
+
+  assertSameVersion(candidate as Transport);
   return candidate as Transport;
+}
+
+/** An adapter from another version could grant a lock, and then refuse the script that releases it. */
+export function assertSameVersion({ holdfastVersion = VERSION }: Pick<Transport, "holdfastVersion">): void {
+  if (holdfastVersion === VERSION) return;
+
+  throw new LockOptionsError(
+    `holdfast ${VERSION} cannot use an adapter or a quorum from holdfast ${holdfastVersion}. ${USE_ONE_VERSION}.`,
+  );
 }

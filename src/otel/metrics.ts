@@ -33,11 +33,10 @@ export function createMetrics(meter: Meter): Metrics {
   );
   const holds = histogram("holdfast.hold.duration", "Time for which a lock was held.", HOLD_BUCKETS);
 
-  const upDown = (name: string) =>
-    meter.createUpDownCounter(name, { description: "Locks currently held.", unit: "{hold}" });
-  const active = upDown("holdfast.hold.active");
-  // The same metric under its former name, which dashboards may still use. The conventions forbid the plural.
-  const activeHolds = upDown("holdfast.active_holds");
+  const active = meter.createUpDownCounter("holdfast.hold.active", {
+    description: "Locks currently held.",
+    unit: "{hold}",
+  });
 
   const contentions = counter(
     "holdfast.contentions",
@@ -55,10 +54,7 @@ export function createMetrics(meter: Meter): Metrics {
   return {
     recordWait: (seconds, attributes) => waits.record(seconds, attributes),
     recordHold: (seconds, attributes) => holds.record(seconds, attributes),
-    changeHeldCount(change, attributes) {
-      active.add(change, attributes);
-      activeHolds.add(change, attributes);
-    },
+    changeHeldCount: (change, attributes) => active.add(change, attributes),
     event({ type, reason, during, repeated }, attributes) {
       if (type === "waiting") contentions.add(1, attributes);
       if (type === "renewed") renewals.add(1, attributes);

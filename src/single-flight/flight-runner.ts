@@ -3,7 +3,7 @@ import { CORE_SCRIPTS, FLIGHT_SCRIPTS, type FlightScript } from "../protocol/all
 
 const SCRIPT_SOURCES = { ...CORE_SCRIPTS, ...FLIGHT_SCRIPTS };
 
-/** A runner for the single-flight scripts on the same adapter. The store's own may come from another copy of the package. */
+/** A runner for the single-flight scripts on the same adapter. The store's own lacks them, to keep its bundle small. */
 export function createFlightRunner({ transport, clock }: Pick<Runner, "transport" | "clock">): Runner<FlightScript> {
   return new Runner<FlightScript>(transport, clock, SCRIPT_SOURCES);
 }

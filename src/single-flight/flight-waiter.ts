@@ -127,7 +127,7 @@ export class FlightWaiter implements StoreWait {
     flight.onFence(answer.fence ?? 0);
     if (flight.endsAtFirstFence) return endWithoutLock(answer);
 
-    // Plain locks, polling callers and earlier versions release without a message.
+    // Plain locks and polling callers release without a message.
     const holderWillNotify = answer.outcome === "flying";
     if (holderWillNotify && this.#shouldQueue) this.#queue ??= this.#store.begin(this.#caller);
     // This request did not create or refresh a queue entry, so the next one must follow immediately.

@@ -5,7 +5,7 @@ import type { Attempt } from "../../backend/store.ts";
 import { atLeastShortestDelay, backoff } from "../backoff.ts";
 import { isRetriedSingleAttempt } from "../settings.ts";
 import type { Acquisition } from "./acquisition.ts";
-import { type AttemptResult, isReleasedByQuorum, isTokenSpent, mayLookLikeHolder } from "./attempt-result.ts";
+import { type AttemptResult, isReleasedByQuorum, isTokenSpent } from "./attempt-result.ts";
 import { timeoutError } from "./timeout-error.ts";
 
 /** How many attempts a call that does not wait makes in quick succession while a quorum's votes are split. */
@@ -98,7 +98,7 @@ async function tryOnce(caller: Acquisition): Promise<Attempt | undefined> {
 
 /** Outlasts an outage of up to `maxOutage`, but never a holder or its guarded transaction. */
 async function tryThroughOutage(caller: Acquisition): Promise<Attempt | undefined> {
-  const { context, schedule, outage } = caller;
+  const { schedule, outage } = caller;
   let splitVotes = 0;
   let mayFindOwnToken = false;
   try {
@@ -111,7 +111,8 @@ async function tryThroughOutage(caller: Acquisition): Promise<Attempt | undefine
         outage.record(splitVoteFailure());
         splitVotes++;
       }
-      if (mayLookLikeHolder(result, context.store)) mayFindOwnToken = true;
+      // Until its cleanup arrives, a later attempt could take this grant for a holder.
+      if (result.kind === "late") mayFindOwnToken = true;
 
       if (result.kind === "held" || result.failure?.isBlocked) break;
       if (!caller.hasAttemptsLeft) break;

@@ -1,7 +1,6 @@
-// How an attempt ended, and what that means for its token. A store reports this in flags, which cannot change because
-// other versions share them.
+// How an attempt ended, and what that means for its token.
 import type { Failure } from "../../backend/failures.ts";
-import type { Attempt, LockStore } from "../../backend/store.ts";
+import type { Attempt } from "../../backend/store.ts";
 
 /**
  * - `done`: the lock is granted, or a single-flight call is served a result.
@@ -30,10 +29,4 @@ function isFromQuorum(reply: Attempt): boolean {
 /** A quorum releases partial grants itself. It may only find out later whether there were any, so this can change. */
 export function isReleasedByQuorum({ reply, failure }: AttemptResult): boolean {
   return Boolean(failure?.isReleasing || reply?.isSpent?.());
-}
-
-/** Whether a later attempt of the same call could take this one's token for a holder, until its cleanup arrives. */
-export function mayLookLikeHolder({ kind }: AttemptResult, { servers, recognizesOwnTokens }: LockStore): boolean {
-  if (kind === "late") return true;
-  return kind === "failed" && servers !== undefined && !recognizesOwnTokens;
 }

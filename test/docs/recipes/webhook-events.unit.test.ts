@@ -1,5 +1,5 @@
-/** Delivers events as real senders do to the webhook sample of docs/usage.md, and to the steps that upgrade to it. */
-import { describe, expect, test } from "vitest";
+/** Delivers events as real senders do to the webhook sample of docs/usage.md. */
+import { expect, test } from "vitest";
 import { sampleBody } from "../../support/docs/samples.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { MINUTE } from "./service.ts";
@@ -60,46 +60,4 @@ test("one event that reaches two handlers runs the work of both", async () => {
   await run(refundHandler, MINUTE, { refund: () => refunds++ });
 
   expect({ charges, refunds }).toEqual({ charges: [42], refunds: 1 });
-});
-
-describe("upgrading from a lock that is named after the event", () => {
-  const PAGE = "docs/internals/earlier-builds.md";
-  const OLD = `await singleFlight(locks, "webhook:" + eventId, { keep: "30d", wait: "2m" }, () =>
-    charge({ invoice, idempotencyKey: eventId }));`;
-  const BOTH = sampleBody(PAGE, "webhook:");
-  const FIRST = { eventId: "evt_1", invoice: 42 };
-  const SECOND = { eventId: "evt_2", invoice: 42 };
-
-  test.each([
-    { when: "while the old code handles it", ms: 1000 },
-    { when: "three days later", ms: 72 * HOUR },
-  ])("an event that is redelivered $when is not charged again", async ({ ms }) => {
-    const { app, charges, run } = setUp();
-    await run(OLD, ms, FIRST);
-
-    await run(BOTH, MINUTE, FIRST);
-
-    expect(app.states).toEqual(["ended", "ended"]);
-    expect(charges).toEqual([42]);
-  });
-
-  test("the final code remembers what was charged during the upgrade", async () => {
-    const { charges, run } = setUp();
-    await run(BOTH, 72 * HOUR, FIRST);
-
-    await run(handlerFor("evt_2"), MINUTE);
-
-    expect(charges).toEqual([42]);
-  });
-
-  test("a second event does not charge an invoice that was recorded", async () => {
-    const { app, charges, run } = setUp();
-    await run(OLD, MINUTE, FIRST);
-
-    await run(sampleBody(PAGE, "chargedInvoices"), 72 * HOUR, { chargedInvoices: [42] });
-    await run(BOTH, MINUTE, SECOND);
-
-    expect(app.states).toEqual(["ended", "ended", "ended"]);
-    expect(charges).toEqual([42]);
-  });
 });
