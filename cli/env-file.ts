@@ -1,31 +1,17 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { parse } from "dotenv";
 import { usageError } from "./exits.ts";
 
-/** A much longer quoted value would overflow the stack of `ASSIGNMENT`. */
+/** Keeps a wrong path, such as a database dump or an endless pipe, from filling the memory. */
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
 
 /** How many of the files' variables go into the operating system's environment. */
 const MAX_NATIVE_VARIABLES = 1000;
 
-/** `NAME=value`, where the value is either quoted and may span lines, or ends at a comment. */
-const ASSIGNMENT =
-  /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=[ \t]*(?:((["'`])(?:\\\3|(?!\3)[\s\S])*\3)[ \t]*(?:#.*)?$|([^#\n]*))/gm;
-
 /** Parses the dotenv format. `util.parseEnv` needs Node 20.12, and its results differ between runtimes. */
 export function parseEnv(text: string): Map<string, string> {
-  const variables = new Map<string, string>();
-  const lines = text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
-  for (const [, name = "", quoted, _quote, bare = ""] of lines.matchAll(ASSIGNMENT)) {
-    variables.set(name, unquoteValue(quoted ?? bare.trim()));
-  }
-  return variables;
-}
-
-/** A value may contain its own quote without escaping it, as `vercel env pull` writes JSON. */
-function unquoteValue(value: string): string {
-  const [, quote, content] = /^(["'`])(.*)\1$/s.exec(value) ?? [];
-  if (content === undefined) return value;
-  return quote === '"' ? content.replaceAll("\\n", "\n") : content;
+  // dotenv's default parser overflows the stack on a long value.
+  return new Map(Object.entries(parse(text, { fast: true })));
 }
 
 /** Counts the bytes as they arrive, because a pipe has no size. */
