@@ -30,10 +30,7 @@ export function ignoreErrorEvents(client: unknown): void {
 
   const emitter = client as Emitter;
   const listeners = has("listeners") ? emitter.listeners("error") : [];
-  // A wrapper's method of that name may return something else.
-  const shared = Array.isArray(listeners) ? listeners.find((each) => IGNORES_ERRORS in each) : undefined;
-
-  const listener = shared ?? ignoreError;
+  const listener = listeners.find((each) => IGNORES_ERRORS in each) ?? ignoreError;
   emitter.off("error", listener).on("error", listener);
 }
 

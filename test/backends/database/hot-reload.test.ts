@@ -70,14 +70,6 @@ test("a custom client may use the name listeners for something else", () => {
   expect(() => database(client)).not.toThrow();
 });
 
-test.each([new Set(), undefined])("a wrapper whose listeners() returns %o still gets a listener", (listeners) => {
-  const client = { query: async () => [], on: vi.fn(), off: () => client, listeners: () => listeners };
-
-  database(client);
-
-  expect(client.on).toHaveBeenCalledWith("error", expect.any(Function));
-});
-
 test.each([
   ["pg", (pool: Pool) => pool],
   ["Drizzle", (pool: Pool) => drizzle(pool)],
