@@ -7,9 +7,7 @@ export interface Mark<State> {
 
 /**
  * State that all copies of holdfast keep only once per client. A development server evaluates holdfast again after
- * every edit while the client lives on, and each copy would otherwise add its own listeners. Other versions use the
- * same state, so list its members in test/protocol/compat/contract.ts, and do not remove one, or change its meaning,
- * without changing the key.
+ * every edit while the client lives on, and each copy would otherwise add its own listeners.
  */
 export class SharedState<State> {
   readonly #key: symbol;

@@ -15,8 +15,6 @@ export interface UpstashClient {
   set(key: string, value: string, options: { nx: true; px: number }): Promise<unknown>;
   /** Sends `EVAL script keys.length ...keys ...args`. */
   eval(script: string, keys: string[], args: string[]): Promise<unknown>;
-  /** @deprecated Never called, because in versions 1.33 to 1.35 it executes the application's pipeline. */
-  exec?(command: [name: string, ...args: string[]]): Promise<unknown>;
 }
 
 const OTHER_CLIENTS_METHODS = ["sendCommand", "customCommand", "send"];

@@ -45,6 +45,11 @@ export interface UpstashOptions {
    * @default none, so waiters poll
    */
   subscribe?: ((options: UpstashOptions) => Wakeups) | undefined;
+  /**
+   * Whether to notify waiters, which needs `subscribe`. With `false`, they poll.
+   * @default true if `subscribe` is set
+   */
+  wakeups?: boolean | undefined;
 }
 
 export type Credentials = Pick<UpstashOptions, "url" | "token">;

@@ -17,7 +17,7 @@ export function createRestTransport(options: UpstashOptions): Transport {
 
   const transport = withResend(withKeyLocking(baseTransport), { shouldResend: isConnectionError });
   transport.deleteIf = createDeleteIf(send);
-  if (options.subscribe) transport.wakeups = options.subscribe(options);
+  if (options.subscribe && options.wakeups !== false) transport.wakeups = options.subscribe(options);
 
   return isDevServer(options) ? withDevServerHint(transport) : transport;
 }

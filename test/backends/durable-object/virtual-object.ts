@@ -1,7 +1,7 @@
 import { onTestFinished, vi } from "vitest";
 import { NamedObject } from "../../../adapters/durable-object/object.ts";
 import type { ObjectState, Socket } from "../../../adapters/durable-object/platform.ts";
-import { durableObject, type LocksResponse } from "../../../adapters/durable-object.ts";
+import { type DurableObjectOptions, durableObject, type LocksResponse } from "../../../adapters/durable-object.ts";
 import { createLocks, type Locks, type Timer } from "../../../src/index.ts";
 import { type VirtualClock, virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { sleep } from "../../support/virtual/faults-and-timing.ts";
@@ -10,7 +10,7 @@ import { sleep } from "../../support/virtual/faults-and-timing.ts";
 export interface VirtualObject {
   clock: VirtualClock;
   /** One invocation of a Worker. `sent` lists the operations that it has sent to the object. */
-  invocation(): { locks: Locks; sent: string[] };
+  invocation(options?: DurableObjectOptions): { locks: Locks; sent: string[] };
   /** The object's next transactions throw these errors. */
   storageErrors: Error[];
   /** The object's storage. */
@@ -79,7 +79,7 @@ export function virtualObject(): VirtualObject {
     return { status: 101, json: async () => null, webSocket: socket };
   }
 
-  function invocation() {
+  function invocation(options?: DurableObjectOptions) {
     const sent: string[] = [];
     async function fetch(url: string, { body = "" }: { body?: string } = {}): Promise<LocksResponse> {
       const { pathname, searchParams } = new URL(url);
@@ -93,7 +93,7 @@ export function virtualObject(): VirtualObject {
       await sleep(clock, 1);
       return response as LocksResponse;
     }
-    const transport = durableObject({ idFromName: () => ({}), get: () => ({ fetch }) });
+    const transport = durableObject({ idFromName: () => ({}), get: () => ({ fetch }) }, options);
     return { sent, locks: createLocks(transport, { clock, wait: "1m" }) };
   }
 

@@ -200,7 +200,7 @@ export const SCENARIOS: Record<string, Scenario> = {
     await run.expectFree(0);
   },
 
-  async "an extension whose reservation is still unconfirmed"(run) {
+  async "an extension after a failover has lost the confirmation of a reservation"(run) {
     const lease = await run.locks().acquire("a");
     const key = `${run.prefix}a`;
     await run.redis.set(key, RESERVED + (await run.redis.get(key)), "KEEPTTL");
