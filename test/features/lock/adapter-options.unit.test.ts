@@ -8,9 +8,10 @@ import { database } from "../../../adapters/database.ts";
 import { durableObject } from "../../../adapters/durable-object.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { memory } from "../../../adapters/memory.ts";
+import { mongodb } from "../../../adapters/mongodb.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { upstash } from "../../../adapters/upstash.ts";
-import { createLocks } from "../../../src/index.ts";
+import { subscribe } from "../../../adapters/upstash-subscribe.ts";
 
 // None of these clients connects.
 const REST = { url: "https://x.invalid", token: "token" };
@@ -24,8 +25,8 @@ describe.each<[string, (options: never) => unknown, string[]]>([
   ["memory", (options) => memory(options), ["clock"]],
   ["database", (options) => database(new DatabaseSync(":memory:"), options), ["table", "wakeups"]],
   ["durableObject", (options) => durableObject({ idFromName: Object, get: Object }, options), ["locationHint"]],
+  ["mongodb", (options) => mongodb({ command: async () => ({ ok: 1 }) }, options), ["collection"]],
   ["upstash.fromEnv", (options) => upstash.fromEnv(ENV, options), ["fetch", "timeout", "subscribe", "allowHttp"]],
-  ["upstash", (options) => untypedUpstash(REST, options), []],
   ["upstash", (options) => untypedUpstash(new UpstashRedis(REST), options), []],
 ])("%s()", (name, adapter, ownOptions) => {
   const withOptions = (options: unknown) => () => adapter(options as never);
@@ -38,19 +39,15 @@ describe.each<[string, (options: never) => unknown, string[]]>([
     expect(withOptions(1)).not.toThrow();
   });
 
-  test("accepts another adapter's option", () => {
-    expect(withOptions({ wakeups: false })).not.toThrow();
+  test("accepts wakeups: false, and its waiters then poll", () => {
+    expect(withOptions({ wakeups: false })()).not.toHaveProperty("wakeups");
   });
 
-  test("accepts a wider configuration", () => {
-    expect(withOptions({ region: "eu", prefix: "staging:" })).not.toThrow();
+  test("rejects an unknown option beside a valid one", () => {
+    expect(withOptions({ wakeups: false, replica: 1 })).toThrow(`${name}() does not accept the option "replica"`);
   });
 
-  test.each(ownOptions)("accepts a wider configuration that has %s", (option) => {
-    expect(withOptions({ prefix: "staging:", [option]: undefined })).not.toThrow();
-  });
-
-  test.each(["prefix", "fair", "replica", ...ownOptions.map((option) => `${option}Name`)])(
+  test.each(["prefix", "keyPrefix", "minReplicas", ...ownOptions.map((option) => `${option}Name`)])(
     "rejects %s, which it would ignore",
     (option) => {
       expect(withOptions({ [option]: "all" })).toThrow(`${name}() does not accept the option "${option}"`);
@@ -62,16 +59,21 @@ describe.each<[string, (options: never) => unknown, string[]]>([
   });
 });
 
-test.each<[string, () => unknown]>([
-  ["a URL and a token", () => ({ ...REST, retry: false })],
-  ["an environment", () => ENV],
-  ["an @upstash/redis client", () => new UpstashRedis(REST)],
-  ["an ioredis client", () => new Redis({ lazyConnect: true })],
-  ["a node-redis client", () => createClient()],
-])("memory() can mock an adapter that is given %s", async (_, argument) => {
-  const locks = createLocks(memory(argument() as never));
+test("upstash() rejects an unknown option beside its URL and token, and options after them", () => {
+  expect(() => untypedUpstash({ ...REST, prefix: "staging:" })).toThrow('does not accept the option "prefix"');
+  expect(() => untypedUpstash(REST, { timeout: 1000 })).toThrow("in the same object");
+  expect([REST].map(upstash)).toHaveLength(1);
+});
 
-  expect(await locks.request("job", () => "ran")).toBe("ran");
+test("wakeups: false turns off the pub/sub that another option provides", () => {
+  expect(upstash({ ...REST, subscribe, wakeups: false }).wakeups).toBeUndefined();
+  expect(command(vi.fn(), { listen: vi.fn(), wakeups: false }).wakeups).toBeUndefined();
+});
+
+test("wakeups: true is rejected without pub/sub", () => {
+  expect(() => upstash({ ...REST, wakeups: true })).toThrow('"subscribe"');
+  expect(() => untypedUpstash(new UpstashRedis(REST), { wakeups: true })).toThrow('"subscribe"');
+  expect(() => command(vi.fn(), { wakeups: true })).toThrow('"listen"');
 });
 
 test("ioredis() rejects a client with a keyPrefix", () => {
