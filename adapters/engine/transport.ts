@@ -1,6 +1,7 @@
 import type { Transport } from "../../src/api/transport.ts";
 import { SCAN } from "../../src/protocol/lock-scripts.ts";
 import { readArguments } from "../../src/protocol/signatures.ts";
+import { VERSION } from "../../src/protocol/version.ts";
 import { prefixOf } from "../js-scripts/lock-scripts.ts";
 import { type Capacity, Scheduler } from "./scheduler.ts";
 import { createStep, stepOfSetCommand } from "./step.ts";
@@ -15,6 +16,7 @@ export function createRowTransport(
   const scheduler = new Scheduler(store, capacity);
   return {
     ...identity,
+    holdfastVersion: VERSION,
     redisErrors: false,
     connection: capacity.isBinding ? undefined : "pool",
     sharesProcess: !!capacity.sharesProcess,

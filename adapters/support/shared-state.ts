@@ -1,3 +1,5 @@
+import { VERSION } from "../../src/protocol/version.ts";
+
 /** What is stored on a client. */
 export interface Mark<State> {
   /** A `Proxy` shows the mark of its target, but may lead to another client, so the state is only for this object. */
@@ -14,9 +16,9 @@ export class SharedState<State> {
   /** For clients that cannot be marked. */
   readonly #stateByClient = new WeakMap<object, State>();
 
-  /** `key` is registered with `Symbol.for`. */
+  /** `key` is registered with `Symbol.for`, along with the version, because the state may differ in another. */
   constructor(key: string) {
-    this.#key = Symbol.for(key);
+    this.#key = Symbol.for(`${key}.${VERSION}`);
   }
 
   getOrCreate(client: object, createState: () => State): State {

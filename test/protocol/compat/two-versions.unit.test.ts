@@ -51,7 +51,7 @@ describe.each(PAIRS)("createLocks of $holder, with $other", ({ ours, theirs }) =
   test.each([{}, { skipIfHeld: true }])("runs no work on an adapter that recognizes scripts: %j", async (options) => {
     const store = theirs.memory();
     const work = vi.fn();
-    await using locks = ours.createLocks(store, { wait: "1h", onEvent() {} });
+    await using locks = ours.createLocks(store, { wait: 100, commandTimeout: 100, onEvent() {} });
 
     await expect(locks.request("job", options, work)).rejects.toThrow("holdfast's own scripts");
 
