@@ -319,7 +319,17 @@ describe("a shared lock", () => {
       releasePermit(first),
     );
 
-    expect(published).toEqual([`${CHANNEL} ${tokenOf(3)} ${START_MICROS}`]);
+    expect(published).toEqual([`${CHANNEL} ${tokenOf(3)}`]);
+  });
+
+  test("does not renew a permit after a takeover", async () => {
+    const { outcome } = await runHistory(
+      acquirePermit(READER),
+      runScript("force", B, TTL, RECORD_TTL, CURRENT),
+      runScript("shared-extend", READER, TTL),
+    );
+
+    expect(outcome).toBe("forced");
   });
 
   test("has a free permit as soon as a holder has no time left", async () => {
@@ -414,4 +424,15 @@ describe("a shared lock", () => {
 
     expect(outcome).toBe(expected);
   });
+});
+
+test("a renewal confirms a handover again if a failover has lost the confirmation", async () => {
+  const { outcome, lock } = await runHistory(
+    acquireLock(A),
+    acquireOrQueue(B),
+    releaseToQueue(A),
+    runScript("extend", B, TTL),
+  );
+
+  expect([outcome, lock?.value]).toEqual(["held", B]);
 });
