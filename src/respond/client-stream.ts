@@ -4,6 +4,8 @@ import type { Clock, Timer } from "../api/clock.ts";
 const READ_AHEAD = 1_048_576;
 /** A smaller chunk counts as this many bytes, because each one also costs an object. */
 const MIN_CHUNK = 128;
+/** After a disconnect, reading pauses for a millisecond whenever it has discarded this many bytes. */
+const BYTES_PER_PAUSE = 8192;
 /**
  * A client counts as disconnected if its connection accepts nothing for this many milliseconds, although data is
  * waiting. Sockets buffer megabytes, so that includes a slow reader, but a longer limit would let a stalled one hold
@@ -33,6 +35,7 @@ export class ClientStream {
   #controller!: ReadableStreamDefaultController<Uint8Array>;
   #chunks: Uint8Array[] = [];
   #bytes = 0;
+  #bytesSincePause = 0;
   #isReading = false;
   /** Closes or fails the stream, once the buffer is empty. */
   #end: (() => void) | undefined;
@@ -67,8 +70,7 @@ export class ClientStream {
 
   /** Resolves once there is room for another chunk. */
   write(chunk: Uint8Array): Promise<void> {
-    // Without a client there is no backpressure, so a source that never waits would block the event loop.
-    if (this.#end) return new Promise((resolve) => void this.#clock.timer(1, resolve));
+    if (this.#end) return this.#discard(chunk);
 
     this.#bytes += sizeOf(chunk);
     this.#chunks.push(chunk);
@@ -78,6 +80,15 @@ export class ClientStream {
       this.#resume = resolve;
       this.#deliver();
     });
+  }
+
+  /** Without a client there is no backpressure, so a source that never waits would block the event loop. */
+  async #discard(chunk: Uint8Array): Promise<void> {
+    this.#bytesSincePause += sizeOf(chunk);
+    if (this.#bytesSincePause < BYTES_PER_PAUSE) return;
+
+    this.#bytesSincePause = 0;
+    await new Promise<void>((resolve) => this.#clock.timer(1, resolve));
   }
 
   close(): void {
