@@ -10,10 +10,5 @@ const SHORTEST_KEPT_LENGTH = 3;
  */
 export function withLengthOf<Wrapper>({ length }: { length: number }, wrapper: Wrapper): Wrapper {
   if (length < SHORTEST_KEPT_LENGTH) return wrapper;
-
-  return Object.defineProperties(wrapper, {
-    length: { value: length },
-    // Fastify rejects a hook or plugin that declares `done` if its constructor is `AsyncFunction`.
-    constructor: { value: Function, writable: true, configurable: true },
-  });
+  return Object.defineProperty(wrapper, "length", { value: length });
 }

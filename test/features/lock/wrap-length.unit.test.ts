@@ -29,10 +29,10 @@ describe.for([
     expect(wrap((_context, _options) => {}).length).toBe(0);
   });
 
-  test("is async, but not by the check with which Fastify rejects a hook that declares done", () => {
+  test("is visibly async, so that Fastify rejects a hook that also declares done", () => {
     const hook = wrap((_request, _reply, _done) => {});
 
     expect(isAsyncFunction(hook)).toBe(true);
-    expect(hook.constructor.name).toBe("Function");
+    expect(hook.constructor.name).toBe("AsyncFunction");
   });
 });
