@@ -56,19 +56,25 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
     await assertFree("a", "after close()");
   });
 
-  scenario("closing during a callback rejects with a loss that carries its result", async ({ transport, open }) => {
-    const locks = open(transport);
-    let closed: Promise<void> | undefined;
-    const request = locks.request("a", async () => {
-      closed = locks.close();
-      await closed;
-      return "done";
-    });
+  scenario(
+    "closing during a callback keeps its lock until it returns, and rejects with its result",
+    async ({ transport, open, assertTaken, assertFree }) => {
+      const locks = open(transport);
+      let closed: Promise<void> | undefined;
+      const request = locks.request("a", async ({ signal }) => {
+        closed = locks.close();
+        await until(() => signal.aborted, "the signal did not abort");
+        await assertTaken("a", "while the callback is running");
+        return "done";
+      });
 
-    const error = await rejectsWithCode(request, "LOST", "request() during close()");
-    equal(error.reason, "closed", "the loss reason");
-    equal(error.result, "done", "result");
-  });
+      const error = await rejectsWithCode(request, "LOST", "request() during close()");
+      equal(error.reason, "closed", "the loss reason");
+      equal(error.result, "done", "result");
+      await closed;
+      await assertFree("a", "after close()");
+    },
+  );
 
   timed(
     "leases are still renewed during the grace period",

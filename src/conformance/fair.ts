@@ -5,7 +5,7 @@ import { unlessSlowerThan } from "./pace.ts";
 import { createTap, executeTwice, loseReply } from "./tap.ts";
 import { sleep, startStopwatch, until } from "./time.ts";
 
-const FAIR = { fair: true, wait: "1m" } as const;
+const FAIR = { fair: true } as const;
 
 /** How long a queue entry lasts without a request, in milliseconds. A waiter that stalls for longer is overtaken. */
 const ENTRY_TTL = 3000;

@@ -45,8 +45,8 @@ export type TimedScenario = (
   run: (fixture: Fixture, ms: (normal: number) => number) => Promise<void>,
 ) => void;
 
-/** Poll often to keep the tests fast, and use long timeouts to tolerate slow machines. */
-const DEFAULTS: LocksOptions = { retry: { min: 10, max: 120 }, wait: "1m", commandTimeout: "1m" };
+/** Poll often to keep the tests fast, and use long timeouts to tolerate slow machines. Its faults are not logged. */
+const DEFAULTS: LocksOptions = { retry: { min: 10, max: 120 }, wait: "1m", commandTimeout: "1m", onEvent() {} };
 
 /** Runs one test, and closes all locks that it created. */
 export async function runWithFixture(

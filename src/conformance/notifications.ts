@@ -59,7 +59,7 @@ function spyOn(wakeups: Wakeups): Spy {
 
 /** Releases a lock that another client is waiting for. It bypasses `compose`, because a quorum never subscribes. */
 async function handOver({ transport, otherTransport, prefix }: Fixture, spy?: Spy): Promise<void> {
-  const options = { prefix, fair: true, ttl: "2m", wait: "1m", commandTimeout: "1m" } as const;
+  const options = { prefix, fair: true, ttl: "2m", wait: "1m", commandTimeout: "1m", onEvent() {} } as const;
   const holders = createLocks(otherTransport, options);
   const waiters = createLocks({ ...createTap(transport).transport, ...(spy && { wakeups: spy.wakeups }) }, options);
   try {

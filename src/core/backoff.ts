@@ -1,6 +1,12 @@
-import type { RetryOptions } from "../api/options.ts";
+/** The fields of the `retry` option. Delays are in milliseconds. */
+interface Backoff {
+  min: number;
+  max: number;
+  factor: number;
+  jitter: number;
+}
 
-export const DEFAULT_RETRY: Required<RetryOptions> = { min: 100, max: 1000, factor: 1.12, jitter: 0.5 };
+export const DEFAULT_RETRY: Backoff = { min: 100, max: 1000, factor: 1.12, jitter: 0.5 };
 
 /** The minimum delay between polls, in milliseconds, so that a `retry` of 0 cannot cause a busy loop. */
 const SHORTEST_DELAY = 5;
@@ -11,7 +17,7 @@ const SHORTEST_DELAY = 5;
  * This is based on "Exponential Backoff And Jitter" (AWS Architecture Blog, 2015), except that jitter preserves the
  * average delay as long as no delay reaches `max`. Halving the average would double the number of requests per wait.
  */
-export function backoff(attempt: number, random: number, retry: Required<RetryOptions>): number {
+export function backoff(attempt: number, random: number, retry: Backoff): number {
   const mean = Math.min(retry.max, retry.min * retry.factor ** (attempt - 1));
   return atLeastShortestDelay(Math.min(retry.max, mean * (1 + retry.jitter * (2 * random - 1))));
 }

@@ -15,5 +15,5 @@ export function emitFailure(
   { since, attempts = 1, ...details }: Details,
 ): void {
   const ms = clock.monotonic() - since;
-  emit?.({ type: "failed", name: keys.name, ms, attempts, owner: settings.owner, ...details });
+  emit({ type: "failed", name: keys.name, ms, attempts, owner: settings.owner, ...details });
 }

@@ -2,18 +2,11 @@
 import type { Clock } from "../api/clock.ts";
 import { LockOptionsError } from "../api/errors.ts";
 import type { LockEvent } from "../api/events.ts";
-import type {
-  AcquireOptions,
-  LocksOptions,
-  RequestOptions,
-  RetryOptions,
-  SkipOption,
-  WaitUntil,
-} from "../api/options.ts";
+import type { AcquireOptions, LocksOptions, RequestOptions, SkipOption, WaitUntil } from "../api/options.ts";
 import type { Signal } from "../api/signal.ts";
 import { isWellFormedWithin } from "../protocol/keys.ts";
-import { DEFAULT_RETRY } from "./backoff.ts";
 import { DAY } from "./duration.ts";
+import { mergeRetry, type Retry } from "./retry-options.ts";
 import {
   asWholeNumber,
   checkRange,
@@ -21,6 +14,7 @@ import {
   readObject,
   readTtl,
   rejectIfAmbiguous,
+  rejectInherited,
   rejectOption,
 } from "./validation.ts";
 
@@ -30,7 +24,7 @@ export interface RawOptions {
   wait?: number;
   maxOutage?: number;
   maxAttempts?: number;
-  retry?: Required<RetryOptions> | ((attempt: number) => number);
+  retry?: Retry;
   commandTimeout?: number;
   renew?: boolean;
   maxHold?: unknown;
@@ -48,20 +42,6 @@ export interface RawOptions {
   prefix?: string;
   clock?: Clock;
   onEvent?: (event: LockEvent) => void;
-}
-
-function readRetry(retry: unknown): NonNullable<RawOptions["retry"]> {
-  if (typeof retry === "function") return retry as (attempt: number) => number;
-
-  const given = readObject(retry, "retry", Object.keys(DEFAULT_RETRY)) as RetryOptions;
-  const { min = DEFAULT_RETRY.min } = given;
-  const merged = { ...DEFAULT_RETRY, max: Math.max(DEFAULT_RETRY.max, min), ...given } as Required<RetryOptions>;
-
-  for (const [name, value] of Object.entries(merged)) {
-    const least = name === "factor" ? 1 : name === "max" ? min : 0;
-    checkRange(`retry.${name}`, value, value, least, name === "jitter" ? 1 : DAY, "a number");
-  }
-  return merged;
 }
 
 function readWaitUntil(value: WaitUntil, name: string): WaitUntil {
@@ -115,14 +95,14 @@ const OPTION_PARSERS: Record<keyof AcquireOptions, OptionParser> = {
     return readDuration(name, value, 1, Infinity);
   },
   maxAttempts: (value, name) => checkRange(name, value, asWholeNumber(value), 1, Infinity, "an integer"),
-  retry: readRetry,
+  // Parsed in `applyOptions`, because it inherits the fields that it omits.
+  retry: (value) => value,
   commandTimeout: createDurationParser(1, DAY),
   renew: readBoolean,
-  // Parsed in `resolveSettings`, because it must not be less than the TTL.
+  // Parsed in `resolveSettings`, because it is compared with the TTL.
   maxHold: (value) => value,
   minHold(value, name) {
-    // MIN_HOLD=40 would let a cron job run twice. Small numbers stay valid, because applications compute them.
-    if (typeof value === "string") rejectIfAmbiguous(name, value);
+    rejectIfAmbiguous(name, value);
     return readDuration(name, value, 0, DAY);
   },
   fair: readBoolean,
@@ -153,11 +133,9 @@ const METHOD_OPTIONS: Record<
 
 const OPTION_NAMES = /* @__PURE__ */ Object.keys(OPTION_PARSERS);
 
-const NO_OPTIONS: RawOptions = {};
-
-/** Validates a call's options. `extraNames` lists extra options that this call accepts. */
-export function readOptions(options: unknown, extraNames: readonly string[] = []): RawOptions {
-  if (options === undefined) return NO_OPTIONS;
+/** Validates options, and returns the defaults overridden by them. `extraNames` lists extra options that are accepted. */
+export function applyOptions(defaults: RawOptions, options: unknown, extraNames: readonly string[] = []): RawOptions {
+  if (options === undefined) return defaults;
 
   const given = readObject(options, "options", [...OPTION_NAMES, ...extraNames]) as Record<string, unknown>;
   for (const name in given) {
@@ -165,5 +143,11 @@ export function readOptions(options: unknown, extraNames: readonly string[] = []
       OPTION_PARSERS[name as keyof typeof OPTION_PARSERS] ?? METHOD_OPTIONS[name as keyof typeof METHOD_OPTIONS];
     if (read) given[name] = read(given[name] as never, name);
   }
-  return given;
+  if ("retry" in given) given.retry = mergeRetry(defaults.retry, given.retry);
+  return { ...defaults, ...given };
+}
+
+/** For a function that copies its options before they are validated, which drops the inherited ones. */
+export function rejectInheritedOptions(options: unknown): void {
+  rejectInherited(options, [...OPTION_NAMES, ...Object.keys(METHOD_OPTIONS)]);
 }

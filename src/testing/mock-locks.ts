@@ -4,6 +4,7 @@ import type { LocksOptions } from "../api/options.ts";
 import type { Transport } from "../api/transport.ts";
 import { type HasInternals, INTERNALS, internalsOf } from "../core/context.ts";
 import { asyncDisposeMembers } from "../core/disposable.ts";
+import { rejectInheritedOptions } from "../core/options.ts";
 import { readObject } from "../core/validation.ts";
 import { withLengthOf } from "../core/wrapper-length.ts";
 import { createLocks } from "../create-locks.ts";
@@ -21,8 +22,8 @@ export interface MockLocks {
    * anything that `withOptions` or `wrap` returns.
    *
    * So that a simulated outage does not delay it, `close()` first clears the faults. Outside workerd, it also cancels
-   * pending cleanups, and a `release()` that is still retrying rejects. It still waits for a pending `verify` or
-   * `extend`. Disposing of the locks calls `close()`, and they stay closed until the next reset.
+   * pending cleanups, and a `release()` that is still retrying rejects. It does not wait for a running callback, but it
+   * does for a pending `verify` or `extend`. Disposing of the locks calls `close()`, and they stay closed until the next reset.
    */
   readonly locks: Locks;
   /**
@@ -81,7 +82,10 @@ export function mockLocks(
 
   function createInstance(lockOptions: LocksOptions): Instance {
     const backend = faulty(memory({ clock: lockOptions.clock, wakeups }));
-    return { backend, locks: createLocks(backend, lockOptions) };
+    const locks = createLocks(backend, { onEvent() {}, ...lockOptions });
+    // A test may leave a callback pending, and its timers may be fake.
+    internalsOf(locks, "mockLocks").context.waitsForCallbacks = false;
+    return { backend, locks };
   }
 
   // The default value makes its `length` 0. Otherwise, `beforeEach` in Jest and Bun would wait for a `done` callback.
@@ -104,6 +108,7 @@ export function mockLocks(
 
 /** Leaves out `undefined`, so that it erases no default. The real locks check the names and values. */
 function copyOptions<Options>(options: Options): Options {
+  rejectInheritedOptions(options);
   return readObject(options, "options", Object.keys(Object(options))) as Options;
 }
 

@@ -11,6 +11,9 @@ const EXPLANATIONS: Record<LostReason, string> = {
   closed: "close() was called",
 };
 
+export const KEPT_AFTER_MAX_HOLD: string =
+  'it was held for longer than the default "maxHold". The job blocks other callers until its callback returns, so make it stop when its signal aborts, or set "maxHold"';
+
 interface Details {
   result?: unknown;
   /** Replaces the reason's explanation. */
@@ -22,9 +25,7 @@ interface Details {
 /** Creates the error for a lease that has ended. */
 export function lostError(lockName: string, reason: LostReason, { result, why, cause }: Details = {}): LockLostError {
   const text = `Lost lock ${JSON.stringify(lockName)}: ${why ?? EXPLANATIONS[reason]}.`;
-  const error = new LockLostError(text, { lockName, reason, ...(!!cause && { cause }) });
-  // The result may be a secret, and loggers print an error's enumerable properties.
-  return Object.defineProperty(error, "result", { value: result, writable: true, configurable: true });
+  return new LockLostError(text, { lockName, reason, result, ...(!!cause && { cause }) });
 }
 
 /** Creates the error for a callback that returned `result` although its lock was lost. */

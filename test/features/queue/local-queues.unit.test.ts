@@ -16,7 +16,7 @@ async function waiting({ confirms = true } = {}) {
     return new Promise((resolve) => confirms && resolve(() => void subscriptions.delete(onMessage)));
   };
   const transport = { ...memory(), sharesProcess: false, wakeups: { listen } };
-  const local = new LocalQueues(new Channels(transport, clock, undefined), "address");
+  const local = new LocalQueues(new Channels(transport, clock, () => {}), "address");
   const woken: string[] = [];
 
   function join(id: string, lock: string): QueueEntry {

@@ -8,7 +8,11 @@ import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 async function afterClockStep(expiring: AcquireOptions, successors: AcquireOptions[]) {
   const clock = virtualClock();
   let setBack = 0;
-  const locks = createLocks(memory({ clock: { now: () => clock.now() - setBack } }), { clock, ttl: "6s" });
+  const locks = createLocks(memory({ clock: { now: () => clock.now() - setBack } }), {
+    clock,
+    ttl: "6s",
+    renew: false,
+  });
 
   const expired = await locks.acquire("x", { ...expiring, owner: "killed" });
   await clock.advance(8000);

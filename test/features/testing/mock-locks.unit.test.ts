@@ -247,14 +247,14 @@ describe("overrides", () => {
     const { locks, resetLocks } = createMock();
     const clock = virtualClock();
     resetLocks({ clock });
-    await locks.acquire("job");
+    await locks.acquire("job", { ttl: "30s" });
 
     await clock.advance(31_000);
 
     expect(await locks.query("job")).toMatchObject({ held: false });
   });
 
-  test.for([null, 1, new Map(), { wakeups: true }, { ttl: "soon" }, { maxHold: "1s" }])(
+  test.for([null, 1, new Map(), { wakeups: true }, { ttl: "soon" }, { maxHold: 1000 }])(
     "throw and change nothing if they are %o",
     async (overrides) => {
       const { locks, resetLocks } = createMock();

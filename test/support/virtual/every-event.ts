@@ -18,7 +18,7 @@ export async function triggerEveryEvent(onEvent: (event: LockEvent) => void): Pr
   const lease = await locks.acquire("x", { renew: true });
   await clock.advance(10_000);
   await lease.release();
-  const lost = await locks.acquire("x");
+  const lost = await locks.acquire("x", { renew: false });
   await clock.advance(60_000);
   expect(lost.held).toBe(false);
   network.treat = () => ({ refuses: new Error("NOAUTH") });

@@ -1,0 +1,126 @@
+// Without `onEvent`, failures and losses go to `console.error`.
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks, type LocksOptions, type Transport } from "../../../src/index.ts";
+import { mockLocks, type VirtualClock, virtualClock } from "../../../src/testing.ts";
+
+const DAY = 86_400_000;
+const ignore = (): void => {};
+
+let clock: VirtualClock;
+let lines: string[];
+let testsStarted = 0;
+
+beforeEach(() => {
+  // The whole process shares the rate limit, so each test gets a time of its own.
+  clock = virtualClock();
+  clock.jumpWall(-++testsStarted * DAY);
+  lines = [];
+  // Another file's retries may still be printing.
+  const spy = vi.spyOn(console, "error").mockImplementation((line) => {
+    if (/"(logged[^"]*|…)"/.test(line)) lines.push(line);
+  });
+  onTestFinished(() => spy.mockRestore());
+});
+
+const openLocks = (options?: LocksOptions, backend: Transport = memory({ clock })) =>
+  createLocks(backend, { clock, ...options });
+
+/** Makes one call on a new instance, whose backend refuses it. */
+async function failOnce(name: string, describeKey = (_key: string) => "", options?: LocksOptions): Promise<void> {
+  const refuse = (key = "") => Promise.reject(new Error(`NOPERM no access to the '${describeKey(key)}' key`));
+  const locks = openLocks(options, { set: refuse, eval: (_, [key]) => refuse(key) });
+  await clock.runUntilSettled(locks.tryAcquire(name).catch(ignore));
+}
+
+test("a loss is printed", async () => {
+  const locks = openLocks();
+  await locks.acquire("logged");
+
+  await locks.forceRelease("logged");
+  await clock.advance("11s");
+
+  expect(lines).toEqual([expect.stringMatching(/^holdfast: Lost lock "logged": it was taken/)]);
+});
+
+test("each kind is printed once in ten seconds, across instances", async () => {
+  await failOnce("logged");
+  await clock.advance(9999);
+  await failOnce("logged");
+  expect(lines).toEqual([expect.stringContaining("NOPERM")]);
+
+  await clock.advance(1);
+  await failOnce("logged");
+  expect(lines).toHaveLength(2);
+});
+
+test("one kind does not hide another", async () => {
+  const locks = openLocks();
+  const lease = await locks.acquire("logged");
+  await failOnce("logged");
+
+  await locks.forceRelease("logged");
+  await lease.verify();
+
+  expect(lines).toEqual([expect.stringContaining("NOPERM"), expect.stringContaining("Lost lock")]);
+});
+
+test.each<[string, string, (key: string) => string]>([
+  ["repeats", "logged:hunter2hunter2", (key) => key],
+  ["truncates", "logged:hunter2hunter2", (key) => key.slice(0, -3)],
+  ["escapes", 'logged:"a\nb" hunter2', (key) => JSON.stringify(key)],
+  ["repeats with a URL in", "logged:https://a:b@example.com/hunter2", (key) => key],
+  ["truncates, without a leading word in", "hunter2hunter2", (key) => key.slice(0, -3)],
+])("only the leading word is printed if the backend %s the name", async (_, name, describeKey) => {
+  await failOnce(name, describeKey);
+
+  expect(lines).toHaveLength(1);
+  expect(lines[0]).not.toContain("hunter");
+});
+
+test("an unrenewed lease's expiry is only printed if its holder then releases it", async () => {
+  const lease = await openLocks().acquire("logged", { ttl: "1m" });
+
+  await clock.advance("2m");
+  expect(lines).toEqual([]);
+
+  await lease.release();
+  expect(lines).toEqual([expect.stringContaining("it expired")]);
+});
+
+test("a timeout and close print nothing", async () => {
+  const locks = openLocks();
+  await locks.acquire("logged");
+
+  await clock.runUntilSettled(locks.acquire("logged").catch(ignore));
+  await clock.runUntilSettled(locks.close());
+
+  expect(lines).toEqual([]);
+});
+
+test("nothing is printed with onEvent", async () => {
+  await failOnce("logged", undefined, { onEvent: ignore });
+
+  expect(lines).toEqual([]);
+});
+
+test("a mock prints nothing", async () => {
+  const { locks, resetLocks } = mockLocks(memory, { clock });
+  resetLocks().next("fail", { times: Infinity });
+
+  await clock.runUntilSettled(locks.tryAcquire("logged").catch(ignore));
+  await clock.runUntilSettled(locks.close());
+
+  expect(lines).toEqual([]);
+});
+
+test("a console that throws does not replace the call's error", async () => {
+  vi.mocked(console.error).mockImplementation(() => {
+    throw new Error("This test allows no output");
+  });
+  const refuse = () => Promise.reject(new Error("NOPERM"));
+
+  const call = openLocks({}, { set: refuse, eval: refuse }).tryAcquire("logged");
+
+  await expect(clock.runUntilSettled(call)).rejects.toMatchObject({ code: "BACKEND" });
+});
