@@ -63,7 +63,6 @@ export function contend(request: Request, url: URL, env: Env): Response {
       ttl,
       wait: "60s",
       maxAttempts: 40,
-      onEvent: ({ error }) => error && console.error(error.message),
     },
   );
   const served = locks.request(name, { signal: gone.signal }, async (lease) => {

@@ -12,7 +12,6 @@ export function getLocks(): Locks {
     ttl: "20s",
     // Keeps the function alive until the release, even after a disconnect.
     waitUntil: after,
-    onEvent: ({ error }) => error && console.error(error.message),
   });
   return locks;
 }
