@@ -28,10 +28,10 @@ export interface Order {
 const log: string[] = [];
 const onEvent = ({ type, name }: { type: string; name: string }) => void log.push(`${type} ${name}`);
 const all: Record<string, Locks> = {
-  rest: createLocks(upstash(REST), { prefix: REST.prefix, onEvent }),
+  rest: createLocks(upstash({ url: REST.url, token: REST.token }), { prefix: REST.prefix, onEvent }),
   memory: createLocks(memory(), { onEvent }),
 };
-const { wakeups } = upstash({ ...REST, subscribe });
+const { wakeups } = upstash({ url: REST.url, token: REST.token, subscribe });
 /** Leases that outlive their request, so that tests can misuse them from another request. */
 const left = new Map<string, Lease>();
 let mayEnd = false;
