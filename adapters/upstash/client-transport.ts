@@ -7,11 +7,11 @@ import { withDeleteIf } from "../support/delete-if.ts";
 import { withResend } from "../support/resend.ts";
 import { isConnectionError } from "./connection-errors.ts";
 import { withKeyLocking } from "./key-locking.ts";
-import { DROP_NONCE } from "./script-prefixes.ts";
+import { ECHO_NONCE, SET_IF_ABSENT } from "./scripts.ts";
 
 /** The members of an `@upstash/redis` client that the adapter uses. */
 export interface UpstashClient {
-  /** Sends `SET key value NX PX px`, where `px` is in milliseconds. */
+  /** Identifies a client. The adapter does not call it, because only a script can show whose response it returns. */
   set(key: string, value: string, options: { nx: true; px: number }): Promise<unknown>;
   /** Sends `EVAL script keys.length ...keys ...args`. */
   eval(script: string, keys: string[], args: string[]): Promise<unknown>;
@@ -30,13 +30,15 @@ export function createClientTransport(client: UpstashClient): Transport {
   checkClient(client);
 
   // The client would pass a timeout on to Redis as another argument.
-  const baseTransport: Transport = {
-    set: (key, value, options) => client.set(key, value, options).then(undefined, explainPipelineError),
-    eval: (script, keys, args) => client.eval(script, keys, args).then(undefined, explainPipelineError),
-  };
+  const send: Transport["eval"] = (script, keys, args) =>
+    client.eval(script, keys, args).then(undefined, explainPipelineError);
+  const evaluate = withNonce(withKeyLocking(send));
 
   // The client tries to parse each string of a response as JSON, which is slow when it fails. `deleteIf` returns a number.
-  const transport = withDeleteIf(withNonce(withKeyLocking(baseTransport)));
+  const transport = withDeleteIf({
+    set: async (key, value, { px }) => ((await evaluate(SET_IF_ABSENT, [key], [value, `${px}`])) === 1 ? "OK" : null),
+    eval: evaluate,
+  });
   return withResend(transport, { shouldResend: isConnectionError });
 }
 
@@ -53,13 +55,23 @@ function checkClient(client: UpstashClient): void {
 }
 
 /**
- * The client takes no headers per request, so an extra argument keeps a script from being answered by a framework's
- * cache. `set` is unique already, because it contains a new token.
+ * Gives each script a unique argument, and requires it back. The client takes no headers per request, so nothing else
+ * keeps a framework's cache from responding. Before version 1.41.1, it can also shift the responses of a batch.
  */
-function withNonce(transport: Transport): Transport {
-  return {
-    ...transport,
-    eval: (script, keys, args) => transport.eval(DROP_NONCE + script, keys, [...args, nonce()]),
+function withNonce(evaluate: Transport["eval"]): Transport["eval"] {
+  return async (script, keys, args) => {
+    // The client parses strings as JSON, so a nonce that consists of digits would come back as a number.
+    const expected = `nonce-${nonce()}`;
+    const response = await evaluate(ECHO_NONCE.before + script + ECHO_NONCE.after, keys, [...args, expected]);
+
+    // Lua ends an array at its first nil.
+    const [echoed, reply = null] = Array.isArray(response) ? response : [];
+    if (echoed === expected) return reply;
+
+    // The response is not shown, because it may be the application's data.
+    throw new AdapterError("the client returned a response that does not belong to this command", {
+      hint: "Upgrade @upstash/redis to 1.41.1 or later, and check that its signal has not been aborted",
+    });
   };
 }
 

@@ -1,5 +1,5 @@
 import type { Transport } from "../../src/api/transport.ts";
-import { KEY_LOCKING_SHEBANG } from "./script-prefixes.ts";
+import { KEY_LOCKING_SHEBANG } from "./scripts.ts";
 
 /**
  * Matches the error with which Redis rejects the key-locking flag. Redis 7.0 and later support shebangs but not
@@ -8,25 +8,22 @@ import { KEY_LOCKING_SHEBANG } from "./script-prefixes.ts";
 const UNKNOWN_FLAG = /shebang|unexpected symbol near '#'/i;
 
 /** Adds the key-locking flag to scripts until a server rejects it, because only Upstash supports it. */
-export function withKeyLocking(transport: Transport): Transport {
+export function withKeyLocking(evaluate: Transport["eval"]): Transport["eval"] {
   let supportsFlag = true;
-  return {
-    ...transport,
-    async eval(script, keys, args, timeout) {
-      const takesFlag = supportsFlag && keys.length > 0 && !script.startsWith("#!");
-      if (!takesFlag) return transport.eval(script, keys, args, timeout);
+  return async (script, keys, ...rest) => {
+    const takesFlag = supportsFlag && keys.length > 0 && !script.startsWith("#!");
+    if (!takesFlag) return evaluate(script, keys, ...rest);
 
-      try {
-        const separator = script.startsWith("\n") ? "" : "\n";
-        return await transport.eval(KEY_LOCKING_SHEBANG + separator + script, keys, args, timeout);
-      } catch (error) {
-        if (!UNKNOWN_FLAG.test((error as Error).message)) throw error;
-      }
+    try {
+      const separator = script.startsWith("\n") ? "" : "\n";
+      return await evaluate(KEY_LOCKING_SHEBANG + separator + script, keys, ...rest);
+    } catch (error) {
+      if (!UNKNOWN_FLAG.test((error as Error).message)) throw error;
+    }
 
-      // An invalid script can cause the same error, so the flag is only at fault if the script runs without it.
-      const reply = await transport.eval(script, keys, args, timeout);
-      supportsFlag = false;
-      return reply;
-    },
+    // An invalid script can cause the same error, so the flag is only at fault if the script runs without it.
+    const reply = await evaluate(script, keys, ...rest);
+    supportsFlag = false;
+    return reply;
   };
 }

@@ -12,10 +12,12 @@ export function createRestTransport(options: UpstashOptions): Transport {
   const send = createRestSender(options);
   const baseTransport: Transport = {
     set: (key, value, { px }, timeout) => send(["SET", key, value, "NX", "PX", String(px)], timeout),
-    eval: (script, keys, args, timeout) => send(["EVAL", script, String(keys.length), ...keys, ...args], timeout),
+    eval: withKeyLocking((script, keys, args, timeout) =>
+      send(["EVAL", script, String(keys.length), ...keys, ...args], timeout),
+    ),
   };
 
-  const transport = withResend(withKeyLocking(baseTransport), { shouldResend: isConnectionError });
+  const transport = withResend(baseTransport, { shouldResend: isConnectionError });
   transport.deleteIf = createDeleteIf(send);
   if (options.subscribe && options.wakeups !== false) transport.wakeups = options.subscribe(options);
 

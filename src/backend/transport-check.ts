@@ -5,6 +5,7 @@ import { USE_ONE_VERSION, VERSION } from "../protocol/version.ts";
 /** Returns the adapter for a raw client, or `undefined` if an object with these methods may be an adapter itself. */
 function adapterForRawClient(has: (method: string) => boolean): string | undefined {
   if (has("defineCommand")) return "ioredis";
+  if (has("createScript")) return "upstash";
   // Even without `get`, this may be a thin wrapper of node-redis.
   if (has("sendCommand")) return has("EVAL") ? "node-redis" : "command";
 
@@ -15,7 +16,7 @@ function adapterForRawClient(has: (method: string) => boolean): string | undefin
 
 /**
  * Throws unless this is an adapter. Raw clients look like one, but node-redis ignores the `nx` in our `set` call and
- * returns `"OK"`, so every caller would get the lock.
+ * returns `"OK"`, so every caller would get the lock, and a cache can respond to the renewals of @upstash/redis.
  */
 export function assertTransport(candidate: unknown): Transport {
   if (Array.isArray(candidate)) {
@@ -27,8 +28,9 @@ export function assertTransport(candidate: unknown): Transport {
   const has = (method: string) => typeof Object(candidate)[method] === "function";
   const adapter = adapterForRawClient(has);
   if (adapter) {
+    const wrapper = adapter === "upstash" ? "upstash(client)" : "the adapter";
     throw new LockOptionsError(
-      `Expected an adapter but got a raw client. Wrap it in the adapter from "holdfast/${adapter}".`,
+      `Expected an adapter but got a raw client. Wrap it in ${wrapper} from "holdfast/${adapter}".`,
     );
   }
 

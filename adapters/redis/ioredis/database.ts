@@ -1,17 +1,31 @@
 // Keeps the locks in the client's database. It never chooses one, which would also move the application's own commands.
 
+import { permanentError, setupError } from "../../support/errors.ts";
 import { overtakenByReleaseError, type TokenRequests } from "../open-requests.ts";
 import { type ConnectionState, connectionOptionsOf, type IoredisClient, isCluster } from "./client.ts";
 
 /** Why Redis refused a socket's SELECT. All copies of holdfast read it, because only one watches the client. */
 const REFUSED: unique symbol = /* @__PURE__ */ Symbol.for("holdfast.refusedSelect");
 
+/** Why a socket that stays open is in the wrong database. All copies read this too. */
+const DENIED: unique symbol = /* @__PURE__ */ Symbol.for("holdfast.deniedSelect");
+
+const DENIED_HINT = "Check the database number and that this user has +select, and then reconnect the client";
+
 /** Identifies the last SELECT that has timed out on a socket. All copies read this too. */
 const TIMED_OUT: unique symbol = /* @__PURE__ */ Symbol.for("holdfast.timedOutSelect");
 
+interface Socket {
+  [REFUSED]?: string;
+  [DENIED]?: string;
+  [TIMED_OUT]?: symbol;
+  writable: boolean;
+}
+
 interface Client extends IoredisClient, ConnectionState {
-  stream: { [REFUSED]?: string; [TIMED_OUT]?: symbol; writable: boolean };
+  stream: Socket;
   disconnect(reconnect: boolean): void;
+  once(event: "ready", listener: () => void): unknown;
 }
 
 /**
@@ -34,18 +48,21 @@ export function reconnectOnRefusedSelect(client: IoredisClient & ConnectionState
     const selected: Promise<unknown> = prototype.select.apply(this, args);
     // Only the application passes a callback.
     if (args.length > 1) return selected;
-    return isHandshake || isRestoring ? watchSelect(this, selected) : selected;
+    return isHandshake || isRestoring ? watchSelect(this, selected, args[0]) : selected;
   }
   Reflect.defineProperty(client, "select", { value: select, configurable: true, writable: true });
 }
 
-/** A client that can never select its database has always kept its locks in database 0, so it stays there. */
-function watchSelect(client: Client, selected: Promise<unknown>): Promise<unknown> {
+/** A lasting refusal only fails the locks, because reconnecting would end the application's own use of the client. */
+function watchSelect(client: Client, selected: Promise<unknown>, database: unknown): Promise<unknown> {
   const { stream } = client;
   const result = selected.catch((failure: Error) => {
     if (/^(BUSY|LOADING)/.test(failure.message)) dropConnection(client, failure);
-    else if (/^Command timed out/.test(failure.message)) selectAgain(client, stream);
-    else throw failure;
+    else if (/^Command timed out/.test(failure.message)) onSelectTimeout(client, stream, database);
+    else {
+      if (failure.name === "ReplyError") client.stream[DENIED] = failure.message;
+      throw failure;
+    }
 
     // ioredis 5 does not handle a failure to restore. For any other refusal, that is the application's only warning.
     result.catch(() => {});
@@ -63,17 +80,30 @@ function dropConnection(client: Client, refusal: Error): void {
  * After its `commandTimeout`, ioredis discards the response, which may be a refusal. Reconnecting instead would never
  * end on a link that takes that long to open.
  */
-function selectAgain(client: Client, stream: Client["stream"]): void {
+function onSelectTimeout(client: Client, stream: Socket, database: unknown): void {
   stream[TIMED_OUT] = Symbol();
-  // A later connection has its own SELECT.
-  if (client.stream !== stream || !stream.writable) return;
 
-  const selected: Promise<unknown> = Object.getPrototypeOf(client).select.call(client, client.condition?.select);
-  watchSelect(client, selected).catch(() => {});
+  if (client.stream === stream && stream.writable) selectAgain(client);
+  // Every connection selects the URL's database by itself.
+  else if (database !== (connectionOptionsOf(client).db ?? 0)) selectOnLaterConnection(client);
 }
 
-function lastTimeoutOf(client: Client): symbol | undefined {
-  const timeout = client.stream?.[TIMED_OUT];
+/** ioredis 5 restores a `select()` by resending the command that has timed out, and discards that response too. */
+function selectOnLaterConnection(client: Client): void {
+  if (client.status === "ready" && client.stream.writable) selectAgain(client);
+  else client.once("ready", () => selectAgain(client));
+}
+
+function selectAgain(client: Client): void {
+  client.stream[TIMED_OUT] = Symbol();
+
+  const database = client.condition?.select;
+  const selected: Promise<unknown> = Object.getPrototypeOf(client).select.call(client, database);
+  watchSelect(client, selected, database).catch(() => {});
+}
+
+function lastTimeoutOf(stream: Socket | undefined): symbol | undefined {
+  const timeout = stream?.[TIMED_OUT];
   return typeof timeout === "symbol" ? timeout : undefined;
 }
 
@@ -83,12 +113,22 @@ export function refusalOf(client: IoredisClient): string | undefined {
   return typeof refusal === "string" ? refusal : undefined;
 }
 
+/** Says why the client's latest connection is in the wrong database, if it is. */
+function denialOf(client: IoredisClient): string | undefined {
+  const denial = (client as Client).stream?.[DENIED];
+  return typeof denial === "string" ? `the client could not select its database: ${denial}` : undefined;
+}
+
 /** Sends a command, and rejects if the client sent it behind a SELECT that was then refused. */
 export function callInDatabase(
   client: IoredisClient & ConnectionState,
   command: [string],
   requests?: TokenRequests,
 ): Promise<unknown> {
+  // A release is still sent, because it removes what its token has acquired in the wrong database.
+  const denial = requests && client.status === "ready" && denialOf(client);
+  if (denial) return Promise.reject(setupError(denial, DENIED_HINT));
+
   if (hasForgottenSelect(client)) return callAfterReconnect(client, command, requests);
   // A release has no `requests`. It cannot admit a second holder, and has to stay ahead of a `quit()`.
   if (requests && mayForgetSelect(client)) return callAfterReconnect(client, command, requests);
@@ -101,13 +141,17 @@ export function callInDatabase(
 
 /** Responses arrive in order, so the outcome of every SELECT before this command is known by the time it has one. */
 async function checkSelect(client: Client, reply: Promise<unknown>, repeat: () => Promise<unknown>): Promise<unknown> {
-  const earlierTimeout = lastTimeoutOf(client);
+  const { stream } = client;
+  const earlierTimeout = lastTimeoutOf(stream);
   const result = await reply;
   if (refusalOf(client)) throw new Error("Redis was too busy to select the client's database");
 
+  const denial = denialOf(client);
+  if (denial) throw permanentError(denial, DENIED_HINT);
+
   // If a SELECT has timed out since, the command may have run in either database. A repeat follows the new SELECT.
-  const timeout = lastTimeoutOf(client);
-  return timeout && timeout !== earlierTimeout ? repeat() : result;
+  const timeouts = [lastTimeoutOf(stream), lastTimeoutOf(client.stream)];
+  return timeouts.some((timeout) => timeout && timeout !== earlierTimeout) ? repeat() : result;
 }
 
 function callUnlessOvertaken(client: IoredisClient, command: [string], requests?: TokenRequests): Promise<unknown> {

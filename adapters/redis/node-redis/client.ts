@@ -80,7 +80,16 @@ interface UncheckedClient {
   multi?: unknown;
   /** Only promise-based clients have it. */
   isOpen?: boolean;
-  options?: { legacyMode?: boolean };
+  /** Version 4.0 lacks it. */
+  isReady?: boolean;
+  options?: { legacyMode?: boolean; database?: number; disableOfflineQueue?: boolean };
+  masters?: { client?: UncheckedClient }[];
+  /** Came with version 6. */
+  clientUnblock?: unknown;
+  /** Private to node-redis. It came with version 5. */
+  _self?: unknown;
+  /** Private to node-redis. The options of a cluster, which early releases of version 5 hide. */
+  _options?: { defaults?: UncheckedClient["options"] };
   /** Private to node-redis. */
   _keyPrefix?: unknown;
   /** Private to node-redis. It identifies clients such as those from `createMultiDbClient()`. */
@@ -110,4 +119,30 @@ export function assertUsable(client: object): void {
     );
   }
   if (_keyPrefix) throw new TypeError(`nodeRedis(): ${KEY_PREFIX_UNSUPPORTED}`);
+
+  assertSafeVersion(client);
+}
+
+/** Throws for the clients that can grant a lock that is held. They do not report their version. */
+function assertSafeVersion(client: UncheckedClient): void {
+  // It writes its queue to a socket that has been reset, and on the next one each command gets another's response.
+  const isVersion5 = !!client._self && !client.clientUnblock;
+  if (isVersion5 && !hasNoOfflineQueue(client)) {
+    throw new TypeError(
+      'nodeRedis(): redis 5 can mix up its responses after a reconnection, so two callers could hold the same lock. Upgrade to redis 6, or give the locks a client with "disableOfflineQueue: true". A cluster takes that option in "defaults", and a pool or a Sentinel client has to be upgraded.',
+    );
+  }
+
+  // Without `isReady`, nothing shows that Redis has refused the SELECT of a new connection.
+  const isVersion40 = !!client.multi && !client._self && client.isReady === undefined;
+  if (isVersion40 && client.options?.database) {
+    throw new TypeError(
+      "nodeRedis(): with a database number, redis 4.0 can lock in database 0 instead, so two callers could hold the same lock. Upgrade to redis 4.7 or 6.",
+    );
+  }
+}
+
+function hasNoOfflineQueue({ options, masters, _options }: UncheckedClient): boolean {
+  if (!masters) return !!options?.disableOfflineQueue;
+  return !!(_options?.defaults ?? masters[0]?.client?.options)?.disableOfflineQueue;
 }

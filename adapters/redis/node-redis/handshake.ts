@@ -2,7 +2,7 @@
 // the SELECT, those commands run in database 0, where every lock looks free.
 import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { nextTurn } from "../../support/timers.ts";
-import { type NodeRedisClient, STRING_REPLIES } from "./client.ts";
+import { isSentinel, type NodeRedisClient, type NodeRedisSentinel, STRING_REPLIES } from "./client.ts";
 
 // node-redis needs this global too. It is declared because Deno checks this file with the project's own types.
 declare function setImmediate(callback: () => void): unknown;
@@ -12,21 +12,57 @@ interface Client extends NodeRedisClient {
   isReady?: boolean;
 }
 
+type Task = (client: Client) => Promise<unknown>;
+
 interface Pool extends NodeRedisClient {
-  execute(task: (client: Client) => Promise<unknown>): Promise<unknown>;
+  execute(task: Task): Promise<unknown>;
 }
 
-/** Returns a function that sends a command, and rejects if it followed a handshake that failed. */
-export function createCheckedSender(client: NodeRedisClient): (args: string[]) => Promise<unknown> {
-  if (!isPool(client)) return (args) => checkHandshake(client, client.sendCommand(args, STRING_REPLIES));
+interface Sentinel extends NodeRedisSentinel {
+  /** Private to node-redis. It runs the task again after a failover or a dropped connection. */
+  _execute(isReadonly: boolean, task: Task): Promise<unknown>;
+}
 
-  // Only `execute` reveals a command's client, but calling it directly would skip the pool's command options.
-  // The pool only keeps that client reserved for an instance of the global `Promise`, which may have been replaced.
-  const execute: Pool["execute"] = (task) =>
-    client.execute((pooled) => Promise.resolve(checkHandshake(pooled, task(pooled))));
-  // A proxy could forward an assignment to the pool itself.
-  const checkedPool: Pool = Object.create(client, { execute: { value: execute } });
-  return (args) => checkedPool.sendCommand(args, STRING_REPLIES);
+/** What the sender has to know about a command. */
+export interface CommandContext {
+  isRelease: boolean;
+}
+
+type Send = (args: string[], context: CommandContext) => Promise<unknown>;
+
+/** Returns a function that sends a command, and rejects if it followed a handshake that failed. */
+export function createCheckedSender(client: NodeRedisClient | NodeRedisSentinel): Send {
+  if (isSentinel(client)) return createSentinelSender(client);
+  if (isPool(client)) return createPoolSender(client);
+  return (args, context) => checkHandshake(client, client.sendCommand(args, STRING_REPLIES), context);
+}
+
+/** Only `execute` reveals a command's client, but calling it directly would skip the pool's command options. */
+function createPoolSender(pool: Pool): Send {
+  return (args, context) => {
+    // The pool only keeps that client reserved for an instance of the global `Promise`, which may have been replaced.
+    const execute: Pool["execute"] = (task) =>
+      pool.execute((pooled) => Promise.resolve(checkHandshake(pooled, task(pooled), context)));
+    // A proxy could forward an assignment to the pool itself.
+    const checkedPool: Pool = Object.create(pool, { execute: { value: execute } });
+    return checkedPool.sendCommand(args, STRING_REPLIES);
+  };
+}
+
+/** Does the same as for a pool, unless an application's wrapper hides the private method. */
+function createSentinelSender(sentinel: NodeRedisSentinel): Send {
+  if (!hasExecute(sentinel)) return (args) => sentinel.sendCommand(false, args, STRING_REPLIES);
+
+  return (args, context) => {
+    const execute: Sentinel["_execute"] = (isReadonly, task) =>
+      sentinel._execute(isReadonly, (primary) => checkHandshake(primary, task(primary), context));
+    const checkedSentinel: Sentinel = Object.create(sentinel, { _execute: { value: execute } });
+    return checkedSentinel.sendCommand(false, args, STRING_REPLIES);
+  };
+}
+
+function hasExecute(sentinel: NodeRedisSentinel): sentinel is Sentinel {
+  return "_execute" in sentinel && "_self" in sentinel;
 }
 
 /** Through `_self`, an object derived from a pool reaches its private fields. An application's wrapper lacks that. */
@@ -34,11 +70,11 @@ function isPool(client: NodeRedisClient): client is Pool {
   return "totalClients" in client && "_self" in client;
 }
 
-function isConnecting(client: Client): boolean {
-  return client.isReady === false && client.isOpen === true;
-}
-
-async function checkHandshake(client: Client, reply: Promise<unknown>): Promise<unknown> {
+async function checkHandshake(
+  client: Client,
+  reply: Promise<unknown>,
+  { isRelease }: CommandContext,
+): Promise<unknown> {
   let result: unknown;
   try {
     result = await reply;
@@ -47,11 +83,13 @@ async function checkHandshake(client: Client, reply: Promise<unknown>): Promise<
     if (client.isReady === false) await nextTurn();
   }
 
-  if (!isConnecting(client)) return result;
+  // A test double may have only one of the two.
+  if (client.isReady !== false || client.isOpen === undefined) return result;
+  // A client that has given up looks like one whose `close()` has delivered this command. A release grants nothing.
+  if (!client.isOpen && isRelease) return result;
 
   // In workerd, or with a replaced `Promise`, the client can need longer than that turn to report a good handshake.
   await waitForImmediate();
-  // A client that has given up in the meantime is no longer connecting either.
   if (!client.isReady) throw failedHandshakeError();
   return result;
 }
@@ -62,5 +100,7 @@ function waitForImmediate(): Promise<void> {
 }
 
 function failedHandshakeError(): Error {
-  return new AdapterError("the client's handshake failed", { hint: 'Check its "error" events for the reason' });
+  return new AdapterError("the client's handshake failed, or it was closed", {
+    hint: 'Check its "error" events for the reason',
+  });
 }

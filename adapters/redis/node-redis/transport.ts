@@ -10,7 +10,6 @@ import { createRedisTransport, primariesOrPlaceholder, type SendCommand } from "
 import {
   type AnyNodeRedisClient,
   isCluster,
-  isSentinel,
   type NodeRedisClient,
   type NodeRedisCluster,
   type NodeRedisSentinel,
@@ -18,18 +17,14 @@ import {
 } from "./client.ts";
 import { openDedicatedConnection } from "./connections.ts";
 import { createCheckedSender } from "./handshake.ts";
-import { withResetProtection } from "./version-5.ts";
 
 /** Sends over the client's own connections. adapters/redis/transport.ts builds the commands. */
 export function createClientTransport(client: AnyNodeRedisClient): Transport {
   if (isCluster(client)) return createClusterTransport(client);
-  return backlogOf(client).transport(withClosedCheck(client, createSender(client)));
-}
 
-function createSender(client: NodeRedisClient | NodeRedisSentinel): (args: string[]) => Promise<unknown> {
-  const target = withResetProtection(client);
-  if (isSentinel(target)) return (args) => target.sendCommand(false, args, STRING_REPLIES);
-  return createCheckedSender(target);
+  const sendChecked = createCheckedSender(client);
+  const send: SendCommand = (args, _key, _timeout, requests) => sendChecked(args, { isRelease: !requests });
+  return backlogOf(client).transport(withClosedCheck(client, send));
 }
 
 function createClusterTransport(cluster: NodeRedisCluster): Transport {
@@ -58,7 +53,7 @@ function createClusterTransport(cluster: NodeRedisCluster): Transport {
 
 /** Rejects commands while the client is closed, because some versions would fail with a misleading error. */
 function withClosedCheck(client: { isOpen?: boolean }, send: SendCommand): SendCommand {
-  return (args, key) => (client.isOpen === false ? Promise.reject(clientClosedError()) : send(args, key));
+  return (...command) => (client.isOpen === false ? Promise.reject(clientClosedError()) : send(...command));
 }
 
 /** Sends writes over a second connection, on which it waits for the replicas. */
@@ -69,7 +64,7 @@ export function createConfirmingTransport(
   return withReplicas(createClientTransport(client), replicas, {
     client,
     isClosed: () => client.isOpen === false,
-    send: createSender(client),
+    send: (args) => createCheckedSender(client)(args, { isRelease: false }),
     // node-redis keeps its record of `select()` private.
     configuredDatabase: (client as { options?: { database?: number } }).options?.database,
     connect: (onEnded) => openDedicatedConnection(client, onEnded),

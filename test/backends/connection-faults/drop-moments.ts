@@ -77,7 +77,7 @@ const ALL_TRIALS: Trial[] = (["reset", "cut"] as const).flatMap((drop) =>
   ),
 );
 
-/** The trials in which an unprotected node-redis 5 mixes up its responses, or never works again. */
+/** The trials in which node-redis 5 with an offline queue mixes up its responses, or never works again. */
 export const WORST_TRIALS: Trial[] = [
   { drop: "reset", moment: "just before the drop", otherCall: "none" },
   { drop: "reset", moment: "just after the drop", otherCall: "at the same time" },

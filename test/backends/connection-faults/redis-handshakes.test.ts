@@ -4,7 +4,13 @@ import { testHandshakes } from "./handshakes/matrix.ts";
 import { testSelectTimeouts } from "./handshakes/select-timeouts.ts";
 
 /** One client for each way in which a handshake can go wrong. The long test has all of them. */
-const SAMPLE = ["ioredis 5 without a ready check", "ioredis 6", "node-redis 6", "node-redis 6 pool"];
+const SAMPLE = [
+  "ioredis 5 without a ready check",
+  "ioredis 6",
+  "node-redis 6",
+  "node-redis 6 pool",
+  "node-redis 6 with Sentinel",
+];
 
 testHandshakes(HANDSHAKE_CLIENTS.filter(({ name }) => SAMPLE.includes(name)));
 testSelectTimeouts(IOREDIS_RELEASES.filter(({ isOldest }) => !isOldest));

@@ -8,7 +8,6 @@ testRateLimit("Upstash over fetch", (url) => upstash({ url, token }));
 
 // This client never reports the status, so the body has to name the rate limit.
 testRateLimit("@upstash/redis", (url) => upstash(new Redis({ url, token })), ["JSON", "HTML"]);
-testRateLimit("@upstash/redis without the adapter", (url) => new Redis({ url, token }), ["JSON", "HTML"]);
 
 test.concurrent.for([
   ["fetch", (url: string) => upstash({ url, token })],

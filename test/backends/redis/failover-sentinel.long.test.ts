@@ -5,7 +5,7 @@ import { survivesFailovers } from "./survives-failovers.ts";
 test.concurrent.each([1, 2])(
   "repeated Sentinel failovers admit a second holder with every client, unless replicas is %i",
   (replicas) =>
-    survivesFailovers(["ioredis 5", "ioredis 6", "node-redis 5", "node-redis 6"], {
+    survivesFailovers(["ioredis 5", "ioredis 6", "node-redis 6"], {
       replicas,
       failovers: 10,
       processes: 3,
@@ -14,7 +14,7 @@ test.concurrent.each([1, 2])(
 );
 
 test('only replicas: "all" is both safe and available if the old primary stays down', async () => {
-  const clients = ["ioredis 5", "ioredis 6", "node-redis 5", "node-redis 6"] as const;
+  const clients = ["ioredis 5", "ioredis 6", "node-redis 6"] as const;
   const [unprotected, counted, ...all] = await measureCrash(
     [
       { client: "ioredis 6", replicas: 0 },

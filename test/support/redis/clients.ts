@@ -58,6 +58,9 @@ function overIoredis(
   return { transport: again(), again, close: () => client.disconnect() };
 }
 
+/** The adapter requires this of node-redis 5. */
+const NO_QUEUE = { disableOfflineQueue: true };
+
 /** A small pool. Each command borrows one connection. */
 const POOL = { minimum: 1, maximum: 4, acquireTimeout: 30_000 };
 
@@ -69,10 +72,8 @@ export const PUBSUB_CLIENTS: Record<string, Connect> & { "ioredis 6": Connect } 
   "ioredis 5": async (url, name) => overIoredis(new (await import("ioredis5")).Redis(url, { connectionName: name })),
   "ioredis 6": async (url, name) => overIoredis(new (await import("ioredis")).Redis(url, { connectionName: name })),
   "node-redis 4": async (url, name) => overNodeRedis((await import("redis4")).createClient({ url, name })),
-  "node-redis 5": async (url, name) => overNodeRedis((await import("redis5")).createClient({ url, name })),
+  "node-redis 5": async (url, name) => overNodeRedis((await import("redis5")).createClient({ url, name, ...NO_QUEUE })),
   "node-redis 6": async (url, name) => overNodeRedis((await import("redis")).createClient({ url, name })),
-  "a pool of node-redis 5": async (url, name) =>
-    overNodeRedis((await import("redis5")).createClientPool({ url, name }, POOL)),
   "a pool of node-redis 6": async (url, name) =>
     overNodeRedis((await import("redis")).createClientPool({ url, name }, POOL)),
 };
@@ -97,7 +98,8 @@ export const CLUSTER_CLIENTS: Record<string, ConnectCluster> & { "ioredis 6": Co
   "ioredis 6 with auto-pipelining": async (roots) =>
     overIoredis(new (await import("ioredis")).Cluster(roots, { enableAutoPipelining: true })),
   "node-redis 4": async (roots) => overNodeRedis((await import("redis4")).createCluster(rootNodes(roots))),
-  "node-redis 5": async (roots) => overNodeRedis((await import("redis5")).createCluster(rootNodes(roots))),
+  "node-redis 5": async (roots) =>
+    overNodeRedis((await import("redis5")).createCluster({ ...rootNodes(roots), defaults: NO_QUEUE })),
   "node-redis 6": async (roots) => overNodeRedis((await import("redis")).createCluster(rootNodes(roots))),
   "Valkey GLIDE": async (addresses) => {
     const { GlideClusterClient } = await glide();
@@ -112,11 +114,10 @@ export const CLUSTER_CLIENTS: Record<string, ConnectCluster> & { "ioredis 6": Co
 };
 
 /**
- * Every REST client: the built-in one, and `@upstash/redis` with and without our adapter. The timeout allows for a busy
+ * Every REST client: the built-in one, and `@upstash/redis`. The timeout allows for a busy
  * machine, because a bare transport does not retry requests the way a lock does.
  */
 export const REST_CLIENTS: Record<string, ConnectRest> & { REST: ConnectRest } = {
   REST: async ({ url, token }) => upstash({ url, token, timeout: 20_000 }),
   "@upstash/redis": async (server) => upstash(new (await import("@upstash/redis")).Redis(server)),
-  "@upstash/redis without the adapter": async (server) => new (await import("@upstash/redis")).Redis(server),
 };

@@ -32,7 +32,8 @@ function overIoredis(release: IoredisRelease, suffix: string, options: ClusterOp
 function overNodeRedis(release: NodeRedisRelease): ClusterClient {
   return {
     name: release.name,
-    async open(socket, defaults) {
+    async open(socket, login) {
+      const defaults = { ...login, ...release.options };
       const cluster = release.load().createCluster({ rootNodes: [{ socket }], defaults, useReplicas: true });
       await cluster.on("error", ignore).connect();
       return { transport: nodeRedis(cluster), close: () => closeNodeRedis(cluster) };

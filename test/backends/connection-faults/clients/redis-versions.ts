@@ -7,6 +7,8 @@ export interface Release<Package> {
   major: number;
   /** Whether it comes from test/backends/oldest, which only `npm run test:long` installs. */
   isOldest?: boolean;
+  /** What the adapter requires of this release. */
+  options?: { disableOfflineQueue: true };
   load(): Package;
 }
 
@@ -21,18 +23,10 @@ export const IOREDIS_RELEASES: IoredisRelease[] = [
   { name: "ioredis 6", major: 6, load: () => require("ioredis") },
 ];
 
-/** It supports neither `replicas` nor a Cluster. */
-export const OLDEST_NODE_REDIS: NodeRedisRelease = {
-  name: "node-redis 4.0",
-  major: 4,
-  isOldest: true,
-  load: () => requireOldest("redis"),
-};
-
 export const NODE_REDIS_RELEASES: NodeRedisRelease[] = [
   { name: "node-redis 4.6", major: 4, isOldest: true, load: () => requireOldest("redis46") },
   { name: "node-redis 4", major: 4, load: () => require("redis4") },
-  { name: "node-redis 5", major: 5, load: () => require("redis5") },
+  { name: "node-redis 5", major: 5, options: { disableOfflineQueue: true }, load: () => require("redis5") },
   { name: "node-redis 6", major: 6, load: () => require("redis") },
 ];
 

@@ -12,7 +12,6 @@ import {
   type IoredisRelease,
   NODE_REDIS_RELEASES,
   type NodeRedisRelease,
-  OLDEST_NODE_REDIS,
 } from "../clients/redis-versions.ts";
 import { ignore, SECRET } from "../entries.ts";
 
@@ -38,10 +37,10 @@ export interface HandshakeClient {
   hasSentinel?: boolean;
   /** The situations in which it admits a second holder. The manual must warn about each. */
   limits?: SituationName[];
-  /** Whether a call just before a drop can reach database 0, which the manual must say. That depends on a race. */
-  isUnsafeBeforeDrop?: boolean;
   /** The situations in which it admits no second holder, but stops reconnecting. */
   staysDisconnected?: SituationName[];
+  /** Whether its calls fail after a denied SELECT until its connection is replaced. */
+  keepsDeniedConnection?: boolean;
   /** The situations that cannot be tested with it, and why. */
   exempt?: Partial<Record<SituationName, string>>;
   /** Resolves once the client is connected. */
@@ -65,8 +64,9 @@ function overIoredis(
   return {
     name: release.name + suffix,
     hasSentinel,
+    limits: ["refusalBeforeAdapter"],
     // The connection for `replicas` closes after any refusal.
-    limits: replicas ? ["refusalBeforeAdapter"] : ["revokedSelect", "refusalBeforeAdapter"],
+    keepsDeniedConnection: !replicas,
     async open(address, db) {
       const { default: Redis } = release.load();
       const redis = new Redis({
@@ -96,7 +96,7 @@ function overNodeRedis(release: NodeRedisRelease, suffix: string, variant: Varia
   return {
     name: release.name + suffix,
     async open(address, database) {
-      const redis = release.load().createClient(createNodeRedisOptions(database, address));
+      const redis = release.load().createClient({ ...createNodeRedisOptions(database, address), ...release.options });
       await redis.on("error", ignore).connect();
 
       return {
@@ -113,7 +113,6 @@ function overNodeRedisPool(release: NodeRedisRelease): HandshakeClient {
     name: `${release.name} pool`,
     exempt: CANNOT_SELECT,
     async open(address, database) {
-      // In version 5, the timer that shrinks a pool can throw after `destroy()`.
       const fixedSize = { minimum: 2, maximum: 2 };
       const pool = release.load().createClientPool(createNodeRedisOptions(database, address), fixedSize);
       await pool.on("error", ignore).connect();
@@ -126,8 +125,6 @@ function overNodeRedisSentinel(release: NodeRedisRelease): HandshakeClient {
   return {
     name: `${release.name} with Sentinel`,
     hasSentinel: true,
-    // With version 5, the adapter cancels that call's command.
-    isUnsafeBeforeDrop: release.major > 5,
     exempt: CANNOT_SELECT,
     async open(address, database) {
       const sentinel = release.load().createSentinel({
@@ -189,16 +186,10 @@ export const HANDSHAKE_CLIENTS: HandshakeClient[] = [
     overIoredis(release, " with replicas", { replicas: "all" }),
     overIoredis(release, " with Sentinel", { hasSentinel: true }),
   ]),
-  {
-    ...overNodeRedis(OLDEST_NODE_REDIS, ""),
-    limits: ["busySelect", "quickReconnect", "revokedSelect", "busyOwnSelect"],
-    staysDisconnected: ["slowScript", "revokedOthers"],
-    exempt: { refusalBeforeAdapter: "connect() rejects, so there is no client to give to holdfast." },
-  },
   ...NODE_REDIS_RELEASES.flatMap((release) => [
     overNodeRedis(release, ""),
     overNodeRedis(release, " with replicas", { replicas: "all" }),
-    ...(release.major >= 5 ? [overNodeRedisPool(release), overNodeRedisSentinel(release)] : []),
+    ...(release.major >= 6 ? [overNodeRedisPool(release), overNodeRedisSentinel(release)] : []),
   ]),
   GLIDE,
   BUN,

@@ -44,6 +44,11 @@ function revokePermissions(rules: string[], response: RegExp): Refusal {
   };
 }
 
+const revokeSelect: Refusal = async (fixture, reconnect) => {
+  await revokePermissions(["-select"], /-NOPERM/)(fixture, reconnect);
+  if (fixture.client.keepsDeniedConnection) fixture.proxy.cut();
+};
+
 const callBeforeDrop: Reconnection = async ({ proxy }, call) => {
   acceptClientInfo(proxy);
   // From here, the client sees the drop before any write that it has put off until the next immediate.
@@ -56,8 +61,7 @@ const callBeforeDrop: Reconnection = async ({ proxy }, call) => {
 const callWhileDown: Reconnection = async ({ proxy }, call) => {
   await proxy.refuse();
   // Not every client reports a failed attempt. One that is late only gets its call at an earlier point.
-  // After a stall, a single timer would fire before the client has noticed the drop, which is a known limit of
-  // node-redis with Sentinel.
+  // After a stall, a single timer would fire before the client has noticed the drop.
   for (let turn = 0; turn < 3; turn++) await sleep(RECONNECT_DELAY);
 
   call();
@@ -76,10 +80,7 @@ const callDuringHandshake: Reconnection = async ({ proxy, untilTraffic }, call) 
 
 /** Neither the calls during a reconnection nor those after it may acquire the lock. */
 async function contendDuringReconnections(fixture: Fixture, locks: Locks, refuse: Refusal): Promise<void> {
-  const reconnections = [callWhileDown, callDuringHandshake];
-  if (!fixture.client.isUnsafeBeforeDrop) reconnections.push(callBeforeDrop);
-
-  for (const reconnect of reconnections) {
+  for (const reconnect of [callWhileDown, callDuringHandshake, callBeforeDrop]) {
     let calls: Promise<Outcome<unknown>> | undefined;
     function startCalls(): void {
       calls = outcome(times(3, () => contend(locks)));
@@ -145,7 +146,7 @@ export const SITUATIONS: Record<SituationName, Situation> = {
   },
   revokedSelect: {
     title: "a reconnection without +select",
-    run: afterFirstCall(revokePermissions(["-select"], /-NOPERM/)),
+    run: afterFirstCall(revokeSelect),
   },
   revokedOthers: {
     title: "a reconnection without +client and +info",

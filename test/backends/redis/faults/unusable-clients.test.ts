@@ -2,7 +2,7 @@ import { Cluster, Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis5";
 import { createClient, createClientPool, createCluster, createSentinel } from "redis";
 import { createClient as createClient4, createCluster as createCluster4 } from "redis4";
-import { createClient as createClient5, createSentinel as createSentinel5 } from "redis5";
+import { createClient as createClient5 } from "redis5";
 import { expect, inject, test } from "vitest";
 import { ioredis } from "../../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../../adapters/node-redis.ts";
@@ -30,12 +30,11 @@ async function refuses(transport: Transport, [says, hint]: readonly [RegExp, Reg
 
 test.each([
   ["redis 4", () => createClient4({ url })],
-  ["redis 5", () => createClient5({ url })],
+  ["redis 5", () => createClient5({ url, disableOfflineQueue: true })],
   ["redis 6", () => createClient({ url })],
   ["a pool of redis 6", () => createClientPool({ url })],
   ["a cluster of redis 4", () => createCluster4({ rootNodes })],
   ["a cluster of redis 6", () => createCluster({ rootNodes })],
-  ["a sentinel of redis 5", () => createSentinel5(sentinel)],
   ["a sentinel of redis 6", () => createSentinel(sentinel)],
 ])("a client that was never connected fails immediately with advice: %s", async (_, make) => {
   await refuses(nodeRedis(make()), NOT_CONNECTED);

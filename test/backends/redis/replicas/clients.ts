@@ -25,10 +25,12 @@ const overIoredis =
   };
 
 const overNodeRedis =
-  (name: string) =>
+  (name: string, clientOptions?: { disableOfflineQueue: true }) =>
   async (url: string): Promise<Client> => {
     const { createClient } = (await import(name)) as typeof import("redis");
-    const client = await createClient({ url }).on("error", quiet).connect();
+    const client = await createClient({ url, ...clientOptions })
+      .on("error", quiet)
+      .connect();
     return {
       adapter: (options = { replicas: 1 }) => nodeRedis(client, options),
       select: (database) => client.select(database),
@@ -41,7 +43,7 @@ export const CLIENTS: Record<Kind, (url: string) => Promise<Client>> = {
   "ioredis 5": overIoredis("ioredis5"),
   "ioredis 6": overIoredis("ioredis"),
   "node-redis 4": overNodeRedis("redis4"),
-  "node-redis 5": overNodeRedis("redis5"),
+  "node-redis 5": overNodeRedis("redis5", { disableOfflineQueue: true }),
   "node-redis 6": overNodeRedis("redis"),
 };
 
