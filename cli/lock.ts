@@ -39,7 +39,7 @@ export async function lock(
     const interruptListener = listenForInterrupt();
     let lease: Lease | undefined;
     try {
-      lease = await locks.acquire(name, { signal: interruptListener.signal });
+      lease = await locks.acquire(name, { renew: false, signal: interruptListener.signal });
       interruptListener.signal.throwIfAborted();
       await printToken(lease, output.json, fence);
 
