@@ -11,13 +11,13 @@ import { memory } from "../../../adapters/memory.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks, LockOptionsError, type Transport } from "../../../src/index.ts";
+import { faulty } from "../../../src/testing.ts";
 
 const lazy = { lazyConnect: true };
 const method = async () => "OK";
 const REST = { url: "https://example.upstash.io", token: "x" };
 
 test.each<[string, () => Transport]>([
-  ["an @upstash/redis client", () => new Upstash(REST)],
   ["upstash() with a client", () => upstash(new Upstash(REST))],
   ["upstash() with a URL", () => upstash(REST)],
   ["memory()", () => memory()],
@@ -67,12 +67,26 @@ describe.each<[string, string, () => object]>([
     );
   });
 
+  test("is rejected behind faulty() too", () => {
+    expect(() => faulty(createRawClient() as Transport)).toThrow(`"${subpath}"`);
+  });
+
   test("is rejected behind upstash() too", () => {
     const client = createRawClient();
 
     expect(() => createLocks(upstash(client as never))).toThrow();
   });
 });
+
+test.each([true, false])(
+  "a raw @upstash/redis client with enableAutoPipelining: %s is rejected",
+  (enableAutoPipelining) => {
+    const client = new Upstash({ ...REST, enableAutoPipelining });
+
+    expect(() => createLocks(client)).toThrow("upstash(client)");
+    expect(() => faulty(client)).toThrow("upstash(client)");
+  },
+);
 
 test.each([undefined, null, {}, "redis://localhost", { set: method }, { eval: method }, () => {}])(
   "%o is rejected with examples of adapters",

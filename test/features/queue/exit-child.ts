@@ -17,7 +17,7 @@ async function connect() {
   }
   const { createClient } = (await import(client)) as typeof import("redis");
   // `pingInterval` starts a timer, which the pub/sub connection must not inherit.
-  const redis = await createClient({ url, pingInterval: 1000 }).connect();
+  const redis = await createClient({ url, pingInterval: 1000, disableOfflineQueue: client === "redis5" }).connect();
   return { transport: nodeRedis(redis), close: () => redis.disconnect() };
 }
 

@@ -53,7 +53,6 @@ export function afterConnecting(client: Awaited<ReturnType<ReturnType<typeof cre
   return nodeRedis(client);
 }
 
-createLocks(clients.upstash);
 // @ts-expect-error: ioredis' own eval takes the number of keys
 createLocks(clients.redis);
 // @ts-expect-error: node-redis' own eval takes an object

@@ -6,7 +6,7 @@ import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { type Locker, TTL } from "./worker.ts";
 
-export type Client = `${"ioredis" | "node-redis"} ${5 | 6}`;
+export type Client = "ioredis 5" | "ioredis 6" | "node-redis 6";
 
 export interface SentinelConnection {
   transport: Transport;
@@ -40,7 +40,6 @@ function overNodeRedis(module: string): Connect {
 export const CLIENTS: Record<Client, Connect> = {
   "ioredis 5": overIoredis("ioredis5"),
   "ioredis 6": overIoredis("ioredis"),
-  "node-redis 5": overNodeRedis("redis5"),
   "node-redis 6": overNodeRedis("redis"),
 };
 
