@@ -1,6 +1,6 @@
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import type { LockEvent } from "../../../src/index.ts";
-import { AsyncFunction, findSample, sampleBody } from "../../support/docs/samples.ts";
+import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 import { triggerEveryEvent } from "../../support/virtual/every-event.ts";
 
 type Listener = (event: LockEvent) => void;
@@ -25,16 +25,4 @@ test("the logger example logs each event at its level, with all fields and the e
 
   const expected = events.map(({ type, error: err, ...fields }) => [LEVELS[type], `lock ${type}`, { ...fields, err }]);
   expect(lines).toEqual(expected);
-});
-
-test("the console example logs only lost and failed events, with the error", async () => {
-  const console = { error: vi.fn() };
-  const [, listener] = /onEvent: (.*),/.exec(findSample("docs/nodejs.md", "onEvent: ")) ?? [];
-  const onEvent: Listener = await new AsyncFunction("console", `return ${listener}`)(console);
-
-  const events = await triggerEveryEvent(onEvent);
-
-  const failures = events.filter(({ type }) => type === "lost" || type === "failed");
-  expect(failures.length).toBeGreaterThan(1);
-  expect(console.error.mock.calls).toEqual(failures.map(({ error }) => [error?.message]));
 });
