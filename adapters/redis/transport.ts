@@ -1,4 +1,5 @@
 import type { Transport } from "../../src/api/transport.ts";
+import { Copies, type OnCopy } from "../support/copies.ts";
 import { clusterNotReadyError, translateClientError } from "./errors.ts";
 import {
   isReleaseScript,
@@ -10,13 +11,14 @@ import {
 
 /**
  * Sends one command. `key` is the command's first key, for clients that route by key. A function that delays the command
- * must not send it once `requests` have been overtaken.
+ * must not send it once `requests` have been overtaken. One that cannot count its copies ignores `onCopy`.
  */
 export type SendCommand = (
   args: string[],
   key: string | undefined,
   timeout?: number,
   requests?: TokenRequests,
+  onCopy?: OnCopy,
 ) => Promise<unknown>;
 
 /** The SHA-1 of each script. It is empty while it is being computed, or if WebCrypto is unavailable. */
@@ -72,26 +74,28 @@ export function createRedisTransport(
       }
     },
 
-    async eval(script, keys, args, timeout) {
+    async eval(script, keys, args, timeout, onCopy) {
       const token = args[0] ?? "";
       let requests: TokenRequests | undefined;
       if (isReleaseScript(script)) openRequests.onRelease(token);
       else requests = openRequests.begin(token);
 
       const rest = [String(keys.length), ...keys, ...args];
+      const copies = onCopy && new Copies(onCopy);
       try {
         const sha = sentScripts.has(script) && digests.get(script);
         try {
-          if (sha) return await send(["EVALSHA", sha, ...rest], keys[0], timeout, requests);
+          if (sha) return await send(["EVALSHA", sha, ...rest], keys[0], timeout, requests, copies?.onCopy);
         } catch (error) {
           // Older versions of Kvrocks add the "ERR".
           if (!/^(ERR )?NOSCRIPT/.test((error as Error | undefined)?.message ?? "")) throw error;
           sentScripts.delete(script);
+          copies?.onRefusal();
         }
 
         if (requests?.isOvertaken) throw overtakenByReleaseError();
         onSourceSent(script);
-        return await send(["EVAL", script, ...rest], keys[0], timeout, requests);
+        return await send(["EVAL", script, ...rest], keys[0], timeout, requests, copies?.onCopy);
       } catch (error) {
         throw preventResendIfOvertaken(translateClientError(error), requests);
       } finally {

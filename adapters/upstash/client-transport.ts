@@ -5,6 +5,7 @@ import { AdapterError } from "../../src/backend/adapter-error.ts";
 import { nonce } from "../support/cache-busting.ts";
 import { withDeleteIf } from "../support/delete-if.ts";
 import { withResend } from "../support/resend.ts";
+import { withCopyCount } from "./client-copies.ts";
 import { isConnectionError } from "./connection-errors.ts";
 import { withKeyLocking } from "./key-locking.ts";
 import { ECHO_NONCE, SET_IF_ABSENT } from "./scripts.ts";
@@ -31,8 +32,8 @@ export function createClientTransport(client: UpstashClient): Transport {
 
   // The client would pass a timeout on to Redis as another argument.
   const send: Transport["eval"] = (script, keys, args) =>
-    client.eval(script, keys, args).then(undefined, explainPipelineError);
-  const evaluate = withNonce(withKeyLocking(send));
+    client.eval(script, keys, args).then(undefined, (error) => explainPipelineError(error, args));
+  const evaluate = withNonce(withKeyLocking(withCopyCount(client, send)));
 
   // The client tries to parse each string of a response as JSON, which is slow when it fails. `deleteIf` returns a number.
   const transport = withDeleteIf({
@@ -59,10 +60,10 @@ function checkClient(client: UpstashClient): void {
  * keeps a framework's cache from responding. Before version 1.41.1, it can also shift the responses of a batch.
  */
 function withNonce(evaluate: Transport["eval"]): Transport["eval"] {
-  return async (script, keys, args) => {
+  return async (script, keys, args, ...rest) => {
     // The client parses strings as JSON, so a nonce that consists of digits would come back as a number.
     const expected = `nonce-${nonce()}`;
-    const response = await evaluate(ECHO_NONCE.before + script + ECHO_NONCE.after, keys, [...args, expected]);
+    const response = await evaluate(ECHO_NONCE.before + script + ECHO_NONCE.after, keys, [...args, expected], ...rest);
 
     // Lua ends an array at its first nil.
     const [echoed, reply = null] = Array.isArray(response) ? response : [];
@@ -75,11 +76,26 @@ function withNonce(evaluate: Transport["eval"]): Transport["eval"] {
   };
 }
 
-/** Upstash reports its rate limit with HTTP 200. The client then expects a pipeline's results, and discards the error. */
-function explainPipelineError(error: unknown): never {
-  if (!/\.map is not a function/.test(Object(error).message)) throw error;
-  throw new AdapterError("the response had an error instead of results, as it does under a rate limit", {
-    kind: "rate-limited",
-    hint: "Send fewer requests. To see the error, use upstash({ url, token }) instead of the client",
-  });
+/** In characters. A command with shorter arguments is far below Upstash's limits on a request and its response. */
+const SMALL_COMMAND = 50_000;
+
+function explainPipelineError(error: unknown, args: string[]): never {
+  const { message } = Object(error);
+
+  // Upstash reports its rate limit with HTTP 200. The client then expects a pipeline's results, and discards the error.
+  if (/\.map is not a function/.test(message)) {
+    throw new AdapterError("the response had an error instead of results, as it does under a rate limit", {
+      kind: "rate-limited",
+      hint: "Send fewer requests. To see the error, use upstash({ url, token }) instead of the client",
+    });
+  }
+
+  // Upstash also refuses to send a response that is too large, after it has executed the batch.
+  const isTooLarge = /^(Command failed: )?ERR max (request|response) size/.test(message);
+  if (isTooLarge && args.join("").length < SMALL_COMMAND) {
+    throw new AdapterError("the client sent this command in a batch that exceeded the size limit", {
+      hint: "Give the locks their own client, or use upstash({ url, token })",
+    });
+  }
+  throw error;
 }

@@ -1,8 +1,10 @@
 // Keeps the locks in the client's database. It never chooses one, which would also move the application's own commands.
 
+import type { OnCopy } from "../../support/copies.ts";
 import { permanentError, setupError } from "../../support/errors.ts";
 import { overtakenByReleaseError, type TokenRequests } from "../open-requests.ts";
 import { type ConnectionState, connectionOptionsOf, type IoredisClient, isCluster } from "./client.ts";
+import { countCopies } from "./copies.ts";
 
 /** Why Redis refused a socket's SELECT. All copies of holdfast read it, because only one watches the client. */
 const REFUSED: unique symbol = /* @__PURE__ */ Symbol.for("holdfast.refusedSelect");
@@ -124,19 +126,22 @@ export function callInDatabase(
   client: IoredisClient & ConnectionState,
   command: [string],
   requests?: TokenRequests,
+  onCopy?: OnCopy,
 ): Promise<unknown> {
   // A release is still sent, because it removes what its token has acquired in the wrong database.
   const denial = requests && client.status === "ready" && denialOf(client);
   if (denial) return Promise.reject(setupError(denial, DENIED_HINT));
 
-  if (hasForgottenSelect(client)) return callAfterReconnect(client, command, requests);
+  if (hasForgottenSelect(client)) return callAfterReconnect(client, command, requests, onCopy);
   // A release has no `requests`. It cannot admit a second holder, and has to stay ahead of a `quit()`.
-  if (requests && mayForgetSelect(client)) return callAfterReconnect(client, command, requests);
+  if (requests && mayForgetSelect(client)) return callAfterReconnect(client, command, requests, onCopy);
+  // It may run in the URL's database instead, where a missing lock proves nothing.
+  if (onCopy && mayForgetSelect(client)) onCopy();
 
-  const reply = client.call(...command);
+  const reply = countCopies(client, onCopy, () => client.call(...command));
   const needsSelect = client.condition?.select || connectionOptionsOf(client).db;
   if (!needsSelect) return reply;
-  return checkSelect(client as Client, reply, () => callUnlessOvertaken(client, command, requests));
+  return checkSelect(client as Client, reply, () => callUnlessOvertaken(client, command, requests, onCopy));
 }
 
 /** Responses arrive in order, so the outcome of every SELECT before this command is known by the time it has one. */
@@ -154,9 +159,16 @@ async function checkSelect(client: Client, reply: Promise<unknown>, repeat: () =
   return timeouts.some((timeout) => timeout && timeout !== earlierTimeout) ? repeat() : result;
 }
 
-function callUnlessOvertaken(client: IoredisClient, command: [string], requests?: TokenRequests): Promise<unknown> {
+function callUnlessOvertaken(
+  client: IoredisClient,
+  command: [string],
+  requests?: TokenRequests,
+  onCopy?: OnCopy,
+): Promise<unknown> {
   if (requests?.isOvertaken) return Promise.reject(overtakenByReleaseError());
-  return checkSelect(client as Client, client.call(...command), () => callUnlessOvertaken(client, command, requests));
+
+  const reply = countCopies(client, onCopy, () => client.call(...command));
+  return checkSelect(client as Client, reply, () => callUnlessOvertaken(client, command, requests, onCopy));
 }
 
 /** Until a reconnection is complete, ioredis 5 and 6.0 forget a `select()`, and queue commands for the URL's database. */
@@ -177,8 +189,9 @@ async function callAfterReconnect(
   client: IoredisClient,
   command: [string],
   requests?: TokenRequests,
+  onCopy?: OnCopy,
 ): Promise<unknown> {
   // This waits in the client's queue, and fails whenever the command would. PING would need another ACL permission.
   await client.call("eval", "return 1", "0");
-  return callUnlessOvertaken(client, command, requests);
+  return callUnlessOvertaken(client, command, requests, onCopy);
 }

@@ -3,12 +3,13 @@
 import type { Transport } from "../../../src/api/transport.ts";
 import { Backlog } from "../backlog.ts";
 import { clientClosedError } from "../errors.ts";
-import type { TokenRequests } from "../open-requests.ts";
 import { withReplicas } from "../replicas.ts";
+import type { SendCommand } from "../transport.ts";
 import { createWriteBatcher, type HasSocket } from "../write-batcher.ts";
 import { type ConnectionState, connectionOptionsOf, type IoredisClient, isCluster } from "./client.ts";
 import { callOnCluster } from "./cluster.ts";
 import { openDedicatedConnection } from "./connections.ts";
+import { countCopies } from "./copies.ts";
 import { callInDatabase, refusalOf } from "./database.ts";
 
 /** ioredis lowercases every command name to look it up, which is faster if the name is already lowercase. */
@@ -17,15 +18,15 @@ const LOWERCASE_COMMANDS: Record<string, string> = { SET: "set", EVAL: "eval", E
 /** Sends over the client's own connection. adapters/redis/transport.ts builds the commands. */
 export function createClientTransport(client: IoredisClient & HasSocket): Transport {
   const batchNextWrite = createWriteBatcher(client);
-  function send(args: string[], _key?: string, _timeout?: number, requests?: TokenRequests): Promise<unknown> {
+  const send: SendCommand = (args, _key, _timeout, requests, onCopy) => {
     if (client.status === "end") return Promise.reject(clientClosedError());
 
     args[0] = LOWERCASE_COMMANDS[args[0] as string] as string;
     batchNextWrite();
     const command = args as [string];
-    if (isCluster(client)) return callOnCluster(client, command);
-    return callInDatabase(client, command, requests);
-  }
+    if (isCluster(client)) return countCopies(client, onCopy, () => callOnCluster(client, command));
+    return callInDatabase(client, command, requests, onCopy);
+  };
   return backlogOf(client).transport(send);
 }
 

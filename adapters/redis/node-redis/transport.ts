@@ -23,16 +23,22 @@ export function createClientTransport(client: AnyNodeRedisClient): Transport {
   if (isCluster(client)) return createClusterTransport(client);
 
   const sendChecked = createCheckedSender(client);
-  const send: SendCommand = (args, _key, _timeout, requests) => sendChecked(args, { isRelease: !requests });
+  const send: SendCommand = (args, _key, _timeout, requests, onCopy) =>
+    sendChecked(args, { isRelease: !requests, onCopy });
   return backlogOf(client).transport(withClosedCheck(client, send));
 }
 
 function createClusterTransport(cluster: NodeRedisCluster): Transport {
-  const send = async (args: string[], key: string | undefined) => {
+  const send: SendCommand = async (args, key, _timeout, _requests, onCopy) => {
+    // The client only sends a command again after a redirection.
+    onCopy?.();
     try {
       return await cluster.sendCommand(key === undefined ? undefined : routingKey(key), false, args, STRING_REPLIES);
     } catch (error) {
       const { name, message } = Object(error);
+      // Any other error may be that of a node's handshake, which would pass for a refusal of the only copy.
+      if (!/^NOSCRIPT/.test(message)) onCopy?.();
+
       // The client throws a `TypeError` while it does not know which node owns the slot.
       throw name === "TypeError" ? new AdapterError(message) : translateRedirection(error);
     }

@@ -1,0 +1,57 @@
+// A release that finds no lock only proves a loss if no other copy of it can have freed the lock. Adapters therefore report
+// each copy that may have reached the backend. One too many only hides a loss, but one too few reports a false one.
+//
+// The first copy is reported as soon as it is sent, because a wrapper may repeat a command that has not settled.
+
+import type { Transport } from "../../src/api/transport.ts";
+
+/** Reports one copy of a command. Only a release has it, so other commands pay nothing for the counting. */
+export type OnCopy = () => void;
+
+/**
+ * Counts a command whose client may resend it unseen. `watch` runs before it is sent, and returns a function that tells
+ * whether anything has happened since that could have made the client do so.
+ */
+export async function countResends<T>(onCopy: OnCopy, watch: () => () => boolean, send: () => Promise<T>): Promise<T> {
+  const mayHaveResent = watch();
+  onCopy();
+  try {
+    return await send();
+  } finally {
+    if (mayHaveResent()) onCopy();
+  }
+}
+
+/** Counts a command that is sent again after a refusal, such as NOSCRIPT. */
+export class Copies {
+  readonly #report: OnCopy;
+  #sent = 0;
+  #refused = 0;
+
+  constructor(onCopy: OnCopy) {
+    this.#report = onCopy;
+  }
+
+  /** A report cannot be taken back, so the next copy takes the place of a refused one. */
+  readonly onCopy: OnCopy = () => {
+    this.#sent++;
+    if (this.#sent === 1 && this.#refused === 1) return;
+    this.#report();
+  };
+
+  /** A refusal only clears a command that had one copy, because the backend may have executed an earlier one. */
+  onRefusal(): void {
+    this.#refused = this.#sent;
+    this.#sent = 0;
+  }
+}
+
+/** For a client that may resend without our noticing. Counting only our own copies would report false losses. */
+export function withoutCounting(transport: Transport): Transport {
+  return { ...transport, eval: (script, keys, args, timeout) => transport.eval(script, keys, args, timeout) };
+}
+
+/** Whether a method is still that of the client's class, and not a wrapper's or a mock's, which may retry. */
+export function hasOriginalMethod(client: object, name: string): boolean {
+  return typeof Object(client)[name] === "function" && Object(client)[name] === Object.getPrototypeOf(client)?.[name];
+}
