@@ -29,7 +29,11 @@ export function createRestTransport(options: UpstashOptions): Transport {
 function createDeleteIf(send: SendRest): Transport["deleteIf"] {
   let supportsDelex = true;
   return async (key, value, timeout, onCopy) => {
-    if (!supportsDelex) return 0;
+    if (!supportsDelex) {
+      // This stands for a command that found no lock. Without a copy, it would look like one that was not counted.
+      onCopy?.();
+      return 0;
+    }
 
     try {
       return await send(["DELEX", key, "IFEQ", value], timeout, onCopy);

@@ -110,13 +110,14 @@ export class Client {
 
   #transport(store: number): Transport {
     const { network, witness } = this.#world;
-    const send = (args: readonly string[]) => network.send(this, store, args);
+    const send = (args: readonly string[], onCopy?: () => void) => network.send(this, store, args, onCopy);
     const plain: Transport = {
       set: (key, value, { px }) => send(["SET", key, value, "NX", "PX", String(px)]),
-      eval: (script, keys, args) => send(["EVAL", script, String(keys.length), ...keys, ...args]),
+      eval: (script, keys, args, _, onCopy) => send(["EVAL", script, String(keys.length), ...keys, ...args], onCopy),
     };
-    const deleteIf = (key: string, value: string) => send(["DELEX", key, "IFEQ", value]);
+    const deleteIf: Transport["deleteIf"] = (key, value, _, onCopy) => send(["DELEX", key, "IFEQ", value], onCopy);
     const { wire, listens, shares, connection } = this.plan;
+    // `command` cannot count its copies.
     const port = wire === "hashed" ? command(send) : wire === "deletes" ? { ...plain, deleteIf } : plain;
     const { channels } = this.#world;
     return {
@@ -128,9 +129,9 @@ export class Client {
         witness.requests.asked(this, store, [value], key);
         return witness.requests.watch(port.set(key, value, options), value);
       },
-      eval: (script, keys, args) => {
+      eval: (script, keys, args, _, onCopy) => {
         witness.requests.asked(this, store, args, keys[0] ?? "", script);
-        return witness.requests.watch(port.eval(script, keys, args), args[0] ?? "", script);
+        return witness.requests.watch(port.eval(script, keys, args, undefined, onCopy), args[0] ?? "", script);
       },
     };
   }

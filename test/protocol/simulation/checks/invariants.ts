@@ -61,6 +61,8 @@ export const INVARIANTS = {
     always: false,
     text: "a leader's lease ends, and its signal fires, an eighth of the TTL before the lock expires",
   },
+  noFalseLoss: { number: 19, always: true, text: "a release that freed its lock never reports a loss" },
+  noHiddenLoss: { number: 20, always: true, text: "a release without a copy in doubt never hides a loss" },
 } as const;
 
 export type InvariantName = keyof typeof INVARIANTS;

@@ -10,6 +10,7 @@ import { INVARIANTS, type InvariantName, type Violation } from "./invariants.ts"
 import { checkLost } from "./leases.ts";
 import { checkQueue } from "./queue.ts";
 import { Election } from "./quorum.ts";
+import { Releases } from "./releases.ts";
 import { Requests } from "./requests.ts";
 import { Companies } from "./sharing.ts";
 import { Waits } from "./waits.ts";
@@ -38,6 +39,8 @@ export class Witness {
 
   /** Checks the waiters. */
   readonly waits: Waits = new Waits(this);
+
+  readonly releases: Releases = new Releases(this);
 
   /** Checks shared locks and semaphores. */
   readonly companies: Companies | undefined;
@@ -75,6 +78,7 @@ export class Witness {
   }
 
   sent(message: Message): void {
+    this.releases.sent(message);
     if (!/^t[\w-]{22}/.test(message.token)) return;
     const facts = this.factsOf(message.token, message.client, message.lock);
     if (facts.given?.askedAt === message.askedAt) facts.given.wasResent = true;
@@ -87,6 +91,7 @@ export class Witness {
   }
 
   executed(execution: Execution): void {
+    this.releases.executed(execution);
     if (this.election) {
       this.election.executed(execution);
       return;
@@ -109,7 +114,9 @@ export class Witness {
     if (facts) facts.evicted ??= how;
   }
 
-  received(client: Client, { type, owner, reason, during }: LockEvent): void {
+  received(client: Client, event: LockEvent): void {
+    const { type, owner, reason, during } = event;
+    this.releases.received(client, event);
     this.count(`event: ${type}${during ? ` during ${during}` : ""}`);
     this.world.history.add(() => `c${client.id} emits ${type} ${owner} ${reason ?? during ?? ""}`);
     if (type !== "lost") return;

@@ -23,6 +23,8 @@ export interface Message extends Meaning {
   executions: number;
   /** Whether the sender was told that it was not executed, even though it may have been. */
   denied: boolean;
+  /** How many copies its adapter has reported, or 0 if it does not count them. */
+  reportedCopies: number;
 }
 
 /** One execution of a command, with the server's state before and after. */
@@ -47,7 +49,7 @@ interface SlowPeriod {
   by: number;
 }
 
-type Answer = { value: unknown } | { error: Error };
+export type Answer = { value: unknown } | { error: Error };
 
 /** Replies that no script returns. `"OK"`, `null` and 1 are left out because they are valid for other commands. */
 const GARBAGE: readonly unknown[] = [
@@ -78,7 +80,7 @@ export class Network {
     this.#faults = new Map(faults.map((fault) => [`${fault.client} ${fault.store} ${fault.message}`, fault]));
   }
 
-  send(client: Client, store: number, command: readonly string[]): Promise<unknown> {
+  send(client: Client, store: number, command: readonly string[], onCopy?: () => void): Promise<unknown> {
     const { timeline, history, plan, witness } = this.#world;
     const number = client.countMessage(store);
     const random = randomOf(plan.seed, "trip", client.id, store, number);
@@ -87,7 +89,19 @@ export class Network {
     const line = plan.servers.length > 1 ? `s${store}#${number}` : `#${number}`;
     const meaning = meaningOf(command);
     const askedAt = witness.requests.commandAskedAt(meaning) ?? sentAt;
-    const message = { ...meaning, client, store, number, command, sentAt, askedAt, executions: 0, denied: false };
+    const reportedCopies = onCopy ? reportCopies(fault, onCopy) : 0;
+    const message = {
+      ...meaning,
+      client,
+      store,
+      number,
+      command,
+      sentAt,
+      askedAt,
+      executions: 0,
+      denied: false,
+      reportedCopies,
+    };
     witness.sent(message);
     const delay = this.#delayOf(message, "slow-requests") + this.#delayOf(message, "slow-replies");
     if (fault) witness.count(`fault: ${fault.kind}`);
@@ -101,6 +115,7 @@ export class Network {
               `c${client.id} gets ${line} ${"error" in answer ? answer.error.message : JSON.stringify(answer.value)}`,
           );
           if ("error" in answer && answer.error.message.startsWith("NOPERM")) client.refuseRight();
+          witness.releases.answered(message, answer);
           if ("error" in answer) reject(answer.error);
           else resolve(answer.value);
           if ("value" in answer) checkReply(witness, message, answer.value);
@@ -247,6 +262,13 @@ export class Network {
     witness.executed({ message, server, before, after, recordBefore, companyBefore, companyAfter, reply, clock });
     return { value: reply };
   }
+}
+
+/** Reports the copies that the network makes of a message, and returns their number. */
+function reportCopies(fault: MessageFault | undefined, onCopy: () => void): number {
+  const copies = ["duplicate", "late-copy", "resent-refused"].includes(fault?.kind ?? "") ? 2 : 1;
+  for (let copy = 0; copy < copies; copy++) onCopy();
+  return copies;
 }
 
 export function describe({ kind, token, lock, more }: Meaning): string {
