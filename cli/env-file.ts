@@ -49,7 +49,7 @@ function readEnvFile(path: string): string {
   }
 
   const text = bytes.toString("utf8");
-  // Node reads the option's file before holdfast starts. Carrying on without it would select the default server.
+  // Node reads the option's file before holdfast starts. Carrying on without it could select another server.
   if (text === "" && statSync(path).isFIFO()) {
     throw usageError(
       `--env-file ${JSON.stringify(path)} is a pipe that is empty or that Node has already read. Use a regular file, or export the variables.`,

@@ -16,7 +16,8 @@ Redis connection, in order of precedence:
   REDIS_URL (separate URLs with spaces for a quorum)
   UPSTASH_REDIS_REST_URL and UPSTASH_REDIS_REST_TOKEN
   KV_REST_API_URL and KV_REST_API_TOKEN (set by Vercel)
-  redis://127.0.0.1:6379 (with a warning)
+There is no default. If two variables name different backends, pass one of
+their names to --redis.
 Use rediss://host:port for TLS, or unix:///path/to/redis.sock for a Unix socket.
 For PostgreSQL, MySQL or MongoDB, use --database. It needs a driver in your
 project: pg, postgres, mysql2, mongodb or mongoose.

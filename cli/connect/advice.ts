@@ -1,6 +1,5 @@
 import { DEV_SERVER_HINT, isDevServer } from "../../adapters/upstash/loopback.ts";
 import { type DatabaseKind, isDatabase, type Server } from "./servers.ts";
-import { FROM_DEFAULT } from "./sources.ts";
 
 const REDIS_DENIED: RegExp = /NOAUTH|WRONGPASS|Unauthorized/i;
 /** Upstash refuses every command, including PING, once a database has used up its plan. */
@@ -125,17 +124,13 @@ const NOT_LISTENING = /ECONNREFUSED|fetch failed|Unable to connect|error sending
 
 /** Suggests a fix for a connection failure. `reason` is the error message. */
 export function adviceFor(reason: string, server: Server): string {
-  const { kind, label, from } = server;
+  const { kind, label } = server;
   const known = failurePatternsOf(kind).causes.find(([pattern]) => pattern.test(reason));
   if (known) return known[1];
 
   if (isDevServer(server) && NOT_LISTENING.test(reason)) return DEV_SERVER_HINT;
 
-  if (!NO_HANDSHAKE.test(reason)) {
-    return from === FROM_DEFAULT
-      ? `${CHECK_REDIS_RUNNING}. To use PostgreSQL, MySQL or MongoDB, add --database DATABASE_URL`
-      : CHECK_REDIS_RUNNING;
-  }
+  if (!NO_HANDSHAKE.test(reason)) return CHECK_REDIS_RUNNING;
   if (label.startsWith("redis:")) {
     return `If this port expects TLS, use rediss:// instead of redis://. ${CHECK_REDIS_RUNNING}`;
   }

@@ -29,7 +29,29 @@ export function readDatabaseServer(
   if (database.length > 1) {
     throw usageError("--database can only be given once, because the CLI does not support a quorum of databases.");
   }
-  return { ...parseDatabaseUrl(optionSource("--database", given, env)), table };
+
+  const server = parseDatabaseUrl(optionSource("--database", given, env));
+  checkHost(server, env);
+  if (server.kind === "mongodb") checkMongoDatabase(server);
+  return { ...server, table };
+}
+
+/** The drivers would connect to localhost, which may not be where the application has its locks. */
+function checkHost({ kind, url, from }: Server, env: NodeJS.ProcessEnv): void {
+  const { scheme, hosts, query } = addressParts(url);
+  if (hosts.split(",").every((host) => /^[^:]/.test(host))) return;
+
+  const parameters = new URLSearchParams(query);
+  if (kind === "postgres" && (parameters.get("host") || env.PGHOST)) return;
+  if (kind === "mysql" && parameters.get("socketPath")) return;
+  throw usageError(`${from} names no host. Add it to the URL, as in ${scheme}host/app.`);
+}
+
+/** Applications often name their database in code, and the driver would use "test" instead. */
+function checkMongoDatabase({ url, from }: Server): void {
+  const { scheme, path, query } = addressParts(url);
+  if (path.length > 1 || new URLSearchParams(query).get("dbName")) return;
+  throw usageError(`the URL in ${from} names no database. Add the one that has the locks, as in ${scheme}host/app.`);
 }
 
 /** Splits a database URL. The parts keep their delimiters, and are all empty if the URL is invalid. */

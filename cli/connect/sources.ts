@@ -1,3 +1,4 @@
+import { isDevServer } from "../../adapters/upstash/loopback.ts";
 import { usageError } from "../exits.ts";
 
 /** The unparsed options that select the backend. */
@@ -10,16 +11,13 @@ export interface ServerFlags {
 /** An unparsed address, which may contain a password. */
 export interface Source {
   text: string;
-  /** An option, an environment variable or `FROM_DEFAULT`. */
+  /** An option or an environment variable. */
   from: string;
 }
-
-export const FROM_DEFAULT = "the default";
 
 /** The environment variables that can contain a Redis URL, in order of precedence. */
 export const URL_VARIABLES: readonly string[] = ["REDIS_URL", "UPSTASH_REDIS_REST_URL", "KV_REST_API_URL"];
 
-const DEFAULT_URL = "redis://127.0.0.1:6379";
 const VARIABLE_NAME = /^[A-Z_][A-Z\d_]*$/;
 
 /** `${NAME}`, `$NAME`, or `$(NAME)` as in Kubernetes. */
@@ -36,14 +34,49 @@ export function optionSource(option: string, value: string, env: NodeJS.ProcessE
 }
 
 /** The Redis variables that are set, in order of precedence. */
-export function environmentSources(env: NodeJS.ProcessEnv): Source[] {
+function environmentSources(env: NodeJS.ProcessEnv): Source[] {
   return URL_VARIABLES.map((name) => variableSource(name, env)).filter(({ text }) => text);
 }
 
-/** Returns the values of `--redis`, falling back to the environment and then to localhost. */
+/** Returns the values of `--redis`, or else the first Redis variable that is set, if any. */
 export function redisSources(given: readonly string[], env: NodeJS.ProcessEnv): Source[] {
   if (given.length > 0) return given.map((value) => optionSource("--redis", value, env));
-  return [environmentSources(env)[0] ?? { text: DEFAULT_URL, from: FROM_DEFAULT }];
+  return environmentSources(env).slice(0, 1);
+}
+
+/**
+ * Throws a usage error unless the environment names exactly one backend. A wrong guess would cause no error: the CLI
+ * would acquire its lock in one place while the application holds it in another.
+ */
+export function checkEnvironment(env: NodeJS.ProcessEnv): void {
+  const [first, ...others] = environmentSources(env);
+  if (!first) {
+    throw usageError(
+      "no server is set. Set REDIS_URL, or UPSTASH_REDIS_REST_URL and its token, or load them with --env-file. You can also pass --redis URL, or --database DATABASE_URL for PostgreSQL, MySQL or MongoDB.",
+    );
+  }
+
+  const other = others.find((source) => !isSameBackend(first, source, env));
+  if (other) {
+    throw usageError(
+      `${first.from} and ${other.from} name different backends. Choose the one that has your application's locks with --redis ${first.from} or --redis ${other.from}.`,
+    );
+  }
+}
+
+function isSameBackend(first: Source, other: Source, env: NodeJS.ProcessEnv): boolean {
+  if (first.text === other.text) return true;
+
+  // `holdfast dev` may have its own locks, although a Redis runs on the same host.
+  const isDev = ({ text, from }: Source) => isDevServer({ url: text, token: tokenSource(from, env)?.text });
+  if ([first, other].some(isDev)) return false;
+
+  // Vercel sets both a TCP URL and a REST URL for one database, and they have the same host.
+  return hostOf(first.text) === hostOf(other.text);
+}
+
+function hostOf(url: string): string | undefined {
+  return URL.canParse(url) ? new URL(url).hostname.toLowerCase() : undefined;
 }
 
 /** The variable that has the token for a REST URL, if any. */

@@ -35,8 +35,8 @@ test.for([
   [{ KV_REST_API_URL: "'https://host'" }, "KV_REST_API_URL starts with a quotation mark"],
   [{ KV_REST_API_URL: "https://host", KV_REST_API_TOKEN: `"${SECRET}"` }, "token for https://host starts with a quot"],
   [{ REDIS_URL: `redis-cli --tls -u redis://:${SECRET}@host` }, "is a command line"],
-  [{ REDIS_URL: `redis:///run/${SECRET}.sock` }, "has a path but no host"],
-  [{ REDIS_URL: "rediss:///10.0.0.1:6380" }, "has a path but no host"],
+  [{ REDIS_URL: `redis:///run/${SECRET}.sock` }, "names no host"],
+  [{ REDIS_URL: "rediss:///10.0.0.1:6380" }, "names no host"],
   [{ REDIS_URL: "unix://run/redis.sock" }, "absolute path"],
   [{ REDIS_URL: "unix:///redis.sock?db=two" }, "invalid database number"],
   [{ REDIS_URL: `unix://:a/${SECRET}@/redis.sock` }, "%2F for /"],
@@ -47,8 +47,6 @@ test.for([
 });
 
 test.for([
-  ["redis:///2", { host: "localhost", port: 6379, db: 2 }],
-  ["redis:///", { host: "localhost", db: 0 }],
   ["valkey://me:pw@host:1/2", { host: "host", port: 1, password: "pw", db: 2 }],
   ["VALKEYS://host", { host: "host", tls: true }],
   ["redis:6380", { host: "redis", port: 6380 }],

@@ -64,7 +64,7 @@ describe("the CLI", () => {
     ["redis:7599,ssl=True", 2, "malformed"],
     ["redis:7599,replica:7599", 2, "malformed"],
     ["redis:7599", 3, "ENOTFOUND redis"],
-    ["redis://db.invalid/0,ssl=False", 3, "ENOTFOUND db.invalid"],
+    ["redis://db.invalid/0,ssl=False", 2, "database number"],
     ["unix:///missing/env=dev/redis.sock", 3, "ENOENT /missing/env=dev/redis.sock"],
   ])("given %s, exits with %i and prints %j", async (address, code, text) => {
     const finished = await runInSharedProcess(["status", "--redis", address]);
