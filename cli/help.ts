@@ -4,7 +4,7 @@ export const EXAMPLES = `
 Examples:
   holdfast run deploy -- ./deploy.sh --to production
   holdfast run cron:report --wait 0 --min-hold 30s -- node report.js
-  TOKEN=$(holdfast lock invoice:42 30000) && holdfast unlock invoice:42 "$TOKEN"
+  TOKEN=$(holdfast lock invoice:42 30s) && holdfast unlock invoice:42 "$TOKEN"
   holdfast run migrations --database DATABASE_URL --wait 1h -- npm run migrate
   holdfast status --watch --env-file .env
   holdfast doctor
@@ -24,7 +24,8 @@ project: pg, postgres, mysql2, mongodb or mongoose.
 Percent-encode passwords: %40 for @, %2F for /, %23 for #, %3F for ?`;
 
 export const EXIT_CODES_HELP: string = `
-Durations: 250ms, 30s, 5m, 1h, 7d, forever. A bare number is milliseconds.
+Durations: 250ms, 30s, 5m, 1h, 7d, forever. A bare number is milliseconds,
+but 1 to 999 need a unit.
 
 Exit codes:
 ${EXIT_DESCRIPTIONS.map(([code, meaning]) => `  ${code.padEnd(13)}  ${meaning}`).join("\n")}

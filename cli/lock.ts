@@ -1,7 +1,7 @@
 import type { Lease } from "holdfast";
 import { durationOption } from "./durations.ts";
 import { CliError, EXIT, type Exit, exitOfSignal } from "./exits.ts";
-import { type GlobalOptions, parseSharingFlags, type SharingFlags, warnIfShort } from "./flags.ts";
+import { type GlobalOptions, parseSharingFlags, type SharingFlags } from "./flags.ts";
 import { escapeControls, formatJson } from "./output.ts";
 import { releaseUnused } from "./release.ts";
 import { inSession } from "./session.ts";
@@ -14,11 +14,6 @@ export interface LockOptions extends SharingFlags {
   fence: boolean;
 }
 
-/** Parses a TTL the way redlock-py does: a bare number is milliseconds, even below one second. */
-export function withDefaultUnit(text: string): string {
-  return /^\d+$/.test(text.trim()) ? `${text.trim()}ms` : text;
-}
-
 export async function lock(
   globalOptions: GlobalOptions,
   name: string,
@@ -29,11 +24,10 @@ export async function lock(
     const { output, open } = session;
     const { owner, fence } = options;
     const acquireOptions = {
-      ttl: withDefaultUnit(ms),
-      wait: durationOption(options.wait),
+      ttl: ms,
+      wait: durationOption("--wait", options.wait),
       ...parseSharingFlags(options),
     };
-    warnIfShort(output, options.wait, "--wait");
     const locks = await open({ ...acquireOptions, owner, fence }, [name]);
 
     const interruptListener = listenForInterrupt();
@@ -44,7 +38,6 @@ export async function lock(
       await printToken(lease, output.json, fence);
 
       output.note(`acquired lock "${escapeControls(name)}" until ${new Date(lease.expiresAt).toISOString()}`);
-      warnIfShort(output, ms);
       lease.handOver();
       return { code: EXIT.done };
     } catch (error) {
