@@ -33,6 +33,9 @@ const NOTICE_AFTER = 2000;
 /** A prefix such as "lock:production:" or "app:locks:". Any other, such as "app:", may cover the application's keys. */
 const LOCKS_ONLY_PREFIX = /(^|[:{])locks?[-:}]/;
 
+/** A prefix with the word "lock" or "mutex", unlike "block:". Other libraries' locks under it can look like data. */
+const MENTIONS_LOCKS = /(?<![a-z])((red)?locks?|mutex(es)?)(?![a-z])/i;
+
 /** Resolves to the first line of input, or to undefined if stdin ends first. */
 async function prompt(question: string): Promise<string | undefined> {
   process.stderr.write(question);
@@ -55,6 +58,14 @@ function dataWarning({ name, remaining, holders }: LockSnapshot, prefix: string)
   if (holders.some(({ fence }) => fence)) return undefined;
   if (prefix === "") return warning("no prefix and no fencing token");
   return LOCKS_ONLY_PREFIX.test(prefix) ? undefined : warning("no fencing token");
+}
+
+/** Throws if `--all --yes` would delete keys that nobody has named or seen, and that may not be locks. */
+function rejectUnseenData(prefix: string, warnings: readonly string[]): void {
+  if (warnings.length === 0 || MENTIONS_LOCKS.test(prefix)) return;
+  throw usageError(
+    `no locks released, because some keys under the prefix ${JSON.stringify(prefix)} may not be locks: ${warnings[0]} Pass the names of the locks instead of --all, or leave out --yes to review the keys.`,
+  );
 }
 
 /** Shows the locks, and throws unless the user confirms. */
@@ -229,6 +240,7 @@ export async function reset(globalOptions: GlobalOptions, names: string[], optio
     const warnings = globalOptions.database
       ? []
       : inUse.flatMap((snapshot) => dataWarning(snapshot, globalOptions.prefix) ?? []);
+    if (options.all && options.yes) rejectUnseenData(globalOptions.prefix, warnings);
     if (inUse.length > 0 && !options.yes) await confirm(inUse, warnings);
 
     const { freed, changed } = await releaseAll(context, inUse);
