@@ -5,7 +5,7 @@ import { type GlobalOptions, parseSharingFlags, type SharingFlags } from "./flag
 import { escapeControls, formatJson } from "./output.ts";
 import { releaseUnused } from "./release.ts";
 import { inSession } from "./session.ts";
-import { InterruptedError, listenForInterrupt } from "./signals.ts";
+import { InterruptedError } from "./signals.ts";
 
 /** The unparsed options of `lock`. */
 export interface LockOptions extends SharingFlags {
@@ -30,7 +30,7 @@ export async function lock(
     };
     const locks = await open({ ...acquireOptions, owner, fence }, [name]);
 
-    const interruptListener = listenForInterrupt();
+    const interruptListener = session.listenForInterrupt();
     let lease: Lease | undefined;
     try {
       lease = await locks.acquire(name, { renew: false, signal: interruptListener.signal });
@@ -49,8 +49,6 @@ export async function lock(
       const code = isReleased ? EXIT.refused : EXIT.unreachable;
       if (error instanceof StdoutError) throw new CliError(code, error.message);
       throw error;
-    } finally {
-      interruptListener.stopListening();
     }
   });
 }

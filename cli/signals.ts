@@ -54,8 +54,13 @@ function listenForSignals(signals: readonly NodeJS.Signals[], listener: (signal:
   };
 }
 
-/** Returns an abort signal that fires with `InterruptedError` when the process receives a termination signal. */
-export function listenForInterrupt(): { signal: AbortSignal; stopListening(): void } {
+export interface InterruptListener {
+  /** Fires with `InterruptedError` when the process receives a termination signal. */
+  signal: AbortSignal;
+  stopListening(): void;
+}
+
+export function listenForInterrupt(): InterruptListener {
   const controller = new AbortController();
   const stopListening = listenForSignals(TERMINATING_SIGNALS, (signal) =>
     controller.abort(new InterruptedError(signal)),
