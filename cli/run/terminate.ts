@@ -49,6 +49,8 @@ export type TerminationCause = "lost" | "exited";
  * Terminates a group with SIGTERM, then sends SIGKILL after `grace`, or earlier if `timeLeft` reaches zero. Resolves
  * once every process has exited or cannot be killed. The result is true if nothing that the group started is still
  * running.
+ *
+ * A job in its own session outlives this, because it looks the same as a daemon that other programs rely on.
  */
 export async function terminateGroup(
   group: Group,
