@@ -16,8 +16,12 @@ export interface Builder {
   db: object;
   /** Runs a statement on `db` or on one of its transactions, and resolves to the rows. */
   run(tx: unknown, text: string): Promise<Record<string, unknown>[]>;
+  /** Returns the client's own object for a statement, which most clients send only when it is awaited. */
+  createStatement(tx: unknown, text: string): PromiseLike<unknown>;
   end(): Promise<unknown>;
 }
+
+export const rowsOf = (result: unknown): Record<string, unknown>[] => [...(Object(result).rows ?? result)];
 
 function builder<Db extends object>(
   db: Db,
@@ -26,7 +30,8 @@ function builder<Db extends object>(
 ): Builder {
   return {
     db,
-    run: async (tx, text) => run(tx as never, text).then((result) => [...(Object(result).rows ?? result)]),
+    run: async (tx, text) => run(tx as never, text).then(rowsOf),
+    createStatement: (tx, text) => run(tx as never, text),
     end: () => end(db),
   };
 }

@@ -15,10 +15,10 @@ export type UnlessGeneric<Type> = [Type] extends [never] ? never : unknown;
 /** Resolves an array of statements to their results, and any other value to itself. */
 export async function awaitStatements(returned: unknown): Promise<unknown> {
   const result = await returned;
-  return Array.isArray(result) && result.some(isPromise) ? Promise.all(result) : result;
+  return Array.isArray(result) && result.some(isThenable) ? Promise.all(result) : result;
 }
 
-/** The global `Promise` may have been replaced. */
-function isPromise(value: unknown): boolean {
-  return value instanceof Promise || Object(value)[Symbol.toStringTag] === "Promise";
+/** A query builder is no promise, and the global `Promise` may have been replaced. */
+function isThenable(value: unknown): boolean {
+  return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function";
 }
