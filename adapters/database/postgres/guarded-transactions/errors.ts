@@ -28,9 +28,17 @@ export function rolledBackError(options?: { cause: unknown }): Error {
   );
 }
 
+const HOW_TO_ROLL_BACK = "Throw an error to roll back, or use a savepoint to undo only some statements.";
+
+export function ownRollbackError(): Error {
+  return new Error(
+    `A ROLLBACK in the callback undid the whole transaction, so nothing was committed. ${HOW_TO_ROLL_BACK}`,
+  );
+}
+
 export function unguardedError(): Error {
   return new Error(
-    "A COMMIT or ROLLBACK in the callback's SQL ended the guarded transaction, and what followed it ran unguarded. Remove it, or run that SQL under the lock without transaction(). RESET ALL also causes this error, but then everything was rolled back. Reset each setting by name instead.",
+    `A COMMIT or ROLLBACK in the callback's SQL ended the guarded transaction, and what followed it ran unguarded. Remove it, or run that SQL under the lock without transaction(). ${HOW_TO_ROLL_BACK} RESET ALL also causes this error, but then everything was rolled back. Reset each setting by name instead.`,
   );
 }
 

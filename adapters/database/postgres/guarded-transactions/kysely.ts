@@ -1,6 +1,6 @@
 import { codeOf } from "../../errors.ts";
 import { ignoreErrorEvents, type PgProtocolEmitter, surviveDisconnect } from "../error-events.ts";
-import { ABORTED_CODE, transactionEndedError } from "./errors.ts";
+import { ABORTED_CODE } from "./errors.ts";
 import { isCommit, Loan, type Reply, withMethods } from "./loan.ts";
 
 /** Kysely, bound to one connection. */
@@ -14,7 +14,7 @@ interface CompiledQuery extends Record<string, unknown> {
 
 interface KyselyConnection {
   executeQuery(query: CompiledQuery, ...more: unknown[]): Promise<Reply>;
-  streamQuery(...args: unknown[]): unknown;
+  streamQuery(query: CompiledQuery, ...more: unknown[]): unknown;
 }
 
 /** Wraps raw SQL as a compiled Kysely query. */
@@ -44,9 +44,9 @@ function lendConnection(connection: KyselyConnection, loan: Loan): KyselyConnect
     return loan.intercept(query.sql, () => send(query, ...more));
   }
 
-  function streamQuery(...args: unknown[]): unknown {
-    if (loan.isReturned) throw transactionEndedError();
-    return connection.streamQuery(...args);
+  function streamQuery(query: CompiledQuery, ...more: unknown[]): unknown {
+    if (!loan.allows(query.sql)) throw loan.refuse(query.sql);
+    return connection.streamQuery(query, ...more);
   }
 
   return withMethods(connection, { executeQuery, streamQuery });

@@ -1,4 +1,5 @@
-import { rolledBackError, transactionEndedError } from "./errors.ts";
+import { ownRollbackError, rolledBackError, transactionEndedError } from "./errors.ts";
+import { STILL_GUARDED } from "./guard-sql.ts";
 
 /** `command` says what PostgreSQL did. It is "ROLLBACK" for the COMMIT of a transaction in which a statement failed. */
 export interface Reply {
@@ -9,8 +10,7 @@ export interface Reply {
 const COMMENTS = String.raw`(?:\s|/\*(?:(?!\*/)[^])*\*/|--.*(?:\n|$))*`;
 const createPattern = (statement: string): RegExp => new RegExp(`^${COMMENTS}(?:${statement})${COMMENTS}$`, "i");
 
-/** What clients send to end a transaction. The check before the commit reports any other spelling. */
-const END_STATEMENT = /* @__PURE__ */ createPattern("commit|rollback");
+/** The check before the commit reports any other statement that ends a transaction. */
 const COMMIT = /* @__PURE__ */ createPattern("commit");
 const ROLLBACK = /* @__PURE__ */ createPattern("(?:rollback|abort)(?: work| transaction)?;?");
 
@@ -24,26 +24,20 @@ export const isRollback = (text: string): boolean => ROLLBACK.test(text);
 export class Loan {
   #state: "open" | "ending" | "ended" = "open";
   #isReturned = false;
-  /** The result of the COMMIT that ended the transaction. PostgreSQL confirms any later one, although it does nothing. */
-  #commitOutcome: "none" | "committed" | "rolled back" | "failed" = "none";
-  #commitError: unknown;
+  #hasCommitted = false;
+  /** Why the transaction must not resolve. PostgreSQL confirms a COMMIT even if it has nothing left to commit. */
+  #failure: { error: unknown } | undefined;
 
   /** Whether PostgreSQL has confirmed a commit or a rollback. */
   get hasEnded(): boolean {
     return this.#state === "ended";
   }
 
-  /** Whether the connection may have another user. */
-  get isReturned(): boolean {
-    return this.#isReturned;
-  }
-
-  /** Lends the connection until the transaction settles, and rejects if its COMMIT did not commit. */
+  /** Lends the connection until the transaction settles, and rejects unless every statement was committed. */
   async run(transaction: () => Promise<unknown>): Promise<unknown> {
     try {
       const result = await transaction();
-      if (this.#commitOutcome === "rolled back") throw rolledBackError();
-      if (this.#commitOutcome === "failed") throw this.#commitError;
+      if (this.#failure) throw this.#failure.error;
       return result;
     } finally {
       this.#isReturned = true;
@@ -52,32 +46,43 @@ export class Loan {
 
   /** Whether the statement can go straight to the connection. Give any other to `intercept`. */
   allows(text: string): boolean {
-    return this.#state === "open" && !END_STATEMENT.test(text);
+    return this.#state === "open" && !isCommit(text) && !isRollback(text);
   }
 
   /** Handles the statement that ends the transaction, and all later ones. */
   async intercept(text: string, send: () => Promise<Reply>): Promise<Reply> {
     if (this.#isReturned) return this.#respondWithoutSending(text);
-    if (this.#state === "open") return isCommit(text) ? this.#commit(send) : this.#end(send);
-    if (!isCommit(text) && !isRollback(text)) throw transactionEndedError();
+    if (this.#state === "open") return isCommit(text) ? this.#commit(send) : this.#rollBack(send);
+    if (!isCommit(text) && !isRollback(text)) throw this.refuse(text);
 
-    // The callback has seen its COMMIT fail, and chooses to roll back.
-    if (isRollback(text) && this.#commitOutcome === "failed") this.#commitOutcome = "none";
     // Test helpers that turn transactions into savepoints need a COMMIT or ROLLBACK for each BEGIN.
     return this.#end(send);
+  }
+
+  /** Returns the error for a statement that is not sent. The transaction rejects even if the callback catches it. */
+  refuse(text: string): Error {
+    const error = transactionEndedError();
+    if (!text.includes(STILL_GUARDED)) this.#failure ??= { error };
+    return error;
   }
 
   async #commit(send: () => Promise<Reply>): Promise<Reply> {
     try {
       const reply = await this.#end(send);
       // A test helper may have turned the COMMIT into a RELEASE.
-      this.#commitOutcome = reply.command === "ROLLBACK" ? "rolled back" : "committed";
+      if (reply.command === "ROLLBACK") this.#failure = { error: rolledBackError() };
+      else this.#hasCommitted = true;
       return reply;
     } catch (error) {
-      this.#commitOutcome = "failed";
-      this.#commitError = error;
+      this.#failure = { error };
       throw error;
     }
+  }
+
+  /** A client only rolls back if it is going to reject, so `run` only reports a ROLLBACK of the callback. */
+  #rollBack(send: () => Promise<Reply>): Promise<Reply> {
+    this.#failure = { error: ownRollbackError() };
+    return this.#end(send);
   }
 
   async #end(send: () => Promise<Reply>): Promise<Reply> {
@@ -90,7 +95,7 @@ export class Loan {
   #respondWithoutSending(text: string): Reply {
     // A catch block rolls back out of habit, and a rejection would replace the error that it handles.
     if (isRollback(text)) return createEmptyReply("ROLLBACK");
-    if (isCommit(text) && this.#commitOutcome === "committed") return createEmptyReply("COMMIT");
+    if (isCommit(text) && this.#hasCommitted) return createEmptyReply("COMMIT");
     throw transactionEndedError();
   }
 }

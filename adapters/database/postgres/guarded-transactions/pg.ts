@@ -1,7 +1,6 @@
 // The connection handling that pg leaves to users of its pool, and that query builders omit.
 
 import { ignoreErrorEvents } from "../error-events.ts";
-import { transactionEndedError } from "./errors.ts";
 import { Loan, type Reply, withMethods } from "./loan.ts";
 
 export interface PgConnection {
@@ -33,7 +32,7 @@ function lendConnection(connection: PgConnection, loan: Loan): PgConnection {
     if (loan.allows(text)) return send();
 
     const callback = [...more, config.callback].find((value): value is QueryCallback => typeof value === "function");
-    if (config.handleError) return refuseQueryObject(config, callback);
+    if (config.handleError) return refuseQueryObject(config, callback, loan.refuse(text));
     if (!callback) return loan.intercept(text, send);
 
     loan.intercept(text, () => connection.query(text)).then((reply) => callback(null, reply), callback);
@@ -44,10 +43,10 @@ function lendConnection(connection: PgConnection, loan: Loan): PgConnection {
   return withMethods(connection, { query, release: ignore });
 }
 
-function refuseQueryObject(query: PgQuery, callback: QueryCallback | undefined): PgQuery {
+function refuseQueryObject(query: PgQuery, callback: QueryCallback | undefined, error: Error): PgQuery {
   query.callback ??= callback;
   // The caller has yet to add its listeners. The wire is a stub because the real one may have another user.
-  queueMicrotask(() => query.handleError?.(transactionEndedError(), { sync: ignore }));
+  queueMicrotask(() => query.handleError?.(error, { sync: ignore }));
   return query;
 }
 

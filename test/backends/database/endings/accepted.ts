@@ -17,12 +17,6 @@ const ACCEPTED_FAULTS: AcceptedFault[] = [
     fault: "a harmless ending was rejected and rolled back",
   },
   {
-    reason: "As without holdfast, a ROLLBACK after a nested BEGIN undoes everything. Callbacks use it to decline work.",
-    endings: [findEnding("BEGIN, caught error, ROLLBACK")],
-    clients: /^(pg|Drizzle over pg|Kysely)/,
-    fault: "it resolved without its writes",
-  },
-  {
     reason:
       "As without holdfast, Prisma hides a rollback if an unawaited statement fails just before its COMMIT. The guard's last check gives it one more round trip to do so.",
     endings: [findEnding("unawaited error behind the last check")],

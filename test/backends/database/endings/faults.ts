@@ -1,4 +1,4 @@
-// The rule: transaction() resolves only if its writes are committed or the callback chose to roll back. It never loses
+// The rule: transaction() resolves only if its writes are committed or the callback called tx.rollback(). It never loses
 // the callback's error, and `tx` never affects a later transaction.
 import { inspect } from "node:util";
 import type { Observation } from "./observe.ts";

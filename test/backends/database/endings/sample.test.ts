@@ -17,11 +17,15 @@ const SAMPLE = [
   "caught error, COMMIT",
   "caught error, tx.commit()",
   "error at commit, caught COMMIT",
+  "error at commit, caught COMMIT, ROLLBACK",
+  "BEGIN, caught error, ROLLBACK",
   "unawaited (error)",
   "unawaited error behind the last check",
 
   // A write runs unguarded.
   "COMMIT;, write",
+  "ROLLBACK;, caught write",
+  "ROLLBACK, caught streamed write",
   "unawaited (many writes), throw an error",
 
   // A late statement reaches the next transaction, or crashes the process.
@@ -32,7 +36,6 @@ const SAMPLE = [
 
   // An ending that the callback chose is rejected.
   "SAVEPOINT s, caught error, ROLLBACK TO s, COMMIT",
-  "error at commit, caught COMMIT, ROLLBACK",
   "write, tx.commit()",
   "write, tx.rollback()",
 

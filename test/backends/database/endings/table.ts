@@ -76,13 +76,13 @@ const COMMITS = [
   sendWith("a callback", "COMMIT"),
   commitMethod,
 ];
-const ROLLBACKS = [
+const SQL_ROLLBACKS = [
   ...["ROLLBACK", "rollback", "ROLLBACK;", "ABORT", "ROLLBACK AND CHAIN"].map((text) => sql(text)),
   sendWith("a callback", "ROLLBACK"),
-  rollbackMethod,
 ];
+const ROLLBACKS = [...SQL_ROLLBACKS, rollbackMethod];
 
-/** With other clients, a transaction rejects after the callback's own COMMIT or ROLLBACK. */
+/** With other clients, a transaction rejects after the callback's own COMMIT, and its later statements are sent. */
 const whereSupported = (step: Step): Step => ({ ...step, clients: /^(pg|Drizzle over pg|Kysely)/ });
 
 const STEPS_BY_OUTCOME: Record<Outcome, Step[][]> = {
@@ -128,6 +128,12 @@ const STEPS_BY_OUTCOME: Record<Outcome, Step[][]> = {
     [disconnect, caught(nested(write))],
     [disconnectAtCommit],
     [caught(error), commit, rollback],
+    ...SQL_ROLLBACKS.flatMap((end) => [[end], [caught(error), end]]),
+    [begin, caught(error), rollback],
+    [rollback, rollback, sql("ROLLBACK;")],
+    [errorAtCommit, caught(commit), rollback],
+    [whereSupported(sql("ROLLBACK;")), caught(write)],
+    [rollback, caught(streamedWrite)],
     ...ROLLBACKS.map((end) => [end, throwError]),
     [rollbackMethod, pause, throwError],
     [rollbackWithError, outliveCall],
@@ -139,18 +145,13 @@ const STEPS_BY_OUTCOME: Record<Outcome, Step[][]> = {
       [disconnect, caught(end)],
     ]),
   ],
-  declines: [
-    [whereSupported(rollback), rollback, sql("ROLLBACK;")],
-    [errorAtCommit, caught(commit), whereSupported(rollback)],
-    [write, { ...rollbackMethod, clients: /^(Knex|postgres\.js$)/ }],
-  ],
-  "rolls back": ROLLBACKS.flatMap((end) => [[end], [caught(error), end]]),
+  declines: [[write, { ...rollbackMethod, clients: /^(Knex|postgres\.js$)/ }]],
+  "rolls back": [[rollbackMethod], [caught(error), rollbackMethod]],
   "commits or rejects": [
     ...[error, sequence(write, error), manyWrites, nested(write), nested(error)].map((step) => [unawaited(step)]),
     [savepoint, caught(error), sql("ROLLBACK TO s"), write],
     [errorBehindCheck],
     [sql("DEALLOCATE ALL"), write],
-    [begin, caught(error), rollback],
     [caught(sql("PREPARE TRANSACTION 'p'"))],
     ...COMMITS.flatMap((end) => [[end], [end, throwError]]),
     ...[...COMMITS, ...ROLLBACKS].flatMap((end) => [
