@@ -26,7 +26,7 @@ const proxy = await startTcpProxy(Number(port), hostname, (bytes) => {
 for (const [client, connect] of Object.entries(BUILDERS)) {
   const { db, run, end } = connect(url.replace(host, `127.0.0.1:${proxy.port}`));
   cutsAtBegin = true;
-  const opening = await ending(locks.request(client, (lease) => store.transaction(db, lease, () => {})));
+  const opening = await ending(locks.request(client, (lease) => store.transaction(db, lease, async () => {})));
   console.log(`${client}, opening: call ${opening}`);
   cutsAtBegin = false;
   const reset = await ending(locks.request(client, (lease) => store.transaction(db, lease, (tx) => run(tx, RESET))));
@@ -47,7 +47,7 @@ for (const [client, connect] of Object.entries(BUILDERS)) {
     let later: Promise<string> | undefined;
     const call = await ending(store.transaction(db, lease, (tx) => (later = work(tx))));
     const statement = await later;
-    const next = await ending(locks.request(lease.name, (each) => store.transaction(db, each, () => {})));
+    const next = await ending(locks.request(lease.name, (each) => store.transaction(db, each, async () => {})));
     const { rowCount } = await pool.query("DELETE FROM notes WHERE name = 'cut'");
     console.log(`${client}, ${moment}: call ${call}, statement ${statement}, ${rowCount} written, next call ${next}`);
   }

@@ -42,6 +42,12 @@ export function unguardedError(): Error {
   );
 }
 
+export function noPromiseError(): Error {
+  return new Error(
+    "The callback returned no promise, so the transaction was rolled back. With Knex, return the chain of statements, or await them in an async callback.",
+  );
+}
+
 export function idleTimeoutError(ttl: number, cause: unknown): Error {
   return new Error(
     `The transaction lost its connection, probably because it was idle for the lease's TTL (${ttl} ms). Call slow services before the transaction, or increase "ttl".`,

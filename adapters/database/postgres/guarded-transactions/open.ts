@@ -34,6 +34,8 @@ export interface ClientTraits {
   getRollbackError?(): unknown;
   /** Set if the client rethrows the callback's error even after a failed rollback, or one that the application derives. */
   keepsCallbackError?: true;
+  /** Set if the client's users expect a callback that returns no promise to keep its transaction open. */
+  needsPromise?: true;
 }
 
 /** Runs inside a transaction. */
@@ -132,7 +134,11 @@ function runInKysely(bound: AnyClient & BoundKysely, work: TransactionBody): Pro
 function runInKnex(db: Knex, work: TransactionBody): Promise<unknown> {
   return withKnexTransaction(db, (tx) => {
     const run: RunSql = (text) => tx.raw(text);
-    return work(tx, run, { hasEnded: () => tx.isCompleted(), getRollbackError: recordRollbackError(tx) });
+    return work(tx, run, {
+      hasEnded: () => tx.isCompleted(),
+      getRollbackError: recordRollbackError(tx),
+      needsPromise: true,
+    });
   });
 }
 

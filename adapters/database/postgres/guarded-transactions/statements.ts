@@ -18,6 +18,12 @@ export async function awaitStatements(returned: unknown): Promise<unknown> {
   return Array.isArray(result) && result.some(isThenable) ? Promise.all(result) : result;
 }
 
+/** Whether awaiting this value waits for the callback's work. An empty array is what `map` returns for no work. */
+export function isAwaitable(returned: unknown): boolean {
+  if (!Array.isArray(returned)) return isThenable(returned);
+  return returned.length === 0 || returned.some(isThenable);
+}
+
 /** A query builder is no promise, and the global `Promise` may have been replaced. */
 function isThenable(value: unknown): boolean {
   return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function";
