@@ -1,12 +1,13 @@
 // How each client opens a transaction.
 
 import { LockOptionsError } from "../../../../src/api/errors.ts";
-import { nextTurn } from "../../../support/timers.ts";
 import { createMethodCheck, isPrisma8 } from "../../query.ts";
+import type { RunSql, TransactionBody } from "./body.ts";
 import { type Knex, recordRollbackError, withKnexTransaction } from "./knex.ts";
 import { type BoundKysely, toCompiledQuery, withKyselyConnection } from "./kysely.ts";
 import { type PgConnection, type PgPool, withPooledConnection } from "./pg.ts";
 import { confineToTransaction } from "./postgres-js.ts";
+import { type Prisma7, runInPrisma7 } from "./prisma-7.ts";
 
 /** What this client passes to the callback of a transaction. */
 export type TransactionOf<Db> = Db extends {
@@ -23,39 +24,19 @@ export type TransactionOf<Db> = Db extends {
           ? NonNullable<Pg>
           : never;
 
-/** Runs SQL on the transaction's connection. */
-export type RunSql = (text: string) => PromiseLike<unknown>;
-
-/** The ways in which clients differ at the end of a transaction. */
-export interface ClientTraits {
-  /** Whether the callback has ended the transaction through a method of its client. */
-  hasEnded?(): boolean;
-  /** The error that the callback has passed to its client's rollback, if any. */
-  getRollbackError?(): unknown;
-  /** Set if the client rethrows the callback's error even after a failed rollback, or one that the application derives. */
-  keepsCallbackError?: true;
-  /** Set if the client's users expect a callback that returns no promise to keep its transaction open. */
-  needsPromise?: true;
-}
-
-/** Runs inside a transaction. */
-type TransactionBody = (tx: unknown, run: RunSql, traits?: ClientTraits) => Promise<unknown>;
-
 type ExecuteStatement = (statement: unknown) => PromiseLike<unknown>;
-type Tx = Record<"$executeRawUnsafe" | "unsafe" | "executeQuery" | "execute", ExecuteStatement> & {
+type Tx = Record<"unsafe" | "executeQuery" | "execute", ExecuteStatement> & {
   session?: { client?: unknown };
   rollback?(): unknown;
 };
 type BeginTransaction = (work?: (tx: Tx) => unknown) => Promise<unknown> & { execute: BeginTransaction };
 
 /** The members of all supported clients. Each client has only some of them. */
-interface AnyClient extends PgPool, Record<"$transaction" | "begin" | "transaction", BeginTransaction> {
+interface AnyClient extends PgPool, Record<"begin" | "transaction", BeginTransaction> {
   connection(): { execute(work: (bound: AnyClient & BoundKysely) => unknown): Promise<unknown> };
   isTransaction?: boolean;
   session?: { client: PgPool };
 }
-
-const ABORT_TRANSACTION = "DO $$ BEGIN RAISE 'The guarded transaction has failed, and is being rolled back'; END $$";
 
 /** Returns a function that opens a transaction with this client. */
 export function createTransactionOpener(given: object): (work: TransactionBody) => Promise<unknown> {
@@ -72,7 +53,7 @@ export function createTransactionOpener(given: object): (work: TransactionBody) 
     );
   }
 
-  if (has("$transaction")) return (work) => db.$transaction((tx) => runInPrisma(tx, work));
+  if (has("$transaction")) return (work) => runInPrisma7(given as Prisma7, work);
   if (has("begin", "unsafe")) return (work) => db.begin((tx) => runInPostgresJs(tx, work));
   if (has("transaction", "selectFrom")) return (work) => db.connection().execute((bound) => runInKysely(bound, work));
   if (has("transaction", "raw")) return (work) => runInKnex(given as Knex, work);
@@ -81,33 +62,6 @@ export function createTransactionOpener(given: object): (work: TransactionBody) 
   throw new LockOptionsError(
     "transaction() expects a pg pool, postgres.js, Drizzle, Kysely, Knex or Prisma 7. In any other transaction or batch, run store.guard(lease) first.",
   );
-}
-
-/**
- * One Prisma operation can be many statements, and those that follow the rollback would run unguarded and commit. So
- * before the rollback, this makes PostgreSQL reject the next statement of every operation that is still running.
- */
-async function runInPrisma(tx: Tx, work: TransactionBody): Promise<unknown> {
-  // Prisma batches the operations of one tick, and resolves those behind a failed one with `undefined`.
-  const run: RunSql = async (text) => {
-    const count = await tx.$executeRawUnsafe(text);
-    if (count === undefined) await tx.$executeRawUnsafe(text);
-  };
-
-  async function abortTransaction(): Promise<void> {
-    // Stays out of the batch of the callback's operations.
-    await nextTurn();
-    await run(ABORT_TRANSACTION).then(undefined, () => {});
-  }
-
-  try {
-    return await work(tx, run, { keepsCallbackError: true });
-  } catch (error) {
-    await abortTransaction();
-    // The connection runs statements in order, so the running operations have failed once this one has.
-    await abortTransaction();
-    throw error;
-  }
 }
 
 async function runInPostgresJs(tx: Tx, work: TransactionBody): Promise<unknown> {

@@ -52,9 +52,12 @@ export interface Prisma {
   $disconnect(): Promise<void>;
 }
 
-/** The timeouts are long enough for a busy machine. */
-export const prismaAt = (connectionString: string): Prisma =>
+/** The default timeouts are long enough for a busy machine. */
+export const prismaAt = (connectionString: string, timeout = 60_000): Prisma =>
   new PrismaClient({
     adapter: new PrismaPg({ connectionString, max: 1 }),
-    transactionOptions: { maxWait: 60_000, timeout: 60_000 },
+    transactionOptions: { maxWait: 60_000, timeout },
   }) as unknown as Prisma;
+
+export const prismaBehindAccelerate = (accelerateUrl: string): Prisma =>
+  new PrismaClient({ accelerateUrl }) as unknown as Prisma;

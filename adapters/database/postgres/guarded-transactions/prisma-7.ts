@@ -1,0 +1,69 @@
+import { LockOptionsError } from "../../../../src/api/errors.ts";
+import { nextTurn } from "../../../support/timers.ts";
+import { codeAndMessageOf } from "../../errors.ts";
+import type { RunSql, TransactionBody } from "./body.ts";
+
+interface Prisma7Transaction {
+  $executeRawUnsafe(text: string): PromiseLike<unknown>;
+}
+
+export interface Prisma7 {
+  $transaction(work: (tx: Prisma7Transaction) => unknown, options: { timeout: number }): Promise<unknown>;
+}
+
+/**
+ * The largest delay of a timer. Prisma's own timeout would roll back during a nested write, whose other statements
+ * would then commit unguarded. The guard already ends a transaction that stalls.
+ */
+const LONGEST_TIMEOUT = 2 ** 31 - 1;
+
+const ABORT_TRANSACTION = "DO $$ BEGIN RAISE 'The guarded transaction has failed, and is being rolled back'; END $$";
+
+/** Accelerate's code for a timeout above its limit. Some of its responses only have it in their message. */
+const REFUSED_BY_ACCELERATE = /\bP6005\b/;
+
+export async function runInPrisma7(db: Prisma7, work: TransactionBody): Promise<unknown> {
+  let hasBegun = false;
+  function startWork(tx: Prisma7Transaction): Promise<unknown> {
+    hasBegun = true;
+    return runOrAbort(tx, work);
+  }
+
+  try {
+    return await db.$transaction(startWork, { timeout: LONGEST_TIMEOUT });
+  } catch (cause) {
+    if (hasBegun || !REFUSED_BY_ACCELERATE.test(codeAndMessageOf(cause))) throw cause;
+    throw new LockOptionsError(
+      "transaction() does not support Prisma Accelerate, because its timeout can end a transaction in the middle of a write. Pass a Prisma client that connects directly, with @prisma/adapter-pg.",
+      { cause },
+    );
+  }
+}
+
+/**
+ * One Prisma operation can be many statements, and those that follow the rollback would run unguarded and commit. So
+ * before the rollback, this makes PostgreSQL reject the next statement of every operation that is still running.
+ * Operations that outlive a successful callback are not stopped, because that would break wrappers of `$transaction`.
+ */
+async function runOrAbort(tx: Prisma7Transaction, work: TransactionBody): Promise<unknown> {
+  // Prisma batches the operations of one tick, and resolves those behind a failed one with `undefined`.
+  const run: RunSql = async (text) => {
+    const count = await tx.$executeRawUnsafe(text);
+    if (count === undefined) await tx.$executeRawUnsafe(text);
+  };
+
+  async function abortTransaction(): Promise<void> {
+    // Stays out of the batch of the callback's operations.
+    await nextTurn();
+    await run(ABORT_TRANSACTION).then(undefined, () => {});
+  }
+
+  try {
+    return await work(tx, run, { keepsCallbackError: true });
+  } catch (error) {
+    await abortTransaction();
+    // The connection runs statements in order, so the running operations have failed once this one has.
+    await abortTransaction();
+    throw error;
+  }
+}
