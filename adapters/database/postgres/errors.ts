@@ -64,7 +64,7 @@ export const errors: DialectErrors = {
 /** Whether the connection dropped between two statements. pg does not keep the reason. */
 export function isDisconnected(error: unknown): boolean {
   try {
-    return /^(25P03|CONNECTION_CLOSED) |is not queryable/.test(codeAndMessageOf(error));
+    return /^(25P03|CONNECTION_CLOSED|DRIVER\.NOT_CONNECTED) |is not queryable/.test(codeAndMessageOf(error));
   } catch {
     // The application's callback can throw anything, such as an error that is its own cause or has a symbol as its code.
     return false;

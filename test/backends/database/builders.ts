@@ -1,3 +1,5 @@
+import { defineContract, postgres15, postgresDriver } from "@prisma/orm-postgres/contract-builder";
+import createPrisma8 from "@prisma/orm-postgres/runtime";
 import { drizzle as overPg } from "drizzle-orm/node-postgres";
 import { drizzle as overPostgresJs } from "drizzle-orm/postgres-js";
 import knex from "knex";
@@ -34,6 +36,17 @@ function builder<Db extends object>(
     createStatement: (tx, text) => run(tx as never, text),
     end: () => end(db),
   };
+}
+
+const contract = defineContract({ requiredCapabilities: [...postgres15, ...postgresDriver] }, () => ({ models: {} }));
+const prisma8Over = (pg: Pool) => createPrisma8({ contract, pg, verifyContractSignature: false });
+
+/** Prisma only returns the columns that a statement declares. This declares one after a final RETURNING or SHOW. */
+function runInPrisma8(tx: TransactionOf<ReturnType<typeof prisma8Over>>, text: string): PromiseLike<unknown> {
+  const statement = tx.raw.sql(Object.assign([text], { raw: [text] }));
+  const column = /(?:RETURNING|SHOW) (\w+)$/.exec(text)?.[1];
+  if (column) return tx.query(statement.returnsRow({ [column]: "pg/text@1" }).build());
+  return tx.execute(statement.affectedCount().build()).then(() => []);
 }
 
 export const BUILDERS: Record<string, (url: string) => Builder> = {
@@ -91,6 +104,10 @@ export const BUILDERS: Record<string, (url: string) => Builder> = {
       (tx, text) => tx.$queryRawUnsafe(text),
       (db) => db.$disconnect(),
     ),
+  "Prisma 8": (url) => {
+    const pool = poolAt(url, 1);
+    return builder(prisma8Over(pool), runInPrisma8, (db) => db.close().then(() => pool.end()));
+  },
   Knex: (connection) =>
     builder(
       knex({ client: "pg", connection, pool: { min: 0, max: 1 }, log: { warn() {} } }),

@@ -1,13 +1,15 @@
-/** Prisma 8 is not supported, but its users can execute the guard themselves, as the manual shows. */
+// What is particular to Prisma 8. The tests that every client must pass use it too.
+import { EventEmitter, once } from "node:events";
 import { defineContract, postgres15, postgresDriver } from "@prisma/orm-postgres/contract-builder";
-import createPrisma from "@prisma/orm-postgres/runtime";
-import { Pool } from "pg";
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
-import { type DatabaseTransport, database } from "../../../adapters/database.ts";
-import { createLocks, type Lease, type Locks } from "../../../src/index.ts";
-import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
-import { failsWith, rejection } from "../../support/outcome.ts";
+import createPrisma, { type PostgresOptions } from "@prisma/orm-postgres/runtime";
+import type { Pool } from "pg";
+import { afterAll, beforeEach, expect, expectTypeOf, onTestFinished, test } from "vitest";
+import { database } from "../../../adapters/database.ts";
+import { poolAt } from "../../support/drivers/postgres.ts";
+import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
+import { outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
+import { guardFixture } from "./guard-fixture.ts";
 
 const contract = defineContract(
   { requiredCapabilities: [...postgres15, ...postgresDriver] },
@@ -16,69 +18,74 @@ const contract = defineContract(
     return { models: { Receipt: model("Receipt", { fields }).sql({ table: "receipts" }) } };
   },
 );
-const connectPrisma = (url: string) => createPrisma({ contract, url, verifyContractSignature: false });
-type Prisma = ReturnType<typeof connectPrisma>;
 
-const stack = new AsyncDisposableStack();
-let pool: Pool;
-let prisma: Prisma;
-let store: DatabaseTransport;
-let locks: Locks;
+type Options = Pick<PostgresOptions<typeof contract>, "middleware" | "transactionOptions">;
+const prisma8Over = (pg: Pool, options?: Options) =>
+  createPrisma({ contract, pg, verifyContractSignature: false, ...options });
 
-beforeAll(async () => {
-  const { url } = stack.adopt(await startPostgres(), (server) => server.stop());
-  pool = stack.adopt(new Pool({ connectionString: url }), () => pool.end());
-  prisma = stack.adopt(connectPrisma(url), () => prisma.close());
-  store = database(pool, { wakeups: false });
-  locks = stack.use(createLocks(store));
-}, 300_000);
-afterAll(() => stack.disposeAsync());
+const server = await startPostgres();
+const { pool, store, locks, close } = guardFixture(server.url);
+afterAll(() => close().finally(server.stop));
 
-beforeEach(async () => {
-  await pool.query("DROP TABLE IF EXISTS receipts; CREATE TABLE receipts (id int PRIMARY KEY)");
-});
-
-/** Runs the manual's example, with `beforeTransaction` between its acquisition and its transaction. */
-function runSample(beforeTransaction: () => unknown): Promise<unknown> {
-  const request = (name: string, options: object, callback: (lease: Lease) => unknown) =>
-    locks.request(name, options, async (lease) => {
-      await beforeTransaction();
-      return callback(lease);
-    });
-  const saveReceipt = (tx: Pick<Prisma, "orm">) => tx.orm.public.Receipt.create({ id: 42 });
-
-  const scope = { locks: { request }, prisma, store, saveReceipt };
-  const body = sampleBody("docs/guarded-transactions.md", "prisma.transaction(");
-  return new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
-}
+await pool.query("CREATE TABLE receipts (id int PRIMARY KEY)");
+beforeEach(() => pool.query("DELETE FROM receipts"));
 
 const readReceipts = async () => (await pool.query("SELECT id FROM receipts")).rows;
 
-test("the manual's example commits for the current holder", async () => {
-  await runSample(() => {});
+test("the callback can use the ORM, with its types", async () => {
+  await using prisma = prisma8Over(pool);
 
-  expect(await readReceipts()).toEqual([{ id: 42 }]);
+  const receipt = await locks.request("invoice", (lease) =>
+    store.transaction(prisma, lease, (tx) => tx.orm.public.Receipt.create({ id: 42 })),
+  );
+
+  expectTypeOf(receipt.id).toEqualTypeOf<number>();
+  expect(await readReceipts()).toEqual([receipt]);
 });
 
-test("the manual's example writes nothing for a stale holder", async () => {
-  const takeOver = () => locks.request("invoice:42", { steal: true }, () => {});
+test("the client's timeout rolls everything back", async () => {
+  await using prisma = prisma8Over(pool, { transactionOptions: { timeout: 200 } });
+  let writing: Promise<unknown> | undefined;
 
-  const error = await rejection(runSample(takeOver));
+  const call = locks.request("invoice", (lease) =>
+    store.transaction(prisma, lease, (tx) => {
+      async function writeForever(): Promise<never> {
+        for (let id = 0; ; id++) await tx.orm.public.Receipt.create({ id });
+      }
+      writing = writeForever();
+      return writing;
+    }),
+  );
 
-  expect(error).toMatchObject({ sqlState: "HF001" });
+  await expect(call).rejects.toMatchObject({ code: "RUNTIME.TRANSACTION_TIMEOUT" });
+  await Promise.allSettled([writing]);
   expect(await readReceipts()).toEqual([]);
 });
 
-test("transaction() names the version that it supports", async () => {
-  await using lease = await locks.acquire("invoice:42");
-  const callback = vi.fn();
+test("a statement that a middleware delays until the savepoint's release cannot hide a rollback", async () => {
+  const traffic = new EventEmitter();
+  const proxy = await startTcpProxy(server.port, server.host, (bytes) => {
+    if (`${bytes}`.includes("RELEASE SAVEPOINT")) traffic.emit("release");
+  });
+  const releaseSent = once(traffic, "release");
+  const proxied = poolAt(server.url.replace(`:${server.port}`, `:${proxy.port}`));
+  onTestFinished(() => proxied.end().then(proxy.close));
+  const onExecute = async ({ sql }: { sql: string }) =>
+    sql.includes("1 / 0") ? releaseSent.then(() => undefined) : undefined;
+  await using prisma = prisma8Over(proxied, { middleware: [{ name: "delay", intercept: { onExecute } }] });
+  let late: Promise<unknown> | undefined;
 
-  const { message } = await failsWith("OPTIONS", store.transaction(prisma, lease, callback));
+  const call = locks.request("invoice", (lease) =>
+    store.transaction(prisma, lease, async (tx) => {
+      await tx.orm.public.Receipt.create({ id: 42 });
+      late = outcome(tx.execute(tx.raw.sql`SELECT 1 / 0`.affectedCount().build()));
+    }),
+  );
 
-  expect(message).toMatch(/supports Prisma 7.*store\.guard/);
-  expect(callback).not.toHaveBeenCalled();
+  await expect(call).rejects.toThrow("PostgreSQL rolled the transaction back");
+  await late;
 });
 
 test("database() does not take the client for SQLite", () => {
-  expect(() => database(prisma)).toThrow(/does not accept Prisma.* Prisma 7.* new Pool/);
+  expect(() => database(prisma8Over(pool))).toThrow(/only for store\.transaction.* new Pool/);
 });

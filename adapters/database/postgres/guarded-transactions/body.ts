@@ -13,6 +13,8 @@ export interface ClientTraits {
   keepsCallbackError?: true;
   /** Set if the client's users expect a callback that returns no promise to keep its transaction open. */
   needsPromise?: true;
+  /** Opens a nested transaction for the callback, if the client needs one. */
+  runNested?(work: TransactionBody): Promise<unknown>;
 }
 
 /** Runs inside a transaction. */

@@ -8,6 +8,7 @@ import { type BoundKysely, toCompiledQuery, withKyselyConnection } from "./kysel
 import { type PgConnection, type PgPool, withPooledConnection } from "./pg.ts";
 import { confineToTransaction } from "./postgres-js.ts";
 import { type Prisma7, runInPrisma7 } from "./prisma-7.ts";
+import { type Prisma8, runInPrisma8 } from "./prisma-8.ts";
 
 /** What this client passes to the callback of a transaction. */
 export type TransactionOf<Db> = Db extends {
@@ -47,12 +48,8 @@ export function createTransactionOpener(given: object): (work: TransactionBody) 
       "transaction() opens its own transaction. In an existing one, run store.guard(lease) first.",
     );
   }
-  if (isPrisma8(given)) {
-    throw new LockOptionsError(
-      "transaction() supports Prisma 7, but not Prisma 8. Execute store.guard(lease) in your own transaction, as shown in holdfast's docs/guarded-transactions.md.",
-    );
-  }
 
+  if (isPrisma8(given)) return (work) => runInPrisma8(given as Prisma8, work);
   if (has("$transaction")) return (work) => runInPrisma7(given as Prisma7, work);
   if (has("begin", "unsafe")) return (work) => db.begin((tx) => runInPostgresJs(tx, work));
   if (has("transaction", "selectFrom")) return (work) => db.connection().execute((bound) => runInKysely(bound, work));
@@ -60,7 +57,7 @@ export function createTransactionOpener(given: object): (work: TransactionBody) 
   if (has("transaction", "execute", "select") && !has("batch")) return (work) => runInDrizzle(db, work);
   if (has("connect", "Client")) return (work) => withPooledConnection(db, (tx) => runInPg(tx, work));
   throw new LockOptionsError(
-    "transaction() expects a pg pool, postgres.js, Drizzle, Kysely, Knex or Prisma 7. In any other transaction or batch, run store.guard(lease) first.",
+    "transaction() expects a pg pool, postgres.js, Drizzle, Kysely, Knex or Prisma. In any other transaction or batch, run store.guard(lease) first.",
   );
 }
 

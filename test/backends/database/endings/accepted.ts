@@ -18,9 +18,9 @@ const ACCEPTED_FAULTS: AcceptedFault[] = [
   },
   {
     reason:
-      "As without holdfast, Prisma hides a rollback if an unawaited statement fails just before its COMMIT. The guard's last check gives it one more round trip to do so.",
+      "As without holdfast, Prisma 7 hides a rollback if an unawaited statement fails just before its COMMIT. The guard's last check gives it one more round trip to do so.",
     endings: [findEnding("unawaited error behind the last check")],
-    clients: /^Prisma/,
+    clients: /^Prisma$/,
     fault: "it resolved without its writes",
   },
   {
@@ -37,7 +37,7 @@ const ACCEPTED_FAULTS: AcceptedFault[] = [
       "throw an error, late ROLLBACK",
       "throw an error, late ROLLBACK;",
     ].map(findEnding),
-    clients: /(postgres\.js|Kysely|Knex|Prisma)$/,
+    clients: /(postgres\.js|Kysely|Knex|Prisma( 8)?)$/,
     fault: "the late step was not ignored",
   },
 ];
