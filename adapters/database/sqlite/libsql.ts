@@ -21,9 +21,15 @@ export interface LibsqlClient {
   sync?(): unknown;
 }
 
+const TAKE_READ_LOCK = "SELECT count(*) FROM sqlite_master";
+
 /** @libsql/client with a `file:` URL. */
 export function adaptLibsqlFile(client: LibsqlClient): Client {
   async function read(sql: string, args: string[]): Promise<unknown> {
+    // A statement that finds the file busy needs a reconnection, which closes the application's open transactions. A
+    // script does not, so that is only left for a writer that locks the file between these two calls.
+    await client.executeMultiple(TAKE_READ_LOCK);
+
     try {
       return (await client.execute({ sql, args })).rows;
     } catch (error) {
@@ -50,7 +56,7 @@ export function adaptLibsqlDatabase(db: SyncDatabase): Client {
     transact(() => {
       const statement = prepareSync(db, text);
       // Takes the read lock first, so that the prepared statement cannot find the file busy.
-      db.exec("BEGIN; SELECT count(*) FROM sqlite_master");
+      db.exec(`BEGIN; ${TAKE_READ_LOCK}`);
       return statement.all(...values);
     }),
   );
