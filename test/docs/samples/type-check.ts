@@ -48,9 +48,6 @@ export function typeCheck(samples: Block[], options: object = {}): string {
           join(root, "test/backends/database/node_modules/@neondatabase/serverless/index.d.mts"),
         ],
         "@nestjs/common": [join(root, "test/docs/frameworks/node_modules/@nestjs/common/index.d.ts")],
-        "@prisma/orm-postgres/runtime": [
-          join(root, "test/backends/database/node_modules/@prisma/orm-postgres/dist/runtime.d.mts"),
-        ],
         ai: [join(root, "test/docs/frameworks/node_modules/ai/dist/index.d.ts")],
         express: [join(root, "test/docs/frameworks/node_modules/@types/express/index.d.ts")],
         hono: [join(root, "test/docs/frameworks/node_modules/hono/dist/index.d.ts")],
