@@ -35,12 +35,12 @@ export async function campaign(context: Context, candidate: Candidate): Promise<
     const grant = await acquire(acquisition).catch((error) => {
       if (leave.aborted) return;
 
-      const isTemporary = isLockError(error, "BACKEND") && (hasJoined || !!acquisition.holder);
+      const isTemporary = isLockError(error, "BACKEND") && (hasJoined || !!acquisition.report.holder);
       if (!isTemporary) throw error;
     });
     hasJoined = true;
 
-    if (grant) await serveTerm(context, Hold.granted(context, acquisition, grant), candidate);
+    if (grant?.outcome === "granted") await serveTerm(context, Hold.granted(context, acquisition, grant), candidate);
     await pauseUnlessAborted(context.clock, rejoinDelay, leave);
   }
 }

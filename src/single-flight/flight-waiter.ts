@@ -1,7 +1,7 @@
 import type { Reply } from "../backend/reply.ts";
 import { malformedReplyError } from "../backend/reply.ts";
 import type { Runner } from "../backend/runner.ts";
-import type { Attempt, Caller, SendRequest, StoreWait } from "../backend/store.ts";
+import type { Attempt, AttemptRequest, Caller, Served, StoreWait } from "../backend/store.ts";
 import type { FlightScript } from "../protocol/all.ts";
 import { FLIGHT_ENDED } from "../protocol/formats.ts";
 import { flightChannelOf, flightKeysOf } from "../protocol/keys.ts";
@@ -15,8 +15,8 @@ import { createFlightRunner } from "./flight-runner.ts";
 type FlightReply = Reply<OutcomeOf<"flight-acquire">>;
 
 /** Ends the acquisition, because the reply has what the call needs: a result, a failure or the last fencing token. */
-export function endWithoutLock(reply: Reply): Attempt {
-  return { ...reply, outcome: "served" };
+export function endWithoutLock({ fence, result }: Reply): Served {
+  return { outcome: "served", fence, result };
 }
 
 /**
@@ -77,25 +77,25 @@ export class FlightWaiter implements StoreWait {
     return this.#queue?.leave?.();
   }
 
-  async attempt(send: SendRequest): Promise<Attempt> {
-    if (!this.#queue || this.#wasNotified) return this.#readOrAcquire(send);
+  async attempt(request: AttemptRequest): Promise<Attempt> {
+    if (!this.#queue || this.#wasNotified) return this.#readOrAcquire(request);
 
-    const queued = await this.#queue.attempt(send);
+    const queued = await this.#queue.attempt(request);
     if (queued.outcome !== "granted") return queued;
 
     // The queue grants the lock even if a result was stored.
-    const answer = await this.#readOrAcquire(send);
+    const answer = await this.#readOrAcquire(request);
     // If the lock was lost in between, the caller needs a new token to queue again.
-    return answer.outcome === "busy" ? { ...answer, outcome: "spent" } : answer;
+    return answer.outcome === "busy" ? { outcome: "spent" } : answer;
   }
 
-  async #readOrAcquire(send: SendRequest): Promise<Attempt> {
+  async #readOrAcquire({ claim, wantsTimeLeft, send }: AttemptRequest): Promise<Attempt> {
     const caller = this.#caller;
-    const { keys, settings, token, wantsTimeLeft, waits } = caller;
+    const { keys, settings, token } = claim;
     const { sharesFailures, resultsAfter, failuresAfter } = this.#flight;
 
     // Listen before sending, because a message may arrive before the response.
-    if (waits && this.tag && settings.fair !== false) {
+    if (caller.waits && this.tag && settings.fair !== false) {
       this.#channel ??= this.#store.channels.listen(flightChannelOf(keys.lock), this.#onMessage);
     }
     this.#wasNotified = false;
@@ -121,7 +121,7 @@ export class FlightWaiter implements StoreWait {
     return this.#onBusy(answer, { wantsTimeLeft });
   }
 
-  #onBusy(answer: FlightReply, { wantsTimeLeft }: Pick<Caller, "wantsTimeLeft">): Attempt {
+  #onBusy(answer: FlightReply, { wantsTimeLeft }: Pick<AttemptRequest, "wantsTimeLeft">): Attempt {
     const flight = this.#flight;
     flight.onBusy();
     flight.onFence(answer.fence ?? 0);
@@ -133,9 +133,9 @@ export class FlightWaiter implements StoreWait {
     // This request did not create or refresh a queue entry, so the next one must follow immediately.
     if (this.#queue) this.#caller.wake();
 
-    const busy: Attempt = { ...answer, outcome: "busy", neverExpires: wantsTimeLeft && answer.left < 0 };
-    if (holderWillNotify) busy.pause = this.#awaitMessage();
-    return busy;
+    const { left, owner } = answer;
+    const pause = holderWillNotify ? this.#awaitMessage() : undefined;
+    return { outcome: "busy", left, owner, neverExpires: wantsTimeLeft && left < 0, pause };
   }
 
   get #shouldQueue(): boolean {

@@ -20,8 +20,8 @@ async function waiting({ confirms = true } = {}) {
   const woken: string[] = [];
 
   function join(id: string, lock: string): QueueEntry {
-    const caller = { token: id, keys: { lock }, settings: {}, wake: () => void woken.push(id) } as unknown as Caller;
-    const waiter = new QueueEntry(caller);
+    const caller = { keys: { lock }, settings: {}, wake: () => void woken.push(id) } as unknown as Caller;
+    const waiter = new QueueEntry(caller, id);
     local.expect(waiter);
     local.add(waiter);
     return waiter;

@@ -100,7 +100,13 @@ class World {
     const transport = lines.length > 1 ? quorum(lines, { maxTtl: TTL }) : (lines[0] as Transport);
     return {
       clock,
-      locks: createLocks(transport, { clock: clock.face, owner: `c${id}`, ttl: TTL, commandTimeout: 300 }),
+      locks: createLocks(transport, {
+        clock: clock.face,
+        owner: `c${id}`,
+        ttl: TTL,
+        commandTimeout: 300,
+        onEvent() {},
+      }),
     };
   }
 
