@@ -65,8 +65,9 @@ function withNonce(evaluate: Transport["eval"]): Transport["eval"] {
     const expected = `nonce-${nonce()}`;
     const response = await evaluate(ECHO_NONCE.before + script + ECHO_NONCE.after, keys, [...args, expected], ...rest);
 
+    const [echoed, isArray, ...items] = Array.isArray(response) ? response : [];
     // Lua ends an array at its first nil.
-    const [echoed, reply = null] = Array.isArray(response) ? response : [];
+    const reply = isArray ? items : (items[0] ?? null);
     if (echoed === expected) return reply;
 
     // The response is not shown, because it may be the application's data.

@@ -5,10 +5,19 @@
  */
 export const KEY_LOCKING_SHEBANG = "#!lua flags=allow-key-locking";
 
-/** A script between these two does not see the last argument, which is returned in front of its response. */
+/**
+ * A script between these two does not see the last argument. The response is that argument, then 1 and the items of the
+ * script's array, or else 0 and its value. It is flat, because old clients garble the numbers in a nested array.
+ */
 export const ECHO_NONCE = {
   before: "\nlocal nonce = table.remove(ARGV) local reply = (function() ",
-  after: "\nend)() if type(reply) == 'table' and reply.err then return reply end return {nonce, reply}",
+  after: `
+end)()
+if type(reply) ~= 'table' or reply.ok then return {nonce, 0, reply} end
+if reply.err then return reply end
+local response = {nonce, 1}
+for index, item in ipairs(reply) do response[index + 2] = item end
+return response`,
 } as const;
 
 /** `SET key value NX PX px` as a script, which can echo a nonce. It returns 1 if it has set the key, and otherwise 0. */
