@@ -25,5 +25,5 @@ export function redactToken(text: string, token: string): string {
 function hasSameDiagnosis(text: string, redacted: string): boolean {
   const before = classifyRedis(text);
   const after = classifyRedis(redacted);
-  return before.hint === after.hint && before.isRateLimited === after.isRateLimited;
+  return before.hint === after.hint && before.situation === after.situation;
 }

@@ -65,7 +65,7 @@ export async function force(
   const takeOver = async (server: Server, index: number): Promise<Reply> => {
     const failure = before[index]?.failure;
     // A server that is merely slow probably has the same holder. The takeover changes nothing if it does not.
-    if (failure?.isUnanswered && holder.value) server.take(claim, holder.value).catch(() => {});
+    if (failure?.situation === "unanswered" && holder.value) server.take(claim, holder.value).catch(() => {});
     if (failure) throw new FailureError(failure);
 
     const value = values[index];

@@ -1,4 +1,4 @@
-import type { Claim, ReleaseOutcome, SendRequest } from "../backend/store.ts";
+import type { ReleaseOutcome, ReleaseRequest, SendRequest } from "../backend/store.ts";
 import { limitsLeavingTimeFor } from "./force.ts";
 import type { OpenQuorum, VoteRule } from "./open-quorum.ts";
 import type { Server } from "./server.ts";
@@ -7,27 +7,25 @@ import { countFailures, repliesWith, type Vote } from "./votes.ts";
 const hasFailed = ({ failure }: Vote): boolean => failure !== undefined;
 
 /** Releases the lock on every server. Those that have not responded by the verdict get a cleanup if they fail. */
-export async function release(quorum: OpenQuorum, claim: Claim, send: SendRequest): Promise<ReleaseOutcome> {
-  const request = (server: Server) => server.releaseAndSpend(claim);
+export async function release(quorum: OpenQuorum, request: ReleaseRequest, send: SendRequest): Promise<ReleaseOutcome> {
+  const { settings, token } = request.claim;
+  const releaseOn = (server: Server) => server.releaseAndSpend(request);
   // A forced release has only one command timeout, which must also cover a retry.
-  const limits = claim.isForced ? limitsLeavingTimeFor(1) : undefined;
-  const { verdict, votes, seen } = await quorum.decide(
-    claim.settings,
-    send,
-    request,
-    createJudge(quorum, claim),
-    limits,
-  );
+  const limits = request.purpose === "force" ? limitsLeavingTimeFor(1) : undefined;
+  const { verdict, votes, seen } = await quorum.decide(settings, send, releaseOn, createJudge(quorum, request), limits);
 
   for (const [index, server] of quorum.servers.entries()) {
-    server.forgetFreed(claim.token);
+    server.forgetFreed(token);
     if (seen[index]?.answer) continue;
-    void server.cleanUpAfter(votes[index] as Promise<Vote>, claim, quorum.timeoutOf(claim.settings), hasFailed);
+    void server.cleanUpAfter(votes[index] as Promise<Vote>, request, quorum.timeoutOf(settings), hasFailed);
   }
   return verdict.outcome;
 }
 
-function createJudge({ servers, majority }: OpenQuorum, { copies }: Claim): VoteRule<{ outcome: ReleaseOutcome }> {
+function createJudge(
+  { servers, majority }: OpenQuorum,
+  { copies }: ReleaseRequest,
+): VoteRule<{ outcome: ReleaseOutcome }> {
   /** Whether the server lacked the lock before any copy of the release reached it. */
   function lackedLock(server: Server, { answer }: Vote = {}): boolean {
     if (!answer || answer.outcome === "freed") return false;

@@ -120,7 +120,7 @@ async function tryThroughOutage(acquisition: Acquisition): Promise<Ending> {
       // Until its cleanup arrives, a later attempt could take this grant for a holder.
       if (result.outcome === "late") mayFindOwnToken = true;
 
-      if (result.outcome === "busy" || failureOf(result)?.isBlocked) break;
+      if (result.outcome === "busy" || failureOf(result)?.situation === "blocked") break;
       if (!schedule.maySend(1)) break;
       await sleepInOutage(acquisition, result, splitVotes);
     }

@@ -8,7 +8,9 @@ import { RequestOrder } from "./request-order.ts";
 import { UnconfirmedExtensions } from "./unconfirmed-extensions.ts";
 
 /** What the extensions need from their lease. */
-interface Extendable extends Claim {
+interface Extendable {
+  readonly claim: Claim;
+  readonly fence: number | undefined;
   readonly ttl: number;
   readonly deadline: Readonly<Pick<LeaseDeadline, "mono">>;
   /** Whether the backend has confirmed the lease, and it has not ended since. */
@@ -38,7 +40,7 @@ export class Extensions {
     this.#lease = lease;
     this.#requests = requests;
     this.#pace = pace;
-    this.#checks = new RequestOrder(lease.settings.commandTimeout);
+    this.#checks = new RequestOrder(lease.claim.settings.commandTimeout);
   }
 
   /** Sends a single request without retries, because the next renewal is the retry. */
@@ -46,7 +48,7 @@ export class Extensions {
     const lease = this.#lease;
     const limits = {
       clock: this.#context.background,
-      commandTimeout: Math.min(lease.settings.commandTimeout, lease.ttl / 3),
+      commandTimeout: Math.min(lease.claim.settings.commandTimeout, lease.ttl / 3),
       until: NO_RETRIES,
       usefulUntil: lease.deadline.mono,
       cancellation: this.#renewalCancellation,
@@ -66,7 +68,7 @@ export class Extensions {
   /** Extends the lease, or without a TTL only checks that it is held. */
   refresh(verb: string, ttl?: number): Promise<boolean> {
     const { clock } = this.#context;
-    const { commandTimeout } = this.#lease.settings;
+    const { commandTimeout } = this.#lease.claim.settings;
     const send = () => this.#requests.take(clock, () => this.#sendRefresh(verb, ttl, { clock, commandTimeout }));
     if (ttl !== undefined) return send();
 
@@ -82,12 +84,14 @@ export class Extensions {
     if (!this.#lease.usable()) return false;
 
     const { store } = this.#context;
+    const { claim, fence } = this.#lease;
+    const request = { claim, ttl, fence, isActive: () => this.#lease.usable(), onLate };
     const isExtension = ttl !== undefined;
     let reply: ExtendReply;
     if (isExtension) this.#unconfirmed.begin(ttl);
     try {
-      reply = await withRetries({ store, name: this.#lease.keys.name, ...limits }, verb, (send) =>
-        store.extend(this.#lease, ttl, send, onLate),
+      reply = await withRetries({ store, name: claim.keys.name, ...limits }, verb, (send) =>
+        store.extend(request, send),
       );
     } finally {
       if (isExtension) this.#unconfirmed.end();
