@@ -54,7 +54,7 @@ export class Caller {
 
     if (choices.chance(1 / 2)) return this.request(names, options, work);
     return this.#call({ operation: "acquire", names, options }, async (id) => {
-      const lease = await locks.acquire(nameOrNames(names), { ...options, owner: id, renew: true });
+      const lease = await locks.acquire(nameOrNames(names), { ...options, owner: id });
       await this.#observe(id, lease, () => work(lease as Lease, id));
       return lease.release();
     });
