@@ -1,5 +1,5 @@
 // Forced releases of a lock that no other call uses. Nothing can evict the holder from the backend's record there, so
-// the limit in "A loss can go unreported" of docs/guarantees.md does not apply.
+// its release has to report the loss even if one of its copies gets no response.
 import type { Caller } from "./caller.ts";
 import type { Choices } from "./choices.ts";
 
