@@ -25,8 +25,7 @@ async function open(
   done: () => unknown,
 ): Promise<LockClient> {
   const { createLocks } = await built<typeof holdfast>("index");
-  // `request` renews its lease by default, so `acquire` does the same for these contenders.
-  const locks = createLocks(transport, { ttl: TTL, wait: Number.POSITIVE_INFINITY, renew: usesRequest, ...options });
+  const locks = createLocks(transport, { ttl: TTL, wait: Number.POSITIVE_INFINITY, ...options });
 
   async function acquire(names: string | string[]): Promise<Release> {
     const lease = await locks.acquire(names);
