@@ -1,6 +1,7 @@
 import { databaseSuite } from "./database/suite.ts";
 import { failoverSuite } from "./failover/suite.ts";
 import { isolateSuite } from "./isolate/suite.ts";
+import { lossesSuite } from "./losses/suite.ts";
 import { overloadSuite } from "./overload/suite.ts";
 import { quorumSuite } from "./quorum/suite.ts";
 import type { Suite } from "./support/suite.ts";
@@ -33,4 +34,11 @@ export const WORKLOADS: readonly Suite[] = [
   isolateSuite,
 ];
 
-export const SUITES: readonly Suite[] = [...WORKLOADS, quorumSuite, databaseSuite, failoverSuite, overloadSuite];
+export const SUITES: readonly Suite[] = [
+  ...WORKLOADS,
+  quorumSuite,
+  databaseSuite,
+  failoverSuite,
+  lossesSuite,
+  overloadSuite,
+];
