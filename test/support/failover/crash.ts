@@ -80,7 +80,7 @@ export async function measureCrash(contenders: Contender[], { detection, ttl }: 
 
   async function connect({ client, replicas }: Contender, prefix: string): Promise<Locks> {
     const { transport, close } = await CLIENTS[client](deployment.sentinelPort, replicas);
-    const locks = createLocks(transport, { prefix, ttl, wait: Number.POSITIVE_INFINITY });
+    const locks = createLocks(transport, { prefix, ttl, wait: Number.POSITIVE_INFINITY, onEvent() {} });
     closers.push(() => locks.close({ grace: 0 }).finally(close));
     return locks;
   }

@@ -49,7 +49,7 @@ export const labelWithReplicas = (client: Client): string => `holdfast with repl
 function locker(connect: Connect, replicas?: number): Locker {
   return async (setup) => {
     const { transport } = await connect(setup.sentinelPort, replicas ?? setup.replicas);
-    const locks = createLocks(transport, { ttl: TTL, wait: Number.POSITIVE_INFINITY });
+    const locks = createLocks(transport, { ttl: TTL, wait: Number.POSITIVE_INFINITY, onEvent() {} });
     return async (name) => {
       const lease = await locks.acquire(name);
       return () => lease.release();
