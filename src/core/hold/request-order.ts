@@ -19,7 +19,7 @@ export class RequestOrder {
   take<T>(clock: Clock, send: () => Promise<T>, longestWait: number = Infinity): Promise<T> {
     const before = this.#previous;
     const timeout = Math.min(this.#queued * this.#commandTimeout, longestWait);
-    const turn = before ? withTimeout(clock, timeout, () => before).then(send, send) : send();
+    const turn = before ? withTimeout(clock, timeout, before).then(send, send) : send();
 
     this.#queued++;
     this.#previous = turn;
