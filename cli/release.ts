@@ -1,12 +1,6 @@
 import type { Lease } from "holdfast";
 import type { Session } from "./session.ts";
-import { listenForInterrupt } from "./signals.ts";
-
-/**
- * How long to wait for the backend after a termination signal, in milliseconds. This has to be enough for a distant
- * server, because npm forwards Ctrl-C, so that a single one can arrive twice.
- */
-export const INTERRUPTED_TIMEOUT = 1000;
+import { INTERRUPTED_TIMEOUT, listenForInterrupt } from "./signals.ts";
 
 /**
  * Releases a lease, even if it has expired by the local clock. Resolves to whether the lease was still held, or to

@@ -10,6 +10,12 @@ export const TERMINATING_SIGNALS: readonly NodeJS.Signals[] = [
 ];
 
 /**
+ * How long to wait for the backend after a termination signal, in milliseconds. This has to be enough for a distant
+ * server, because npm forwards Ctrl-C, so that a single one can arrive twice.
+ */
+export const INTERRUPTED_TIMEOUT = 1000;
+
+/**
  * Every signal that a process can handle, except those about its own faults, children, writes (PIPE) and profiler
  * (PROF).
  */
