@@ -35,8 +35,7 @@ function findPort(part: string): string {
 
 /** The prefix that the library's example passes to `createLocks`. */
 export function prefixOf(library: string): string {
-  // Besides the prefix, the example may only log.
-  const onlyPrefix = /createLocks\(.*{\s+prefix: "([^"]*)"(?:,\s+onEvent: .*,)?\s+}\)/;
+  const onlyPrefix = /createLocks\(.*{\s+prefix: "([^"]*)"\s+}\)/;
   const [, prefix] = onlyPrefix.exec(findPort(EXAMPLES[library] ?? library)) ?? [];
   if (prefix === undefined) throw new Error(`The port of ${library} has no createLocks with only a prefix`);
 
@@ -121,7 +120,7 @@ export function singleAttemptOverRest(part: string): Port {
   };
 }
 
-/** The same call through `acquire`, which does not renew the lock. */
+/** The same call through `acquire`, which does not renew the lock because the example sets `ttl`. */
 export function portWithoutRenewal(part: string): Port {
   const sampleOptions = optionsInSample(part);
 
