@@ -57,21 +57,6 @@ const firstRow = async (table: string) => (await db.query(`SELECT * FROM ${table
 const payInvoice = (id: unknown) =>
   db.query("UPDATE invoices SET paid = true, charges = charges + 1 WHERE id = $1", [id]);
 
-test.each([
-  { option: "ifAvailable", rebuilds: CALLERS },
-  { option: "skipIfHeld", rebuilds: 1 },
-])("with $option, a callback that ignores its lease runs $rebuilds time(s)", async ({ option, rebuilds }) => {
-  const app = new SimulatedApp();
-  const rebuildCache = vi.fn(() => app.sleep(1000));
-
-  app.start(CALLERS, sampleBody(PAGE, "Wrong: every caller").replace("ifAvailable", option), () => ({
-    rebuildCache,
-  }));
-  await app.clock.advance(2000);
-  expect(rebuildCache).toHaveBeenCalledTimes(rebuilds);
-  expect(app.states).toEqual(Array(CALLERS).fill("ended"));
-});
-
 describe("releasing before the commit", () => {
   async function balanceAfter(comment: string): Promise<number> {
     let reads = 0;

@@ -55,7 +55,8 @@ test("every example runs in memory, and none keeps the process alive", { timeout
   const { ended, said, code } = await runPrograms(programs, 1);
   const failed = programs.filter(([name]) => ended[name]?.how !== "ran");
   expect(failed.map(([name]) => `${name}: ${ended[name]?.how}`).join("\n")).toBe("");
-  expect(said).toBe("");
+  // Some examples stage a failure or a loss, which holdfast logs.
+  expect(said.replace(/^holdfast: .*\n/gm, "")).toBe("");
   expect(code).toBe(0);
 });
 

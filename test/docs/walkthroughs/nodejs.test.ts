@@ -50,7 +50,7 @@ test("while Redis is down, the route responds with 503 and the failure is logged
   const response = await fetch(server.url + SYNC_PATH, { method: "POST" });
 
   expect(`${response.status} ${await response.text()}`).toBe("503 Try again later\n");
-  await server.prints(/Could not acquire lock "shop:42"/);
+  await server.prints(/Could not acquire lock "shop…"/);
 });
 
 test("a script that imports the application exits", async () => {
