@@ -51,7 +51,18 @@ export function withoutCounting(transport: Transport): Transport {
   return { ...transport, eval: (script, keys, args, timeout) => transport.eval(script, keys, args, timeout) };
 }
 
-/** Whether a method is still that of the client's class, and not a wrapper's or a mock's, which may retry. */
-export function hasOriginalMethod(client: object, name: string): boolean {
-  return typeof Object(client)[name] === "function" && Object(client)[name] === Object.getPrototypeOf(client)?.[name];
+/**
+ * Whether a method is still that of the client's class, and not one of a subclass, a wrapper or a mock, which may retry.
+ * `definitions` is how many of the client's own classes define it.
+ */
+export function hasOriginalMethod(
+  client: object,
+  name: string,
+  { definitions = 1 }: { definitions?: number } = {},
+): boolean {
+  const methods: unknown[] = [];
+  for (let owner = Object.getPrototypeOf(client); owner; owner = Object.getPrototypeOf(owner)) {
+    if (Object.hasOwn(owner, name)) methods.push(owner[name]);
+  }
+  return methods.length === definitions && methods[0] === Object(client)[name];
 }

@@ -1,7 +1,7 @@
 // Counts the copies that `@upstash/redis` sends of a command.
 
 import type { Transport } from "../../src/api/transport.ts";
-import { countResends } from "../support/copies.ts";
+import { countResends, hasOriginalMethod } from "../support/copies.ts";
 import { fetchSendsOnce } from "../support/fetch-resends.ts";
 
 /** Private to the client, which calls `backoff` before each resend. `resends` is ours, and counts those calls. */
@@ -12,7 +12,7 @@ interface Retry {
 /** Gives `evaluate`, which sends a script through this client, its last argument. */
 export function withCopyCount(client: object, evaluate: Transport["eval"]): Transport["eval"] {
   return (script, keys, args, _timeout, onCopy) => {
-    const retry = onCopy && fetchSendsOnce() && findRetry(client);
+    const retry = onCopy && fetchSendsOnce() && hasOriginalEval(client) && findRetry(client);
     if (!retry) return evaluate(script, keys, args);
 
     return countResends(
@@ -28,8 +28,22 @@ export function withCopyCount(client: object, evaluate: Transport["eval"]): Tran
   };
 }
 
+/** `eval` is a field of the class, so only its name tells it from a wrapper's. */
+function hasOriginalEval(client: object): boolean {
+  const field = Object.getOwnPropertyDescriptor(client, "eval")?.value;
+  if (!field || Object.getPrototypeOf(client) === Object.prototype) return false;
+
+  // With auto-pipelining, the client is a proxy that never calls the field.
+  const isPipelined = field !== Object(client).eval;
+  return isPipelined || field.name === "eval";
+}
+
 function findRetry(client: object): Retry | undefined {
-  const retry = (client as { client?: { retry?: Retry } }).client?.retry;
+  const requester = (client as { client?: { retry?: Retry } }).client;
+  // `use` replaces `request` with a middleware.
+  if (!requester || !hasOriginalMethod(requester, "request")) return undefined;
+
+  const { retry } = requester;
   return typeof retry?.backoff === "function" && !Object.isFrozen(retry) ? retry : undefined;
 }
 

@@ -26,7 +26,8 @@ const NEXT_SOCKETS = /* @__PURE__ */ new WeakMap<object, FirstSocket>();
 const DROPPED_NODES = /* @__PURE__ */ new SharedState<{ count: number }>("holdfast.droppedNodes");
 
 export function canCountCopies(client: IoredisClient): boolean {
-  return hasOriginalMethod(client, "call") && hasOriginalMethod(client, "sendCommand");
+  // Both `Redis` and `Cluster` override the `sendCommand` of their base class.
+  return hasOriginalMethod(client, "call") && hasOriginalMethod(client, "sendCommand", { definitions: 2 });
 }
 
 /** Runs `send`, which passes one command to the client, and reports that command's copies. */

@@ -5,14 +5,30 @@ import { database } from "../../../adapters/database.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
 
-/** A remote libSQL client, whose next UPDATE fails after it was executed if `errors` has an entry. */
-function createRemoteClient(db: DatabaseSync, errors: Error[] = []): object {
-  async function execute({ sql, args }: { sql: string; args: string[] }): Promise<{ rows: unknown }> {
-    const rows = db.prepare(sql).all(...args);
-    if (/\bUPDATE\b/.test(sql) && errors.length) throw errors.shift();
-    return { rows };
+/** A connection of @tursodatabase/serverless, whose next UPDATE fails after it was executed if `errors` has an entry. */
+function createRemoteClient(db: DatabaseSync, errors: Error[] = []) {
+  class Connection {
+    async all(sql: string, args: string[]): Promise<unknown> {
+      const rows = db.prepare(sql).all(...args);
+      if (/\bUPDATE\b/.test(sql) && errors.length) throw errors.shift();
+      return rows;
+    }
+    prepare() {}
+    batch() {}
+    reconnect() {}
+    close() {}
   }
-  return { execute, batch() {} };
+  return new Connection();
+}
+
+function createD1(db: DatabaseSync) {
+  class D1Database {
+    prepare(sql: string) {
+      return { bind: (...args: string[]) => ({ all: async () => ({ results: db.prepare(sql).all(...args) }) }) };
+    }
+    batch() {}
+  }
+  return new D1Database();
 }
 
 function openDatabase(): DatabaseSync {
@@ -37,6 +53,7 @@ async function countCopiesOfRelease(store: Transport, beforeRelease: () => unkno
 test("a release has one copy", async () => {
   expect(await countCopiesOfRelease(database(openDatabase()))).toBe(1);
   expect(await countCopiesOfRelease(database(createRemoteClient(openDatabase())))).toBe(1);
+  expect(await countCopiesOfRelease(database(createD1(openDatabase())))).toBe(1);
 });
 
 test("a retry after a conflict is no further copy", async () => {
@@ -63,6 +80,28 @@ test("an HTTP client reports no copy in Deno, which resends its requests", async
   vi.unstubAllGlobals();
 
   expect(await countCopiesOfRelease(store)).toBe(0);
+});
+
+test.for([
+  { name: "Turso", create: createRemoteClient, method: "all" },
+  { name: "D1", create: createD1, method: "prepare" },
+])("$name reports no copy once its method has been replaced", async ({ create, method }) => {
+  const client = Object(create(openDatabase()));
+  const replaceMethod = () => (client[method] = client[method].bind(client));
+
+  expect(await countCopiesOfRelease(database(client), replaceMethod)).toBe(0);
+});
+
+test("a remote libSQL client reports no copy, because it hides its fetch", async () => {
+  const db = openDatabase();
+  class HttpClient {
+    async execute({ sql, args }: { sql: string; args: string[] }) {
+      return { rows: db.prepare(sql).all(...args) };
+    }
+    batch() {}
+  }
+
+  expect(await countCopiesOfRelease(database(new HttpClient()))).toBe(0);
 });
 
 test("a bare query function reports no copy", async () => {

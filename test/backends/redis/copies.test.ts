@@ -237,3 +237,21 @@ test("command() and wrappers of a client report no copy", async () => {
     expect(await countCopies((onCopy) => transport.eval(DELETE_IF, ["key"], ["token"], 20_000, onCopy))).toBe(0);
   }
 });
+
+test.for(["call", "sendCommand"])("a subclass of ioredis that overrides %s reports no copy", async (method) => {
+  class Subclass extends Redis {}
+  Object(Subclass.prototype)[method] = function (this: Redis, ...args: unknown[]) {
+    return Object(Redis.prototype)[method].apply(this, args);
+  };
+  const client = new Subclass(server.url);
+  onTestFinished(() => client.disconnect());
+
+  expect(await sendCounted(ioredis(client))).toEqual({ copies: 0, executions: 1 });
+});
+
+test("a subclass of ioredis that overrides nothing has one copy", async () => {
+  const client = new (class extends Redis {})(server.url);
+  onTestFinished(() => client.disconnect());
+
+  expect(await sendCounted(ioredis(client))).toEqual({ copies: 1, executions: 1 });
+});

@@ -30,6 +30,8 @@ const retry = { backoff: () => 0 };
 const SDK_CLIENTS: Record<string, Connect> = {
   "@upstash/redis": (credentials) => upstash(new Redis({ ...credentials, retry })),
   "@upstash/redis without retries": (credentials) => upstash(new Redis({ ...credentials, retry: false })),
+  "@upstash/redis without pipelining": (credentials) =>
+    upstash(new Redis({ ...credentials, retry, enableAutoPipelining: false })),
   "@upstash/redis 1.34": (credentials) => upstash(new Redis34({ ...credentials, retry })),
 };
 
@@ -113,6 +115,21 @@ test("a custom fetch and a wrapper of a client report no copy", async () => {
   for (const transport of [upstash({ ...credentials, fetch }), upstash({ set: client.set, eval: client.eval })]) {
     expect(await sendCounted(transport)).toEqual({ copies: 0, executions: 1 });
   }
+});
+
+const forwardEval =
+  (client: Redis): Redis["eval"] =>
+  (...args) =>
+    client.eval(...args);
+
+test.for<[string, (client: Redis) => object | undefined]>([
+  ["a replaced eval", (client) => Object.assign(client, { eval: forwardEval({ ...client } as Redis) })],
+  ["a copy with another eval", (client) => ({ ...client, eval: (...args: [string, [], []]) => client.eval(...args) })],
+  ["a middleware", (client) => void client.use((request, next) => next(request))],
+])("@upstash/redis with %s reports no copy", async ([, wrap]) => {
+  const client = new Redis({ ...(await openServer()).credentials, enableAutoPipelining: false });
+
+  expect(await sendCounted(upstash((wrap(client) ?? client) as Redis))).toEqual({ copies: 0, executions: 1 });
 });
 
 test.for([
