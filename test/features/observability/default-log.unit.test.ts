@@ -71,11 +71,20 @@ test.each<[string, string, (key: string) => string]>([
   ["escapes", 'logged:"a\nb" hunter2', (key) => JSON.stringify(key)],
   ["repeats with a URL in", "logged:https://a:b@example.com/hunter2", (key) => key],
   ["truncates, without a leading word in", "hunter2hunter2", (key) => key.slice(0, -3)],
+  ["repeats, with quotes and a login in", 'logged:{"url":"https://a:b@example.com","key":"hunter2"}', (key) => key],
+  ["truncates, with quotes in", 'logged:{"key":"hunter2hunter2"}', (key) => key.slice(0, -3)],
+  ["repeats, with a token at the start of", "t1BCDEFGHIJKLMNOPQRSTUV:hunter2", (key) => key],
 ])("only the leading word is printed if the backend %s the name", async (_, name, describeKey) => {
   await failOnce(name, describeKey);
 
   expect(lines).toHaveLength(1);
   expect(lines[0]).not.toContain("hunter");
+});
+
+test.for(["kXqPzWmRtYbNcVdLaSeF", "QWHZKP"])("a secret that only has letters is not printed: %s", async (name) => {
+  await failOnce(name, (key) => key);
+
+  expect(lines).toEqual([expect.not.stringContaining(name.slice(0, 3))]);
 });
 
 test("an unrenewed lease's expiry is only printed if its holder then releases it", async () => {
