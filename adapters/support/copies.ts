@@ -46,9 +46,16 @@ export class Copies {
   }
 }
 
-/** For a client that may resend without our noticing. Counting only our own copies would report false losses. */
-export function withoutCounting(transport: Transport): Transport {
-  return { ...transport, eval: (script, keys, args, timeout) => transport.eval(script, keys, args, timeout) };
+/**
+ * Stops counting while the client may resend without our noticing, because our own copies alone would report false losses.
+ * It asks for each release, since an application can wrap a method at any time.
+ */
+export function withCountingIf(canCount: () => boolean, transport: Transport): Transport {
+  return {
+    ...transport,
+    eval: (script, keys, args, timeout, onCopy) =>
+      transport.eval(script, keys, args, timeout, onCopy && canCount() ? onCopy : undefined),
+  };
 }
 
 /**

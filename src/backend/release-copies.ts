@@ -1,5 +1,6 @@
 // Decides whether a release that found no lock proves a loss. See "Release" in docs/internals/protocol.md.
 import type { Transport } from "../api/transport.ts";
+import type { AnyOutcome } from "../protocol/signatures.ts";
 import { classifyForTransport } from "./backend-error.ts";
 
 /** The outcomes of a release script that has not freed the lock. `refused` is about a single-flight result. */
@@ -65,6 +66,9 @@ export class ReleaseCopies {
 }
 
 /** Tells a lock that was lost from one that another copy of the release may have freed. */
-export function qualifyOutcome<Outcome>(outcome: Outcome, copies: ReleaseCopies | undefined): Outcome | "missing" {
+export function qualifyOutcome<Outcome extends AnyOutcome>(
+  outcome: Outcome,
+  copies: ReleaseCopies | undefined,
+): Outcome | "missing" {
   return outcome === "gone" && copies?.freedNothing ? "missing" : outcome;
 }

@@ -90,8 +90,7 @@ export function mockLocks(
 
   // The default value makes its `length` 0. Otherwise, `beforeEach` in Jest and Bun would wait for a `done` callback.
   function resetLocks(overrides: LocksOptions = {}): FaultyTransport {
-    // Vitest's `beforeEach` passes the test's context, which is a function.
-    const given = typeof overrides === "function" ? {} : copyOptions(overrides);
+    const given = isTestContext(overrides) ? {} : copyOptions(overrides);
     const next = createInstance({ ...defaults, ...given });
 
     // Closing runs a leader's abort listeners synchronously, and they must not acquire locks on the new backend.
@@ -104,6 +103,11 @@ export function mockLocks(
 
   const close: Locks["close"] = (closeOptions) => closeInstance(current, closeOptions);
   return { locks: createForwardingLocks(() => current.locks, close), resetLocks };
+}
+
+/** `beforeEach` passes the test's context. Vitest's is a function, and that of node:test has a `diagnostic` method. */
+function isTestContext(value: unknown): boolean {
+  return typeof value === "function" || typeof Object(value).diagnostic === "function";
 }
 
 /** Leaves out `undefined`, so that it erases no default. The real locks check the names and values. */

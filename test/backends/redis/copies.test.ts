@@ -255,3 +255,15 @@ test("a subclass of ioredis that overrides nothing has one copy", async () => {
 
   expect(await sendCounted(ioredis(client))).toEqual({ copies: 1, executions: 1 });
 });
+
+test("a method that is replaced after the adapter was created ends the counting", async () => {
+  const io = new Redis(server.url);
+  const node = await createClient({ url: server.url }).connect();
+  onTestFinished(() => io.quit().then(() => node.close()));
+  const transports = [ioredis(io), nodeRedis(node)];
+
+  io.call = io.call.bind(io);
+  node.sendCommand = node.sendCommand.bind(node);
+
+  for (const transport of transports) expect(await sendCounted(transport)).toEqual({ copies: 0, executions: 1 });
+});
