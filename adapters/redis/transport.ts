@@ -1,13 +1,13 @@
 import type { Transport } from "../../src/api/transport.ts";
 import { Copies, type OnCopy } from "../support/copies.ts";
-import { clusterNotReadyError, translateClientError } from "./errors.ts";
 import {
   isReleaseScript,
   OpenRequests,
   overtakenByReleaseError,
   preventResendIfOvertaken,
   type TokenRequests,
-} from "./open-requests.ts";
+} from "../support/open-requests.ts";
+import { clusterNotReadyError, translateClientError } from "./errors.ts";
 
 /**
  * Sends one command. `key` is the command's first key, for clients that route by key. A function that delays the command

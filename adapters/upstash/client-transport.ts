@@ -39,6 +39,7 @@ export function createClientTransport(client: UpstashClient): Transport {
   const transport = withDeleteIf({
     set: async (key, value, { px }) => ((await evaluate(SET_IF_ABSENT, [key], [value, `${px}`])) === 1 ? "OK" : null),
     eval: evaluate,
+    pipelines: (client as { enableAutoPipelining?: unknown }).enableAutoPipelining === true,
   });
   return withResend(transport, { shouldResend: isConnectionError });
 }

@@ -7,7 +7,7 @@ import { DEV_SERVER_HINT } from "./loopback.ts";
 
 /** A custom `fetch` can report a dropped connection in any way, so this rules out the errors that have another cause. */
 export function isConnectionError(error: unknown): boolean {
-  const isFromClient = isAdapterError(error) || /^Upstash/.test(Object(error).name);
+  const isFromClient = isAdapterError(error) || /^(Upstash|FailureError$)/.test(Object(error).name);
   if (isFromClient) return false;
   if (isMisuse(error)) return false;
   return classifyRedis(error).kind === "unknown";

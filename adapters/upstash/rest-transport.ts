@@ -2,33 +2,65 @@
 
 import type { Transport } from "../../src/api/transport.ts";
 import { AdapterError } from "../../src/backend/adapter-error.ts";
-import { withResend } from "../support/resend.ts";
+import { VERSION } from "../../src/protocol/version.ts";
+import { isReleaseScript, OpenRequests, type TokenRequests } from "../support/open-requests.ts";
+import { Resender } from "../support/resend.ts";
 import { isConnectionError, withDevServerHint } from "./connection-errors.ts";
 import { withKeyLocking } from "./key-locking.ts";
 import { isDevServer } from "./loopback.ts";
 import type { UpstashOptions } from "./options.ts";
-import { createRestSender, type SendRest } from "./rest.ts";
+import { createPipeliningSender, type SendCommand } from "./pipeline.ts";
+import { RestApi } from "./rest.ts";
 
 export function createRestTransport(options: UpstashOptions): Transport {
-  const send = createRestSender(options);
-  const baseTransport: Transport = {
-    set: (key, value, { px }, timeout) => send(["SET", key, value, "NX", "PX", String(px)], timeout),
-    eval: withKeyLocking((script, keys, args, timeout, onCopy) =>
-      send(["EVAL", script, String(keys.length), ...keys, ...args], timeout, onCopy),
-    ),
-  };
+  const api = new RestApi(options);
+  const send = createPipeliningSender(api);
+  const evaluate = withKeyLocking((script, keys, args, timeout, onCopy, requests) =>
+    send(["EVAL", script, String(keys.length), ...keys, ...args], { timeout, onCopy, requests }),
+  );
+  const resender = new Resender({ shouldResend: isConnectionError });
+  const openRequests = new OpenRequests();
 
-  const transport = withResend(baseTransport, { shouldResend: isConnectionError });
-  transport.deleteIf = createDeleteIf(send);
+  /** Sends anything but a release, in such a way that nothing is sent again after the token's release. */
+  async function sendForToken(
+    token: string,
+    timeout: number | undefined,
+    command: (requests: TokenRequests) => Promise<unknown>,
+  ): Promise<unknown> {
+    const requests = openRequests.begin(token);
+    try {
+      return await resender.send(() => command(requests), timeout);
+    } finally {
+      openRequests.end(requests);
+    }
+  }
+
+  const transport: Transport = {
+    set: (key, token, { px }, timeout) =>
+      sendForToken(token, timeout, (requests) => send(["SET", key, token, "NX", "PX", `${px}`], { timeout, requests })),
+    eval(script, keys, args, timeout, onCopy) {
+      const token = args[0] ?? "";
+      const run = (requests?: TokenRequests) => evaluate(script, keys, args, timeout, onCopy, requests);
+      if (!isReleaseScript(script)) return sendForToken(token, timeout, run);
+
+      openRequests.onRelease(token);
+      return resender.send(run, timeout);
+    },
+    deleteIf: createDeleteIf(send, openRequests),
+    pipelines: true,
+    holdfastVersion: VERSION,
+  };
   if (options.subscribe && options.wakeups !== false) transport.wakeups = options.subscribe(options);
 
   return isDevServer(options) ? withDevServerHint(transport) : transport;
 }
 
 /** Releases with DELEX until a server rejects it. Whenever this deletes nothing, the caller runs the release script. */
-function createDeleteIf(send: SendRest): Transport["deleteIf"] {
+function createDeleteIf(send: SendCommand, openRequests: OpenRequests): Required<Transport>["deleteIf"] {
   let supportsDelex = true;
   return async (key, value, timeout, onCopy) => {
+    openRequests.onRelease(value);
+
     if (!supportsDelex) {
       // This stands for a command that found no lock. Without a copy, it would look like one that was not counted.
       onCopy?.();
@@ -36,7 +68,7 @@ function createDeleteIf(send: SendRest): Transport["deleteIf"] {
     }
 
     try {
-      return await send(["DELEX", key, "IFEQ", value], timeout, onCopy);
+      return await send(["DELEX", key, "IFEQ", value], { timeout, onCopy });
     } catch (error) {
       const { message } = error as Error;
       if (!/unknown command|not available/i.test(message)) throw error;

@@ -2,11 +2,11 @@
 // adapter falls back silently, or because only a rare path depends on it.
 import assert from "node:assert/strict";
 import type { UpstashOptions } from "../../adapters/upstash/options.ts";
-import { createRestSender } from "../../adapters/upstash/rest.ts";
 import { upstash } from "../../adapters/upstash.ts";
 import { subscribe } from "../../adapters/upstash-subscribe.ts";
 import { SCAN } from "../../src/protocol/lock-scripts.ts";
 import { until } from "../support/until.ts";
+import { createRestSender } from "../support/upstash/sender.ts";
 
 export interface Check {
   name: string;

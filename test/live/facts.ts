@@ -4,7 +4,7 @@ import { isIP } from "node:net";
 import { connect } from "node:tls";
 import { urlToHttpOptions } from "node:url";
 import type { UpstashOptions } from "../../adapters/upstash/options.ts";
-import { createRestSender } from "../../adapters/upstash/rest.ts";
+import { createRestSender } from "../support/upstash/sender.ts";
 
 export interface Fact {
   question: string;

@@ -2,7 +2,7 @@
 
 import type { OnCopy } from "../../support/copies.ts";
 import { permanentError, setupError } from "../../support/errors.ts";
-import { overtakenByReleaseError, type TokenRequests } from "../open-requests.ts";
+import { overtakenByReleaseError, type TokenRequests } from "../../support/open-requests.ts";
 import { type ConnectionState, connectionOptionsOf, type IoredisClient, isCluster } from "./client.ts";
 import { countCopies } from "./copies.ts";
 

@@ -140,9 +140,10 @@ test.for([
   const { credentials } = await openServer();
   const transports = [upstash(credentials), upstash(new Redis(credentials))];
 
-  // Both decide before their first await, so no other test sees the global.
+  // Both decide within a microtask, so no other test sees the global.
   vi.stubGlobal(name, value);
   const sent = Promise.all(transports.map((transport) => sendCounted(transport)));
+  await undefined;
   vi.unstubAllGlobals();
 
   expect((await sent).map(({ copies }) => copies)).toEqual([own, 0]);

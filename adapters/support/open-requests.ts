@@ -1,8 +1,11 @@
 import { AdapterError, RETRY_WITHOUT_DELAY } from "../../src/backend/adapter-error.ts";
-import { NAME_BY_SOURCE } from "../../src/protocol/all.ts";
 import { DELETE_IF } from "../../src/protocol/delete-if.ts";
-import { SIGNATURES } from "../../src/protocol/signatures.ts";
-import { isDroppedConnection } from "../support/dropped-connection.ts";
+import { FLIGHT_STORE } from "../../src/protocol/flight-scripts.ts";
+import { RELEASE, STORE_RESULT } from "../../src/protocol/lock-scripts.ts";
+import { QUEUE_RELEASE } from "../../src/protocol/queue-scripts.ts";
+import { QUORUM_RELEASE } from "../../src/protocol/quorum-scripts.ts";
+import { SHARED_RELEASE } from "../../src/protocol/shared-scripts.ts";
+import { isDroppedConnection } from "./dropped-connection.ts";
 
 /** The unsettled requests of one token. */
 export interface TokenRequests {
@@ -14,8 +17,8 @@ export interface TokenRequests {
 
 /**
  * The unsettled requests of one transport, apart from releases. A request may send its command long after it began: when
- * the client has connected, or again after NOSCRIPT or a dropped connection. Its token's release can overtake it in the
- * meantime.
+ * the client has connected, or again after NOSCRIPT, a refused pipeline or a dropped connection. Its token's release can
+ * overtake it in the meantime.
  */
 export class OpenRequests {
   /** One token is kept outside the map, which would reallocate its table if it were filled and emptied for every lock. */
@@ -62,9 +65,11 @@ export class OpenRequests {
   }
 }
 
+/** Looking a script up in `NAME_BY_SOURCE` instead would add every script to an edge bundle. */
+const RELEASE_SCRIPTS = [DELETE_IF, RELEASE, QUEUE_RELEASE, SHARED_RELEASE, QUORUM_RELEASE, FLIGHT_STORE];
+
 export function isReleaseScript(script: string): boolean {
-  const name = NAME_BY_SOURCE.get(script);
-  return name ? SIGNATURES[name].kind === "release" : script === DELETE_IF;
+  return RELEASE_SCRIPTS.includes(script) || script.startsWith(STORE_RESULT);
 }
 
 export function overtakenByReleaseError(): Error {
