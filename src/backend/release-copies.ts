@@ -15,11 +15,17 @@ type CountedCommand = (onCopy: () => void) => Promise<unknown>;
  */
 export class ReleaseCopies {
   #uncleared = 0;
+  #hasCopy = false;
   #byServer: Map<object, ReleaseCopies> | undefined;
 
   /** Whether no copy can have freed the lock, so that one which the release has not found was lost before. */
   get freedNothing(): boolean {
     return this.#uncleared === 0;
+  }
+
+  /** Whether any adapter has reported a copy. One that cannot count never does. */
+  get isCounted(): boolean {
+    return this.#hasCopy || [...(this.#byServer?.values() ?? [])].some((copies) => copies.isCounted);
   }
 
   /** Each server of a quorum has its own count. */
@@ -59,7 +65,10 @@ export class ReleaseCopies {
     };
 
     this.#uncleared++;
-    const response = command(() => void copies++);
+    const response = command(() => {
+      copies++;
+      this.#hasCopy = true;
+    });
     response.then(onReply, onError);
     return response;
   }

@@ -45,3 +45,13 @@ test("close() names the real cause for a release() that was already being retrie
 
   expect(failuresAtExit).toMatchObject([{ error: { message: expect.stringContaining("ECONNREFUSED") } }]);
 });
+
+test("close() with a shorter timeout leaves a release that has just started its own", async () => {
+  const { clock, locks, network } = virtualLocks({ commandTimeout: "1s" });
+  const lease = await locks.acquire("job", { commandTimeout: "5s" });
+  network.treat = () => ({ responseDelay: 4000 });
+
+  const [hasReleased] = await clock.runUntilSettled(Promise.all([lease.release(), locks.close()]));
+
+  expect(hasReleased).toBe(true);
+});

@@ -36,6 +36,29 @@ test.each<AcquireOptions>([{}, { fence: false }, { fair: true }, { limit: 2 }])(
   },
 );
 
+test("a restored lease whose release is executed twice reports no loss", async () => {
+  const { locks, rival, network } = virtualLocks();
+  const lease = locks.restore((await rival.acquire("x")).handOver());
+  network.treat = () => ({ twice: true });
+
+  expect(await lease.release()).toBe(true);
+});
+
+test("a release that notices an expiry is sent once, although the abort listener releases too", async () => {
+  const { clock, store } = virtualLocks();
+  const network = wire(store, clock);
+  // The event loop is blocked, so the lease's timer cannot fire.
+  let blockedFor = 0;
+  const locks = createLocks(network, { clock: { ...clock, monotonic: () => blockedFor }, onEvent() {} });
+  const lease = await locks.acquire("x", { ttl: "1s" });
+  lease.signal.addEventListener("abort", () => void lease.release());
+  blockedFor = 2000;
+
+  await lease.release();
+
+  expect(network.sent("release")).toBe(1);
+});
+
 describe("after a first request", () => {
   async function releaseAfter(first: Treatment, { isEvicted }: { isEvicted: boolean }): Promise<boolean> {
     const { clock, locks, rival, network } = virtualLocks();
