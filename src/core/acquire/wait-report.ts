@@ -157,7 +157,8 @@ export class WaitReport {
     if (this.#subject.settings.ifAvailable) return undefined;
 
     const { calledAt, requestsSent: attempts } = this.#schedule;
+    const isOutOfAttempts = !this.#schedule.maySend(1);
     const outage = { cause: this.#cause, hasRetried: this.#hasRetried };
-    throw timeoutError(this.#context, { ...this.#subject, holder, calledAt, attempts, outage });
+    throw timeoutError(this.#context, { ...this.#subject, holder, calledAt, attempts, isOutOfAttempts, outage });
   }
 }
