@@ -1,4 +1,5 @@
 // The application's own commands, which `holdfast dev --redis` forwards over one shared connection.
+import { createHash } from "node:crypto";
 import { Redis as UpstashRedis } from "@upstash/redis";
 import * as fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -196,4 +197,15 @@ test("concurrent requests get their own replies, whatever the others send", asyn
   });
 
   expect(await sharedConnection()).toMatchObject({ flags: "N", db: "2" });
+});
+
+test("SCRIPT FLUSH also removes a script that had the key-locking flag", async () => {
+  const script = "#!lua flags=allow-key-locking\nreturn 8";
+  const hash = createHash("sha1").update(script).digest("hex");
+  await run("EVAL", script, 0);
+  expect(await run("EVALSHA", hash.toUpperCase(), 0)).toEqual({ status: 200, body: { result: 8 } });
+
+  await run("SCRIPT", "FLUSH");
+
+  expect(await run("EVALSHA", hash, 0)).toEqual(refusal(400, "NOSCRIPT"));
 });
