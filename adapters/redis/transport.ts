@@ -7,6 +7,7 @@ import {
   preventResendIfOvertaken,
   type TokenRequests,
 } from "../support/open-requests.ts";
+import { findHash, hashInBackground, isNoScriptError } from "../support/script-hashes.ts";
 import { clusterNotReadyError, translateClientError } from "./errors.ts";
 
 /**
@@ -21,9 +22,6 @@ export type SendCommand = (
   onCopy?: OnCopy,
 ) => Promise<unknown>;
 
-/** The SHA-1 of each script. It is empty while it is being computed, or if WebCrypto is unavailable. */
-const digests = new Map<string, string>();
-
 /**
  * The scripts whose source each client has sent. An application may create a transport for every request.
  *
@@ -31,17 +29,6 @@ const digests = new Map<string, string>();
  * the lock has been released, too late to send the source.
  */
 const SENT_SCRIPTS = /* @__PURE__ */ new WeakMap<object, Set<string>>();
-
-/** WebCrypto is asynchronous, and no request waits for it, because its release could overtake it in the meantime. */
-async function hashInBackground(script: string): Promise<void> {
-  digests.set(script, "");
-  try {
-    const hash = await crypto.subtle.digest("SHA-1", new TextEncoder().encode(script));
-    digests.set(script, Array.from(new Uint8Array(hash), (byte) => byte.toString(16).padStart(2, "0")).join(""));
-  } catch {
-    // An insecure page has no WebCrypto, so it always sends the source.
-  }
-}
 
 /**
  * Builds a transport from a function that sends commands through `client`. It sends a script's source with EVAL at
@@ -58,7 +45,7 @@ export function createRedisTransport(
 
   function onSourceSent(script: string): void {
     // A process that only acquires one lock never needs the hash.
-    if (sentScripts.has(script) && !digests.has(script)) void hashInBackground(script);
+    if (sentScripts.has(script)) hashInBackground(script);
     sentScripts.add(script);
   }
 
@@ -83,12 +70,11 @@ export function createRedisTransport(
       const rest = [String(keys.length), ...keys, ...args];
       const copies = onCopy && new Copies(onCopy);
       try {
-        const sha = sentScripts.has(script) && digests.get(script);
+        const sha = sentScripts.has(script) && findHash(script);
         try {
           if (sha) return await send(["EVALSHA", sha, ...rest], keys[0], timeout, requests, copies?.onCopy);
         } catch (error) {
-          // Older versions of Kvrocks add the "ERR".
-          if (!/^(ERR )?NOSCRIPT/.test((error as Error | undefined)?.message ?? "")) throw error;
+          if (!isNoScriptError(error)) throw error;
           sentScripts.delete(script);
           copies?.onRefusal();
         }

@@ -6,6 +6,7 @@ import { VERSION } from "../../src/protocol/version.ts";
 import { isReleaseScript, OpenRequests, type TokenRequests } from "../support/open-requests.ts";
 import { Resender } from "../support/resend.ts";
 import { isConnectionError, withDevServerHint } from "./connection-errors.ts";
+import { createScriptSender } from "./evalsha.ts";
 import { withKeyLocking } from "./key-locking.ts";
 import { isDevServer } from "./loopback.ts";
 import type { UpstashOptions } from "./options.ts";
@@ -15,9 +16,7 @@ import { RestApi } from "./rest.ts";
 export function createRestTransport(options: UpstashOptions): Transport {
   const api = new RestApi(options);
   const send = createPipeliningSender(api);
-  const evaluate = withKeyLocking((script, keys, args, timeout, onCopy, requests) =>
-    send(["EVAL", script, String(keys.length), ...keys, ...args], { timeout, onCopy, requests }),
-  );
+  const evaluate = withKeyLocking(createScriptSender(api.url, send));
   const resender = new Resender({ shouldResend: isConnectionError });
   const openRequests = new OpenRequests();
 

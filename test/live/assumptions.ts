@@ -1,7 +1,9 @@
 // What the Upstash adapter and the scripts assume. The conformance suite can pass although one is false, because the
 // adapter falls back silently, or because only a rare path depends on it.
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import type { UpstashOptions } from "../../adapters/upstash/options.ts";
+import { RestApi } from "../../adapters/upstash/rest.ts";
 import { upstash } from "../../adapters/upstash.ts";
 import { subscribe } from "../../adapters/upstash-subscribe.ts";
 import { SCAN } from "../../src/protocol/lock-scripts.ts";
@@ -59,6 +61,35 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
     assert.equal(await runKeyLocked("return redis.call('GET', KEYS[1])"), "value");
   }
 
+  /** The flag shows in that the script cannot use a key that is not in KEYS. */
+  async function keyLockingByHash(): Promise<void> {
+    const script = "#!lua flags=allow-key-locking\nif ARGV[1] then redis.call('GET', ARGV[1]) end return 'ran'";
+    const hash = createHash("sha1").update(script).digest("hex");
+
+    assert.equal(await send(["EVAL", script, "1", key]), "ran");
+    assert.equal(await send(["EVALSHA", hash, "1", key]), "ran");
+    await assert.rejects(
+      send(["EVALSHA", hash, "1", key, `${key}:undeclared`]),
+      { message: /^ERR / },
+      "by its hash, the script could use a key that is not in KEYS, so it may lock the whole database",
+    );
+  }
+
+  async function pipeline(): Promise<void> {
+    await setKey();
+    const commands = [
+      ["GET", key],
+      ["ZCARD", key],
+      ["EXISTS", key],
+    ];
+    const api = new RestApi(database);
+    const { status, body } = await api.withTimeout(undefined, (signal) => api.postPipeline(commands, { signal }));
+
+    const [first, second, third] = body as { result?: unknown; error?: string }[];
+    assert.deepEqual([status, first?.result, third?.result], [200, "value", 1]);
+    assert.match(`${second?.error}`, /WRONGTYPE/);
+  }
+
   async function compareAndDelete(): Promise<void> {
     await setKey();
     assert.equal(await send(["DELEX", key, "IFEQ", "another value"]), 0);
@@ -98,6 +129,8 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
 
   return [
     { name: "scripts accept the key-locking flag", run: keyLocking },
+    { name: "a script keeps that flag with its hash", run: keyLockingByHash },
+    { name: "each command of a pipeline has its own result or error", run: pipeline },
     { name: "DELEX compares and deletes", run: compareAndDelete },
     { name: "a key-locked script can PUBLISH", run: publish },
     { name: "the SCAN script runs without keys", run: scan },

@@ -14,7 +14,7 @@ test("it states its cost, tests each client and each assumption, and removes onl
 
   expect(output).toMatch(/will bill roughly \d+ commands[\s\S]*^ok /m);
   for (const client of ["fetch", "subscribe", "@upstash/redis"]) expect(output).toContain(`ok   ${client}, ${FEW}`);
-  expect(output.split("Assumptions")[1]?.match(/^ok /gm)).toHaveLength(13);
+  expect(output.split("Assumptions")[1]?.match(/^ok /gm)).toHaveLength(15);
   expect(code).toBe(0);
   expect(await redis.send("DBSIZE")).toBe(1);
   expect(await redis.send("EXISTS", "lock:application")).toBe(1);
@@ -26,11 +26,19 @@ test("it reports the assumptions that are false, although the suite passes with 
 
   expect(output.match(/(?<=^FAIL ).*/gm)).toEqual([
     "scripts accept the key-locking flag",
+    "a script keeps that flag with its hash",
     "DELEX compares and deletes",
     "a key-locked script can PUBLISH",
   ]);
   expect(code).toBe(1);
   expect(await redis.send("DBSIZE")).toBe(0);
+});
+
+test("it reports a database that drops the key-locking flag of a cached script", async () => {
+  const { variables } = await startEmulator({ keyLocking: "accept without caching" });
+  const { output } = await runLive(variables, "no such test");
+
+  expect(output.match(/(?<=^FAIL ).*/gm)).toEqual(["a script keeps that flag with its hash"]);
 });
 
 test("it reports a key-locked script that cannot PUBLISH, and a rejected SCAN script", async () => {
@@ -93,7 +101,7 @@ test("if it cannot remove its keys, it names them and still prints its totals", 
   rest.faults.next("quota", { when: ([name]) => name === "SCAN" });
   const { code, output } = await runLive(variables, "no such test");
 
-  expect(output).toMatch(/max requests limit exceeded.*\*holdfast-test-\w+:\*.*\n13 passed, 1 failed\n$/);
+  expect(output).toMatch(/max requests limit exceeded.*\*holdfast-test-\w+:\*.*\n15 passed, 1 failed\n$/);
   expect(code).toBe(1);
 });
 
