@@ -108,7 +108,7 @@ async function tryHash(
 
     supportAfter = deservesAnotherChance(supportBefore, error, failure) ? "doubted" : "refused";
     mayHaveRun = !failure.refused;
-    if (failure.isUnanswered) {
+    if (failure.situation === "unanswered") {
       // The caller has given up, so no source can show whether the hash was the cause.
       server.forgetScripts();
       server.setSupport(supportAfter);
@@ -127,8 +127,9 @@ async function tryHash(
 }
 
 /** The source would fail in the same way, and only add to the load or the bill. */
-function isUnrelatedToHash({ kind, isRateLimited, isOvertaken }: Failure): boolean {
-  return !!isRateLimited || !!isOvertaken || kind === "capacity" || kind === "control-flow";
+function isUnrelatedToHash({ kind, situation }: Failure): boolean {
+  if (situation === "rate-limited" || situation === "overtaken") return true;
+  return kind === "capacity" || kind === "control-flow";
 }
 
 /** Any server can lose its scripts, and one that has run a hash can also have an outage, but not twice in a row. */
