@@ -82,7 +82,7 @@ describe("the cache stampede", () => {
 describe("sending an email once", () => {
   const SENT = { value: { error: null } };
   const mail = (...replies: Reply[]) => setUp(sampleBody(PAGE, "sendMail("), "sendMail", ...replies);
-  const twiceWithOneKey = Array(2).fill({ idempotencyKey: "mail:order-42" });
+  const twiceWithOneKey = Array(2).fill({ idempotencyKey: "receipt:order-42" });
 
   test("sends it again with the same idempotency key if the provider hangs", async () => {
     const { call, other } = mail(HANGS, SENT);

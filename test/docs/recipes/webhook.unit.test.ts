@@ -5,7 +5,7 @@ import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service } from "./service.ts";
 
 const PAID = { value: "receipt" };
-const twiceWithOneKey = Array(2).fill({ idempotencyKey: "invoice:42" });
+const twiceWithOneKey = Array(2).fill({ idempotencyKey: "charge:42" });
 
 function setUp(...replies: Reply[]) {
   const app = new SimulatedApp();

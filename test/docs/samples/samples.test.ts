@@ -72,7 +72,7 @@ test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ c
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`);
     chmodSync(join(folder, name), 0o755);
   }
-  for (const file of ["report.js", ".env.holdfast"]) writeFileSync(join(folder, file), "");
+  for (const file of ["report.js", ".env.holdfast.local"]) writeFileSync(join(folder, file), "");
   const redis = respClient(server.url);
   await redis.send("FLUSHALL");
   await redis.send("SET", "lock:import:crm", "somebody's", "PX", "600000");

@@ -36,9 +36,7 @@ test.concurrent.each(Object.entries(ONCE))(
   },
 );
 
-test.concurrent("docs/usage.md: callers that arrive during the job skip it", async () => {
+test.concurrent("docs/usage.md: callers that arrive during the job take turns", async () => {
   const [job] = await byTwenty("docs/usage.md", /\bimportBatch\(/);
-  expect(job).toMatchObject({ how: "ran", calls: { importBatch: { atOnce: 1 } } });
-  // A job has two batches. A caller that arrives after the job has finished runs it again.
-  expect(job?.calls?.importBatch?.times).toBeLessThan(40);
+  expect(job).toMatchObject({ how: "ran", calls: { importBatch: { atOnce: 1, times: 40 } } });
 });

@@ -133,7 +133,7 @@ test("on Upstash, the declarations give a cf project a lock, a passing test and 
   await expectChecksToPass(project);
   await expectCiScriptToPass(project, variables);
 
-  project.save(".env.holdfast", variables);
+  project.save(".env.holdfast.local", variables);
   const printed = await deployDryRun(project, "--secrets-file");
   expect(printed).toContain("env.UPSTASH_REDIS_REST_URL");
   expect(printed).toContain("env.UPSTASH_REDIS_REST_TOKEN");

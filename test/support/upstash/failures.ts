@@ -61,6 +61,6 @@ export const DEFINITIVE_FAULTS: [mishap: Mishap, says: RegExp, hint: RegExp][] =
   [
     mishap("error", { text: "WRONGTYPE Operation against a key holding the wrong kind of value" }),
     /WRONGTYPE/,
-    /different lock name or "prefix"/,
+    /different lock name/,
   ],
 ];
