@@ -47,21 +47,21 @@ class ServerScripts {
 }
 
 /** Kept for the module, because a Worker may create an adapter for every request. */
-const scriptsByUrl = new Map<string, ServerScripts>();
+const scriptsByDatabase = new Map<string, ServerScripts>();
 
-function findServerScripts(url: string): ServerScripts {
-  const known = scriptsByUrl.get(url);
+function findServerScripts(databaseId: string): ServerScripts {
+  const known = scriptsByDatabase.get(databaseId);
   if (known) return known;
 
-  if (scriptsByUrl.size >= MAX_SERVERS) scriptsByUrl.clear();
+  if (scriptsByDatabase.size >= MAX_SERVERS) scriptsByDatabase.clear();
   const server = new ServerScripts();
-  scriptsByUrl.set(url, server);
+  scriptsByDatabase.set(databaseId, server);
   return server;
 }
 
-/** Returns a function that runs a script with EVALSHA once the server at `url` has run its source. */
-export function createScriptSender(url: string, send: SendCommand): Evaluate {
-  const server = findServerScripts(url);
+/** Returns a function that runs a script with EVALSHA once this database has run its source. */
+export function createScriptSender(databaseId: string, send: SendCommand): Evaluate {
+  const server = findServerScripts(databaseId);
 
   return async (script, keys, args, timeout, onCopy, requests) => {
     const sendAs = (name: string, scriptOrHash: string) =>

@@ -16,7 +16,7 @@ import { RestApi } from "./rest.ts";
 export function createRestTransport(options: UpstashOptions): Transport {
   const api = new RestApi(options);
   const send = createPipeliningSender(api);
-  const evaluate = withKeyLocking(createScriptSender(api.url, send));
+  const evaluate = withKeyLocking(createScriptSender(api.databaseId, send));
   const resender = new Resender({ shouldResend: isConnectionError });
   const openRequests = new OpenRequests();
 

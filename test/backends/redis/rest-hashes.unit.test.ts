@@ -66,6 +66,15 @@ describe("when a hash is sent", () => {
       expect(takeNames(stub)).toEqual(["EVALSHA", "EVAL", "EVALSHA"]);
     }));
 
+  test("another token may lead to another database, which gets the source", () =>
+    withRestStub(async (stub) => {
+      await load(stub);
+
+      await run({ ...stub, transport: upstash({ url: stub.url, token: "another" }) });
+
+      expect(takeNames(stub)).toEqual(["EVAL"]);
+    }));
+
   test("a source that has failed does not count as loaded", () =>
     withRestStub(async (stub) => {
       await load({ ...stub, transport: upstash({ url: `${stub.url}/other`, token: "token" }) });
