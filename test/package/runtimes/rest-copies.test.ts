@@ -16,10 +16,10 @@ test.each([
   onTestFinished(redis.stop);
   const { url, token, faults, close } = await startRestServer({ redisUrl: redis.url });
   onTestFinished(close);
-  faults.next("dropReply", { when: (command) => command.includes("dropped") });
+  for (const key of ["dropped", "dropped too"]) faults.next("dropReply", { when: (command) => command.includes(key) });
 
   const env = { ...process.env, DENO_NO_UPDATE_CHECK: "1", NO_PROXY: "127.0.0.1" };
   const { stdout } = await runCommand(executable, [...flags, CHILD, url, token], { env });
 
-  expect(JSON.parse(stdout)).toEqual([1, 1, 2].map((count) => ({ copies: count, executions: count })));
+  expect(JSON.parse(stdout)).toEqual([1, 1, 2, 2, 2].map((count) => ({ copies: count, executions: count })));
 });
