@@ -2,6 +2,8 @@
 
 import { Copies, type OnCopy } from "../support/copies.ts";
 import { overtakenByReleaseError, type TokenRequests } from "../support/open-requests.ts";
+import { Resender } from "../support/resend.ts";
+import { isConnectionError } from "./connection-errors.ts";
 import { inDoubtError } from "./in-doubt.ts";
 import type { RestApi, RestResponse } from "./rest.ts";
 
@@ -39,10 +41,12 @@ const REFUSED_IN_DOUBT = [400, 413];
 
 export function createPipeliningSender(api: RestApi): SendCommand {
   const queue: QueuedCommand[] = [];
+  // One dead connection fails a whole pipeline, whose commands would use up their shared resends in a round or two.
+  const resender = new Resender({ shouldResend: isConnectionError });
 
   function flushQueue(): void {
     for (const batch of splitIntoBatches(queue.splice(0))) {
-      if (batch.length > 1) void sendPipeline(api, batch);
+      if (batch.length > 1) void new Pipeline(api, batch).send(resender);
       else for (const command of batch) sendAlone(api, command).then(command.resolve, command.reject);
     }
   }
@@ -83,30 +87,6 @@ function sendAlone(api: RestApi, { words, copies, signal }: QueuedCommand): Prom
   return api.sendCommand(words, { signal, onCopy: copies?.onCopy });
 }
 
-async function sendPipeline(api: RestApi, batch: QueuedCommand[]): Promise<void> {
-  // Each command times out by itself, and the request is aborted with the last one.
-  const waiting = new Set(batch);
-  const controller = new AbortController();
-  for (const command of batch) {
-    command.signal.addEventListener("abort", () => {
-      command.reject(command.signal.reason);
-      waiting.delete(command);
-      if (waiting.size === 0) controller.abort();
-    });
-  }
-
-  try {
-    const commands = batch.map(({ words }) => words);
-    const response = await api.postPipeline(commands, { signal: controller.signal, onCopy: combineOnCopy(batch) });
-
-    const { status } = response;
-    if (!REFUSED_UNEXECUTED.includes(status) && !REFUSED_IN_DOUBT.includes(status)) settleBatch(api, batch, response);
-    else for (const command of waiting) resendAlone(api, command, status).then(command.resolve, command.reject);
-  } catch (error) {
-    for (const command of batch) command.reject(error);
-  }
-}
-
 /** A copy of the pipeline is a copy of each release in it. */
 function combineOnCopy(batch: QueuedCommand[]): OnCopy | undefined {
   if (!batch.some(({ copies }) => copies)) return undefined;
@@ -115,33 +95,100 @@ function combineOnCopy(batch: QueuedCommand[]): OnCopy | undefined {
   };
 }
 
-/** Throws unless the response has a member for each command, because nothing else shows whose a member is. */
-function settleBatch(api: RestApi, batch: QueuedCommand[], response: RestResponse): void {
-  const { status, body } = response;
-  const isComplete = status === 200 && Array.isArray(body) && body.length === batch.length;
-  if (!isComplete) throw api.responseError(response);
+/** One batch of commands, from its first request until each of them has settled or is sent alone. */
+class Pipeline {
+  readonly #api: RestApi;
+  /** The commands that have neither timed out nor been left out. */
+  readonly #waiting: Set<QueuedCommand>;
+  readonly #controller = new AbortController();
+  /** Whether the server may have executed the commands in a request that brought no results. */
+  #mayHaveRun = false;
 
-  for (const [index, command] of batch.entries()) {
-    const { result, error } = Object(body[index]);
-    if (result !== undefined) command.resolve(result);
-    // By itself, a command that Redis rejects gets status 400.
-    else command.reject(api.responseError({ status: error ? 400 : status, body: body[index] }));
+  constructor(api: RestApi, batch: QueuedCommand[]) {
+    this.#api = api;
+    this.#waiting = new Set(batch);
+
+    for (const command of batch) command.signal.addEventListener("abort", () => this.#onTimeout(command));
   }
-}
 
-/** Sends a command of a pipeline that was refused with this status. */
-async function resendAlone(api: RestApi, command: QueuedCommand, status: number): Promise<unknown> {
-  const { copies, requests } = command;
-  const mayHaveRun = REFUSED_IN_DOUBT.includes(status);
-  // Otherwise every release through such a proxy would have two copies, which hides every loss.
-  if (!mayHaveRun) copies?.onRefusal();
+  /** Never rejects. */
+  async send(resender: Resender): Promise<void> {
+    try {
+      await resender.send(() => this.#post());
+    } catch (error) {
+      for (const command of this.#waiting) command.reject(error);
+    }
+  }
 
-  try {
-    if (requests?.isOvertaken) throw overtakenByReleaseError();
-    return await sendAlone(api, command);
-  } catch (error) {
+  /** Each command times out by itself, and the request is aborted with the last one. */
+  #onTimeout(command: QueuedCommand): void {
+    command.reject(command.signal.reason);
+    this.#waiting.delete(command);
+    if (this.#waiting.size === 0) this.#controller.abort();
+  }
+
+  async #post(): Promise<void> {
+    const batch = [...this.#waiting];
+    if (batch.length === 0) return;
+
+    const commands = batch.map(({ words }) => words);
+    const options = { signal: this.#controller.signal, onCopy: combineOnCopy(batch) };
+    const response = await this.#api.postPipeline(commands, options).catch((error) => {
+      this.#mayHaveRun = true;
+      this.#leaveOutOvertaken();
+      throw error;
+    });
+
+    const { status } = response;
+    if (REFUSED_IN_DOUBT.includes(status)) {
+      this.#mayHaveRun = true;
+      this.#sendOneByOne();
+    } else if (REFUSED_UNEXECUTED.includes(status)) {
+      // Otherwise every release through such a proxy would have two copies, which hides every loss.
+      for (const { copies } of batch) copies?.onRefusal();
+      this.#sendOneByOne();
+    } else {
+      this.#settle(batch, response);
+    }
+  }
+
+  #settle(batch: QueuedCommand[], response: RestResponse): void {
+    // Only its position shows whose a member is, so none counts unless all are there.
+    const { status, body } = response;
+    const isComplete = status === 200 && Array.isArray(body) && body.length === batch.length;
+    if (!isComplete) {
+      const error = this.#api.responseError(response);
+      for (const command of batch) this.#fail(command, error);
+      return;
+    }
+
+    for (const [index, command] of batch.entries()) {
+      const { result, error } = Object(body[index]);
+      if (result !== undefined) command.resolve(result);
+      // By itself, a command that Redis rejects gets status 400.
+      else this.#fail(command, this.#api.responseError({ status: error ? 400 : status, body: body[index] }));
+    }
+  }
+
+  #sendOneByOne(): void {
+    this.#leaveOutOvertaken();
+    for (const command of this.#waiting) {
+      sendAlone(this.#api, command).then(command.resolve, (error) => this.#fail(command, error));
+    }
+  }
+
+  #leaveOutOvertaken(): void {
+    for (const command of this.#waiting) {
+      if (!command.requests?.isOvertaken) continue;
+
+      this.#fail(command, overtakenByReleaseError());
+      this.#waiting.delete(command);
+    }
+  }
+
+  #fail(command: QueuedCommand, error: unknown): void {
     // A release has its copies to show the doubt, and needs to see a refusal in order to drop its result.
-    const isRelease = !requests;
-    throw mayHaveRun && !isRelease ? inDoubtError(error) : error;
+    const isRelease = !command.requests;
+    command.reject(this.#mayHaveRun && !isRelease ? inDoubtError(error) : error);
   }
 }

@@ -5,6 +5,7 @@
 // 3. A proxy refuses the pipeline before it has run (403, 404, 405), or perhaps afterwards (400, 413).
 // 4. After that, a command's own request is refused too.
 // 5. The token is released, or the command times out, before the refusal arrives.
+// 6. The connection drops, perhaps after the pipeline has run.
 import { Redis } from "@upstash/redis";
 import { describe, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
@@ -134,6 +135,7 @@ describe("each command has its own outcome", () => {
         await vi.advanceTimersByTimeAsync(3000);
         expect(await long).toMatchObject({ message: "no response within 9000 ms" });
         expect(stub.requests[0]?.init.signal?.aborted).toBe(true);
+        expect(stub.requests).toHaveLength(1);
       }),
     ));
 
@@ -170,6 +172,56 @@ describe("each command has its own outcome", () => {
 
       expect(await Promise.all(["a", "b"].map(release))).toEqual([2, 2]);
       expect(sizesOf(stub)).toEqual([2, 2]);
+    }));
+});
+
+describe("a pipeline whose connection drops", () => {
+  const drop = () => Promise.reject(new TypeError("fetch failed"));
+  const acquireMany = ({ transport }: RestStub) =>
+    Array.from({ length: 100 }, (_, key) => acquire(transport, `${key}`));
+
+  test("gets past as many dead connections as a lone command, whatever its size", () =>
+    withRestStub(async (stub) => {
+      stub.respond = () => (stub.requests.length <= 3 ? drop() : undefined);
+
+      await Promise.all(acquireMany(stub));
+
+      expect(sizesOf(stub)).toEqual([100, 100, 100, 100]);
+    }));
+
+  test("is only sent a few times in an outage", () =>
+    withRestStub(async (stub) => {
+      stub.respond = drop;
+
+      await failuresOf(acquireMany(stub));
+
+      expect(stub.requests.length).toBeLessThanOrEqual(7);
+    }));
+
+  test.for([
+    { kind: "the pipeline", respond: () => errorResponse(429, "Too Many Requests") },
+    { kind: "each command", respond: () => Response.json(Array(2).fill({ error: "OOM" })) },
+    { kind: "the pipeline and then each command", respond: () => errorResponse(403, "Forbidden") },
+  ])("stays in doubt if the server then refuses $kind", ({ respond }) =>
+    withRestStub(async (stub) => {
+      stub.respond = () => (stub.requests.length === 1 ? drop() : respond());
+
+      expect(await failuresOf(acquireBoth(stub.transport))).toMatchObject(Array(2).fill({ refused: false }));
+    }),
+  );
+
+  test("is resent without an acquisition whose token has been released", () =>
+    withRestStub(async (stub) => {
+      stub.respond = async () => {
+        if (stub.requests.length > 1) return undefined;
+        await stub.transport.eval(RELEASE, ["a"], ["token-a"]);
+        return drop();
+      };
+      const released = failuresOf([acquire(stub.transport, "a")]);
+
+      expect(await acquire(stub.transport, "b")).toEqual(busyReply("b"));
+      expect(await released).toMatchObject([{ refused: false }]);
+      expect(sizesOf(stub)).toEqual([2, 1, 1]);
     }));
 });
 
