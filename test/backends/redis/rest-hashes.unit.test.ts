@@ -6,7 +6,8 @@
 // 4. A gateway fails after it has forwarded the hash, and the source is then refused.
 import { createHash } from "node:crypto";
 import { describe, expect, test, vi } from "vitest";
-import { findHash } from "../../../adapters/support/script-hashes.ts";
+import { isReleaseScript } from "../../../adapters/support/open-requests.ts";
+import { findHash, hashInBackground } from "../../../adapters/support/script-hashes.ts";
 import { upstash } from "../../../adapters/upstash.ts";
 import { classifyRedis } from "../../../src/backend/redis-errors.ts";
 import { NAME_BY_SOURCE } from "../../../src/protocol/all.ts";
@@ -34,10 +35,11 @@ const run = ({ transport }: RestStub, script = ACQUIRE, timeout = 5000) =>
 const takeNames = ({ requests }: RestStub) =>
   requests.splice(0).flatMap(({ commands }) => commands.map(([name]) => name));
 
-/** Runs the script's source, and waits for its hash, which is computed in the background. */
+/** Runs the script's source, and waits until its hash is available. The adapter does not hash a release. */
 async function load(stub: RestStub, script = ACQUIRE): Promise<void> {
   await run(stub, script);
   const source = `${stub.requests.splice(0)[0]?.commands[0]?.[1]}`;
+  if (isReleaseScript(script)) hashInBackground(source);
   await expect.poll(() => findHash(source)).toBeTruthy();
 }
 
@@ -88,8 +90,9 @@ describe("when a hash is sent", () => {
   test("a release always carries its source", () =>
     withRestStub(async (stub) => {
       const releases = [...NAME_BY_SOURCE].filter(([, name]) => SIGNATURES[name].kind === "release");
+      for (const [script] of releases) await load(stub, script);
 
-      for (let turn = 0; turn < 3; turn++) for (const [script] of releases) await run(stub, script);
+      for (const [script] of releases) await run(stub, script);
 
       expect(new Set(takeNames(stub))).toEqual(new Set(["EVAL"]));
     }));
