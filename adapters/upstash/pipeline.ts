@@ -29,6 +29,12 @@ interface QueuedCommand {
 
 const MAX_COMMANDS = 128;
 
+/**
+ * Concurrent calls suggest a pool with as many connections, which may all be dead. A pipeline gets the resends of at most
+ * this many commands, so that an outage leaves a Worker most of its 50 subrequests.
+ */
+const MAX_RESEND_WEIGHT = 8;
+
 /** A command with a larger single-flight result goes alone, so that its upload delays nobody. */
 const MAX_RESULT_BYTES = 16_000;
 const MAX_BYTES_PER_CHARACTER = 3;
@@ -114,7 +120,7 @@ class Pipeline {
   /** Never rejects. */
   async send(resender: Resender): Promise<void> {
     try {
-      await resender.send(() => this.#post());
+      await resender.send(() => this.#post(), undefined, Math.min(this.#waiting.size, MAX_RESEND_WEIGHT));
     } catch (error) {
       for (const command of this.#waiting) command.reject(error);
     }

@@ -180,22 +180,22 @@ describe("a pipeline whose connection drops", () => {
   const acquireMany = ({ transport }: RestStub) =>
     Array.from({ length: 100 }, (_, key) => acquire(transport, `${key}`));
 
-  test("gets past as many dead connections as a lone command, whatever its size", () =>
+  test("gets past the dead connections that concurrent requests have left", () =>
     withRestStub(async (stub) => {
-      stub.respond = () => (stub.requests.length <= 3 ? drop() : undefined);
+      stub.respond = () => (stub.requests.length <= 16 ? drop() : undefined);
 
       await Promise.all(acquireMany(stub));
 
-      expect(sizesOf(stub)).toEqual([100, 100, 100, 100]);
+      expect(sizesOf(stub)).toEqual(Array(17).fill(100));
     }));
 
-  test("is only sent a few times in an outage", () =>
+  test("leaves a Worker most of its 50 subrequests in an outage", () =>
     withRestStub(async (stub) => {
       stub.respond = drop;
 
       await failuresOf(acquireMany(stub));
 
-      expect(stub.requests.length).toBeLessThanOrEqual(7);
+      expect(stub.requests.length).toBeLessThanOrEqual(21);
     }));
 
   test.for([
@@ -244,8 +244,8 @@ describe("a refused pipeline", () => {
   );
 
   test.for([
-    { status: 429, error: "Too Many Requests", failure: { refused: true, isRateLimited: true } },
-    { status: 200, error: "Your database has been temporarily rate-limited", failure: { isRateLimited: true } },
+    { status: 429, error: "Too Many Requests", failure: { refused: true, situation: "rate-limited" } },
+    { status: 200, error: "Your database has been temporarily rate-limited", failure: { situation: "rate-limited" } },
     { status: 401, error: "Unauthorized", failure: { refused: true, retryable: false } },
     { status: 503, error: "Service Unavailable", failure: { refused: false, retryable: true } },
   ])("after $status, every command fails without another request", ({ status, error, failure }) =>
@@ -273,7 +273,7 @@ describe("a refused pipeline", () => {
       };
 
       expect(await failuresOf(acquireBoth(stub.transport))).toMatchObject([
-        { refused: !mayHaveRun, retryable: true, isRateLimited: true },
+        { refused: !mayHaveRun, retryable: true, situation: "rate-limited" },
         { refused: !mayHaveRun, retryable: false, text: "HTTP 422: Not today" },
       ]);
       expect(sizesOf(stub)).toEqual([2, 1, 1]);
@@ -298,7 +298,7 @@ describe("a refused pipeline", () => {
       };
       const calls = [acquire(stub.transport, "a"), stub.transport.set("b", "token-b", { nx: true, px: 1000 })];
 
-      expect(await failuresOf(calls)).toMatchObject(Array(2).fill({ isOvertaken: true, refused: !mayHaveRun }));
+      expect(await failuresOf(calls)).toMatchObject(Array(2).fill({ situation: "overtaken", refused: !mayHaveRun }));
       expect(sizesOf(stub)).toEqual([2, 1, 1]);
     }),
   );
