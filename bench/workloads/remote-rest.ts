@@ -14,7 +14,7 @@ export interface RemoteRest {
 }
 
 /** The added round-trip time in milliseconds. Timers and the servers bring it to about 20. */
-const ROUND_TRIP = 18;
+export const ROUND_TRIP = 18;
 
 export function withRemoteRest<Result>(
   work: (rest: RemoteRest) => AsyncGenerator<Result, void>,
