@@ -4,9 +4,9 @@ import { createLocks, type Lease, type LockEvent, type Locks, type Transport } f
 
 const NAMES = Array.from({ length: 28 }, (_, index) => `id:${100 + index}`);
 
-/** A call for all the names requests id:108 to id:115 in one batch. */
+/** A call for all the names requests id:107 to id:114 in one batch, unless its first batch has them all. */
 const BUSY_NAME = "id:110";
-const END_OF_BATCH = "id:115";
+const END_OF_BATCH = "id:114";
 const LATER_NAMES = NAMES.filter((name) => name > BUSY_NAME);
 
 /** Batches shrink if a request takes a share of these limits, which must not happen on a busy machine. */
@@ -103,8 +103,7 @@ async function checkOverlappingCalls(transport: Transport, prefix: string): Prom
   await Promise.all([
     caller.locks.request([...NAMES.slice(0, 4), ...LATER_NAMES], useNames),
     caller.locks.request([...NAMES.slice(4, 8), ...LATER_NAMES], useNames),
-    // This option turns batches off, as in earlier versions.
-    caller.locks.request(NAMES.slice(8), { maxAttempts: 1e6 }, useNames),
+    caller.locks.request(NAMES.slice(8), useNames),
   ]);
 }
 
