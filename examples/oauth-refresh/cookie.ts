@@ -6,7 +6,7 @@ import type { Services, TokenResponse } from "./tokens.ts";
  * the new cookie only if the response has a refresh token.
  */
 export async function refreshCookie(
-  { locks, askProvider, encrypt, decrypt }: Omit<Services, "grants">,
+  { locks, provider, askProvider, encrypt, decrypt }: Omit<Services, "grants">,
   refreshToken: string,
 ): Promise<TokenResponse> {
   // The lock is named after the token, because a name per user would give a
@@ -20,7 +20,7 @@ export async function refreshCookie(
 
   return singleFlight(
     locks,
-    `oauth:${btoa(String.fromCharCode(...hash))}`,
+    `oauth:${provider}:${btoa(String.fromCharCode(...hash))}`,
     {
       ttl: "30s",
       // Keep the result briefly, because the old cookie gets the same response

@@ -19,6 +19,7 @@ function setUp(): {
   const services: Services = {
     // Waiters poll, as they do in the Worker on Upstash.
     locks: createLocks(memory({ wakeups: false })),
+    provider: "example",
     grants: {
       read: async (account) => stored.get(account) ?? null,
       async replace(account, old, next) {

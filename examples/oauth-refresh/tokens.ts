@@ -10,7 +10,12 @@ export interface TokenResponse {
 
 export interface Services {
   locks: Locks;
-  /** Where each account's refresh token is stored. */
+  /**
+   * Names the provider, such as "github". Results are cached under this name,
+   * so two providers that share it receive each other's tokens.
+   */
+  provider: string;
+  /** Stores each account's refresh token, for this provider alone. */
   grants: {
     read(account: string): Promise<string | null>;
     /**
@@ -40,7 +45,7 @@ export async function getAccess(
   const { locks, encrypt, decrypt } = services;
   const access = await singleFlight<Promise<Access>, Access | null>(
     locks,
-    `oauth:${account}`,
+    getLockName(services, account),
     {
       // Twice the provider's timeout, to outlast a request even in an outage.
       ttl: "30s",
@@ -64,8 +69,12 @@ export async function getAccess(
  * Call this after you have stored or deleted an account's grant. If it rejects,
  * call it again, or the old access token stays cached.
  */
-export function forgetAccess({ locks }: Services, account: string) {
-  return deleteResult(locks, `oauth:${account}`);
+export function forgetAccess(services: Services, account: string) {
+  return deleteResult(services.locks, getLockName(services, account));
+}
+
+function getLockName({ provider }: Services, account: string): string {
+  return `oauth:${provider}:${account}`;
 }
 
 async function refresh(

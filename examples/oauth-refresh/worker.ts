@@ -71,6 +71,7 @@ export default {
     return profile(
       {
         locks,
+        provider: "example",
         grants: grantsIn(env.DB),
         askProvider: providerAt(env),
         ...cipher,
