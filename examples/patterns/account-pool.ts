@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Lease, Locks } from "holdfast";
 
@@ -16,10 +17,14 @@ export async function withAccount<T>(
     async (permit) => {
       while (true) {
         for (const account of accounts) {
+          // Names appear in events and in the backend, and an account may be
+          // an API key.
+          const hash = createHash("sha256").update(account).digest("hex");
+
           // The wrapper distinguishes a skipped account from work that returns
           // nothing.
           const done = await locks.request(
-            `accounts:${account}`,
+            `accounts:${hash}`,
             { skipIfHeld: true },
             async (lease) => ({
               result: await work(account, lease),

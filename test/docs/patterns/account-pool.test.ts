@@ -1,6 +1,9 @@
 /** Tests examples/patterns/account-pool.ts in virtual time. */
+import { createHash } from "node:crypto";
 import { expect, test, vi } from "vitest";
-import { isLockError } from "../../../src/index.ts";
+import { memory } from "../../../adapters/memory.ts";
+import { withAccount } from "../../../examples/patterns/account-pool.ts";
+import { createLocks, isLockError } from "../../../src/index.ts";
 import { exampleFileBody } from "../../support/docs/samples.ts";
 import { type Instance, SimulatedApp } from "../../support/docs/simulated-app.ts";
 
@@ -19,6 +22,7 @@ class Pool {
 
   call(duration: number, code = sample): void {
     this.app.start(1, code, (instance) => ({
+      createHash,
       sleep: (ms: number) => {
         this.retries++;
         return this.app.sleep(ms);
@@ -100,7 +104,7 @@ test("a caller gets a crashed process's account even if its permit expires first
 test("an error in the work frees both the account and the permit", async () => {
   const app = new SimulatedApp();
   const error = new Error("The export failed");
-  app.start(10, sample, () => ({ exportOrders: () => Promise.reject(error) }));
+  app.start(10, sample, () => ({ createHash, exportOrders: () => Promise.reject(error) }));
   await app.clock.advance(20_000);
   expect(app.states).toEqual(Array(10).fill(error));
 });
@@ -109,7 +113,22 @@ test.each([undefined, null, "orders"])(
   "work that returns %s runs once, and the caller gets that result",
   async (result) => {
     const exportOrders = vi.fn(async () => result);
-    expect(await new SimulatedApp().run(sample, { exportOrders })).toMatchObject({ state: "ended", value: result });
+    expect(await new SimulatedApp().run(sample, { createHash, exportOrders })).toMatchObject({
+      state: "ended",
+      value: result,
+    });
     expect(exportOrders).toHaveBeenCalledOnce();
   },
 );
+
+test("an API key reaches the work, but neither the events nor the backend", async () => {
+  const store = memory();
+  const onEvent = vi.fn();
+  await using locks = createLocks(store, { onEvent });
+
+  const seen = await withAccount(locks, ["made-up-key"], async (account) => ({ account, stored: store.entries() }));
+
+  expect(seen.account).toBe("made-up-key");
+  expect(onEvent).toHaveBeenCalled();
+  expect(JSON.stringify([seen.stored, onEvent.mock.calls])).not.toContain("made-up-key");
+});
