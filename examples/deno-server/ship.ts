@@ -5,8 +5,8 @@ import type { Lease } from "holdfast";
  * reject a stale holder.
  */
 export async function ship(
-  orderId: string,
-  { name, fence, signal }: Lease,
+  { shopId, orderId }: { shopId: string; orderId: string },
+  { fence, signal }: Lease,
 ): Promise<void> {
   const url = Deno.env.get("WAREHOUSE_URL");
   if (!url) throw new Error("Set WAREHOUSE_URL.");
@@ -15,10 +15,12 @@ export async function ship(
     method: "POST",
     headers: {
       "content-type": "application/json",
-      "idempotency-key": name,
+      // Identifies the parcel. The lock's name would not, if one lock came to
+      // cover several orders.
+      "idempotency-key": `parcel:shop-${shopId}:order-${orderId}`,
       "x-fence": String(fence),
     },
-    body: JSON.stringify({ orderId }),
+    body: JSON.stringify({ shopId, orderId }),
     signal,
   });
   if (!response.ok)

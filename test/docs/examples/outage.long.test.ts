@@ -49,7 +49,8 @@ describe("deno-server", () => {
     });
     const command = [DENO, "run", "--cached-only", "--allow-net", "--allow-env", "--allow-sys=hostname", "main.ts"];
     const { url } = await startService(app.folder, command, { REDIS_URL: proxy.url, WAREHOUSE_URL: warehouse.url });
-    const deliver = async () => (await fetch(url, { method: "POST", body: '{ "orderId": "81" }' })).text();
+    const body = JSON.stringify({ shopId: "7", orderId: "81", paid: true });
+    const deliver = async () => (await fetch(url, { method: "POST", body })).text();
 
     await deliver();
     await outage;
