@@ -1,6 +1,7 @@
 import { isLockError } from "holdfast";
 import { singleFlight } from "holdfast/single-flight";
 import { getLocks } from "../../../../../lib/locks";
+import { canRead } from "./access";
 import { summarize } from "./summarize";
 
 const options = {
@@ -11,7 +12,7 @@ const options = {
 };
 
 export async function POST(
-  _request: Request,
+  request: Request,
   { params }: { params: Promise<{ id: string }> },
 ): Promise<Response> {
   // Parse the ID, so that 42 and 042 use the same lock.
@@ -19,10 +20,15 @@ export async function POST(
   if (!Number.isSafeInteger(id))
     return new Response("Not found", { status: 404 });
 
+  // Check access here, because a cached summary skips the callback.
+  if (!(await canRead(request, id)))
+    return Response.json({ error: "members only" }, { status: 403 });
+
   try {
     let made = false;
     const summary = await singleFlight(
       getLocks(),
+      // Add anything else that the summary depends on, such as a language.
       `summary:${id}`,
       options,
       ({ signal }) => {
