@@ -37,6 +37,9 @@ export async function charge(
       // check detects an expired lease.
       signal.throwIfAborted();
       const receipt = await pay(env, order, signal);
+
+      // Save the receipt last. A retry that finds it skips every step, so put
+      // any other work before this write, and make that work idempotent.
       if (!(await write(env.LEDGER, order, fence, receipt)))
         return refused(409, "a later holder has this order");
       return Response.json({ receipt });
