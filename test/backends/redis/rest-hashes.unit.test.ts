@@ -176,7 +176,7 @@ describe("after NOSCRIPT", () => {
         return noScript();
       });
 
-      expect(classifyRedis(await rejection(run(stub)))).toMatchObject({ isOvertaken: true, refused: true });
+      expect(classifyRedis(await rejection(run(stub)))).toMatchObject({ situation: "overtaken", refused: true });
       expect(stub.requests).toHaveLength(2);
     }),
   );
