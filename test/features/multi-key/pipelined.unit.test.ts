@@ -56,6 +56,21 @@ test("a single connection counts as a pipeline", async () => {
   expect(countRequests()).toBe(3);
 });
 
+test("a call that skips held locks requests its names one by one", async () => {
+  const { clock, locks, countRequests } = pipelinedLocks();
+  await clock.runUntilSettled(locks.request(SEATS, { skipIfHeld: true }, () => {}));
+  expect(countRequests()).toBe(26);
+});
+
+test("the batching continues after a pipeline has timed out", async () => {
+  const { clock, network, locks, countRequests } = pipelinedLocks({ commandTimeout: "1s" });
+  network.treat = ({ command, nth }) => (command === "acquire" && nth <= 24 ? LOST_REPLY : { responseDelay: 40 });
+
+  await clock.runUntilSettled(locks.request(SEATS, () => {}));
+
+  expect(countRequests()).toBeLessThanOrEqual(8);
+});
+
 test("each renewal of all names takes one request", async () => {
   const { clock, locks, countRequests } = pipelinedLocks({ ttl: "3s" });
   await clock.runUntilSettled(locks.request(SEATS, () => sleep(clock, 3500)));
@@ -148,4 +163,25 @@ test("maxOutage also counts the time for which a later name has no response", as
   await clock.runUntilSettled(failsWith("BACKEND", locks.acquire(["a", "b"])));
 
   expect(clock.monotonic() - began).toBeLessThanOrEqual(2010);
+});
+
+test("maxAttempts also counts the repeats of an earlier name's overdue request", async () => {
+  const { clock, network, rival, locks } = pipelinedLocks({ maxAttempts: 2, commandTimeout: "1s" });
+  await rival.acquire("b");
+  network.treat = ({ command, nth }) => (command === "acquire" && nth === 1 ? LOST_REPLY : undefined);
+
+  await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire(["a", "b"])));
+
+  expect(network.sent("acquire")).toBe(3);
+});
+
+test("the last attempt at a later name leaves time for its response", async () => {
+  const { clock, rival, locks } = pipelinedLocks({ wait: "2s", retry: () => 5000 });
+  const other = await rival.acquire("b");
+
+  const call = locks.request(["a", "b"], () => "done");
+  await clock.advance(1000);
+  await other.release();
+
+  expect(await clock.runUntilSettled(call)).toBe("done");
 });
