@@ -116,22 +116,24 @@ export class Client {
       eval: (script, keys, args, _, onCopy) => send(["EVAL", script, String(keys.length), ...keys, ...args], onCopy),
     };
     const deleteIf: Transport["deleteIf"] = (key, value, _, onCopy) => send(["DELEX", key, "IFEQ", value], onCopy);
-    const { wire, listens, shares, connection } = this.plan;
+    const { wire, listens, shares, connection, pipelines } = this.plan;
     // `command` cannot count its copies.
     const port = wire === "hashed" ? command(send) : wire === "deletes" ? { ...plain, deleteIf } : plain;
     const { channels } = this.#world;
     return {
       ...port,
       connection,
+      ...(pipelines && { pipelines }),
       ...(shares && { sharesProcess: true }),
       ...(listens && { wakeups: { listen: (channel, received) => channels.listen(this, channel, received) } }),
       set: (key, value, options) => {
         witness.requests.asked(this, store, [value], key);
-        return witness.requests.watch(port.set(key, value, options), value);
+        return witness.requests.watch(port.set(key, value, options), value, key);
       },
       eval: (script, keys, args, _, onCopy) => {
-        witness.requests.asked(this, store, args, keys[0] ?? "", script);
-        return witness.requests.watch(port.eval(script, keys, args, undefined, onCopy), args[0] ?? "", script);
+        const [lock = ""] = keys;
+        witness.requests.asked(this, store, args, lock, script);
+        return witness.requests.watch(port.eval(script, keys, args, undefined, onCopy), args[0] ?? "", lock, script);
       },
     };
   }

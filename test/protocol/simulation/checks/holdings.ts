@@ -35,7 +35,7 @@ export function hold(witness: Witness, client: Client, lease: Lease, terms: Term
     suspensions: client.suspensions,
     began: token.leased || election ? undefined : now,
     onTheWay: 0,
-    tripOfOriginal: witness.requests.pacings.get(token.label)?.tripOfOriginal ?? 0,
+    tripOfOriginal: witness.waits.find(lease.token, token.lock)?.pacing.tripOfOriginal ?? 0,
     renewsUntil: now + renewsFor * 0.99,
     ended: undefined,
     wasHeld: false,

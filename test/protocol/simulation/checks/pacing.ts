@@ -11,7 +11,7 @@ const INTERVALS = { unknown: [1, 6, 12, 24], single: [6, 12, 24], pool: [1] };
 /** How early a simulated timer can fire because of floating-point error, in milliseconds. */
 const ROUNDING = 0.001;
 
-/** How long one call may keep waiting for an overdue reply, during which the progress checks expect no request. */
+/** How long the wait for one lock may last for an overdue reply, during which the progress checks expect no request. */
 export class Pacing {
   /** How long it may wait for its last acquire request beyond one command timeout, in milliseconds. */
   overtime = 0;

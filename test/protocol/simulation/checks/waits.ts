@@ -9,6 +9,7 @@ import { labelOf } from "../world/command.ts";
 import type { Execution, Message } from "../world/network.ts";
 import type { Server } from "../world/server.ts";
 import { type Company, companyOf, idOf } from "./lock-state.ts";
+import { Pacing } from "./pacing.ts";
 import { isQueued, PLACE_TTL } from "./queue.ts";
 import type { Witness } from "./witness.ts";
 
@@ -28,13 +29,19 @@ interface Poll {
   hasEnded: boolean;
 }
 
-/** A call that is waiting for a lock. Times are in simulation time, and `Infinity` means never. */
-interface Wait {
+/** A call that acquires one lock or several. */
+interface Caller {
   label: string;
   client: Client;
-  lock: string;
   fair: boolean;
   ttl: number;
+  renew: boolean;
+}
+
+/** A call's wait for one of its locks. Times are in simulation time, and `Infinity` means never. */
+interface Wait extends Caller {
+  lock: string;
+  pacing: Pacing;
   /** When it began, on its client's monotonic clock. */
   began: number;
   /** The token of its last request, and the longest delay before its process sends the next one. */
@@ -65,8 +72,11 @@ interface Wait {
 /** Checks that waiters send the right requests at the right times. `queue.ts` checks the server's side. */
 export class Waits {
   readonly #witness: Witness;
+  /** The calls that have not ended, by label. */
+  readonly #callers = new Map<string, Caller>();
+  /** The latest wait of each call for each lock. */
   readonly #all = new Map<string, Wait>();
-  readonly #beganByToken = new Map<string, number>();
+  readonly #byToken = new Map<string, Wait>();
   readonly open: Set<Wait> = new Set();
 
   constructor(witness: Witness) {
@@ -77,18 +87,23 @@ export class Waits {
     return this.#witness.world.timeline.now;
   }
 
-  get(label: string): Wait | undefined {
-    return this.#all.get(label);
+  /** Returns the wait that has requested a lock with this token, or else its call's latest wait for that lock. */
+  find(token: string, lock: string): Wait | undefined {
+    return this.#byToken.get(token) ?? this.#all.get(`${labelOf(token)} ${lock}`);
   }
 
-  begin(label: string, client: Client, lock: string, { fair, ttl }: Pick<Wait, "fair" | "ttl">): Wait {
-    this.end(label);
+  /** Starts a call, and its wait for its first lock. The wait for any other lock starts with a request for it. */
+  begin(caller: Caller, lock: string): Wait {
+    this.#callers.set(caller.label, caller);
+    return this.#beginWait(caller, lock);
+  }
+
+  #beginWait(caller: Caller, lock: string): Wait {
+    const { label, client } = caller;
     const wait: Wait = {
-      label,
-      client,
+      ...caller,
       lock,
-      fair,
-      ttl,
+      pacing: new Pacing(client, this.#witness.world.timeline, caller),
       began: client.clock.face.monotonic(),
       token: "",
       pause: 0,
@@ -104,28 +119,48 @@ export class Waits {
       turnAt: Infinity,
       endedAt: Infinity,
     };
-    this.#all.set(label, wait);
+    this.#all.set(`${label} ${lock}`, wait);
     this.open.add(wait);
     return wait;
   }
 
   end(label: string): void {
-    const wait = this.get(label);
-    if (!wait || !this.open.delete(wait)) return;
+    this.#callers.delete(label);
+    for (const wait of this.#openWaitsOf(label)) this.#endWait(wait);
+  }
 
+  /** A multi-key call has got one of its locks. */
+  acquired(label: string, lock: string): void {
+    for (const wait of this.#openWaitsOf(label)) if (wait.lock === lock) this.#endWait(wait);
+  }
+
+  /** A multi-key call has found a lock held. It withdraws the later ones, and starts new waits for them afterward. */
+  foundHeld(label: string, lock: string): void {
+    for (const wait of this.#openWaitsOf(label)) if (wait.lock > lock) this.#endWait(wait);
+  }
+
+  /** Whether a request for this lock is part of a batch, because the call still lacks an earlier lock. */
+  isEarly(label: string, lock: string): boolean {
+    return this.#openWaitsOf(label).some((wait) => wait.lock < lock);
+  }
+
+  #openWaitsOf(label: string): Wait[] {
+    return [...this.open].filter((wait) => wait.label === label);
+  }
+
+  #endWait(wait: Wait): void {
+    this.open.delete(wait);
     wait.endedAt = this.#now;
     this.#checkTimes(wait);
   }
 
   /** Invariant 12: a request reports its call's true wait time. Invariant 15: a caller joins the queue. */
   asks(lock: string, [token = "", , , address, placeTtl, waited]: readonly string[]): void {
-    let wait = this.get(labelOf(token));
-    if (!wait || !this.open.has(wait)) return;
-    const { label, client } = wait;
-    // A multi-key call waits for one lock after another. If it has requested one in a batch, that wait began then.
-    if (wait.lock !== lock) wait = this.begin(label, client, lock, wait);
-    wait.began = this.#beganByToken.get(token) ?? wait.began;
-    this.#beganByToken.set(token, wait.began);
+    const caller = this.#callers.get(labelOf(token));
+    if (!caller) return;
+    const { label, client } = caller;
+    const wait = this.#openWaitsOf(label).find((each) => each.lock === lock) ?? this.#beginWait(caller, lock);
+    this.#byToken.set(token, wait);
 
     if (wait.token !== token) {
       wait.queuedAt = wait.knownAt = Infinity;
@@ -147,10 +182,9 @@ export class Waits {
 
   /** A repeat is the same command as its original, so only the original has to be sent while polling is allowed. */
   #checkPoll(wait: Wait): void {
-    const { label, client, poll } = wait;
+    const { label, client, poll, pacing } = wait;
     const now = client.clock.face.monotonic();
-    const pacing = this.#witness.requests.pacings.get(label);
-    const isRepeat = poll && !poll.hasEnded && pacing?.mayRepeatAfter(now - poll.sentAt);
+    const isRepeat = poll && !poll.hasEnded && pacing.mayRepeatAfter(now - poll.sentAt);
     if (isRepeat) return;
 
     wait.poll = { sentAt: now, hasEnded: false };
@@ -160,7 +194,7 @@ export class Waits {
 
   /** Observes the reply to the request that was just passed to `asks`, after which the next poll is a new one. */
   watch(token: string, reply: Promise<unknown>): void {
-    const poll = this.get(labelOf(token))?.poll;
+    const poll = this.#byToken.get(token)?.poll;
     if (!poll) return;
 
     poll.lastCopy = reply;
@@ -174,8 +208,8 @@ export class Waits {
   }
 
   replied({ token, lock, kind, askedAt, client }: Message, reply: unknown): void {
-    const wait = this.get(labelOf(token));
-    if (wait?.lock !== lock || !Array.isArray(reply)) return;
+    const wait = this.find(token, lock);
+    if (!wait || !Array.isArray(reply)) return;
     if (token === wait.token && isQueued(reply)) wait.queuedAt = Math.min(wait.queuedAt, this.#now);
     wait.firstQueuedAt = Math.min(wait.firstQueuedAt, wait.queuedAt);
     if (this.#settled(wait) > askedAt) return;
@@ -188,7 +222,7 @@ export class Waits {
   }
 
   executed({ message, server, reply, companyAfter }: Execution): void {
-    const wait = this.get(labelOf(message.token));
+    const wait = this.find(message.token, message.lock);
     if (wait && isQueued(reply)) wait.hasQueued = true;
     for (const each of this.open) if (each.lock === message.lock) this.#look(each, server, companyAfter);
   }
@@ -241,8 +275,8 @@ export class Waits {
   }
 
   /** When the waiter must be back on schedule after it last kept waiting for an overdue reply. */
-  #resumesAt({ label }: Wait): number {
-    return this.#witness.requests.pacings.get(label)?.lastOvertimeAt ?? -Infinity;
+  #resumesAt({ pacing }: Wait): number {
+    return pacing.lastOvertimeAt;
   }
 
   /** The same for its heartbeat, which an earlier waiter of the same kind in its process may be sending. */

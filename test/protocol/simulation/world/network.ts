@@ -4,6 +4,7 @@ import { checkReply } from "../checks/replies.ts";
 import type { MessageFault, SLOW_FAULTS } from "../planner/plan.ts";
 import type { Meaning } from "./command.ts";
 import { labelOf, meaningOf } from "./command.ts";
+import { type Pipeline, Pipelines } from "./pipelines.ts";
 import type { Random } from "./random.ts";
 import { randomOf } from "./random.ts";
 import { refusalOf } from "./refusals.ts";
@@ -49,6 +50,12 @@ interface SlowPeriod {
   by: number;
 }
 
+/** How long a command takes to reach its server, and its reply to return, in milliseconds. */
+interface Trip {
+  there: number;
+  back: number;
+}
+
 export type Answer = { value: unknown } | { error: Error };
 
 /** Replies that no script returns. `"OK"`, `null` and 1 are left out because they are valid for other commands. */
@@ -74,17 +81,22 @@ export class Network {
   readonly #world: World;
   readonly #faults: ReadonlyMap<string, MessageFault>;
   readonly #slowPeriods: SlowPeriod[] = [];
+  readonly #pipelines: Pipelines;
 
   constructor(world: World, faults: readonly MessageFault[]) {
     this.#world = world;
+    this.#pipelines = new Pipelines(world);
     this.#faults = new Map(faults.map((fault) => [`${fault.client} ${fault.store} ${fault.message}`, fault]));
   }
 
   send(client: Client, store: number, command: readonly string[], onCopy?: () => void): Promise<unknown> {
     const { timeline, history, plan, witness } = this.#world;
     const number = client.countMessage(store);
-    const random = randomOf(plan.seed, "trip", client.id, store, number);
-    const fault = this.#faults.get(`${client.id} ${store} ${number}`);
+    const pipeline = client.plan.pipelines ? this.#pipelines.join(client, store) : undefined;
+    const request = pipeline?.number ?? number;
+    const random = randomOf(plan.seed, "trip", client.id, store, request);
+    const planned = this.#faults.get(`${client.id} ${store} ${request}`);
+    const fault = pipeline ? pipeline.faultOfLastCommand(planned) : planned;
     const sentAt = timeline.now;
     const line = plan.servers.length > 1 ? `s${store}#${number}` : `#${number}`;
     const meaning = meaningOf(command);
@@ -108,7 +120,7 @@ export class Network {
     if (fault || delay) client.unsettle(sentAt + delay + (fault?.ms ?? 0));
     history.add(() => `c${client.id} sends ${line} ${describe(message)}${fault ? `, ${fault.kind} ${fault.ms}` : ""}`);
     return new Promise((resolve, reject) => {
-      this.#carry(message, fault, random, (answer) =>
+      const tell = (answer: Answer) =>
         client.clock.whenAwake(() => {
           history.add(
             () =>
@@ -119,8 +131,9 @@ export class Network {
           if ("error" in answer) reject(answer.error);
           else resolve(answer.value);
           if ("value" in answer) checkReply(witness, message, answer.value);
-        }),
-      );
+        });
+      const trip = this.#tripOf(message, random, pipeline);
+      this.#carry(message, fault, trip, pipeline ? (answer) => pipeline.respond(() => tell(answer)) : tell);
     });
   }
 
@@ -135,11 +148,26 @@ export class Network {
     return Math.max(0, ...periods.map(({ by }) => by));
   }
 
-  #carry(message: Message, fault: MessageFault | undefined, random: Random, tell: (answer: Answer) => void): void {
-    const { timeline, plan } = this.#world;
+  #tripOf(message: Message, random: Random, pipeline: Pipeline | undefined): Trip {
+    const { trip } = this.#world.plan;
+    const there = random.between(0.05, trip);
+    const back = random.between(0.05, trip);
+    // A pipeline is not atomic: its later commands run later, but all of their replies arrive together.
+    const lag = pipeline ? back * (1 - 1 / pipeline.size) : 0;
+    return {
+      there: there + lag + this.#delayOf(message, "slow-requests"),
+      back: back - lag + this.#delayOf(message, "slow-replies"),
+    };
+  }
+
+  #carry(
+    message: Message,
+    fault: MessageFault | undefined,
+    { there, back }: Trip,
+    tell: (answer: Answer) => void,
+  ): void {
+    const { timeline } = this.#world;
     const { client } = message;
-    const there = random.between(0.05, plan.trip) + this.#delayOf(message, "slow-requests");
-    const back = random.between(0.05, plan.trip) + this.#delayOf(message, "slow-replies");
     const { kind, ms = 0, variant = 0 } = fault ?? {};
     const cutThen = client.cut(message.store);
 
