@@ -185,3 +185,14 @@ test("the last attempt at a later name leaves time for its response", async () =
 
   expect(await clock.runUntilSettled(call)).toBe("done");
 });
+
+test("a call that has timed out waits at most one command timeout for its withdrawals", async () => {
+  const { clock, network, rival, locks } = pipelinedLocks({ wait: "1s", commandTimeout: "100ms" });
+  await rival.acquire("a");
+  network.treat = ({ command }) => (command === "release" ? LOST_REPLY : undefined);
+  const began = clock.monotonic();
+
+  await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire(["a", "b"])));
+
+  expect(clock.monotonic() - began).toBeLessThanOrEqual(1100);
+});
