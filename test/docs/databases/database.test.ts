@@ -76,8 +76,10 @@ test.each([
   ["after", "isCommitted = true;", "resolved", true],
 ])("a deploy %s the commit is told apart by the page's variable", async (_, nextLine, outcome, paid) => {
   const deploy = "await new Promise((end) => { lease.signal.onabort = end; locks.close(); });";
+  const body = RECORDS_COMMIT.replace(/^import .*/, "").replace(nextLine, `${deploy}$&`);
   const program = `${GUARDED.replace(/^import .*|^await locks[\s\S]*/gm, "")}
-    async function pay() { ${RECORDS_COMMIT.replace(nextLine, `${deploy}$&`)} }
+    import { isLockError } from "holdfast";
+    async function pay() { ${body} }
     console.log(await pay().then(() => "resolved", (error) => error.code));
     ${EXIT}`;
   const { url, folder } = await setUp([SETUP.replace(/^await locks.*/ms, ""), program]);
