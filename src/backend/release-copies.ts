@@ -23,9 +23,10 @@ export class ReleaseCopies {
     return this.#uncleared === 0;
   }
 
-  /** Whether any adapter has reported a copy. One that cannot count never does. */
+  /** Whether the adapter has reported a copy, or each of a quorum's has. One that cannot count never does. */
   get isCounted(): boolean {
-    return this.#hasCopy || [...(this.#byServer?.values() ?? [])].some((copies) => copies.isCounted);
+    if (!this.#byServer) return this.#hasCopy;
+    return [...this.#byServer.values()].every((copies) => copies.isCounted);
   }
 
   /** Each server of a quorum has its own count. */
