@@ -76,8 +76,9 @@ export class StoppingUpstash {
 
   /** With a `suffix` for its keys, the transport is one server of a quorum. */
   transport(suffix = ""): Transport {
-    const fetch: Fetch = async (_url, { body }) => {
-      const respond = () => this.#respond(JSON.parse(body), suffix);
+    const fetch: Fetch = async (url, { body }) => {
+      const parsed = JSON.parse(body);
+      const respond = () => (url.endsWith("/pipeline") ? this.#runAll(parsed, suffix) : this.#respond(parsed, suffix));
       const intercept = this.#interceptNext;
       this.#interceptNext = undefined;
 
@@ -87,8 +88,14 @@ export class StoppingUpstash {
     return upstash({ url: "https://upstash.invalid", token: "secret", timeout: 60_000, fetch });
   }
 
+  async #runAll(commands: string[][], suffix: string): Promise<Response> {
+    const responses = await Promise.all(commands.map((command) => this.#respond(command, suffix)));
+    return [200, responses.map(([, body]) => body)];
+  }
+
   async #respond([command = "", ...args]: string[], suffix: string): Promise<Response> {
     if (this.stops.length > 0 && this.failsAfterStop) return [401, { error: "Unauthorized" }];
+    if (command === "EVALSHA") return [400, { error: "NOSCRIPT No matching script. Please use EVAL." }];
     // DELEX is a single write, so the release script is the more interesting path.
     if (command === "DELEX") return [400, { error: "ERR unknown command 'DELEX'" }];
     if (command === "SET") return [200, { result: await this.#redis.call("SET", args[0] + suffix, ...args.slice(1)) }];
