@@ -1,6 +1,6 @@
 /**
  * Utilities for testing code that uses locks: a mock, a virtual clock and fault injection. For examples, see
- * `docs/testing.md` and `docs/testing-clocks.md`.
+ * `docs/start/testing.md` and `docs/start/testing-clocks.md`.
  *
  * @module holdfast/testing
  */

@@ -3,7 +3,7 @@ import type { Info } from "./redis-info.ts";
 
 const check = "persistence";
 
-const DOCS_SECTION = `"Change a running server" in holdfast's docs/redis-operations.md`;
+const DOCS_SECTION = `"Change a running server" in holdfast's docs/operate/redis.md`;
 const OR_WAIT = "Alternatively, wait one TTL after a restart before acquiring locks (a quorum waits automatically)";
 
 /** INFO does not tell the first rewrite from a routine one, after which the old file is still complete. */

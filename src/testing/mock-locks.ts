@@ -44,7 +44,7 @@ interface Instance {
 }
 
 /**
- * Creates locks in memory that replace your application's locks in tests. See `docs/testing.md#mock-your-locks`.
+ * Creates locks in memory that replace your application's locks in tests. See `docs/start/testing.md#mock-your-locks`.
  *
  * @param memory The `memory` function from `holdfast/memory`, which each reset calls with `clock` and `wakeups`.
  * @param options The options for `createLocks`, and `wakeups: false` if your waiters poll in production.

@@ -11,7 +11,7 @@ import { startReplica, untilReplicating } from "../support/servers/redis-replica
 import { until } from "../support/until.ts";
 import { ownRedis, runInSharedProcess } from "./support.ts";
 
-const PAGE = "docs/replicas-all.md";
+const PAGE = "docs/operate/replicas.md";
 
 export const untilInfo = ({ url }: RedisServer, line: RegExp): Promise<unknown> =>
   until(async () => line.test(await sendOnce(url, "INFO", "replication")), `INFO did not show ${line}`);

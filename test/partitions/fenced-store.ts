@@ -1,4 +1,4 @@
-// The resource that the locks protect: a counter for each lock name, which follows the rules in docs/fencing.md. It
+// The resource that the locks protect: a counter for each lock name, which follows the rules in docs/tasks/fencing.md. It
 // lives in the process that injects the faults, so a client can reach it during any partition.
 import type { Recorder } from "./journal.ts";
 

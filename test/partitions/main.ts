@@ -1,5 +1,5 @@
 // `npm run test:partitions` records a history on each setup under real faults, and checks it against the manual. See
-// docs/internals/partitions.md.
+// test/partitions/README.md.
 import { once } from "node:events";
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

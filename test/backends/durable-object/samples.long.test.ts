@@ -39,13 +39,13 @@ describe.each<Program>([
   },
   {
     name: "the nightly job example",
-    start: (work) => startSample(withWorkerLocks(findSample("docs/cron-jobs.md", "async scheduled(")), work),
+    start: (work) => startSample(withWorkerLocks(findSample("docs/tasks/cron.md", "async scheduled(")), work),
     call: ({ runScheduled }) => runScheduled("2026-12-01T03:00Z"),
     answer: "ok",
   },
   {
     name: "the queue example",
-    start: (work) => startSample(withWorkerLocks(findSample("docs/job-queues.md", "handleMessage")), work),
+    start: (work) => startSample(withWorkerLocks(findSample("docs/tasks/queues.md", "handleMessage")), work),
     call: ({ deliver }) => deliver("a1"),
     answer: { acked: ["a1"], retried: [] },
     runs: 2,

@@ -1,4 +1,4 @@
-// What the two forms of the Upstash adapter send from workerd. docs/upstash-costs.md has the numbers of requests.
+// What the two forms of the Upstash adapter send from workerd. docs/reference/costs.md has the numbers of requests.
 import { expect, onTestFinished, test } from "vitest";
 import { LATEST_DATE, QUIET, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";

@@ -38,7 +38,7 @@ function recording(transport: Transport, requests: unknown[]): Transport {
 
 /** The count varies a little, because the delays are random. */
 function expectInManual(commands: number): void {
-  const stated = figuresIn(read("docs/leader-election.md")).map(Number);
+  const stated = figuresIn(read("docs/tasks/leader.md")).map(Number);
   const isStated = stated.some((figure) => Math.abs(figure - commands) < commands / 10);
   expect(isStated, `the manual has no figure near ${commands}`).toBe(true);
 }

@@ -1,4 +1,4 @@
-/** Runs the Hono export of docs/streaming.md in workerd, with the settings of each Worker that a guide creates. */
+/** Runs the Hono export of docs/tasks/streaming.md in workerd, with the settings of each Worker that a guide creates. */
 import { once } from "node:events";
 import { connect } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
@@ -11,7 +11,7 @@ import { findSample } from "../../support/docs/samples.ts";
 const DATE = /compatibility_?date"?: "(.+?)"/i;
 const FLAGS = /compatibility_?flags"?: (\[.*?\])/i;
 
-const WORKER = `${findSample("docs/streaming.md", "new Hono()")}
+const WORKER = `${findSample("docs/tasks/streaming.md", "new Hono()")}
   import { env, waitUntil } from "cloudflare:workers";
   import { createLocks } from "holdfast";
   import { durableObject } from "holdfast/durable-object";

@@ -4,7 +4,7 @@ import { objectFixture } from "../../support/cloudflare/object-fixture.ts";
 import { expectFigures } from "../../support/docs/prose.ts";
 import { expectRows } from "../../support/docs/tables.ts";
 
-const PAGE = "docs/durable-objects-costs.md";
+const PAGE = "docs/reference/durable-objects-costs.md";
 const fixture = objectFixture();
 const options = { ttl: "10m", wait: "5m" } as const;
 
@@ -19,7 +19,7 @@ async function held(name: string) {
   return (await fixture.sendOrder({ do: "acquire", name, options })).value;
 }
 
-/** The scenarios in docs/durable-objects-costs.md. */
+/** The scenarios in docs/reference/durable-objects-costs.md. */
 const WAYS: Record<string, () => Promise<Answer>> = {
   "Acquire and release": async () => fixture.sendOrder({ do: "request", name: await used("cycle"), options }),
   "Acquire and release, `fence: false`": async () =>
@@ -52,7 +52,7 @@ const WAYS: Record<string, () => Promise<Answer>> = {
   },
 };
 
-test("each call on Durable Objects, and a month of them, costs what docs/durable-objects-costs.md says", async () => {
+test("each call on Durable Objects, and a month of them, costs what docs/reference/durable-objects-costs.md says", async () => {
   const counted: string[][] = [];
   for (const [what, way] of Object.entries(WAYS)) {
     const { asked, written } = await way();
@@ -72,7 +72,7 @@ test("each call on Durable Objects, and a month of them, costs what docs/durable
   ]);
 });
 
-test("a lock that is used once costs what docs/durable-objects-costs.md says, up to the point where its object is empty", async () => {
+test("a lock that is used once costs what docs/reference/durable-objects-costs.md says, up to the point where its object is empty", async () => {
   const orders: Record<string, Omit<Order, "name">> = {
     "`request`": { do: "request" },
     "`request`, `fence: false`": { do: "request", options: { fence: false } },

@@ -12,7 +12,11 @@ const CPU_MS = 6000;
 
 test.each([
   { ending: "nothing", code: "", events: ["acquired", "failed", "released"] },
-  { ending: "a wait", code: findCode("docs/cloudflare.md", "scheduler.wait"), events: ["acquired", "released"] },
+  {
+    ending: "a wait",
+    code: findCode("docs/platforms/workers-runtime.md", "scheduler.wait"),
+    events: ["acquired", "released"],
+  },
 ])("CPU work followed by $ending reports $events", async ({ code, events }) => {
   const time = virtualClock();
   let unnoticedMs = 0;

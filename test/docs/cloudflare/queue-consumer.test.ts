@@ -1,4 +1,4 @@
-/** Runs the queue consumer of docs/job-queues.md in workerd, on Durable Objects. */
+/** Runs the queue consumer of docs/tasks/queues.md in workerd, on Durable Objects. */
 import { expect, test } from "vitest";
 import { findSample } from "../../support/docs/samples.ts";
 import { withWorkerLocks } from "../../support/docs/walkthroughs.ts";
@@ -9,7 +9,7 @@ test.each([
   ["in the callback", ".then(() => message.ack())", { acked: ["a1"], retried: [] }],
 ])("a queue consumer that loses its lock and acknowledges %s", async (_, ack, expected) => {
   const losesLock = `locks.forceRelease("customer:a")${ack}`;
-  const code = findSample("docs/job-queues.md", "async queue(").replace(/handleMessage\(.*\)/, losesLock);
+  const code = findSample("docs/tasks/queues.md", "async queue(").replace(/handleMessage\(.*\)/, losesLock);
   const { deliver } = await startSample(withWorkerLocks(code));
 
   expect(await deliver("a1")).toEqual(expected);

@@ -1,11 +1,11 @@
-/** Runs the node-cron recipes of docs/cron-jobs.md with the real node-cron, whose timer fires late. */
+/** Runs the node-cron recipes of docs/tasks/cron.md with the real node-cron, whose timer fires late. */
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { sampleBody } from "../../support/docs/samples.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { NODE_CRON } from "../samples/type-check.ts";
 
-const PAGE = "docs/cron-jobs.md";
+const PAGE = "docs/tasks/cron.md";
 const DUE = Date.parse("2030-01-01T03:00:00Z");
 
 const { default: cron } = await import(pathToFileURL(NODE_CRON).href);

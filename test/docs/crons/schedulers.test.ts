@@ -1,4 +1,4 @@
-/** Runs the commands of the CronJob and the systemd service in docs/crontab.md, without Kubernetes or systemd. */
+/** Runs the commands of the CronJob and the systemd service in docs/tasks/commands.md, without Kubernetes or systemd. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startProcess } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
-const PAGE = "docs/crontab.md";
+const PAGE = "docs/tasks/commands.md";
 const SCRIPT = findSample(PAGE, "holdfast run cron:daily");
 const CRON_JOB = findSample(PAGE, "kind: CronJob");
 const SERVICE = findSample(PAGE, "[Service]");

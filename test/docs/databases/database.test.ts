@@ -14,17 +14,17 @@ const MIGRATE = `async function migrate(db) {
   await db.query("SELECT pg_sleep(0.3); CREATE TABLE invoices AS SELECT 42 AS id, false AS paid");
   console.log("migrated");
 }`;
-const SETUP = findSample("docs/postgresql.md", "new Pool", "sleep(");
-const GUARDED = findSample("docs/guarded-transactions.md", "new Pool");
-const RECORDS_COMMIT = findSample("docs/guarded-transactions.md", "isCommitted");
-const SQLITE = findSample("docs/sqlite.md", "createLocks(");
-const SQLITE_WRITE = findSample("docs/sqlite.md", "store.guard(");
+const SETUP = findSample("docs/backends/postgresql.md", "new Pool", "sleep(");
+const GUARDED = findSample("docs/tasks/transactions.md", "new Pool");
+const RECORDS_COMMIT = findSample("docs/tasks/transactions.md", "isCommitted");
+const SQLITE = findSample("docs/backends/sqlite.md", "createLocks(");
+const SQLITE_WRITE = findSample("docs/backends/sqlite.md", "store.guard(");
 const SQLITE_IN_APP_FILE = SQLITE.replace("locks.db", "app.db");
 const GUARDED_SQLITE = SQLITE_IN_APP_FILE.replace(/^await locks.*/ms, SQLITE_WRITE.replace(/^import .*/, ""));
 const WORK = /sleep\(3000.*/;
-const WITH_PG = findSample("docs/database-migrations.md", "migrate(tx)");
-const DRIZZLE = findSample("docs/database-migrations.md", "drizzle(db)");
-const UNGUARDED = findSample("docs/database-migrations.md", "migrate(db)");
+const WITH_PG = findSample("docs/tasks/database-migrations.md", "migrate(tx)");
+const DRIZZLE = findSample("docs/tasks/database-migrations.md", "drizzle(db)");
+const UNGUARDED = findSample("docs/tasks/database-migrations.md", "migrate(db)");
 const WITH_DRIZZLE = WITH_PG.replace(/^await locks.*/ms, DRIZZLE);
 const EXIT = "process.exit();";
 

@@ -12,7 +12,7 @@ test("the TTL in the example outlasts a minute without a server", { timeout: 300
   const proxy = await startTcpProxy(server.port);
   const pool = createPool({ ...mysql2Options, uri: server.url.replace(`${server.port}`, `${proxy.port}`) });
   // At worst, the failover begins just before a renewal, with two thirds of the TTL left.
-  const ttl = Number(/ttl: "(\d+)m"/.exec(read("docs/mysql.md"))?.[1]) * 40_000;
+  const ttl = Number(/ttl: "(\d+)m"/.exec(read("docs/backends/mysql.md"))?.[1]) * 40_000;
   const locks = createLocks(database(pool), { ttl });
   onTestFinished(async () => {
     await locks.close();

@@ -8,7 +8,7 @@ import { findRow } from "../../support/docs/tables.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 
-const [, settings = ""] = findRow("docs/postgresql.md", "`backoff: ", "postgres.js 4");
+const [, settings = ""] = findRow("docs/backends/postgresql.md", "`backoff: ", "postgres.js 4");
 const connect = new Function("postgres", "url", `return postgres(url, { ${inlineCodeIn(settings).join(", ")} })`);
 
 test("with the documented options, postgres.js holders survive a 12-second outage", { timeout: 120_000 }, async () => {

@@ -31,8 +31,11 @@ function streamCsv(_id: number, { signal }: { signal: AbortSignal }): ReadableSt
 }
 
 function loadApp<T>(part: string, locks: Locks): T {
-  return sampleExports<{ app: T }>("docs/streaming.md", part, MODULES, { locks, streamCsv, console: { error() {} } })
-    .app;
+  return sampleExports<{ app: T }>("docs/tasks/streaming.md", part, MODULES, {
+    locks,
+    streamCsv,
+    console: { error() {} },
+  }).app;
 }
 
 const LISTENERS: Record<string, (locks: Locks) => RequestListener> = {

@@ -1,4 +1,4 @@
-/** Checks what the model sees in the next turn, after a turn of the chat route in docs/streaming.md has gone wrong. */
+/** Checks what the model sees in the next turn, after a turn of the chat route in docs/tasks/streaming.md has gone wrong. */
 import { setTimeout as sleep } from "node:timers/promises";
 import * as ai from "ai";
 import { MockLanguageModelV4 } from "ai/test";
@@ -26,7 +26,7 @@ function respondWith(step: Step) {
 }
 
 /** A chat whose provider takes these steps, and ends every turn after that. */
-function createChat(steps: Step[], code = sampleBody("docs/streaming.md", "streamText(")) {
+function createChat(steps: Step[], code = sampleBody("docs/tasks/streaming.md", "streamText(")) {
   clearTimersAfterTest();
   const model = new MockLanguageModelV4({ doStream: async () => respondWith(steps.shift() ?? "stop") });
   const refund = vi.fn(async (_input: object, _call: { abortSignal?: AbortSignal }) => "Refund 81 is paid");

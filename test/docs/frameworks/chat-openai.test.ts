@@ -1,4 +1,4 @@
-/** Stops a reply of the chat route in docs/streaming.md, with the SDK's real OpenAI provider in front of a mock API. */
+/** Stops a reply of the chat route in docs/tasks/streaming.md, with the SDK's real OpenAI provider in front of a mock API. */
 import type { ServerResponse } from "node:http";
 import { createOpenAI } from "@ai-sdk/openai";
 import type { UIMessage } from "ai";
@@ -57,7 +57,7 @@ test.for(ITEMS)("the chat continues after a Stop that follows an item of the typ
   const api = await startApi(item);
   await using locks = createLocks(memory());
   let history: UIMessage[] = [];
-  const route = await loadRoute(sampleBody("docs/streaming.md", "streamText("), "POST", {
+  const route = await loadRoute(sampleBody("docs/tasks/streaming.md", "streamText("), "POST", {
     locks,
     model: createOpenAI({ baseURL: api.url, apiKey: "local" })("gpt-5"),
     loadChat: async () => history,

@@ -1,4 +1,4 @@
-/** Loads the chat routes of docs/streaming.md as functions that a test calls directly. */
+/** Loads the chat routes of docs/tasks/streaming.md as functions that a test calls directly. */
 import * as ai from "ai";
 import { expect, onTestFinished, vi } from "vitest";
 import { interruptSignal } from "../../../examples/patterns/interrupt.ts";
@@ -7,7 +7,7 @@ import { respond } from "../../../src/respond.ts";
 import { read } from "../../support/docs/markdown.ts";
 import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 
-const PAGE = "docs/streaming.md";
+const PAGE = "docs/tasks/streaming.md";
 
 type Route = (request: Request) => Promise<Response>;
 

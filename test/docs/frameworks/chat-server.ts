@@ -1,4 +1,4 @@
-/** Serves the chat route from docs/streaming.md in any runtime, with a mock model and a history in memory. */
+/** Serves the chat route from docs/tasks/streaming.md in any runtime, with a mock model and a history in memory. */
 import * as ai from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { memory } from "../../../adapters/memory.ts";

@@ -1,4 +1,4 @@
-/** Runs the chat route from docs/streaming.md over HTTP, with the AI SDK and its mock model. */
+/** Runs the chat route from docs/tasks/streaming.md over HTTP, with the AI SDK and its mock model. */
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -9,7 +9,7 @@ import { sampleAsCommonJs, sampleExports } from "../../support/docs/samples.ts";
 import { type HttpServer, serveHttp } from "../../support/network/http.ts";
 import { type Chat, handle, type Load, type Stage, type Turn } from "./chat-server.ts";
 
-const SAMPLE = ["docs/streaming.md", "streamText("] as const;
+const SAMPLE = ["docs/tasks/streaming.md", "streamText("] as const;
 
 // A Worker cannot evaluate code, so the route is part of its bundle.
 const WORKER = `

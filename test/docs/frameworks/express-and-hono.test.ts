@@ -43,7 +43,7 @@ function setUp(options: { clock?: Clock } = {}) {
   };
   const receipts = new Map();
   type ChargeOnce = (...args: unknown[]) => Promise<string>;
-  const fromFencing = sampleFunction<ChargeOnce>("docs/fencing.md", "chargeOnce", { charge, receipts });
+  const fromFencing = sampleFunction<ChargeOnce>("docs/tasks/fencing.md", "chargeOnce", { charge, receipts });
   const chargeOnce: ChargeOnce = async (...args) => (await fromFencing)(...args);
   const globals = { locks, chargeOnce, streamCsv, console: { error() {} } };
   return {
@@ -52,7 +52,7 @@ function setUp(options: { clock?: Clock } = {}) {
     calls,
     charge,
     bodies,
-    load: <T>(part: string, page = "docs/frameworks.md") => sampleExports<T>(page, part, modules, globals),
+    load: <T>(part: string, page = "docs/platforms/frameworks.md") => sampleExports<T>(page, part, modules, globals),
     queued: (count: number) => expect.poll(async () => (await locks.query("invoice:42")).waiting, OFTEN).toBe(count),
   };
 }
@@ -201,7 +201,7 @@ describe("Hono's timeout()", () => {
   });
 });
 
-const STREAMING = "docs/streaming.md";
+const STREAMING = "docs/tasks/streaming.md";
 
 /** Each downloads export 42 by another spelling of its ID. */
 const DOWNLOADS: Record<string, (load: Load) => Promise<Response>> = {

@@ -1,4 +1,4 @@
-/** Runs the examples of docs/common-mistakes.md whose work starts lazily, with NestJS, RxJS and Effect. */
+/** Runs the examples of docs/start/common-mistakes.md whose work starts lazily, with NestJS, RxJS and Effect. */
 import "reflect-metadata";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CallHandler } from "@nestjs/common";
@@ -19,7 +19,7 @@ function setUp(comment: string) {
 
   function runSample(globals: object): Promise<never> {
     const scope = { locks, name: NAME, ...globals };
-    const body = sampleBody("docs/common-mistakes.md", comment);
+    const body = sampleBody("docs/start/common-mistakes.md", comment);
     return new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
   }
 

@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findSample } from "../../support/docs/samples.ts";
 
-test("the example in docs/frameworks.md runs under Nest, and closes the locks after the workers and before the database", () => {
-  const sample = findSample("docs/frameworks.md", "@nestjs/");
+test("the example in docs/platforms/frameworks.md runs under Nest, and closes the locks after the workers and before the database", () => {
+  const sample = findSample("docs/platforms/frameworks.md", "@nestjs/");
   const { outputText } = ts.transpileModule(sample, {
     compilerOptions: {
       target: ts.ScriptTarget.ES2023,

@@ -1,4 +1,4 @@
-/** Follows "Stop from another request" in docs/streaming.md, with clients that never disconnect. */
+/** Follows "Stop from another request" in docs/tasks/streaming.md, with clients that never disconnect. */
 import type * as ai from "ai";
 import { expect, onTestFinished, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";

@@ -38,7 +38,7 @@ async function serveExpress(load: Load): Promise<Handler> {
 const ROUTES: Record<string, (load: Load) => Handler | Promise<Handler>> = {
   Workers: (load) => withErrorPage(load<{ handleSync: Handler }>(WORKERS_PAGE).handleSync),
   Vercel: (load) => withErrorPage(load<{ POST: Handler }>(VERCEL_PAGE).POST),
-  "Next.js": (load) => withErrorPage(load<{ POST: Handler }>("docs/nextjs.md").POST),
+  "Next.js": (load) => withErrorPage(load<{ POST: Handler }>("docs/platforms/nextjs.md").POST),
   "Node.js": serveExpress,
 };
 
@@ -142,7 +142,7 @@ test("the Node.js route responds with 503 during a shutdown", async () => {
   expect(await post()).toBe(503);
 });
 
-test.for([WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE, "docs/nextjs.md"])(
+test.for([WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE, "docs/platforms/nextjs.md"])(
   "the stand-in of %s only needs setTimeout, and stops if its signal has aborted meanwhile",
   async (page) => {
     type Shop = { syncShop(shop: number, work: Work): Promise<void> };

@@ -1,4 +1,4 @@
-/** Runs both versions of each example in docs/common-mistakes.md under contention, on real servers or in virtual time. */
+/** Runs both versions of each example in docs/start/common-mistakes.md under contention, on real servers or in virtual time. */
 import { Redis } from "ioredis";
 import { Pool, type PoolClient } from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -10,7 +10,7 @@ import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 
-const PAGE = "docs/common-mistakes.md";
+const PAGE = "docs/start/common-mistakes.md";
 const CALLERS = 5;
 
 let postgres: Awaited<ReturnType<typeof startPostgres>>;

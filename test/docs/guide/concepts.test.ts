@@ -1,4 +1,4 @@
-/** Checks what docs/concepts.md says about its examples. */
+/** Checks what docs/start/how-locks-work.md says about its examples. */
 import { setImmediate } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
@@ -13,7 +13,7 @@ test("the verify() example skips its step and rejects if the lock was force-rele
       return callback(lease);
     });
   const charge = vi.fn();
-  const example = new AsyncFunction("locks", "charge", sampleBody("docs/concepts.md", "lease.verify()"));
+  const example = new AsyncFunction("locks", "charge", sampleBody("docs/start/how-locks-work.md", "lease.verify()"));
   await expect(example({ request }, charge)).rejects.toMatchObject({ code: "LOST" });
   expect(charge).not.toHaveBeenCalled();
 });
@@ -28,7 +28,7 @@ test.each([
     await setImmediate();
     wasHeld = (await locks.query("rates")).held;
   }
-  const body = sampleBody("docs/concepts.md", "refreshRates").replace("return await", statement);
+  const body = sampleBody("docs/start/how-locks-work.md", "refreshRates").replace("return await", statement);
 
   await new AsyncFunction("locks", "fetchRates", body)(locks, fetchRates);
 

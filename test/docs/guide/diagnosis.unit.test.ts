@@ -1,4 +1,4 @@
-/** Checks how docs/errors.md and docs/runbook.md tell what has happened to a holder. */
+/** Checks how docs/operate/errors.md and docs/operate/runbook.md tell what has happened to a holder. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
@@ -23,7 +23,9 @@ test.for<[string, Work]>([
   }
 
   const scope = { locks, isLockError, charge, console: { error: logError } };
-  await new AsyncFunction(...Object.keys(scope), sampleBody("docs/errors.md", "isLockError"))(...Object.values(scope));
+  await new AsyncFunction(...Object.keys(scope), sampleBody("docs/operate/errors.md", "isLockError"))(
+    ...Object.values(scope),
+  );
   expect(logError.mock.calls).toEqual([[expect.stringContaining("closed")]]);
 });
 

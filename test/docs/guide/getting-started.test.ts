@@ -4,7 +4,7 @@ import { findSample } from "../../support/docs/samples.ts";
 import { startProcess } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
-const PAGE = "docs/getting-started.md";
+const PAGE = "docs/start/first-lock.md";
 
 const bug = findSample(PAGE, "function charge(");
 const runBug = findSample(PAGE, "charge.mjs 1");

@@ -139,7 +139,7 @@ test("a failure to stop the workers is logged, and the locks are still released"
 });
 
 test("the line for Fastify closes the application, and logs the error of a hook", async () => {
-  const lastLine = findCode("docs/production.md", "app.close().catch");
+  const lastLine = findCode("docs/operate/production.md", "app.close().catch");
   const program = `${SHUTDOWN.replace(/\.unref\(\);/, `$& ${lastLine};`)}${LISTEN}
     const app = { close: () => Promise.reject(new Error("Could not flush")) };`;
   const service = await startService(...prepareProgram(program));
@@ -150,7 +150,7 @@ test("the line for Fastify closes the application, and logs the error of a hook"
 });
 
 test("the cron sample does not keep a server running after SIGTERM", async () => {
-  const program = `${findSample("docs/cron-jobs.md", "missedExecutionTolerance")}
+  const program = `${findSample("docs/tasks/cron.md", "missedExecutionTolerance")}
     import { createServer } from "node:http";
     async function sendReport() {}
     const server = createServer();
@@ -164,12 +164,13 @@ test("the cron sample does not keep a server running after SIGTERM", async () =>
 
 /** The guide gives its default before the alternative for long requests. */
 function findDefaultNestShutdown(): string {
-  const [firstCall = ""] = /app\.\w+\(\)/.exec(findSection("docs/frameworks.md", "enableShutdownHooks")) ?? [];
+  const [firstCall = ""] =
+    /app\.\w+\(\)/.exec(findSection("docs/platforms/frameworks.md", "enableShutdownHooks")) ?? [];
   return firstCall === "app.getHttpServer()" ? nestShutdown() : firstCall;
 }
 
 test("a Nest application serves requests during its shutdown delay, and then releases its locks", async () => {
-  const program = `${findSample("docs/frameworks.md", "class LocksModule")}
+  const program = `${findSample("docs/platforms/frameworks.md", "class LocksModule")}
     import { Controller, Get } from "@nestjs/common";
     import { NestFactory } from "@nestjs/core";
 
@@ -209,7 +210,7 @@ test("a Nest application serves requests during its shutdown delay, and then rel
 });
 
 test("a Nest application releases its locks and exits although an event stream is open", async () => {
-  const program = `${findSample("docs/frameworks.md", "class LocksModule")}${ENDLESS_WORK}
+  const program = `${findSample("docs/platforms/frameworks.md", "class LocksModule")}${ENDLESS_WORK}
     import { Controller, Sse } from "@nestjs/common";
     import { NestFactory } from "@nestjs/core";
     import { interval, map } from "rxjs";

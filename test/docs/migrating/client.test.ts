@@ -1,4 +1,4 @@
-/** Checks that the client of docs/migrating.md finds the old library's locks, and what happens without its advice. */
+/** Checks that the client of docs/migrating/libraries.md finds the old library's locks, and what happens without its advice. */
 import { Redis, type RedisOptions } from "ioredis";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { createLocks, type Locks } from "../../../src/index.ts";

@@ -5,7 +5,7 @@ import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { virtualLocks } from "../../support/virtual/locks.ts";
 import { optionsInRow, optionsInSample, PAGE } from "./ports/page.ts";
 
-const PYTHON = "docs/migrating-python.md";
+const PYTHON = "docs/migrating/python.md";
 const HOUR = 3_600_000;
 
 /** Calls `acquireOrNull` as the port of `acquire(timeout=3)`, while another process holds the lock for `ms`. */

@@ -1,4 +1,4 @@
-/** Runs docs/migrating-set-nx.md alongside a hand-written lock, on a real Redis. */
+/** Runs docs/migrating/index.md alongside a hand-written lock, on a real Redis. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";

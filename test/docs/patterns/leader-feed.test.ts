@@ -42,7 +42,7 @@ function startCandidates(feed: TcpProxy, idleTimeout = Infinity) {
   const store = memory();
   const savePrice = vi.fn<(connection: string) => unknown>();
   const log = vi.fn();
-  const sample = sampleBody("docs/leader-election.md", "new WebSocket(");
+  const sample = sampleBody("docs/tasks/leader.md", "new WebSocket(");
   const code = sample.replace(/wss:[^"]+/, `ws://127.0.0.1:${feed.port}`);
   const setShortTimeout = (callback: (reason: string) => void, ms: number, reason: string) =>
     setTimeout(callback, Math.min(ms, idleTimeout), reason);

@@ -1,4 +1,4 @@
-/** Checks that the examples in docs/patterns.md and docs/runbook.md do what they promise, not only that they run. */
+/** Checks that the examples in docs/tasks/semaphores.md and docs/operate/runbook.md do what they promise, not only that they run. */
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks } from "../../../src/index.ts";
@@ -8,7 +8,7 @@ import { AsyncFunction, findSample } from "../../support/docs/samples.ts";
 test("the rate limit example stays within its limit per minute across all callers", async () => {
   const clock = virtualClock();
   const store = memory({ clock });
-  const sample = findSample("docs/patterns.md", "limit: 60");
+  const sample = findSample("docs/tasks/semaphores.md", "limit: 60");
   const began: number[] = [];
   const fetchRates = async () => void began.push(clock.monotonic());
   const call = new AsyncFunction("locks", "fetchRates", sample.replace("limit: 60", "limit: 4"));
@@ -22,7 +22,7 @@ test("the rate limit example stays within its limit per minute across all caller
 test("force-releasing a prefix frees only the locks under it", async () => {
   const locks = createLocks(memory());
   for (const name of ["import:a", "import:b", "importer"]) await locks.acquire(name);
-  const sample = findSample("docs/runbook.md", "locks.list()");
+  const sample = findSample("docs/operate/runbook.md", "locks.list()");
   await new AsyncFunction("locks", sample)(locks);
   const left: string[] = [];
   for await (const { name } of locks.list()) left.push(name);

@@ -12,7 +12,7 @@ test("the Next.js example creates one store in development, however often its mo
     "next/server": { after() {} },
   };
   const globals = { globalThis: {}, process: { env: { NODE_ENV: "development" } } };
-  const load = () => sampleExports<{ getLocks(): Locks }>("docs/nextjs.md", "globalThis", modules, globals);
+  const load = () => sampleExports<{ getLocks(): Locks }>("docs/platforms/nextjs.md", "globalThis", modules, globals);
   await using first = load().getLocks();
   expect(load().getLocks()).toBe(first);
   expect(createStore).toHaveBeenCalledTimes(1);
@@ -22,7 +22,7 @@ test("the Web Locks example can be evaluated again", async () => {
   await using locks = createLocks(memory());
   const charge = vi.fn();
   const scope = { globalThis: {}, navigator: {}, lockManager, locks, charge };
-  const evaluate = new AsyncFunction(...Object.keys(scope), sampleBody("docs/patterns.md", "lockManager"));
+  const evaluate = new AsyncFunction(...Object.keys(scope), sampleBody("docs/tasks/semaphores.md", "lockManager"));
 
   await evaluate(...Object.values(scope));
   await evaluate(...Object.values(scope));

@@ -1,4 +1,4 @@
-/** Runs the consumers of docs/job-queues.md, with stand-ins for the queues, while their work fails. */
+/** Runs the consumers of docs/tasks/queues.md, with stand-ins for the queues, while their work fails. */
 import { describe, expect, test } from "vitest";
 import { sampleBody } from "../../support/docs/samples.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
@@ -33,7 +33,7 @@ describe.each(CONSUMERS)("$queue", ({ work, deliver, part }) => {
     const app = new SimulatedApp();
     const other = service(app, ...replies);
     const own = { [work]: other.call, Worker, DelayedError: Error, durableObject() {} };
-    const sample = sampleBody("docs/job-queues.md", part) + deliver;
+    const sample = sampleBody("docs/tasks/queues.md", part) + deliver;
     return { app, other, run: (ms?: number, code = sample) => app.run(code, own, ms) };
   }
 

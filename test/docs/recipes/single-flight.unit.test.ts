@@ -1,10 +1,10 @@
-/** Runs the recipes of docs/single-flight.md while their service fails, their process is deployed or data changes. */
+/** Runs the recipes of docs/tasks/cache.md while their service fails, their process is deployed or data changes. */
 import { describe, expect, test } from "vitest";
 import { sampleBody } from "../../support/docs/samples.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { HANGS, MINUTE, REJECTED, type Reply, service, withoutLock } from "./service.ts";
 
-const PAGE = "docs/single-flight.md";
+const PAGE = "docs/tasks/cache.md";
 
 /** `call` runs the example in a new instance, with a service called `name` that gives these replies. */
 function setUp(sample: string, name: string, ...replies: Reply[]) {

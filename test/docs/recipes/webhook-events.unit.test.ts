@@ -1,11 +1,11 @@
-/** Delivers events as real senders do to the webhook sample of docs/usage.md. */
+/** Delivers events as real senders do to the webhook sample of docs/tasks/take-turns.md. */
 import { expect, test } from "vitest";
 import { sampleBody } from "../../support/docs/samples.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { MINUTE } from "./service.ts";
 
 const HOUR = 60 * MINUTE;
-const SAMPLE = sampleBody("docs/usage.md", "idempotencyKey");
+const SAMPLE = sampleBody("docs/tasks/take-turns.md", "idempotencyKey");
 
 /** The sample has literals, so this fills in the event's ID wherever it uses one. */
 const handlerFor = (eventId: string): string => SAMPLE.replaceAll(/evt_\w+/g, eventId);

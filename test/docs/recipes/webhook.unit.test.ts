@@ -1,4 +1,4 @@
-/** Runs the webhook handler of docs/fencing.md while the payment provider fails or other code pays too. */
+/** Runs the webhook handler of docs/tasks/fencing.md while the payment provider fails or other code pays too. */
 import { expect, test } from "vitest";
 import { sampleBody } from "../../support/docs/samples.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
@@ -11,7 +11,7 @@ function setUp(...replies: Reply[]) {
   const app = new SimulatedApp();
   const provider = service(app, ...replies);
   const receipts = new Map();
-  const functions = sampleBody("docs/fencing.md", "function webhook(").replace(/await Promise.all.*/, "");
+  const functions = sampleBody("docs/tasks/fencing.md", "function webhook(").replace(/await Promise.all.*/, "");
   const run = (code: string, ms?: number) => app.run(functions + code, { receipts, charge: provider.call }, ms);
   return { provider, receipts, run, deliver: (ms?: number) => run("return (await webhook(42)).status;", ms) };
 }

@@ -23,7 +23,7 @@ const programFor = (url: string, documentedClient: string): string => `
 
 test("Bun's client with the manual's options locks on a Redis that starts late", { timeout: 240_000 }, async () => {
   const port = await freePort();
-  const program = programFor(`redis://127.0.0.1:${port}`, findCode("docs/redis.md", "new RedisClient("));
+  const program = programFor(`redis://127.0.0.1:${port}`, findCode("docs/backends/redis.md", "new RedisClient("));
   const application = startProcess(root, [BUN, "--eval", program]);
   await application.prints(/gave up/);
   await sleep(5000);

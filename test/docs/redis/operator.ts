@@ -1,4 +1,4 @@
-/** Follows the procedures for a number of replicas in docs/redis-operations.md, in the order of their steps. */
+/** Follows the procedures for a number of replicas in docs/operate/redis.md, in the order of their steps. */
 import { Redis } from "ioredis";
 import type { TestContext } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";

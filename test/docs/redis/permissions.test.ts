@@ -12,7 +12,7 @@ import { type RespClient, replyText, respClient } from "../../support/redis/resp
 import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";
 import { type RedisCluster, type RedisServer, startOwnCluster, startRedis } from "../../support/servers/redis.ts";
 
-const page = read("docs/redis-operations.md");
+const page = read("docs/operate/redis.md");
 /** The ACL rules that follow the user name. */
 const RULES = (/^ACL SETUSER [^`]*/m.exec(page)?.[0] ?? "").replace("PASSWORD", "secret").trim().split(/\s+/).slice(3);
 const permissions = RULES.filter((each) => /^[+~&]/.test(each));
@@ -126,7 +126,7 @@ const LOST: Record<string, string[]> = {
 };
 
 test("the page lists as optional only the permissions that an ordinary lock can do without", () => {
-  const listed = findTable("docs/redis-operations.md", "`+scan`").flatMap(
+  const listed = findTable("docs/operate/redis.md", "`+scan`").flatMap(
     ([cell = ""]) => cell.match(/(?<=`)[+~&][^`]+/g) ?? [],
   );
   expect(listed.sort()).toEqual([...Object.keys(LOST), ...permissions.filter(isMessage)].sort());

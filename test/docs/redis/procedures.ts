@@ -1,7 +1,7 @@
 /** Reads the procedures for replicas from the manual. Each is recognized by what its steps do, in whichever order. */
 import { proceduresOf } from "../../support/docs/prose.ts";
 
-export const PAGE = "docs/redis-operations.md";
+export const PAGE = "docs/operate/redis.md";
 
 export type Action = "promote" | "forget" | "recount" | "disconnect" | Verb;
 type Verb = "raise" | "lower" | "start" | "stop" | "restart" | "wait" | "fail over";

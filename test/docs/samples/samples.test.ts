@@ -17,10 +17,10 @@ const all = [...pages().flatMap(blocksOf), ...docstringExamples()];
 /** The application's own modules that a page's samples import. */
 const APP_MODULES: [page: string, code: string][] = [
   [
-    "docs/migrating.md",
+    "docs/migrating/libraries.md",
     '// redis.ts\nimport { Redis } from "@upstash/redis";\nexport const redis = Redis.fromEnv();\n',
   ],
-  ["docs/production.md", NODE_LOCKS],
+  ["docs/operate/production.md", NODE_LOCKS],
   ["src/conformance/index.ts", findSample("docs/internals/writing-an-adapter.md", "// my-adapter.ts")],
 ];
 const samples: Block[] = [
@@ -40,8 +40,8 @@ afterAll(async () => {
 test("every example type-checks", { timeout: 120_000 }, () => {
   const nest = ({ code }: Block) => code.includes("@nestjs/");
   // test/docs/wrangler and test/docs/walkthroughs check these in their own projects.
-  const hasProject = ({ page, runnable }: Block) => [WORKERS_PAGE, "docs/testing.md"].includes(page) && !runnable;
-  const needsCf = ({ page, code }: Block) => page === "docs/cf.md" && code.includes("defineConfig");
+  const hasProject = ({ page, runnable }: Block) => [WORKERS_PAGE, "docs/start/testing.md"].includes(page) && !runnable;
+  const needsCf = ({ page, code }: Block) => page === "docs/platforms/cf.md" && code.includes("defineConfig");
   expect(typeCheck(samples.filter((sample) => !nest(sample) && !hasProject(sample) && !needsCf(sample)))).toBe("");
   // The compiler options of a Nest project.
   const options = { experimentalDecorators: true, emitDecoratorMetadata: true, erasableSyntaxOnly: false };

@@ -11,9 +11,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** For each page, the work that its examples do under a lock. */
 const ONCE: Record<string, RegExp> = {
-  "docs/fencing.md": /\breceipts\.get\(/,
-  "docs/single-flight.md": /\b(?:fetchRates|sendMail)\(/,
-  "docs/cron-jobs.md": /\bcontroller\.scheduledTime\b/,
+  "docs/tasks/fencing.md": /\breceipts\.get\(/,
+  "docs/tasks/cache.md": /\b(?:fetchRates|sendMail)\(/,
+  "docs/tasks/cron.md": /\bcontroller\.scheduledTime\b/,
 };
 
 async function byTwenty(page: string, work: RegExp) {
@@ -36,7 +36,7 @@ test.concurrent.each(Object.entries(ONCE))(
   },
 );
 
-test.concurrent("docs/usage.md: callers that arrive during the job take turns", async () => {
-  const [job] = await byTwenty("docs/usage.md", /\bimportBatch\(/);
+test.concurrent("docs/tasks/take-turns.md: callers that arrive during the job take turns", async () => {
+  const [job] = await byTwenty("docs/tasks/take-turns.md", /\bimportBatch\(/);
   expect(job).toMatchObject({ how: "ran", calls: { importBatch: { atOnce: 1, times: 40 } } });
 });

@@ -1,4 +1,4 @@
-/** Checks that docs/errors.md quotes the messages as they are printed, because people search the page for them. */
+/** Checks that docs/operate/errors.md quotes the messages as they are printed, because people search the page for them. */
 import { Redis } from "ioredis";
 import { expect, onTestFinished, test } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
@@ -10,7 +10,7 @@ import { rejection } from "../../support/outcome.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
 const withoutNumbers = (text: string) => text.replace(/\d+/g, "0");
-const page = withoutNumbers(read("docs/errors.md"));
+const page = withoutNumbers(read("docs/operate/errors.md"));
 const messageOf = async (call: Promise<unknown>) => withoutNumbers(((await rejection(call)) as Error).message);
 
 test.each(["expired", "unreachable", "deleted", "taken"] as const)(

@@ -15,7 +15,7 @@ test("the CI script gives the tests a server, returns their exit code and stops 
   const scripts = { test: 'holdfast run job --redis UPSTASH_REDIS_REST_URL -- sh -c "exit 7"' };
   writeFileSync(join(project, "package.json"), JSON.stringify({ scripts }));
 
-  const ended = await startProcess(project, ["bash", "-c", findSample("docs/cli.md", "trap ")]).ended;
+  const ended = await startProcess(project, ["bash", "-c", findSample("docs/operate/cli.md", "trap ")]).ended;
 
   expect(ended).toMatchObject({ code: 7 });
   const { UPSTASH_REDIS_REST_URL: url = "" } = variablesIn(readFileSync(join(project, "dev.env"), "utf8"));

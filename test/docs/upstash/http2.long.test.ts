@@ -14,7 +14,7 @@ import { DENO } from "../../support/processes/executables.ts";
 import { nodeBinary } from "../../support/processes/nodes.ts";
 import { startUpstash } from "./worker.ts";
 
-const PAGE = "docs/runbook.md";
+const PAGE = "docs/operate/runbook.md";
 const WITH_TIMEOUT = "const backend = upstash.fromEnv(process.env, { timeout: 3000 });";
 /** Wrangler depends on undici. */
 const FOLDER_WITH_UNDICI = join(root, "test/docs/wrangler");

@@ -42,5 +42,5 @@ test("an order of 24 seats takes 3 subrequests, and leaves no seat locked", asyn
   expect(await response.json()).toEqual(seats);
   expect(rest.requests.map(({ commands }) => commands.length)).toEqual([24, 24, 24]);
   expect(await inspector.send("KEYS", "lock:*")).toEqual([]);
-  expectFigures("docs/upstash-costs.md", [seats.length, rest.requests.length], "multi-key-requests.test.ts");
+  expectFigures("docs/reference/costs.md", [seats.length, rest.requests.length], "multi-key-requests.test.ts");
 });

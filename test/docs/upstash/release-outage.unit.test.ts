@@ -41,5 +41,5 @@ test("a release during an outage sends the documented number of requests", { tim
   const figures = [Math.min(...untilResolved), Math.max(...untilResolved), Math.max(...runs.map((run) => run.total))];
 
   expect(figures).toEqual([12, 20, 48]);
-  expectFigures("docs/upstash-costs.md", figures, "release-outage.unit.test.ts");
+  expectFigures("docs/reference/costs.md", figures, "release-outage.unit.test.ts");
 });

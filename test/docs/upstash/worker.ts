@@ -4,7 +4,7 @@ import { type Sample, startSample, walkthroughWorker } from "../../support/docs/
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
 
-export const PAGE = "docs/upstash.md";
+export const PAGE = "docs/backends/upstash.md";
 const WORKER: string = walkthroughWorker("upstash");
 
 /** Starts an emulator of Upstash until the test ends. `variables` are the Worker's secrets. */

@@ -11,7 +11,7 @@ import { BUN, DENO } from "../../support/processes/executables.ts";
 import { NODE_VERSIONS, nodeBinary } from "../../support/processes/nodes.ts";
 import { startProcess } from "../../support/processes/start.ts";
 
-const PAGE = "docs/testing.md";
+const PAGE = "docs/start/testing.md";
 
 test.for([
   ...NODE_VERSIONS.map(({ major, file }) => ({

@@ -1,4 +1,4 @@
-// Runs the tests of docs/testing.md in Vitest, against its function and against broken copies of it.
+// Runs the tests of docs/start/testing.md in Vitest, against its function and against broken copies of it.
 import { describe, expect, test } from "vitest";
 import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findCode } from "../../support/docs/prose.ts";
@@ -6,7 +6,7 @@ import { findSample, samplesOf } from "../../support/docs/samples.ts";
 import { filesOf, NODE_LOCKS, NODE_PAGE, VERCEL_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
 import { checkTypes, runVitest } from "./commands.ts";
 
-const PAGE = "docs/testing.md";
+const PAGE = "docs/start/testing.md";
 const FUNCTION = findSample(PAGE, "// sync.ts");
 const LOCKED_CALL = /await locks\.request.*?\n {4}\);/s;
 const FURTHER_TESTS = samplesOf(PAGE).filter((code) => code.startsWith("test("));

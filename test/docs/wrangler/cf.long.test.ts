@@ -14,7 +14,7 @@ const CF_VERSION = "1.0.0-beta.28";
 const VITE_PLUGIN_VERSION = "2.0.0-beta.v.12";
 
 const LONG = { timeout: 900_000 };
-const PAGE = "docs/cf.md";
+const PAGE = "docs/platforms/cf.md";
 const TURN = ["sync started", "sync finished"];
 
 /** Runs `cf init`, installs holdfast, and saves the files of the Workers walkthrough. */
@@ -105,7 +105,7 @@ test("syncs", async () => {
 async function expectCiScriptToPass(project: PackedProject, variables: string): Promise<void> {
   project.save(".dev.vars", variables.replace(/:\d+/, `:${await freePort()}`));
   project.save("src/sync.test.ts", TEST_WITHOUT_MOCK);
-  project.save("ci.sh", findSample("docs/cli.md", "trap "));
+  project.save("ci.sh", findSample("docs/operate/cli.md", "trap "));
   await project.run("npm pkg set scripts.test='vitest run'");
 
   expect(await project.run('PATH="$PATH:/usr/bin:/bin" bash ci.sh')).toMatch(/Tests +1 passed \(1\)/);
@@ -118,7 +118,7 @@ function deployDryRun(project: PackedProject, part: string): Promise<string> {
 }
 
 test("Supported versions names the cf that these tests use", () => {
-  expect(read("docs/versions.md")).toContain(CF_VERSION);
+  expect(read("docs/reference/versions.md")).toContain(CF_VERSION);
 });
 
 test("on Upstash, the declarations give a cf project a lock, a passing test and its secrets", LONG, async () => {

@@ -5,12 +5,12 @@ import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { createProject } from "./project.ts";
 
-const PAGE = "docs/d1-and-hyperdrive.md";
+const PAGE = "docs/backends/d1-and-hyperdrive.md";
 
 /** Starts from the project of a new Worker, as the steps do. */
 function buildWith(settings: object): Promise<string> {
   const config = {
-    ...JSON.parse(findSample("docs/installing.md", "compatibility_date")),
+    ...JSON.parse(findSample("docs/start/install.md", "compatibility_date")),
     ...JSON.parse(`{${findSample(PAGE, "localConnectionString")}}`),
     ...settings,
   };

@@ -25,7 +25,7 @@ const { "sync.test.ts": _tests, ...FILES } = { ...PACKAGE, ...workerFiles("durab
 function createFixtureProject(folder: string): Project {
   return createProject({
     ...FILES,
-    "wrangler.jsonc": findSample("docs/installing.md", "compatibility_date"),
+    "wrangler.jsonc": findSample("docs/start/install.md", "compatibility_date"),
     "worker.ts": read(`test/docs/wrangler/${folder}/worker.js`),
     "worker.test.ts": read(`test/docs/wrangler/${folder}/tests.js`),
   });
@@ -152,7 +152,7 @@ test.each([
   ["vitest run --reporter verbose", ".dev.vars"],
   ["vitest run --reporter verbose", ".env"],
 ])("%s loads %s, but not the CLI's credentials", async (command, loaded) => {
-  const [, credentials = ""] = /--env-file (\S+)/.exec(findCode("docs/runbook.md", "--env-file .")) ?? [];
+  const [, credentials = ""] = /--env-file (\S+)/.exec(findCode("docs/operate/runbook.md", "--env-file .")) ?? [];
   const { run } = createProject({
     ...FILES,
     [loaded]: "FOR_DEVELOPMENT=1\n",

@@ -1,4 +1,4 @@
-// Shows the limit under "An expired permit can return" in docs/guarantees.md.
+// Shows the limit under "An expired permit can return" in docs/reference/guarantees.md.
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type AcquireOptions, createLocks } from "../../../src/index.ts";

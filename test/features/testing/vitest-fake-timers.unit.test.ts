@@ -62,7 +62,7 @@ test("the vitest example in the docs passes", async () => {
   vi.useRealTimers();
   const register = vi.fn();
   const scope = { createLocks, faulty, memory, expect, vi, afterEach() {}, test: register };
-  await new AsyncFunction(...Object.keys(scope), sampleBody("docs/testing-clocks.md", "vi.useFakeTimers()"))(
+  await new AsyncFunction(...Object.keys(scope), sampleBody("docs/start/testing-clocks.md", "vi.useFakeTimers()"))(
     ...Object.values(scope),
   );
   await register.mock.lastCall?.[1]();

@@ -66,8 +66,8 @@ const WALKTHROUGH = {
   "app.js": sampleAsCommonJs(NODE_PAGE, "// app.ts"),
   "locks.js": sampleAsCommonJs(NODE_PAGE, "// locks.ts"),
   "shop.js": sampleAsCommonJs(NODE_PAGE, "// shop.ts"),
-  "locks.mock.js": findSample("docs/testing.md", "// locks.mock.js"),
-  "sync.test.js": findSample("docs/testing.md", "// sync.test.js"),
+  "locks.mock.js": findSample("docs/start/testing.md", "// locks.mock.js"),
+  "sync.test.js": findSample("docs/start/testing.md", "// sync.test.js"),
 };
 
 describe("in Jest, the manual's", { timeout: 600_000 }, () => {

@@ -1,5 +1,5 @@
 // Runs the same suite against the built package in every runtime of list.ts, two at a time, and prints a line for each.
-// Positional arguments select runtimes, and `--write` updates the table in docs/internals/runtimes.md instead. With
+// Positional arguments select runtimes, and `--write` updates the table in test/package/runtimes/README.md instead. With
 // HOLDFAST_LONG=1, each runtime runs every test that it supports.
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -108,7 +108,7 @@ if (values.write) {
   total[current ? "passed" : "failed"]++;
   if (!current)
     console.log(
-      "FAIL docs/internals/runtimes.md: its table is not that of this list: node test/package/runtimes/run.ts --write",
+      "FAIL test/package/runtimes/README.md: its table is not that of this list: node test/package/runtimes/run.ts --write",
     );
   if (chosen.length === 0) total.failed++;
   console.log(`runtimes: ${total.passed} passed, ${total.failed} failed`);

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { nameOf, RUNTIMES, type Runtime, wiresOf } from "./list.ts";
 import type { Wire } from "./suite/environment.ts";
 
-const PAGE = new URL("../../../docs/internals/runtimes.md", import.meta.url);
+const PAGE = new URL("./README.md", import.meta.url);
 const BEGIN = "<!-- runtimes: written by `node test/package/runtimes/run.ts --write` -->";
 const END = "<!-- /runtimes -->";
 
@@ -29,7 +29,7 @@ function withTable(text: string): string {
   const [before, rest] = text.split(BEGIN) as [string, string?];
   const after = rest?.split(END)[1];
   if (after === undefined)
-    throw new Error(`docs/internals/runtimes.md has no place for the table: ${BEGIN} and ${END}`);
+    throw new Error(`test/package/runtimes/README.md has no place for the table: ${BEGIN} and ${END}`);
   return before + table() + after;
 }
 

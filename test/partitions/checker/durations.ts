@@ -1,4 +1,4 @@
-// Whether each call kept the time limits in "Calls do not hang" of docs/guarantees.md.
+// Whether each call kept the time limits in "Calls do not hang" of docs/reference/guarantees.md.
 import type { EventOf, Settings } from "./events.ts";
 import { type Finding, type Kind, SLACK } from "./findings.ts";
 import type { Call, History } from "./history.ts";

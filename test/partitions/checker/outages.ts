@@ -1,4 +1,4 @@
-// Whether each waiting call gave up after its `maxOutage`, as in "Outages" of docs/concepts.md. `checkDurations` covers
+// Whether each waiting call gave up after its `maxOutage`, as in "Outages" of docs/start/how-locks-work.md. `checkDurations` covers
 // the single attempts.
 import { type Finding, SLACK } from "./findings.ts";
 import type { Call, History } from "./history.ts";

@@ -1,9 +1,9 @@
 // The files that the walkthroughs have their reader save.
 import { findSample, samplesOf } from "./samples.ts";
 
-export const WORKERS_PAGE = "docs/cloudflare-workers.md";
-export const NODE_PAGE = "docs/nodejs.md";
-export const VERCEL_PAGE = "docs/vercel.md";
+export const WORKERS_PAGE = "docs/platforms/cloudflare-workers.md";
+export const NODE_PAGE = "docs/platforms/nodejs.md";
+export const VERCEL_PAGE = "docs/platforms/vercel.md";
 
 /** The adapter in each tab of the Workers walkthrough. */
 export type WorkerAdapter = "durableObject" | "upstash";
@@ -36,7 +36,7 @@ export function workerLocks(adapter: WorkerAdapter): string {
 export function workerConfig(adapter: WorkerAdapter): Record<string, unknown> {
   const additions = adapter === "durableObject" ? findSample(WORKERS_PAGE, '"durable_objects"') : "";
 
-  return { ...JSON.parse(findSample("docs/installing.md", "compatibility_date")), ...JSON.parse(`{${additions}}`) };
+  return { ...JSON.parse(findSample("docs/start/install.md", "compatibility_date")), ...JSON.parse(`{${additions}}`) };
 }
 
 /** Every file of a new Worker that has followed the walkthrough. */

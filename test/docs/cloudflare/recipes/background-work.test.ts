@@ -1,4 +1,4 @@
-/** "Respond now and work afterward" in docs/cloudflare.md. */
+/** "Respond now and work afterward" in docs/platforms/workers-runtime.md. */
 import { describe, expect, test } from "vitest";
 import { BACKENDS } from "./backends.ts";
 import { CROWD_SIZE, startRecipe } from "./fixture.ts";

@@ -1,4 +1,4 @@
-/** "Wait for a refresh of your own store" in docs/single-flight.md. */
+/** "Wait for a refresh of your own store" in docs/tasks/cache.md. */
 import { describe, expect, test } from "vitest";
 import { BACKENDS } from "./backends.ts";
 import { CROWD_SIZE, startRecipe } from "./fixture.ts";

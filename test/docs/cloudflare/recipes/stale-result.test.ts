@@ -1,4 +1,4 @@
-/** "Serve a stale result while it is refreshed" in docs/single-flight.md. */
+/** "Serve a stale result while it is refreshed" in docs/tasks/cache.md. */
 import { describe, expect, test } from "vitest";
 import { BACKENDS } from "./backends.ts";
 import { CROWD_SIZE, startRecipe } from "./fixture.ts";

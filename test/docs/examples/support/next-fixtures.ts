@@ -113,7 +113,7 @@ export async function GET(): Promise<Response> {
   return Response.json({ ...times, sent });
 }`;
 
-/** What docs/nextjs.md advises for a page with `revalidate`. */
+/** What docs/platforms/nextjs.md advises for a page with `revalidate`. */
 const REVALIDATED_PAGE = `// app/cached-report/page.tsx
 import { singleFlight } from "holdfast/single-flight";
 import { unstable_cache } from "next/cache";

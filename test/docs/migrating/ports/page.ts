@@ -7,8 +7,8 @@ import { AsyncFunction, findSample, sampleBody, toFunctionBody } from "../../../
 import { findTable } from "../../../support/docs/tables.ts";
 import type { Work } from "./libraries.ts";
 
-export const PAGE = "docs/migrating.md";
-export const SET_NX_PAGE = "docs/migrating-set-nx.md";
+export const PAGE = "docs/migrating/libraries.md";
+export const SET_NX_PAGE = "docs/migrating/index.md";
 
 /** Runs the work under a lock. Rejects, or skips the work, if it cannot acquire the lock. */
 export type Port = (locks: Locks, name: string, work: Work) => Promise<unknown>;
