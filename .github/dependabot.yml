@@ -11,7 +11,7 @@ updates:
       - /test/backends/database
       - /test/backends/durable-object/sentry
       - /test/backends/mongodb
-      - /test/docs/examples
+      - /test/examples
       - /test/docs/frameworks
       - /test/docs/migrating
       - /test/docs/wrangler

@@ -13,7 +13,7 @@ export const SOURCES: Record<string, string> = Object.fromEntries(
 );
 
 /** The entry point of `node-cron`. */
-export const NODE_CRON: string = join(root, "test/docs/examples/node_modules/node-cron/dist/node-cron.js");
+export const NODE_CRON: string = join(root, "test/examples/node_modules/node-cron/dist/node-cron.js");
 
 export const WORKERS_MODULE: string = join(root, "test/docs/samples/workers-module.ts");
 

@@ -1,5 +1,6 @@
 // Follows the Workers walkthrough with the tools that it names.
 import { expect, test } from "vitest";
+import { startMockService } from "../../examples/support/mock-service.ts";
 import { devVarsOf } from "../../support/docs/dev-server.ts";
 import { read } from "../../support/docs/markdown.ts";
 import { findCode } from "../../support/docs/prose.ts";
@@ -11,7 +12,6 @@ import {
   workerFiles,
   workerLocks,
 } from "../../support/docs/walkthroughs.ts";
-import { startMockService } from "../examples/support/mock-service.ts";
 import { createProject, type Project } from "./project.ts";
 
 const [, moduleType = "commonjs"] = /npm pkg set type=(\w+)/.exec(findSample("README.md", "npm init")) ?? [];

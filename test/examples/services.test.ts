@@ -1,0 +1,231 @@
+// Services with several instances: the work under the lock is done once, and SIGTERM does not interrupt it.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { latch } from "../support/network/fault-plan.ts";
+import { startTcpProxy } from "../support/network/tcp-proxy.ts";
+import { DENO, NODE } from "../support/processes/executables.ts";
+import { type Service, startProcess, startService } from "../support/processes/start.ts";
+import { countCommands } from "../support/upstash/server.ts";
+import { deployed, shorten } from "./support/deployed.ts";
+import { startMockService } from "./support/mock-service.ts";
+import { documentedCost } from "./support/readme-costs.ts";
+import { documentedVariables, sendDocumentedRequests } from "./support/readme-steps.ts";
+
+async function post(service: Service | undefined, path: string, body = ""): Promise<string> {
+  const response = await fetch(`${service?.url}${path}`, { method: "POST", body });
+  return `${response.status} ${(await response.text()).trim()}`;
+}
+
+async function stop(services: Service[]): Promise<void> {
+  for (const service of services) service.kill("SIGTERM");
+  for (const { ended } of services) expect(await ended).toMatchObject({ code: 0, signal: null });
+}
+
+/** A warehouse that does not respond until `letGo` is called. */
+async function heldWarehouse() {
+  const { opened, open: letGo } = latch();
+  const warehouse = await startMockService(() => opened.then(() => ({ body: "100" })));
+  return { warehouse, letGo };
+}
+
+describe("deno-server", () => {
+  const app = deployed("deno-server");
+  const deliver = (service: Service | undefined, id: string, orderId: string, fields: object = {}) =>
+    post(service, "/", JSON.stringify({ id, shopId: "7", orderId, paid: true, ...fields }));
+  /** Runs the example's start task, with downloads disabled. */
+  const started = (url: string, redisUrl = app.redisUrl) => {
+    const [, run = "", ...rest] = JSON.parse(readFileSync(join(app.folder, "deno.json"), "utf8")).tasks.start.split(
+      " ",
+    );
+    const env = documentedVariables("deno-server", { 6379: redisUrl, 4000: url });
+    return startService(app.folder, [DENO, run, "--cached-only", ...rest], env);
+  };
+
+  test("two events for one order ship one parcel on two instances, even if the first attempt failed", async () => {
+    const warehouse = await startMockService(() => ({ status: warehouse.calls.length === 1 ? 500 : 200, body: "" }));
+    const services = await Promise.all([started(warehouse.url), started(warehouse.url)]);
+    expect(await post(services[0], "/", '{ "id": "e1" }')).toMatch(/^400 /);
+    expect(await deliver(services[0], "e1", "81")).toBe("503 come again");
+    const copies = await Promise.all(services.map(({ url }) => sendDocumentedRequests("deno-server", { 8000: url })));
+    expect(copies.flat().sort()).toEqual([...Array(3).fill("already shipped"), "shipped"]);
+    expect(warehouse.calls).toHaveLength(2);
+    const [first, second] = warehouse.calls.map(({ headers }) => Number(headers["x-fence"]));
+    expect(second).toBeGreaterThan(first as number);
+
+    const fresh = await countCommands(app.redis, () => deliver(services[0], "e3", "82"));
+    expect(fresh).toEqual({ result: "200 shipped", commands: documentedCost("deno-server", "New order") });
+    const copy = await countCommands(app.redis, () => deliver(services[1], "e4", "82"));
+    expect(copy).toEqual({ result: "200 already shipped", commands: documentedCost("deno-server", "Later duplicate") });
+    await stop(services);
+  });
+
+  test("two shops with the same order number each ship their parcel, with their own idempotency key", async () => {
+    const warehouse = await startMockService(() => ({ body: "" }));
+    const service = await started(warehouse.url);
+
+    expect(await deliver(service, "e10", "85")).toBe("200 shipped");
+    expect(await deliver(service, "e11", "85", { shopId: "8" })).toBe("200 shipped");
+
+    expect(warehouse.calls.map(({ body }) => JSON.parse(body).shopId)).toEqual(["7", "8"]);
+    expect(new Set(warehouse.calls.map(({ headers }) => headers["idempotency-key"])).size).toBe(2);
+  });
+
+  test("an event before the payment ships nothing, and does not mark the order as shipped", async () => {
+    const warehouse = await startMockService(() => ({ body: "" }));
+    const service = await started(warehouse.url);
+
+    expect(await deliver(service, "e12", "86", { paid: false })).toBe("200 not paid yet");
+    expect(warehouse.calls).toEqual([]);
+
+    expect(await deliver(service, "e13", "86")).toBe("200 shipped");
+  });
+
+  test("an event that does not name its shop or say whether it is paid is refused", async () => {
+    const warehouse = await startMockService(() => ({ body: "" }));
+    const service = await started(warehouse.url);
+
+    for (const fields of [{ shopId: undefined }, { paid: undefined }, { paid: "false" }]) {
+      expect(await deliver(service, "e14", "87", fields)).toMatch(/^400 /);
+    }
+    expect(warehouse.calls).toEqual([]);
+  });
+
+  test("renaming the lock does not change the idempotency key", async () => {
+    const warehouse = await startMockService(() => ({ body: "" }));
+    await deliver(await started(warehouse.url), "e15", "88");
+
+    onTestFinished(shorten(app, "main.ts", "`ship:", "`renamed:"));
+    await deliver(await started(warehouse.url), "e16", "88");
+
+    const [before, after] = warehouse.calls.map(({ headers }) => headers["idempotency-key"]);
+    expect(after).toBeDefined();
+    expect(after).toBe(before);
+  });
+
+  test("on SIGTERM, the parcel in progress is sent and recorded, and the lock is released", async () => {
+    const { warehouse, letGo } = await heldWarehouse();
+    const service = await started(warehouse.url);
+    const delivery = deliver(service, "e5", "83");
+    await warehouse.called(1);
+    service.kill("SIGTERM");
+    const open = () => fetch(service.url).then(...[true, false].map((is) => () => is));
+    await expect.poll(open).toBe(false);
+    expect(await app.redis.send("EXISTS", "lock:ship:shop-7:order-83")).toBe(1);
+    letGo();
+    expect(await delivery).toBe("200 shipped");
+    expect(await service.ended).toMatchObject({ code: 0, signal: null });
+    expect(await app.redis.send("EXISTS", "lock:ship:shop-7:order-83")).toBe(0);
+    expect(await deliver(await started(warehouse.url), "e6", "83")).toBe("200 already shipped");
+  });
+
+  test("it exits on SIGTERM although a command is waiting on a silent connection", async () => {
+    const proxy = await startTcpProxy(Number(new URL(app.redisUrl).port));
+    onTestFinished(() => proxy.close());
+    const warehouse = await startMockService(() => ({ body: "" }));
+    onTestFinished(shorten(app, "main.ts", 'wait: "8s"', 'wait: "1s", commandTimeout: "1s"'));
+    const service = await started(warehouse.url, proxy.url);
+
+    proxy.blackhole(true);
+    expect(await deliver(service, "e9", "89")).toBe("503 come again");
+
+    await stop([service]);
+  });
+
+  test("a parcel is recorded although the connection to Redis drops just after it has shipped", async () => {
+    let dropsNextRequest = false;
+    const proxy = await startTcpProxy(Number(new URL(app.redisUrl).port), "127.0.0.1", (_bytes, direction) => {
+      if (!dropsNextRequest || direction !== "requests") return;
+      dropsNextRequest = false;
+      proxy.cut();
+      proxy.blackhole(false);
+    });
+    onTestFinished(() => proxy.close());
+    const { warehouse, letGo } = await heldWarehouse();
+    const service = await started(warehouse.url, proxy.url);
+
+    const delivery = deliver(service, "e7", "84");
+    await warehouse.called(1);
+    proxy.blackhole(true);
+    dropsNextRequest = true;
+    letGo();
+
+    expect([await delivery, await deliver(service, "e8", "84")]).toEqual(["200 shipped", "200 already shipped"]);
+    expect(warehouse.calls).toHaveLength(1);
+  });
+});
+
+describe("node-service", () => {
+  const app = deployed("node-service");
+  const variables = () => documentedVariables("node-service", { 6379: app.redisUrl });
+  const started = (url: string, graceSeconds = "20") =>
+    startService(app.folder, [NODE, "main.ts"], { ...variables(), WAREHOUSE_URL: url, GRACE_SECONDS: graceSeconds });
+
+  test("one instance exports while others report a conflict, and on SIGTERM it finishes before the next starts", async () => {
+    const { warehouse, letGo } = await heldWarehouse();
+    const [first, second] = (await Promise.all([started(warehouse.url), started(warehouse.url)])) as [Service, Service];
+    const running = post(first, "/exports/1");
+    await warehouse.called(1);
+    const busy = await countCommands(app.redis, () => post(second, "/exports/1"));
+    expect(busy.result).toMatch(/^409 /);
+    expect(busy.commands).toBe(documentedCost("node-service", "Request rejected with 409"));
+    first.kill("SIGTERM");
+    await first.prints(/draining/);
+    expect(await post(second, "/exports/1")).toMatch(/^409 /);
+    expect(await post(second, "/exports/01")).toMatch(/^404 /);
+    letGo();
+    expect(await running).toBe("200 1000 rows");
+    expect(await first.ended).toMatchObject({ code: 0, signal: null });
+    const next = await countCommands(app.redis, () => post(second, "/exports/1"));
+    expect(next).toEqual({ result: "200 1000 rows", commands: documentedCost("node-service", "Export") });
+    await stop([second]);
+  });
+
+  test("without a warehouse, one of two concurrent exports succeeds and the other reports a conflict", async () => {
+    const service = await startService(app.folder, [NODE, "main.ts"], variables());
+    const responses = await sendDocumentedRequests("node-service", { 3000: service.url });
+    expect(responses).toEqual(["1000 rows", "an export of this customer is running"]);
+    await stop([service]);
+  });
+
+  test("a grace period of 30 lets an export of three seconds finish", async () => {
+    const service = await started("", "30");
+    const running = post(service, "/exports/4");
+    await expect.poll(() => app.redis.send("EXISTS", "lock:export:4")).toBe(1);
+
+    service.kill("SIGTERM");
+
+    expect(await running).toBe("200 1000 rows");
+  });
+
+  test.each(["30s", "", "-1"])("it refuses to start with a grace period of %j", async (GRACE_SECONDS) => {
+    const service = startProcess(app.folder, [NODE, "main.ts"], { ...variables(), PORT: "0", GRACE_SECONDS });
+
+    await service.prints(/GRACE_SECONDS|listening/);
+
+    expect(service.printed()).not.toContain("listening");
+    expect(await service.ended).toMatchObject({ code: 1 });
+  });
+
+  test("after the grace period the export is aborted, and its lock is free for the next instance", async () => {
+    const { warehouse } = await heldWarehouse();
+    const service = await started(warehouse.url, "0");
+    const running = post(service, "/exports/2");
+    await warehouse.called(1);
+    service.kill("SIGTERM");
+    expect(await running).toBe("503 not exported");
+    expect(await service.ended).toMatchObject({ code: 0, printed: expect.stringMatching(/^LOST: /m) });
+    expect(await app.redis.send("EXISTS", "lock:export:2")).toBe(0);
+  });
+
+  test("an export that throws an AbortError in a shutdown gets a 503", async () => {
+    // Without a warehouse, the job sleeps for three seconds with the lease's signal.
+    const service = await started("", "0");
+    const running = post(service, "/exports/3");
+    await expect.poll(() => app.redis.send("EXISTS", "lock:export:3")).toBe(1);
+
+    service.kill("SIGTERM");
+
+    expect(await running).toBe("503 not exported");
+  });
+});
