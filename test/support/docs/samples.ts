@@ -1,6 +1,6 @@
 /** Finds the code samples in the manual, and turns them into code that a test can run. */
 import { transformSync } from "esbuild";
-import { blocksOf, read } from "./markdown.ts";
+import { blocksOf, pages, read } from "./markdown.ts";
 
 /** Returns the code blocks of a page in order, optionally only those in one language. */
 export function samplesOf(page: string, language?: string): string[] {
@@ -8,11 +8,28 @@ export function samplesOf(page: string, language?: string): string[] {
   return blocks.filter((block) => language === undefined || block.language === language).map(({ code }) => code);
 }
 
-/** Returns the page's first code block that contains every part, and throws if there is none. */
-export function findSample(page: string, ...parts: string[]): string {
-  const sample = samplesOf(page).find((code) => parts.every((part) => code.includes(part)));
-  if (sample === undefined) throw new Error(`${page} has no sample with ${parts.join(" and ")}`);
+/** The file that a sample names in its first line, as in `// report.ts` or `# job.sh`, or after its `#!` line. */
+export function fileNameOf(code: string): string | undefined {
+  return /^(?:#!.*\n)?(?:\/\/|#|--) (\S*\.\w+)\n/.exec(code)?.[1];
+}
+
+/**
+ * Returns the sample that contains every part. `source` is the file that the sample names, on whichever page it is, and
+ * the parts must then tell it from others of that name. For a fragment, it is a page, whose first match counts.
+ */
+export function findSample(source: string, ...parts: string[]): string {
+  const isPage = source.endsWith(".md");
+  const candidates = isPage ? samplesOf(source) : samplesNamed(source);
+  const [sample, other] = new Set(candidates.filter((code) => parts.every((part) => code.includes(part))));
+
+  if (sample === undefined) throw new Error(`${source}: no sample has ${JSON.stringify(parts)}`);
+  if (!isPage && other) throw new Error(`${source}: several samples have ${JSON.stringify(parts)}`);
   return sample;
+}
+
+function samplesNamed(file: string): string[] {
+  const samples = pages().flatMap(blocksOf);
+  return samples.map(({ code }) => code).filter((code) => fileNameOf(code) === file);
 }
 
 /** Compiles a sample into a function, from the names of its free variables followed by its code. */
@@ -29,8 +46,8 @@ export function toFunctionBody(code: string): string {
 }
 
 /** Returns a sample as a function body. */
-export function sampleBody(page: string, part: string): string {
-  return toFunctionBody(findSample(page, part));
+export function sampleBody(source: string, ...parts: string[]): string {
+  return toFunctionBody(findSample(source, ...parts));
 }
 
 /** Returns a module of examples/ as a function body, so that a test can supply its timers and process. */
@@ -39,26 +56,26 @@ export function exampleFileBody(path: string): string {
 }
 
 /** Returns a sample compiled to CommonJS. */
-export function sampleAsCommonJs(page: string, part: string): string {
-  return transformSync(findSample(page, part), { loader: "ts", format: "cjs" }).code;
+export function sampleAsCommonJs(source: string, ...parts: string[]): string {
+  return transformSync(findSample(source, ...parts), { loader: "ts", format: "cjs" }).code;
 }
 
 /** Evaluates a sample as a module that can import `modules`, and returns its exports. */
 export function sampleExports<T>(
-  page: string,
+  source: string,
   part: string,
   modules: Record<string, unknown>,
   globals: object = {},
 ): T {
   const module = { exports: {} };
   const scope = { ...globals, module, require: (name: string) => modules[name] };
-  new Function(...Object.keys(scope), `{${sampleAsCommonJs(page, part)}}`)(...Object.values(scope));
+  new Function(...Object.keys(scope), `{${sampleAsCommonJs(source, part)}}`)(...Object.values(scope));
   return module.exports as T;
 }
 
 /** Returns the async function with this name, without running the rest of the sample that declares it. */
-export async function sampleFunction<T>(page: string, name: string, scope: object): Promise<T> {
-  const sample = findSample(page, `async function ${name}(`);
+export async function sampleFunction<T>(source: string, name: string, scope: object): Promise<T> {
+  const sample = findSample(source, `async function ${name}(`);
   const [, declaration = ""] = /^(?:export )?(async function[\s\S]*?^})/m.exec(sample) ?? [];
   const body = `${toFunctionBody(declaration)}return ${name};`;
   return new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
