@@ -194,7 +194,7 @@ console.log(JSON.stringify([answer.status, await answer.text()]));`,
     await later(app.redis, 13 * HOUR);
 
     for (const step of findProcedure("examples/vercel-cron/README.md", "holdfast reset")) {
-      const args = /`npx holdfast (.+?)`/.exec(step)?.[1]?.split(" ");
+      const args = /`npx --no-install holdfast (.+?)`/.exec(step)?.[1]?.split(" ");
       if (args) await startProcess(app.folder, [...cli, ...args, "--yes"], app.upstash).succeeds();
       else expect(await call()).toEqual(SENT);
     }

@@ -15,7 +15,7 @@ import { documentedVariables, sendDocumentedRequests } from "./support/readme-st
 import { startWorker } from "./support/worker.ts";
 
 function startServerOf(example: string): Promise<DevServer> {
-  return startDevServer(findCode(`examples/${example}/README.md`, "npx holdfast dev"));
+  return startDevServer(findCode(`examples/${example}/README.md`, "npx --no-install holdfast dev"));
 }
 
 /** Starts the stand-in service from this repository, which has the same layout as the installed package. */
@@ -36,7 +36,7 @@ describe("cloudflare-worker", () => {
   test("holds the order's lock in the local server during a charge", async () => {
     const { variables } = await startServerOf("cloudflare-worker");
     const provider = await startMockService(async () => {
-      const status = await startProcess(app.folder, builtCli("npx holdfast status"), variables).succeeds();
+      const status = await startProcess(app.folder, builtCli("npx --no-install holdfast status"), variables).succeeds();
       return { body: JSON.stringify({ receipt: status }) };
     });
     const bindings = { ...variables, PAYMENTS_URL: provider.url };
@@ -73,7 +73,7 @@ describe("vercel-cron", () => {
 
     expect(await callWith({})).toEqual(["Sent", "Skipped"]);
     expect(await callWith({ VERCEL_TARGET_ENV: "production" })).toEqual(["Skipped", "Skipped"]);
-    const status = startProcess(app.folder, builtCli("npx holdfast status"), variables);
+    const status = startProcess(app.folder, builtCli("npx --no-install holdfast status"), variables);
     expect(await status.succeeds()).toMatch(/^cron:digest /m);
 
     expect(await callWith({ VERCEL_TARGET_ENV: "staging" })).toEqual(["Sent", "Skipped"]);

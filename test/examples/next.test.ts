@@ -67,7 +67,7 @@ test("the example runs on holdfast dev as its README says", LONG, async () => {
 });
 
 test("next start runs on holdfast dev with the page's .env.local", LONG, async () => {
-  const { lines } = await startDevServer(findCode(PAGE, "npx holdfast dev"));
+  const { lines } = await startDevServer(findCode(PAGE, "npx --no-install holdfast dev"));
   save(findCode(PAGE, ".env.local"), lines + findCode(PAGE, "APP_ENV=local"));
   const shop = await startMockService(() => ({ body: "" }));
   const { url } = await startService(app.folder, next("start", "--hostname", "127.0.0.1"), {

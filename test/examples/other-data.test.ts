@@ -13,7 +13,7 @@ async function connectAsDocumented(): Promise<Redis> {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
 
-  const command = findSample("docs/backends/upstash.md", "npx holdfast dev", MANUAL_REDIS_URL);
+  const command = findSample("docs/backends/upstash.md", "npx --no-install holdfast dev", MANUAL_REDIS_URL);
   const { url } = await startDevServer(command.replace(MANUAL_REDIS_URL, redis.url));
   return new Redis({ url, token: "local" });
 }

@@ -61,13 +61,18 @@ test("every example runs in memory, and none keeps the process alive", { timeout
 });
 
 const typed = all
-  .filter(({ language, code }) => language === "sh" && /^(.*\()?(npx )?holdfast /m.test(code))
+  .filter(({ language, code }) => language === "sh" && /^(.*\()?(npx --no-install )?holdfast /m.test(code))
   // The server runs until it is interrupted, on a fixed port. test/docs/upstash starts it on a free one.
   .filter(({ code }) => !/holdfast dev\b/.test(code));
 
 test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ code }) => {
   const main = join(root, "dist/cli/main.js");
-  const programs = { holdfast: `exec "${process.execPath}" "${main}" "$@"`, npx: '"$@"', charge: "", "deploy.sh": "" };
+  const programs = {
+    holdfast: `exec "${process.execPath}" "${main}" "$@"`,
+    npx: 'shift; "$@"',
+    charge: "",
+    "deploy.sh": "",
+  };
   for (const [name, script] of Object.entries(programs)) {
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`);
     chmodSync(join(folder, name), 0o755);

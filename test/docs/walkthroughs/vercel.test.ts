@@ -25,7 +25,7 @@ const server = createServer(async ({ url, method }, response) => {
 server.listen(0, "127.0.0.1", () => console.log(server.address()));`;
 
 test("on holdfast dev, one of two requests syncs and the other is refused", async () => {
-  const devServer = await startDevServer(findCode(VERCEL_PAGE, /^npx holdfast dev/));
+  const devServer = await startDevServer(findCode(VERCEL_PAGE, /^npx --no-install holdfast dev/));
   const folder = createNodeProject({
     ...withWorkUntilRefusal(FILES),
     ".env": devVarsOf(VERCEL_PAGE, devServer.url),

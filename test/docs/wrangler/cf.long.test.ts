@@ -123,7 +123,7 @@ test("Supported versions names the cf that these tests use", () => {
 
 test("on Upstash, the declarations give a cf project a lock, a passing test and its secrets", LONG, async () => {
   const project = await createCfProject("upstash");
-  const devServer = project.start(`${findCode(PAGE, "npx holdfast dev")} --port 0`);
+  const devServer = project.start(`${findCode(PAGE, "npx --no-install holdfast dev")} --port 0`);
   const [variables] = await devServer.prints(DEV_VARIABLES);
   project.save(".dev.vars", variables);
   await expectFailure(project, "neither UPSTASH_REDIS_REST_URL nor KV_REST_API_URL is set");

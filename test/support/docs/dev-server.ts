@@ -20,9 +20,9 @@ export interface DevServer {
   variables: Record<string, string>;
 }
 
-/** Turns a command from the manual, such as `npx holdfast status`, into one that runs the built CLI. */
+/** Turns a command from the manual, such as `npx --no-install holdfast status`, into one that runs the built CLI. */
 export function builtCli(command: string): string[] {
-  const [, args] = /^npx holdfast (.+)$/.exec(command.trim()) ?? [];
+  const [, args] = /^npx --no-install holdfast (.+)$/.exec(command.trim()) ?? [];
   if (!args) throw new Error(`not a holdfast command: ${command}`);
   return [NODE, join(root, "dist/cli/main.js"), ...args.split(" ")];
 }
@@ -32,7 +32,7 @@ export function variablesIn(lines: string): Record<string, string> {
 }
 
 /** Runs the server until the test ends. */
-export async function startDevServer(command = "npx holdfast dev"): Promise<DevServer> {
+export async function startDevServer(command = "npx --no-install holdfast dev"): Promise<DevServer> {
   const [lines, url = ""] = await startProcess(root, [...builtCli(command), "--port", "0"]).prints(DEV_VARIABLES);
   return { url, lines, variables: variablesIn(lines) };
 }
