@@ -48,6 +48,7 @@ export function typeCheck(samples: Block[], options: object = {}): string {
           join(root, "test/backends/database/node_modules/@neondatabase/serverless/index.d.mts"),
         ],
         "@nestjs/common": [join(root, "test/docs/frameworks/node_modules/@nestjs/common/index.d.ts")],
+        "@nestjs/schedule": [join(root, "test/docs/frameworks/node_modules/@nestjs/schedule/dist/index.d.ts")],
         ai: [join(root, "test/docs/frameworks/node_modules/ai/dist/index.d.ts")],
         express: [join(root, "test/docs/frameworks/node_modules/@types/express/index.d.ts")],
         hono: [join(root, "test/docs/frameworks/node_modules/hono/dist/index.d.ts")],
