@@ -4,7 +4,6 @@ import { parseEnv } from "node:util";
 import { NODE } from "../processes/executables.ts";
 import { startProcess } from "../processes/start.ts";
 import { root } from "./markdown.ts";
-import { findSample } from "./samples.ts";
 
 /** The addresses in the manual, which a test must replace, because it does not own those ports. */
 export const MANUAL_DEV_URL = "http://127.0.0.1:8079";
@@ -37,9 +36,7 @@ export async function startDevServer(command = "npx --no-install holdfast dev"):
   return { url, lines, variables: variablesIn(lines) };
 }
 
-/** The variables that a page shows for the local server, with the server's real URL. */
-export function devVarsOf(page: string, url: string): string {
-  const lines = findSample(page, "UPSTASH_REDIS_REST_URL=");
-  if (!lines.includes(MANUAL_DEV_URL)) throw new Error(`${page} does not show the URL of holdfast dev`);
-  return lines.replace(MANUAL_DEV_URL, url);
+/** An env file that points the Upstash adapter at this URL. */
+export function devVarsFor(url: string): string {
+  return `UPSTASH_REDIS_REST_URL=${url}\nUPSTASH_REDIS_REST_TOKEN=local\n`;
 }

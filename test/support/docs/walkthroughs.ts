@@ -4,8 +4,10 @@ import { findSample, samplesOf } from "./samples.ts";
 export const WORKERS_PAGE = "docs/platforms/cloudflare-workers.md";
 export const NODE_PAGE = "docs/platforms/nodejs.md";
 export const VERCEL_PAGE = "docs/platforms/vercel.md";
+export const NEXT_PAGE = "docs/platforms/nextjs.md";
+export const DENO_PAGE = "docs/platforms/deno.md";
 
-/** The adapter in each tab of the Workers walkthrough. */
+/** The adapter in each section of the Workers walkthrough. */
 export type WorkerAdapter = "durableObject" | "upstash";
 export const WORKER_ADAPTERS: WorkerAdapter[] = ["durableObject", "upstash"];
 
@@ -34,10 +36,16 @@ export function workerLocks(adapter: WorkerAdapter): string {
 
 /** The configuration of a new Worker, with what the walkthrough adds to it. */
 export function workerConfig(adapter: WorkerAdapter): Record<string, unknown> {
-  const additions = adapter === "durableObject" ? findSample(WORKERS_PAGE, '"durable_objects"') : "";
+  const additions = findSample(WORKERS_PAGE, adapter === "durableObject" ? '"durable_objects"' : '"vars"');
 
   return { ...JSON.parse(findSample("docs/start/install.md", "compatibility_date")), ...JSON.parse(`{${additions}}`) };
 }
+
+/** The variables in the configuration of a Worker on Upstash. */
+export const WORKER_VARS = workerConfig("upstash").vars as Record<string, string>;
+
+/** Runs a Worker's tests in Cloudflare's plugin. */
+export const PLUGIN_CONFIG: string = findSample("vitest.config.mts", "configPath");
 
 /** Every file of a new Worker that has followed the walkthrough. */
 export function workerFiles(adapter: WorkerAdapter): Record<string, string> {
@@ -56,10 +64,10 @@ function withoutFunctionExports(code: string): string {
   return code.replace(/^export (?=(async )?function)/gm, "");
 }
 
-/** The Worker as one module. */
-export function workerModule(adapter: WorkerAdapter): string {
+/** The Worker as one module, optionally with another page's `locks.ts`. */
+export function workerModule(adapter: WorkerAdapter, locksFile: string = workerLocks(adapter)): string {
   const files = workerFiles(adapter);
-  const code = ["locks.ts", "shop.ts", "sync.ts", "worker.ts"].map((path) => files[path]).join("");
+  const code = locksFile + ["shop.ts", "sync.ts", "worker.ts"].map((path) => files[path]).join("");
 
   return withoutFunctionExports(code).replace(/^import .* from "\.\/.*\n/gm, "");
 }
