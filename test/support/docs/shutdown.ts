@@ -1,11 +1,14 @@
 // The shutdown code of the manual, for programs that already contain a `locks.ts`.
 import { findSample } from "./samples.ts";
 
-/** The sample with another server in place of its own. */
+/** The sample, followed by its call for a `server` with this value. */
 export function shutdownOf(server: string): string {
-  return findSample("docs/operate/production.md", "const server = ")
-    .replace(/^import .* from "\.\/locks\.js";\n/m, "")
-    .replace(/^const server = .*/m, `const server = ${server};`);
+  const sample = findSample("shutdown.ts", "shutDownOnSignal").replace(/^import .* from "\.\/locks\.js";\n/m, "");
+
+  return `${sample}
+    import { createServer } from "node:http";
+    const server = ${server};
+    shutDownOnSignal(server);\n`;
 }
 
 /** The sample as docs/platforms/frameworks.md adapts it to the Nest application `app`. */
