@@ -31,6 +31,10 @@ export interface UpstashOptions {
   fetch?: Fetch | undefined;
   /**
    * The request timeout in milliseconds, at least 1. Redis may still have executed a request that timed out.
+   *
+   * By default, an unanswered request is repeated once, and then only rarely, so that an overloaded database can catch
+   * up. If several connections go silent together, a call can therefore run out of `wait`, or a released lock can stay
+   * held until its TTL ends. On a network that drops idle connections, pass `5000`, which gives up that protection.
    * @default 5000, or as long as holdfast waits for the response if that is longer
    */
   timeout?: number | undefined;
