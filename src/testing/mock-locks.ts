@@ -30,6 +30,7 @@ export interface MockLocks {
    * Switches to a new, empty backend, and returns it so that the test can inject faults. It closes the previous locks,
    * which ends their waiters, leases and leaders. In workerd, it only clears their faults, because ending another
    * request's work would fail the test run. Stop your own loops first, because their next call uses the new backend.
+   * Also reset any storage that checks fencing tokens, because those of two backends are not comparable.
    *
    * `overrides` are options for `createLocks`, and last until the next reset. The options of `withOptions` and of each
    * call take precedence. An invalid option throws a `LockOptionsError`, and nothing is reset.
@@ -47,7 +48,8 @@ interface Instance {
  * Creates locks in memory that replace your application's locks in tests. See `docs/start/testing.md#mock-your-locks`.
  *
  * @param memory The `memory` function from `holdfast/memory`, which each reset calls with `clock` and `wakeups`.
- * @param options The options for `createLocks`, and `wakeups: false` if your waiters poll in production.
+ * @param options The options for `createLocks`, and `wakeups: false` if your waiters poll in production. They then get
+ *   the lock in any order, and `query` does not count them.
  * @throws {TypeError} if `memory` is not a function.
  * @throws {LockOptionsError} if an option is invalid.
  * @example
