@@ -46,6 +46,7 @@ const Status = { inTransaction: 1, autocommit: 2 } as const;
 const SESSION_CHECK = "DO CAST(IF(@@autocommit, '1', 'autocommit is off') AS SIGNED)";
 
 const OWN_POOL = "Give the locks a pool of their own";
+const AUTOCOMMIT_ADVICE = `with "SET autocommit = 1" on each connection (in its "connection" event) and without "resetOnRelease". Do not turn autocommit on for the server or the application's pool, because ROLLBACK would then no longer undo writes made without BEGIN`;
 
 export function createMysqlClient(driver: Driver): Client {
   const query: Query = async (text, values) => {
@@ -107,10 +108,7 @@ async function checkSession(session: Session): Promise<void> {
   const { serverStatus = 0, warningStatus: warningCount = 0 } = packet ?? {};
 
   const isAutocommitOff = warningCount > 0 || !(serverStatus & Status.autocommit);
-  if (isAutocommitOff) {
-    const advice = `${OWN_POOL}, with "SET autocommit = 1" on each connection and without "resetOnRelease"`;
-    throw setupError("autocommit is off on this connection", advice);
-  }
+  if (isAutocommitOff) throw setupError("autocommit is off on this connection", `${OWN_POOL}, ${AUTOCOMMIT_ADVICE}`);
   if (serverStatus & Status.inTransaction) {
     throw setupError("a connection was returned to the pool with an open transaction", OWN_POOL);
   }

@@ -13,8 +13,8 @@ import { env, variables } from "./workers-module.ts";
 const { programs, callers } = workerData as { programs: Program[]; callers: number };
 const done = async () => {};
 // The examples that run here create database clients, but never connect them.
-const urls = { REDIS_URL, DATABASE_URL: "postgres://db.invalid/app", MONGODB_URL: "mongodb://db.invalid" };
-Object.assign(process.env, variables, urls);
+const urls = { REDIS_URL, DATABASE_URL: "postgres://db.invalid/app", MONGODB_URI: "mongodb://db.invalid" };
+Object.assign(process.env, variables, urls, { MONGODB_DB: "app" });
 // Node 20 has no `navigator`.
 Reflect.deleteProperty(globalThis, "navigator");
 

@@ -23,7 +23,7 @@ export function transactionEndedError(): Error {
 
 export function rolledBackError(options?: { cause: unknown }): Error {
   return new Error(
-    "PostgreSQL rolled the transaction back because a statement in it failed. Await every statement, and do not catch that error inside the callback.",
+    "PostgreSQL rolled the transaction back because a statement in it failed. Await every statement, and do not catch that error inside the callback. To continue after an error, run that statement in a savepoint.",
     options,
   );
 }
@@ -32,13 +32,13 @@ const HOW_TO_ROLL_BACK = "Throw an error to roll back, or use a savepoint to und
 
 export function ownRollbackError(): Error {
   return new Error(
-    `A ROLLBACK in the callback undid the whole transaction, so nothing was committed. ${HOW_TO_ROLL_BACK}`,
+    `A ROLLBACK in the callback undid the whole transaction, so nothing was committed. PostgreSQL ignores a nested BEGIN. ${HOW_TO_ROLL_BACK}`,
   );
 }
 
 export function unguardedError(): Error {
   return new Error(
-    `A COMMIT or ROLLBACK in the callback's SQL ended the guarded transaction, and what followed it ran unguarded. Remove it, or run that SQL under the lock without transaction(). ${HOW_TO_ROLL_BACK} RESET ALL also causes this error, but then everything was rolled back. Reset each setting by name instead.`,
+    `A COMMIT or ROLLBACK in the callback's SQL ended the guarded transaction, and what followed it ran unguarded. Some writes may be committed, so check them before you retry. Remove that statement, or run that SQL under the lock without transaction(). ${HOW_TO_ROLL_BACK} RESET ALL also causes this error, but then everything was rolled back. Reset each setting by name instead.`,
   );
 }
 
