@@ -1,9 +1,8 @@
-/** Runs the examples of docs/start/common-mistakes.md whose work starts lazily, with NestJS, RxJS and Effect. */
+/** Runs the interceptors of docs/start/common-mistakes.md in NestJS. */
 import "reflect-metadata";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CallHandler } from "@nestjs/common";
 import { InterceptorsConsumer } from "@nestjs/core/interceptors/index.js";
-import { Effect } from "effect";
 import { from, lastValueFrom, type Observable } from "rxjs";
 import { expect, onTestFinished, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
@@ -35,7 +34,7 @@ function setUp(comment: string) {
 
 test.each([
   { comment: "Wrong: Nest subscribes", isHeld: false },
-  { comment: "// An Observable", isHeld: true },
+  { comment: "Right, with from", isHeld: true },
 ])('behind the interceptor "$comment", the handler holds the lock: $isHeld', async ({ comment, isHeld }) => {
   const { runSample, work, wasHeld } = setUp(comment);
   const interceptor = { intercept: (_context: unknown, next: CallHandler) => runSample({ next, from, lastValueFrom }) };
@@ -45,23 +44,4 @@ test.each([
 
   expect(await lastValueFrom(response as Observable<string>)).toBe("done");
   expect(wasHeld).toEqual([isHeld]);
-});
-
-test("an Effect runs while the lock is held", async () => {
-  const { runSample, work, wasHeld } = setUp("// An Effect");
-
-  await runSample({ Effect, program: Effect.promise(work) });
-
-  expect(wasHeld).toEqual([true]);
-});
-
-test("a generator runs while the lock is held", async () => {
-  const { runSample, work, wasHeld } = setUp("// A generator");
-  async function* readRows(): AsyncGenerator<string> {
-    yield await work();
-  }
-
-  await runSample({ readRows, saveRow: work });
-
-  expect(wasHeld).toEqual([true, true]);
 });

@@ -2,14 +2,14 @@ import { cp, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { nodeBinary } from "../../support/processes/nodes.ts";
-import { followReadme, INSTALL_TIMEOUT, NPM_12 } from "./install.ts";
+import { followFirstLock, INSTALL_TIMEOUT, NPM_12 } from "./install.ts";
 import { root } from "./support/project.ts";
 import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
 
 setUpConsumerTests();
 
 test("the README's commands work with npm 12", { timeout: INSTALL_TIMEOUT }, async () => {
-  await followReadme({ manager: NPM_12, version: "24" });
+  await followFirstLock({ manager: NPM_12, version: "24" });
 });
 
 test("an install from source fails with instructions if the build fails", async () => {

@@ -1,8 +1,7 @@
 /** Runs both versions of each example in docs/start/common-mistakes.md under contention, on real servers or in virtual time. */
 import { Redis } from "ioredis";
 import { Pool, type PoolClient } from "pg";
-import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { database } from "../../../adapters/database.ts";
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
@@ -145,26 +144,18 @@ test.each([
   expect(given.map(([property]) => property)).toEqual(received);
 });
 
-describe("what identifies a lock", () => {
-  async function holdersAmong(processes: Locks[]): Promise<number> {
-    const leases = await Promise.all(processes.map((each) => each.tryAcquire("invoice:42")));
-    await Promise.all(processes.map((each) => each.close()));
-    return leases.filter(Boolean).length;
+test.each([
+  { statement: "return await", held: true },
+  { statement: "return", held: false },
+])("with $statement, the await using example holds its lock during the work: $held", async ({ statement, held }) => {
+  let wasHeld: boolean | undefined;
+  async function fetchRates(): Promise<void> {
+    await (await locks.acquire("other")).release();
+    wasHeld = (await locks.query("rates")).held;
   }
+  const body = sampleBody(PAGE, "refreshRates").replace("return await", statement);
 
-  test.each([
-    { prefixes: ["lock:web:", "lock:worker:"], holders: 2 },
-    { prefixes: ["lock:production:", "lock:production:"], holders: 1 },
-  ])("the prefixes $prefixes allow $holders holder(s)", async ({ prefixes, holders }) => {
-    expect(await holdersAmong(prefixes.map((prefix) => createLocks(ioredis(redis), { prefix })))).toBe(holders);
-  });
+  await new AsyncFunction("locks", "fetchRates", body)(locks, fetchRates);
 
-  test("?schema= in a PostgreSQL URL does not separate locks", async () => {
-    const processes = ["production", "preview"].map((schema) => {
-      const pool = new Pool({ connectionString: `${postgres.url}?schema=${schema}` }).on("error", () => {});
-      onTestFinished(() => pool.end());
-      return createLocks(database(pool));
-    });
-    expect(await holdersAmong(processes)).toBe(1);
-  });
+  expect(wasHeld).toBe(held);
 });

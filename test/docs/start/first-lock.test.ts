@@ -6,7 +6,7 @@ import { startRedis } from "../../support/servers/redis.ts";
 
 const PAGE = "docs/start/first-lock.md";
 
-const bug = findSample(PAGE, "function charge(");
+const bug = findSample("charge.mjs");
 const runBug = findSample(PAGE, "charge.mjs 1");
 const chargedTwice = findSample(PAGE, "charged invoice:1");
 const fix = findSample(PAGE, "locks.request(invoice");
