@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Block, blocksOf, docstringExamples, pages, root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { NODE_LOCKS, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
+import { WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { programOf, runPrograms } from "./programs.ts";
@@ -20,7 +20,6 @@ const APP_MODULES: [page: string, code: string][] = [
     "docs/migrating/libraries.md",
     '// redis.ts\nimport { Redis } from "@upstash/redis";\nexport const redis = Redis.fromEnv();\n',
   ],
-  ["docs/operate/production.md", NODE_LOCKS],
   ["src/conformance/index.ts", findSample("docs/internals/writing-an-adapter.md", "// my-adapter.ts")],
 ];
 const samples: Block[] = [
@@ -77,14 +76,14 @@ test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ c
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`);
     chmodSync(join(folder, name), 0o755);
   }
-  for (const file of ["report.js", ".env.holdfast.local"]) writeFileSync(join(folder, file), "");
+  for (const file of ["report.js", "job.sh", ".env.holdfast.local"]) writeFileSync(join(folder, file), "");
   const redis = respClient(server.url);
   await redis.send("FLUSHALL");
   await redis.send("SET", "lock:import:crm", "somebody's", "PX", "600000");
   // Remove --watch, because it runs until it is interrupted.
   const child = spawn("/bin/sh", ["-ec", code.replace(" --watch", "")], {
     cwd: folder,
-    env: { PATH: `${folder}:${process.env.PATH}`, REDIS_URL: server.url },
+    env: { PATH: `${folder}:${process.env.PATH}`, REDIS_URL: server.url, LOCK_PREFIX: "lock:" },
     stdio: ["pipe", "ignore", "pipe"],
   });
   child.stdin.end("y\n");

@@ -2,10 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { variablesIn } from "../../support/docs/dev-server.ts";
-import { root } from "../../support/docs/markdown.ts";
-import { findSample } from "../../support/docs/samples.ts";
-import { startProcess } from "../../support/processes/start.ts";
+import { variablesIn } from "../support/docs/dev-server.ts";
+import { root } from "../support/docs/markdown.ts";
+import { startProcess } from "../support/processes/start.ts";
 
 test("the CI script gives the tests a server, returns their exit code and stops the server", async () => {
   const project = mkdtempSync(join(tmpdir(), "holdfast-ci-"));
@@ -15,7 +14,7 @@ test("the CI script gives the tests a server, returns their exit code and stops 
   const scripts = { test: 'holdfast run job --redis UPSTASH_REDIS_REST_URL -- sh -c "exit 7"' };
   writeFileSync(join(project, "package.json"), JSON.stringify({ scripts }));
 
-  const ended = await startProcess(project, ["bash", "-c", findSample("docs/operate/cli.md", "trap ")]).ended;
+  const ended = await startProcess(project, ["bash", join(root, "examples/dev-in-ci/ci.sh")]).ended;
 
   expect(ended).toMatchObject({ code: 7 });
   const { UPSTASH_REDIS_REST_URL: url = "" } = variablesIn(readFileSync(join(project, "dev.env"), "utf8"));
