@@ -18,7 +18,7 @@ test("the logger example logs each event at its level, with all fields and the e
   const lines: unknown[] = [];
   const writeAt = (level: string) => (fields: object, text: string) => void lines.push([level, text, fields]);
   const logger = { debug: writeAt("debug"), warn: writeAt("warn"), error: writeAt("error") };
-  const body = `${sampleBody("docs/operate/observability.md", "function logTo")}return logTo(logger);`;
+  const body = `${sampleBody("log-locks.ts")}return logTo(logger);`;
   const onEvent: Listener = await new AsyncFunction("logger", body)(logger);
 
   const events = await triggerEveryEvent(onEvent);
