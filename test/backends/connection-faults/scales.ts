@@ -30,7 +30,7 @@ export interface Scale {
   };
 }
 
-/** holdfast's defaults, the manual's client and cron options, and the durations that docs/internals/retries.md names. */
+/** holdfast's defaults, the manual's client and cron options, and the durations that the README names. */
 export const REAL: Scale = {
   isLong: true,
   ttl: 30_000,
