@@ -1,4 +1,4 @@
-// Shows the limit under "An expired permit can return" in docs/reference/guarantees.md.
+// Shows how an expired permit can return, as "Shared locks" in docs/internals/protocol.md describes.
 import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type AcquireOptions, createLocks } from "../../../src/index.ts";

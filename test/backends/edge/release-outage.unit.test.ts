@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
-import { expectFigures } from "../../support/docs/prose.ts";
 
 /** The delays between retries are random, so the figures cover this many runs. */
 const RUNS = 200;
@@ -33,7 +32,9 @@ async function countRequests(seed: number): Promise<{ untilResolved: number; tot
   return { untilResolved, total: sent };
 }
 
-test("a release during an outage sends the documented number of requests", { timeout: 120_000 }, async () => {
+test("a release during an outage sends 12 to 20 requests before its call resolves, and at most 48", {
+  timeout: 120_000,
+}, async () => {
   const runs = [];
   for (let seed = 1; seed <= RUNS; seed++) runs.push(await countRequests(seed));
 
@@ -41,5 +42,4 @@ test("a release during an outage sends the documented number of requests", { tim
   const figures = [Math.min(...untilResolved), Math.max(...untilResolved), Math.max(...runs.map((run) => run.total))];
 
   expect(figures).toEqual([12, 20, 48]);
-  expectFigures("docs/reference/costs.md", figures, "release-outage.unit.test.ts");
 });

@@ -18,6 +18,7 @@ import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { type RestServer, startRestServer } from "../../support/upstash/server.ts";
 
 const PAGE = "docs/reference/costs.md";
+const DETAILS = "docs/internals/benchmarks.md";
 
 let redis: RedisServer;
 let server: RestServer;
@@ -108,7 +109,7 @@ const overQuorum =
 /** A pub/sub stub that never delivers a message. */
 const SILENT = { listen: async () => () => {} };
 
-/** The calls whose costs the page lists. */
+/** The calls whose costs the manual lists. */
 const WAYS: Record<string, Way> = {
   "`request`, or `acquire` and `release`": counted((locks, name) => locks.request(name, done)),
   "`request` with `fence: false`": counted((locks, name) => locks.request(name, done), { fence: false }),
@@ -176,18 +177,32 @@ const WAYS: Record<string, Way> = {
 
 const count = (number: number) => number.toLocaleString("en-US");
 
-test("each method costs what docs/reference/costs.md says", { timeout: 120_000 }, async () => {
+/** The calls that the users' page lists. The others are in the details. */
+const COMMON_CALLS = [
+  "`request`, or `acquire` and `release`",
+  "`request` with `fence: false`",
+  "`request` with `skipIfHeld` and `minHold`",
+  "`request` with `fair: true`",
+  '`request` with `limit` or `mode: "shared"`',
+  "`tryAcquire` or `skipIfHeld` on a held lock",
+  "Each later poll",
+  "Renewal or `extend`",
+  "`singleFlight` that computes",
+  "`singleFlight` that finds a result",
+];
+
+test("each method costs what the manual says", { timeout: 120_000 }, async () => {
   const rest = upstash({ url: server.url, token: server.token });
-  const rows: string[][] = [];
+  const [common, others]: [string[][], string[][]] = [[], []];
   const commands: Record<string, number> = {};
   for (const [what, way] of Object.entries(WAYS)) {
     const { requests, commands: billed } = await way(rest, what);
-    // The cost for clients that have no compare-and-delete command.
-    const byScript = await way({ set: rest.set, eval: rest.eval }, `${what}, by script`);
-    rows.push([what, requests, billed, byScript.commands].map(String));
+    const rows = COMMON_CALLS.includes(what) ? common : others;
+    rows.push([what, requests, billed].map(String));
     commands[what] = billed;
   }
-  expectRows(PAGE, rows);
+  expectRows(PAGE, common);
+  expectRows(DETAILS, others);
 
   const [minutes, renewals] = [30 * 24 * 60, 30 * 24 * 360];
   const each = (what: string) => commands[what] ?? Number.NaN;
@@ -198,7 +213,9 @@ test("each method costs what docs/reference/costs.md says", { timeout: 120_000 }
     [
       "A cron job every minute on 10 instances",
       minutes *
-        (each("`request` with `skipIfHeld` and `minHold`") + 9 * each("`tryAcquire` or `skipIfHeld` on a held lock")),
+        (each("`request` with `skipIfHeld` and `minHold`") +
+          each("`request`, or `acquire` and `release`") +
+          9 * each("`tryAcquire` or `skipIfHeld` on a held lock")),
     ],
     ["One lock held continuously, with the default TTL", renewals * each("Renewal or `extend`")],
     [
@@ -216,7 +233,14 @@ test("each method costs what docs/reference/costs.md says", { timeout: 120_000 }
     cycle,
     ...[cycle, "Each later poll", "Renewal or `extend`"].map(each).map(count),
   ];
-  expectRows(PAGE, ["`request` with `fence: false`", "`request`, or `acquire` and `release`"].map(compared));
+  expectRows(DETAILS, ["`request` with `fence: false`", "`request`, or `acquire` and `release`"].map(compared));
+});
+
+test("without compare-and-delete, a release costs two more commands", async () => {
+  const { set, eval: runScript } = upstash({ url: server.url, token: server.token });
+  const cycle = counted((locks, name) => locks.request(name, done));
+
+  expect(await cycle({ set, eval: runScript }, "by script")).toEqual({ requests: 2, commands: 8 });
 });
 
 test("a lock on a quorum of three takes three rounds, or two without a fencing token", async () => {
@@ -241,7 +265,7 @@ async function requests(hears: boolean, options: LocksOptions, seeds: number): P
 const mean = (numbers: number[]) =>
   Number(Math.round(numbers.reduce((sum, each) => sum + each) / numbers.length).toPrecision(2));
 
-test("waits send as many requests as docs/reference/costs.md says", async () => {
+test("waits send as many requests as the manual says", async () => {
   const ways: [string, LocksOptions, number][] = [
     ["10 seconds (the default)", {}, 100],
     ["10 seconds, `retry: { min: 2000 }`", { retry: { min: 2000 } }, 100],
@@ -253,7 +277,7 @@ test("waits send as many requests as docs/reference/costs.md says", async () => 
     const sent = await requests(false, options, seeds);
     rows.push([wait, ...[sent, await requests(true, options, 5)].map((each) => count(mean(each)))]);
   }
-  expectRows(PAGE, rows);
+  expectRows(DETAILS, rows);
 });
 
 type Keep = SingleFlightOptions<void, void>["keep"];
@@ -304,5 +328,5 @@ test("a singleFlight waiter sends as many commands as docs/internals/benchmarks.
     }
     rows.push(row);
   }
-  expectRows("docs/internals/benchmarks.md", rows);
+  expectRows(DETAILS, rows);
 });

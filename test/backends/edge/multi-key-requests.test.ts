@@ -3,7 +3,6 @@ import { expect, onTestFinished, test } from "vitest";
 import { bundleWithDist } from "../../support/cloudflare/bundle.ts";
 import { startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { root } from "../../support/docs/markdown.ts";
-import { expectFigures } from "../../support/docs/prose.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
@@ -42,5 +41,4 @@ test("an order of 24 seats takes 3 subrequests, and leaves no seat locked", asyn
   expect(await response.json()).toEqual(seats);
   expect(rest.requests.map(({ commands }) => commands.length)).toEqual([24, 24, 24]);
   expect(await inspector.send("KEYS", "lock:*")).toEqual([]);
-  expectFigures("docs/reference/costs.md", [seats.length, rest.requests.length], "multi-key-requests.test.ts");
 });

@@ -2,17 +2,16 @@
 import { expect, test } from "vitest";
 import { LATEST_DATE } from "../../support/cloudflare/workerd.ts";
 import { read } from "../../support/docs/markdown.ts";
-import { figuresIn } from "../../support/docs/prose.ts";
-import { findTable, productOf } from "../../support/docs/tables.ts";
+import { findTable } from "../../support/docs/tables.ts";
 import { SERVERS } from "../../support/install/server-versions.ts";
 
 const PAGE = "docs/reference/versions.md";
 
 /** The oldest and the newest version in the table. */
 function versionsOf(product: string): string[] {
-  const row = findTable(PAGE, "TypeScript").find((cells) => productOf(cells, [product, "MongoDB driver"]) === product);
+  const row = findTable(PAGE, "TypeScript").find(([label]) => label === product);
   if (!row) throw new Error(`${PAGE} has no row for ${product}`);
-  return figuresIn(row.slice(1).join(" "));
+  return row.slice(1, 3);
 }
 
 /** The major and minor version of a package, from the lock file of a folder, which need not be installed. */
@@ -54,18 +53,15 @@ test("the table has the newest PostgreSQL that the tests use", () => {
   expect(versionsOf("PostgreSQL")[1]).toBe(SERVERS.PostgreSQL.at(-1));
 });
 
-// The manual promises support from these versions on, so the tests must keep using them.
 test.each([
-  ["node-redis", "redis46", OLDEST],
   ["Valkey GLIDE", "@valkey/valkey-glide", "test/extras"],
   ["better-sqlite3", "better-sqlite3", DATABASE],
   ["libsql", "libsql", DATABASE],
   ["@libsql/client", "@libsql/client", DATABASE],
   ["@tursodatabase/database", "@tursodatabase/database", DATABASE],
   ["@tursodatabase/serverless", "@tursodatabase/serverless", DATABASE],
-])('"%s" is followed by the version that the tests use', (product, name, folder) => {
-  const [, ...mentions] = read(PAGE).replaceAll("`", "").split(product);
-  expect(mentions.map((rest) => figuresIn(rest)[0])).toContain(locked(folder, name));
+])("the table has the only %s that the tests use", (row, name, folder) => {
+  expect(versionsOf(row)).toEqual([locked(folder, name), locked(folder, name)]);
 });
 
 test("the tests use the same workerd as Wrangler, and its latest compatibility date", () => {

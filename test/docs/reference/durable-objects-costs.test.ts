@@ -1,10 +1,9 @@
-import { test } from "vitest";
+import { expect, test } from "vitest";
 import type { Answer, Order } from "../../support/cloudflare/entries/locks.ts";
 import { objectFixture } from "../../support/cloudflare/object-fixture.ts";
-import { expectFigures } from "../../support/docs/prose.ts";
 import { expectRows } from "../../support/docs/tables.ts";
 
-const PAGE = "docs/reference/durable-objects-costs.md";
+const PAGE = "docs/reference/costs.md";
 const fixture = objectFixture();
 const options = { ttl: "10m", wait: "5m" } as const;
 
@@ -19,7 +18,7 @@ async function held(name: string) {
   return (await fixture.sendOrder({ do: "acquire", name, options })).value;
 }
 
-/** The scenarios in docs/reference/durable-objects-costs.md. */
+/** The scenarios in docs/reference/costs.md. */
 const WAYS: Record<string, () => Promise<Answer>> = {
   "Acquire and release": async () => fixture.sendOrder({ do: "request", name: await used("cycle"), options }),
   "Acquire and release, `fence: false`": async () =>
@@ -52,27 +51,16 @@ const WAYS: Record<string, () => Promise<Answer>> = {
   },
 };
 
-test("each call on Durable Objects, and a month of them, costs what docs/reference/durable-objects-costs.md says", async () => {
+test("each call on Durable Objects costs what docs/reference/costs.md says", async () => {
   const counted: string[][] = [];
   for (const [what, way] of Object.entries(WAYS)) {
     const { asked, written } = await way();
     counted.push([what, `${asked.length}`, `${written}`]);
   }
   expectRows(PAGE, counted);
-
-  const month = (what: string, times: number) => {
-    const [, requests, rows] = counted.find(([label]) => label === what) ?? [];
-    return ((times * (Number(requests) * 0.15 + Number(rows))) / 1e6).toFixed(2);
-  };
-  const minutes = 30 * 24 * 60;
-  expectFigures(PAGE, [
-    month("Acquire and release", minutes),
-    month("Acquire and release", 60 * minutes),
-    month("Renewal or `extend`", 6 * minutes),
-  ]);
 });
 
-test("a lock that is used once costs what docs/reference/durable-objects-costs.md says, up to the point where its object is empty", async () => {
+test("a lock that is used once costs what docs/reference/costs.md says, up to the point where its object is empty", async () => {
   const orders: Record<string, Omit<Order, "name">> = {
     "`request`": { do: "request" },
     "`request`, `fence: false`": { do: "request", options: { fence: false } },
@@ -89,7 +77,7 @@ test("a lock that is used once costs what docs/reference/durable-objects-costs.m
     const price = requests * 0.15 + rows + gigabyteMonths * 0.2;
     const empty = days < 1 ? `${Math.round(life.minutes / 5) * 5} min` : `${Math.round(days)} d`;
     counted.push([name, `${requests}`, `${rows}`, empty, `$${price.toFixed(2)}`]);
-    expectFigures(PAGE, [Math.round(life.bytes / 1000)]);
+    expect(Math.round(life.bytes / 1000)).toBe(12);
   }
   expectRows(PAGE, counted);
 });
