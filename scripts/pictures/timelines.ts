@@ -13,7 +13,7 @@ const label = (x: number, y: number, text: string, anchor: Anchor = "middle", to
 const heading = (y: number, text: string) => `<text class="grey heading" x="4" y="${y}">${text}</text>`;
 
 // In these shapes, `y` is the middle of the row.
-const bar = (kind: "works" | "idle" | "repeats", from: number, to: number, y: number) =>
+const bar = (kind: "works" | "idle", from: number, to: number, y: number) =>
   `<rect class="${kind}" x="${from}" y="${y - BAR / 2}" width="${to - from}" height="${BAR}" rx="3"/>`;
 const waits = (from: number, to: number, y: number) => `<path class="waits" d="M${from} ${y}H${to}"/>`;
 const cross = (x: number, y: number) => `<path class="cross" d="M${x - 6} ${y - 6}l12 12m0 -12l-12 12"/>`;
@@ -39,7 +39,7 @@ text { font: 14px system-ui, sans-serif }
 .heading { font-weight: 600 }
 .grey { fill: ${GREY} }
 .blue, .works { fill: ${BLUE} }
-.red, .repeats { fill: ${RED} }
+.red { fill: ${RED} }
 .idle { fill: ${BLUE}; fill-opacity: 0.08; stroke: ${BLUE} }
 .line { stroke: ${GREY} }
 .waits { stroke: ${GREY}; stroke-width: 2; stroke-dasharray: 2 4 }
@@ -121,40 +121,6 @@ export function stalledHolder(): string {
       cross(staleWrite, storage),
       label(staleWrite, storage + 25, "rejected:", "middle", "red"),
       label(staleWrite, storage + 42, "33 &lt; 34", "middle", "red"),
-    ],
-  );
-}
-
-/** Two instances start the same scheduled run two seconds apart, first without `minHold` and then with it. */
-export function minHold(): string {
-  const x = (seconds: number) => 52 + seconds * 56;
-  const [job, skew] = [1, 2];
-  const panel = (top: number, title: string, heldUntil: number) => [
-    heading(top, title),
-    label(4, top + 29, "A", "start"),
-    bar("works", x(0), x(job), top + 24),
-    label(x(job) + 8, top + 29, "runs the job", "start"),
-    label(4, top + 55, "Lock", "start"),
-    bar("idle", x(0), heldUntil, top + 50),
-    label(4, top + 81, "B", "start"),
-    waits(x(0), x(skew) - 6, top + 76),
-    label(x(skew / 2), top + 96, `clock ${skew} s behind`),
-  ];
-  const [without, withIt] = [16, 148];
-  return svg(
-    `Instance B's clock is ${skew} seconds behind. Without minHold, B finds the lock free and runs the job again. With minHold, the lock is still held and B skips the run.`,
-    284,
-    [
-      ...panel(without, "Without minHold", x(job)),
-      label(x((job + skew) / 2), without + 55, "free"),
-      bar("idle", x(skew), x(skew + job), without + 50),
-      bar("repeats", x(skew), x(skew + job), without + 76),
-      label(x(skew + job) + 8, without + 81, "runs it again", "start", "red"),
-      ...panel(withIt, 'With minHold: "30s"', WIDTH - 4),
-      label((x(0) + WIDTH) / 2, withIt + 55, "stays held for 30 s"),
-      dot(x(skew), withIt + 76, "blue"),
-      label(x(skew) + 12, withIt + 81, "finds it held and skips", "start", "blue"),
-      ...axis(x, withIt + 108, [0, 1, 2, 3, 4, 5]),
     ],
   );
 }
