@@ -3,15 +3,12 @@ import { Redis } from "ioredis";
 import { expect, onTestFinished } from "vitest";
 import { ioredis } from "../../adapters/ioredis.ts";
 import { createLocks, type Locks } from "../../src/index.ts";
-import { findCode } from "../support/docs/prose.ts";
 import { startTcpProxy } from "../support/network/tcp-proxy.ts";
 import { sendOnce } from "../support/redis/resp.ts";
 import type { RedisServer } from "../support/servers/redis.ts";
 import { startReplica, untilReplicating } from "../support/servers/redis-replica.ts";
 import { until } from "../support/until.ts";
 import { ownRedis, runInSharedProcess } from "./support.ts";
-
-const PAGE = "docs/operate/replicas.md";
 
 export const untilInfo = ({ url }: RedisServer, line: RegExp): Promise<unknown> =>
   until(async () => line.test(await sendOnce(url, "INFO", "replication")), `INFO did not show ${line}`);
@@ -50,9 +47,7 @@ export async function diagnose({ url }: RedisServer): Promise<unknown> {
 }
 
 export async function followRecoverySteps(primary: RedisServer): Promise<void> {
-  const run = (command: string) => sendOnce(primary.url, ...findCode(PAGE, command).split(" "));
-
-  await run("CLIENT KILL ");
+  await sendOnce(primary.url, "CLIENT", "KILL", "TYPE", "replica");
   await untilInfo(primary, /connected_slaves:1\s+slave0:\S*state=online/);
-  await run("DEL ");
+  await sendOnce(primary.url, "DEL", "holdfast.replicas");
 }
