@@ -65,19 +65,10 @@ test("a keyPrefix that moves to prefix names the same key", async () => {
   expect(await seesLock("prefixed", redis, { keyPrefix: "" }, "app:")).toBe(true);
 });
 
-const LAZY: RedisOptions = { lazyConnect: true, enableOfflineQueue: false };
+test("the copy of a lazy client without an offline queue acquires in its first attempt", async () => {
+  const { locks } = await setUp(createAppClient({ lazyConnect: true, enableOfflineQueue: false }));
 
-test("a lazy duplicate without an offline queue fails its first single attempt", async () => {
-  const { locks } = await setUp(createAppClient(LAZY));
+  await using lease = await locks.tryAcquire("lazy");
 
-  await expect(locks.tryAcquire("lazy")).rejects.toMatchObject({ code: "BACKEND" });
-});
-
-test("after connect(), the same attempt succeeds", async () => {
-  const { locks, lockClient } = await setUp(createAppClient(LAZY));
-
-  await lockClient.connect();
-
-  await using lease = await locks.tryAcquire("connected");
   expect(lease).toMatchObject({ held: true });
 });

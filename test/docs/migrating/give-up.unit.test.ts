@@ -1,11 +1,9 @@
 /** Checks how the ports of both migration guides give up, or do not, in virtual time. */
 import { expect, test } from "vitest";
-import { sampleBody } from "../../support/docs/samples.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 import { virtualLocks } from "../../support/virtual/locks.ts";
-import { optionsInRow, optionsInSample, PAGE } from "./ports/page.ts";
+import { ACQUIRE_OR_NULL, optionsInCell, optionsInSample, PAGE, SET_NX_PAGE } from "./ports/page.ts";
 
-const PYTHON = "docs/migrating/python.md";
 const HOUR = 3_600_000;
 
 /** Calls `acquireOrNull` as the port of `acquire(timeout=3)`, while another process holds the lock for `ms`. */
@@ -13,8 +11,8 @@ async function acquireBehindHolder(ms: number): Promise<unknown> {
   const app = new SimulatedApp();
   await app.run('await locks.request("slot", work);', { work: () => app.sleep(ms) }, 1);
 
-  const port = `${sampleBody(PAGE, "function acquireOrNull")}return acquireOrNull("slot", options);`;
-  const { state, value } = await app.run(port, { options: optionsInRow(PYTHON, "`acquire(timeout=3)`") }, 6000);
+  const port = `${ACQUIRE_OR_NULL}return acquireOrNull("slot", options);`;
+  const { state, value } = await app.run(port, { options: optionsInCell(PAGE, '`wait: "3s"`') }, 6000);
   expect(state).toBe("ended");
   return value;
 }
@@ -32,7 +30,7 @@ test.for([
   { minutes: 60, advice: { maxHold: Infinity } },
 ])("the port of auto_renewal with $advice keeps the lock for $minutes minutes", async ({ minutes, advice }) => {
   const { clock, locks } = virtualLocks();
-  const lease = await locks.acquire("job", { ...optionsInRow(PYTHON, "`auto_renewal=True`"), ...advice });
+  const lease = await locks.acquire("job", { ...optionsInCell(PAGE, "`renew: true`"), ...advice });
 
   await clock.advance(`${minutes}m`);
 
@@ -41,7 +39,7 @@ test.for([
 
 test("the port of blocking=False waits out an outage", async () => {
   const app = new SimulatedApp();
-  const options = optionsInRow(PYTHON, "`blocking=False`");
+  const options = optionsInCell(PAGE, "`wait: 0,");
   app.outage(2500, "fail");
 
   const { value } = await app.run('return locks.tryAcquire("job", options);', { options }, 10_000);
@@ -49,11 +47,11 @@ test("the port of blocking=False waits out an outage", async () => {
   expect(value).toMatchObject({ name: "job" });
 });
 
-test("the port of retry_count makes that many attempts", async () => {
+test("the options for three attempts make that many", async () => {
   const { clock, rival } = virtualLocks();
   await rival.acquire("job");
 
-  const waiting = clock.runUntilSettled(rival.acquire("job", optionsInRow(PYTHON, "`retry_count=3`")));
+  const waiting = clock.runUntilSettled(rival.acquire("job", optionsInCell(SET_NX_PAGE, "`maxAttempts: 3")));
 
   await expect(waiting).rejects.toMatchObject({ code: "TIMEOUT", attempts: 3 });
 });

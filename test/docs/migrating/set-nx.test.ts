@@ -48,7 +48,6 @@ test("the check of the key notices a keyPrefix of the old client", async () => {
 
 test("in the first deploy, waiting callers never overlap with old ones, and both kinds get the lock", async () => {
   const { locks, acquireOldLock, releaseOldLock } = await startInstances("lock:cache");
-  const takeTurn = new AsyncFunction("locks", "rebuildCache", sampleBody(SET_NX_PAGE, "locks.request("));
   let running = 0;
   let mostAtOnce = 0;
   async function rebuildCache(): Promise<void> {
@@ -63,7 +62,9 @@ test("in the first deploy, waiting callers never overlap with old ones, and both
     await releaseOldLock();
   }
 
-  await Promise.all(Array.from({ length: 10 }, () => [runOldCaller(), takeTurn(locks, rebuildCache)]).flat());
+  const runNewCaller = () => locks.request("cache", { wait: "2m" }, rebuildCache);
+
+  await Promise.all(Array.from({ length: 10 }, () => [runOldCaller(), runNewCaller()]).flat());
 
   expect(mostAtOnce).toBe(1);
 });

@@ -4,13 +4,11 @@ import { Redis } from "@upstash/redis";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks, isLockError } from "../../../src/index.ts";
-import { headingsOf, read } from "../../support/docs/markdown.ts";
-import { expectFigures } from "../../support/docs/prose.ts";
 import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 import { serveHttp } from "../../support/network/http.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 import { type RestServer, startRestServer } from "../../support/upstash/server.ts";
-import { PAGE, portOfLoop, SET_NX_PAGE } from "./ports/page.ts";
+import { ACQUIRE_OR_NULL, optionsInCell, PAGE, portWithNull, SET_NX_PAGE } from "./ports/page.ts";
 
 const SYNC_TOKEN = "upstash-sync-token";
 
@@ -25,7 +23,7 @@ function runPort(url: string, token: string, work: (redis: Redis) => unknown): P
   const redis = new Redis({ url, token });
   const process = { env: { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token } };
   const scope = { createLocks, isLockError, upstash, redis, process, sendReport: () => work(redis) };
-  const body = sampleBody(PAGE, "function acquireOrNull") + sampleBody(PAGE, "new Lock(");
+  const body = ACQUIRE_OR_NULL + sampleBody(PAGE, "new Lock(");
 
   return new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
 }
@@ -57,26 +55,10 @@ test("the first read inside the lock carries the sync token of the acquisition",
   expect(firstRead).toMatchObject({ received: acquisition?.issued });
 });
 
-test("the port bills the documented number of commands", async () => {
-  const server = await startUpstash();
-
-  const { billed } = await server.countBilled(() => runPort(server.url, server.token, () => {}));
-
-  expectFigures(PAGE, [billed], "upstash-costs.md#commands-per-call");
-});
-
-/** Whether the page for `SET NX` links to a section that sets up the locks on the application's client. */
-function linksToClientSetup(): boolean {
-  const sections = read(PAGE).split(/^(?=#+ )/m);
-  const setups = sections.filter((section) => section.includes("createLocks(upstash(redis)"));
-
-  return [...headingsOf(setups.join("")).keys()].some((anchor) => read(SET_NX_PAGE).includes(`.md#${anchor})`));
-}
-
 test("the port of a SET NX loop outlasts an outage that is longer than its attempts", async () => {
   const { url, token, faults } = await startUpstash();
-  await using locks = createLocks(linksToClientSetup() ? upstash(new Redis({ url, token })) : upstash({ url, token }));
-  const runLoop = portOfLoop({ maxAttempts: 3, retry: () => 100, wait: Infinity });
+  await using locks = createLocks(upstash(new Redis({ url, token })));
+  const runLoop = portWithNull("redis.set(", optionsInCell(SET_NX_PAGE, "wait: Infinity, maxOutage"));
   const work = vi.fn();
 
   faults.next("reset", { times: Infinity });

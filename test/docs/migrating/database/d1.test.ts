@@ -1,4 +1,4 @@
-/** Runs the two deploys of docs/migrating/libraries.md in workerd, alongside the original code, which locks with a D1 row. */
+/** Runs the two deploys of docs/migrating/index.md in workerd, alongside the original code, which locks with a D1 row. */
 import { expect, test } from "vitest";
 import { type Sample, startSample } from "../../../support/docs/worker-samples.ts";
 import { COMPATIBLE_DEPLOYS, codeOf, type Deploy } from "./deploys.ts";

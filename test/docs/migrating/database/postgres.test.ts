@@ -1,4 +1,4 @@
-/** Runs the two deploys of docs/migrating/libraries.md alongside the original code, which takes a PostgreSQL advisory lock. */
+/** Runs the two deploys of docs/migrating/index.md alongside the original code, which takes a PostgreSQL advisory lock. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Pool } from "pg";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";

@@ -2,7 +2,7 @@
 import type { Redis } from "ioredis";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { type AcquireOptions, isLockError, type Locks, type Transport } from "../../../../src/index.ts";
-import { inlineCodeIn, read } from "../../../support/docs/markdown.ts";
+import { inlineCodeIn } from "../../../support/docs/markdown.ts";
 import { AsyncFunction, findSample, sampleBody, toFunctionBody } from "../../../support/docs/samples.ts";
 import { findTable } from "../../../support/docs/tables.ts";
 import type { Work } from "./libraries.ts";
@@ -24,7 +24,7 @@ const EXAMPLES: Record<string, string> = {
 };
 
 const SETUP = sampleBody(PAGE, "redis.duplicate(");
-const ACQUIRE_OR_NULL = sampleBody(PAGE, "function acquireOrNull");
+export const ACQUIRE_OR_NULL: string = sampleBody(SET_NX_PAGE, "function acquireOrNull");
 
 /** The example that contains `part`. That of `SET NX` includes its page's setup. */
 function findPort(part: string): string {
@@ -50,13 +50,18 @@ export function runSetup(redis: Redis, overrides: object = {}): Promise<{ lockCl
   return new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
 }
 
-/** The options, such as `wait: 0`, that a table gives for an old call. */
-export function optionsInRow(page: string, oldCall: string): AcquireOptions {
-  const [, port = ""] = findTable(page, oldCall).find(([old]) => old?.includes(oldCall)) ?? [];
-  const options = inlineCodeIn(port).filter((code) => /^\w+: /.test(code));
+/** The options in the first cell of a table that consists of code and contains `part`. */
+export function optionsInCell(page: string, part: string): AcquireOptions {
+  const cell =
+    findTable(page, part)
+      .flat()
+      .find((text) => text.includes(part)) ?? "";
 
-  return new Function(`return { ${options.join(", ")} }`)();
+  return new Function(`return { ${inlineCodeIn(cell).join(", ")} }`)();
 }
+
+export const SINGLE_ATTEMPT: AcquireOptions = optionsInCell(SET_NX_PAGE, "`wait: 0, maxOutage");
+const SINGLE_ATTEMPT_OVER_REST = optionsInCell(SET_NX_PAGE, "`wait: 0, commandTimeout");
 
 /** The example that contains `part`, without the paragraphs that port another call. */
 function codeOfPort(part: string): string {
@@ -79,43 +84,39 @@ export function portInSample(part: string): Port {
   };
 }
 
-/** The options that the example with `part` passes to holdfast, including those of `withOptions`. */
+/** The options that the example with `part` passes to holdfast. */
 export async function optionsInSample(part: string): Promise<AcquireOptions> {
   const options: AcquireOptions = {};
   function record(_name: unknown, given: AcquireOptions): AsyncDisposable {
     Object.assign(options, given);
     return { async [Symbol.asyncDispose]() {} };
   }
-  function withOptions(given: AcquireOptions): object {
-    Object.assign(options, given);
-    return recorder;
-  }
-  const recorder = { acquire: record, tryAcquire: record, request: record, withOptions };
+  const recorder = { acquire: record, tryAcquire: record, request: record };
 
   await portInSample(part)(recorder as never, "report", async () => {});
   return options;
 }
 
-/** A variant of an example: `method` with the example's options, as a table's row changes them. */
-export function portInRow(part: string, method: "acquire" | "tryAcquire", oldCall: string): Port {
+/** A variant of an example: `method` with the example's options except `maxAttempts`, and with these changes. */
+export function portWithOptions(part: string, method: "acquire" | "tryAcquire", changes: AcquireOptions): Port {
   const sampleOptions = optionsInSample(part);
 
   return async (locks, name, work) => {
-    const options = { ...(await sampleOptions), maxAttempts: undefined, ...optionsInRow(PAGE, oldCall) };
+    const options = { ...(await sampleOptions), maxAttempts: undefined, ...changes };
 
     await using lease = await locks[method](name, options);
     if (lease) await work();
   };
 }
 
-/** A single attempt over REST, with the example's `ttl` and the options of @upstash/lock's row. */
+/** A single attempt over REST, with the example's `ttl`. */
 export function singleAttemptOverRest(part: string): Port {
   const sampleOptions = optionsInSample(part);
 
   return async (locks, name, work) => {
     const { ttl } = await sampleOptions;
 
-    await using lease = await locks.tryAcquire(name, { ttl, ...optionsInRow(PAGE, "`attempts: 1`") });
+    await using lease = await locks.tryAcquire(name, { ttl, ...SINGLE_ATTEMPT_OVER_REST });
     if (lease) await work();
   };
 }
@@ -130,36 +131,16 @@ export function portWithoutRenewal(part: string): Port {
   };
 }
 
-/** The same call through the page's `acquireOrNull`. */
-export function portWithNull(part: string): Port {
+/** The same call through the page's `acquireOrNull`, with these changes to its options. */
+export function portWithNull(part: string, changes: AcquireOptions = {}): Port {
   const sampleOptions = optionsInSample(part);
   const body = `${ACQUIRE_OR_NULL} return acquireOrNull(name, options);`;
   const acquireOrNull = new AsyncFunction("locks", "isLockError", "name", "options", body);
 
   return async (locks, name, work) => {
-    await using lease: AsyncDisposable | null = await acquireOrNull(locks, isLockError, name, await sampleOptions);
-    if (lease) await work();
-  };
-}
+    const options = { ...(await sampleOptions), ...changes };
 
-/** The port of a hand-written loop, which uses `acquireOrNull` if the section of the example links to it. */
-export function portOfLoop(counted: AcquireOptions): Port {
-  const [, afterExample = ""] = read(SET_NX_PAGE).split(findSample(SET_NX_PAGE, "redis.set("));
-  const [section = ""] = afterExample.split(/^#/m);
-  const call = section.includes("[`acquireOrNull`]") ? "acquireOrNull" : "locks.tryAcquire";
-  const acquire = new AsyncFunction(
-    "locks",
-    "isLockError",
-    "name",
-    "options",
-    `${ACQUIRE_OR_NULL} return ${call}(name, options);`,
-  );
-  const sampleOptions = optionsInSample("redis.set(");
-
-  return async (locks, name, work) => {
-    const options = { ...(await sampleOptions), ...counted };
-
-    await using lease: AsyncDisposable | null = await acquire(locks, isLockError, name, options);
+    await using lease: AsyncDisposable | null = await acquireOrNull(locks, isLockError, name, options);
     if (lease) await work();
   };
 }

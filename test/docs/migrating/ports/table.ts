@@ -8,11 +8,11 @@ import { Mutex } from "redis-semaphore";
 import { createUniversalLock, loadSimpleMutex, Redlock4, Redlock5, SesameRedlock, type Work } from "./libraries.ts";
 import {
   type Port,
-  portInRow,
   portInSample,
-  portOfLoop,
   portWithNull,
+  portWithOptions,
   portWithoutRenewal,
+  SINGLE_ATTEMPT,
   singleAttemptOverRest,
 } from "./page.ts";
 
@@ -107,7 +107,7 @@ export const CALLS: Call[] = [
     triesFor: 0,
     renews: false,
     old: (redis, name, work) => acquireWithRedlock(redis, name, work, { retryCount: 0 }),
-    port: portInRow("redlock.acquire(", "acquire", "`retryCount: 0`"),
+    port: portWithOptions("redlock.acquire(", "acquire", SINGLE_ATTEMPT),
   },
   {
     call: "redlock 5: acquire with retryCount: -1",
@@ -116,7 +116,7 @@ export const CALLS: Call[] = [
     triesFor: Infinity,
     renews: false,
     old: (redis, name, work) => acquireWithRedlock(redis, name, work, { retryCount: -1 }),
-    port: portInRow("redlock.acquire(", "acquire", "`retryCount: -1`"),
+    port: portWithOptions("redlock.acquire(", "acquire", {}),
   },
   {
     call: "redlock 4: lock",
@@ -156,7 +156,7 @@ export const CALLS: Call[] = [
     client: "ioredis",
     triesFor: 0,
     old: (redis, name, work) => tryWithSemaphore(redis, name, work, { acquireAttemptsLimit: 1 }),
-    port: portInRow("new Mutex(", "acquire", "`acquireAttemptsLimit: 1`"),
+    port: portWithOptions("new Mutex(", "acquire", SINGLE_ATTEMPT),
   },
   {
     call: "redlock-universal: using",
@@ -183,7 +183,7 @@ export const CALLS: Call[] = [
     triesFor: 0,
     renews: false,
     old: (redis, key, work) => acquireWithUniversal(redis, key, work, { retryAttempts: 0 }),
-    port: portInRow("createLock({", "acquire", "`retryAttempts: 0`"),
+    port: portWithOptions("createLock({", "acquire", SINGLE_ATTEMPT),
   },
   {
     call: "@upstash/lock: acquire",
@@ -218,7 +218,7 @@ export const CALLS: Call[] = [
       const [hasLock, release] = await loadSimpleMutex().tryLock(redis, name);
       if (hasLock) await workAndRelease(work, release);
     },
-    port: portInRow("lock(redis,", "tryAcquire", "`tryLock`"),
+    port: portWithOptions("lock(redis,", "tryAcquire", SINGLE_ATTEMPT),
   },
   {
     call: "SET NX with ioredis",
@@ -243,7 +243,7 @@ export const CALLS: Call[] = [
         await sleep(100);
       }
     },
-    port: portOfLoop({ maxAttempts: 21, retry: () => 100, wait: Infinity }),
+    port: portWithNull("redis.set(", { maxAttempts: 21, retry: () => 100, wait: Infinity }),
   },
   {
     call: "SET NX over REST",

@@ -1,9 +1,9 @@
 // Measures the Redis CPU time of a lock, compared with a minimal lock, and its memory use.
-// Usage: node test/docs/redis/capacity.ts
-import { createLocks } from "../../../src/index.ts";
-import { replyText, respClient } from "../../support/redis/resp.ts";
-import { tcpClient } from "../../support/redis/tcp-clients.ts";
-import { startRedis } from "../../support/servers/redis.ts";
+// Usage: node test/bench/redis-capacity.ts
+import { createLocks } from "../../src/index.ts";
+import { replyText, respClient } from "../support/redis/resp.ts";
+import { tcpClient } from "../support/redis/tcp-clients.ts";
+import { startRedis } from "../support/servers/redis.ts";
 
 const ROUNDS = 5;
 const LOCKS = 10_000;

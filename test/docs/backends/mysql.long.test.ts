@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createLocks } from "holdfast";
 import { database, mysql2Options } from "holdfast/database";
 import { expect, onTestFinished, test } from "vitest";
-import { read } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
 import { createPool } from "../../support/drivers/mysql.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startMysql } from "../../support/servers/mysql.ts";
@@ -12,7 +12,7 @@ test("the TTL in the example outlasts a minute without a server", { timeout: 300
   const proxy = await startTcpProxy(server.port);
   const pool = createPool({ ...mysql2Options, uri: server.url.replace(`${server.port}`, `${proxy.port}`) });
   // At worst, the failover begins just before a renewal, with two thirds of the TTL left.
-  const ttl = Number(/ttl: "(\d+)m"/.exec(read("docs/backends/mysql.md"))?.[1]) * 40_000;
+  const ttl = Number(/ttl: "(\d+)m"/.exec(findSample("locks.ts", "mysql2Options", "closeLocks"))?.[1]) * 40_000;
   const locks = createLocks(database(pool), { ttl });
   onTestFinished(async () => {
     await locks.close();

@@ -1,4 +1,5 @@
 /** Checks the reason for the rule in docs/backends/redis.md that the locks have their own client. */
+import { hostname } from "node:os";
 import { parse } from "node:querystring";
 import { Redis } from "ioredis";
 import { expect, onTestFinished, test } from "vitest";
@@ -38,7 +39,8 @@ test.each([
   ["docs/migrating/libraries.md", "{ locks: createLocks(transport), lockClient }"],
 ])("the locks of %s survive the application's failed multi()", async (page, result) => {
   const { url, client } = await applicationClient();
-  const scope = { Redis, clientOptions, createLocks, ioredis, redis: client, process: { env: { REDIS_URL: url } } };
+  const process = { env: { REDIS_URL: url } };
+  const scope = { Redis, clientOptions, createLocks, hostname, ioredis, process, redis: client };
   const body = `{${sampleBody(page, "ioredis(")} return ${result};}`;
   const setUp = new AsyncFunction(...Object.keys(scope), body);
   const { locks, lockClient }: { locks: Locks; lockClient: Redis } = await setUp(...Object.values(scope));

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { createLocks } from "holdfast";
 import { mongodb } from "holdfast/mongodb";
 import { expect, onTestFinished, test } from "vitest";
-import { read } from "../../support/docs/markdown.ts";
+import { findSample } from "../../support/docs/samples.ts";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
 import { type MongoServer, startMongo, startMongoReplicaSet } from "../../support/servers/mongodb.ts";
 
@@ -10,7 +10,7 @@ test("the TTL in the example outlasts a primary that stops responding", { timeou
   const set = await startMongoReplicaSet();
   const client = new MongoClient(set.url);
   // At worst, the failover begins just before a renewal, with two thirds of the TTL left.
-  const ttl = Number(/ttl: "(\d+)m"/.exec(read("docs/backends/mongodb.md"))?.[1]) * 40_000;
+  const ttl = Number(/ttl: "(\d+)m"/.exec(findSample("locks.ts", "mongoClientOptions", "closeLocks"))?.[1]) * 40_000;
   const locks = createLocks(mongodb(client.db()), { ttl });
   const primary = set.members[0] as MongoServer;
   onTestFinished(async () => {

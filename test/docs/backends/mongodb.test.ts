@@ -1,17 +1,28 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { read, root } from "../../support/docs/markdown.ts";
+import { createLocksProject, expectRefusal, expectTurns, startMain } from "../../support/docs/locks-project.ts";
+import { read } from "../../support/docs/markdown.ts";
 import { exampleFileBody, findSample } from "../../support/docs/samples.ts";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
-import { startProcess } from "../../support/processes/start.ts";
 import { startMongo } from "../../support/servers/mongodb.ts";
 
-const SAMPLE = findSample("docs/backends/mongodb.md", "new MongoClient(");
-const PROGRAM = SAMPLE.replace("sleep(3000", "sleep(10");
+const LOCKS = findSample("locks.ts", "mongoClientOptions", "closeLocks");
 
-test("the examples run and exit, and the fenced write rejects a stale holder", { timeout: 300_000 }, async () => {
+test("locks.ts lets three processes take turns, in the database of their data", { timeout: 300_000 }, async () => {
+  const server = await startMongo();
+  onTestFinished(() => server.stop());
+  const client = new MongoClient(server.url);
+  onTestFinished(() => client.close());
+
+  await expectTurns(createLocksProject({ "locks.ts": LOCKS }), { MONGODB_URI: server.url, MONGODB_DB: "staging" });
+
+  // The URL names the database "test".
+  expect(await client.db("staging").collection("holdfast_locks").countDocuments()).toBe(1);
+});
+
+test("locks.ts refuses to start without a database", () =>
+  expectRefusal(LOCKS, "MONGODB_DB", { MONGODB_URI: "mongodb://mongodb.invalid" }));
+
+test("the fenced write rejects a stale holder", { timeout: 300_000 }, async () => {
   const server = await startMongo();
   onTestFinished(() => server.stop());
   const client = new MongoClient(server.url);
@@ -19,19 +30,10 @@ test("the examples run and exit, and the fenced write rejects a stale holder", {
   const accounts = client.db("app").collection("accounts");
   await accounts.insertOne({ number: 7, balance: 0 });
 
-  const folder = mkdtempSync(join(tmpdir(), "holdfast-page-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  mkdirSync(join(folder, "node_modules"));
-  symlinkSync(root, join(folder, "node_modules/holdfast"));
-  symlinkSync(join(root, "test/backends/mongodb/node_modules/mongodb"), join(folder, "node_modules/mongodb"));
-  const run = (file: string) => startProcess(folder, [process.execPath, file], { MONGODB_URI: server.url }).succeeds();
-
-  writeFileSync(join(folder, "example.mjs"), PROGRAM);
-  expect(await Promise.all([run("example.mjs"), run("example.mjs")])).toEqual(Array(2).fill("Working\nDone\n"));
-
-  const program = `${PROGRAM.replace("await mongo.close();", "")}
+  const main = `import { MongoClient } from "mongodb";
+    import { updateFenced } from "./fenced-document.ts";
+    import { closeLocks, locks } from "./locks.ts";
     const appClient = new MongoClient(process.env.MONGODB_URI);
-    const { updateFenced } = await import("./fenced-document.mts");
     const accounts = appClient.db("app").collection("accounts");
     const write = (balance, { fence }) => updateFenced(accounts, { number: 7 }, { balance }, fence);
 
@@ -40,15 +42,15 @@ test("the examples run and exit, and the fenced write rejects a stale holder", {
     const next = await locks.acquire("account:7", { steal: true });
     console.log(await write(200, next), await write(300, stale));
     await locks.close();
-    await mongo.close();
+    await closeLocks();
     await appClient.close();`;
-  writeFileSync(join(folder, "main.mts"), program);
-  writeFileSync(join(folder, "fenced-document.mts"), read("examples/fencing/fenced-document.ts"));
+  const example = read("examples/fencing/fenced-document.ts");
+  const folder = createLocksProject({ "locks.ts": LOCKS, "main.ts": main, "fenced-document.ts": example });
 
-  expect(await run("main.mts")).toMatch(/^Working\nDone\ntrue true 100\n.*true false\n/s);
+  const printed = await startMain(folder, { MONGODB_URI: server.url, MONGODB_DB: "app" }).succeeds();
+
+  expect(printed).toMatch(/^true true 100\n.*true false\n/s);
   expect(await accounts.findOne()).toMatchObject({ balance: 200 });
-  // The URL names the database "test".
-  expect(await client.db("app").collection("holdfast_locks").countDocuments()).toBeGreaterThan(0);
 });
 
 test("a document rejects the stale holder as soon as the newer holder has read it", { timeout: 300_000 }, async () => {

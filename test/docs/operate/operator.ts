@@ -1,22 +1,33 @@
-/** Follows the procedures for a number of replicas in docs/operate/redis.md, in the order of their steps. */
+/** Follows the procedures for a number of replicas in docs/operate/replicas.md. */
 import { Redis } from "ioredis";
 import type { TestContext } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { createLocks, isLockError, type Locks, type SerializedLease } from "../../../src/index.ts";
-import { findCode } from "../../support/docs/prose.ts";
 import { untilInfo } from "../../support/failover/planned.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
 import type { RedisServer } from "../../support/servers/redis.ts";
+import { type DurableServer, startDurable } from "../../support/servers/redis-durable.ts";
 import { untilReplicating } from "../../support/servers/redis-replica.ts";
 import { startSentinel } from "../../support/servers/redis-sentinel.ts";
 import { until } from "../../support/until.ts";
-import { type DurableServer, startDurable } from "./durable-server.ts";
-import { type Action, actionOf, PAGE, stepsOf } from "./procedures.ts";
+
+type Step = "raise" | "lower" | "start" | "stop" | "restart" | "wait" | "promote" | "forget";
+
+const FAIL_OVER: Step[] = ["wait", "promote", "wait"];
+
+/** The steps of each procedure, in the page's order. */
+export const PROCEDURES: Record<"fail over" | "restart" | "add" | "replace" | "remove", Step[]> = {
+  "fail over": FAIL_OVER,
+  restart: ["restart", ...FAIL_OVER, "restart"],
+  add: ["raise", "start"],
+  replace: ["stop", "start", "forget"],
+  remove: ["stop", "lower", "forget"],
+};
 
 /** Runs a primary, two replicas and a Sentinel, which have application data and a held lock. */
 export class Operator {
   /** The steps after which a lock was granted although a replica lacked it. */
-  readonly #unsafeSteps: string[] = [];
+  readonly #unsafeSteps: Step[] = [];
   readonly #context: TestContext;
   /** The application's value of `replicas`. */
   #number = 2;
@@ -45,7 +56,7 @@ export class Operator {
     return operator;
   }
 
-  async follow(steps: string[]): Promise<void> {
+  async follow(steps: Step[]): Promise<void> {
     for (const step of steps) {
       await this.#perform(step);
       if (await this.grantsWithoutOneReplica("600ms")) this.#unsafeSteps.push(step);
@@ -76,23 +87,18 @@ export class Operator {
     expect(this.#replicas.map(({ host, port }) => `${host}:${port}`)).toEqual(expect.arrayContaining(known));
   }
 
-  #perform(step: string): unknown {
-    const actions: Partial<Record<Action, () => unknown>> = {
+  #perform(step: Step): unknown {
+    const actions: Record<Step, () => unknown> = {
       raise: () => this.#number++,
       lower: () => this.#number--,
       start: () => this.#addReplica(),
       stop: () => this.#replicas.shift()?.stop(),
       restart: () => this.#restartReplicas(),
       wait: () => this.#untilInSync(),
-      promote: () => this.#runOnSentinel(findCode(PAGE, "SENTINEL FAILOVER ")),
-      forget: () => this.#runOnSentinel(findCode(PAGE, "SENTINEL RESET ")),
-      "fail over": () => this.follow(stepsOf("fail over")),
+      promote: () => this.#promote(),
+      forget: () => this.#runOnSentinel("RESET"),
     };
-
-    const action = actionOf(step);
-    const perform = action && actions[action];
-    if (!perform) throw new Error(`procedures.ts knows no command or verb in this step of ${PAGE}: ${step}`);
-    return perform();
+    return actions[step]();
   }
 
   async #addReplica(): Promise<void> {
@@ -115,11 +121,13 @@ export class Operator {
     return untilReplicating(this.#primary, this.#replicas.length);
   }
 
-  async #runOnSentinel(command: string): Promise<void> {
-    const words = command.replace("mymaster", "it").split(" ");
-    const isAccepted = async () => /^(OK|1)$/.test(await sendOnce(this.#sentinel.url, ...words));
-    await until(isAccepted, `Sentinel refused ${command}`);
-    if (!words.includes("FAILOVER")) return;
+  #runOnSentinel(command: "FAILOVER" | "RESET"): Promise<void> {
+    const isAccepted = async () => /^(OK|1)$/.test(await sendOnce(this.#sentinel.url, "SENTINEL", command, "it"));
+    return until(isAccepted, `Sentinel refused ${command}`);
+  }
+
+  async #promote(): Promise<void> {
+    await this.#runOnSentinel("FAILOVER");
 
     const oldPrimary = this.#primary;
     await this.#untilPromoted();

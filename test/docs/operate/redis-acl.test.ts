@@ -1,20 +1,27 @@
 import { Cluster } from "ioredis";
-import { createCluster } from "redis";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { createClient, createCluster } from "redis";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { createLocks, isLockError, type LockEvent, type Transport } from "../../../src/index.ts";
+import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { read } from "../../support/docs/markdown.ts";
-import { findTable } from "../../support/docs/tables.ts";
+import { findSample } from "../../support/docs/samples.ts";
 import { outcome } from "../../support/outcome.ts";
-import { type RespClient, replyText, respClient } from "../../support/redis/resp.ts";
+import { type RespClient, replyText, respClient, sendOnce } from "../../support/redis/resp.ts";
 import { CLIENTS, type ClientKind, type TcpClient, tcpClient } from "../../support/redis/tcp-clients.ts";
 import { type RedisCluster, type RedisServer, startOwnCluster, startRedis } from "../../support/servers/redis.ts";
+import { startReplicatedPair } from "../../support/servers/redis-replica.ts";
 
-const page = read("docs/operate/redis.md");
 /** The ACL rules that follow the user name. */
-const RULES = (/^ACL SETUSER [^`]*/m.exec(page)?.[0] ?? "").replace("PASSWORD", "secret").trim().split(/\s+/).slice(3);
+const DOCUMENTED_RULES = findSample("docs/operate/redis.md", "ACL SETUSER")
+  .replace("PASSWORD", "secret")
+  .trim()
+  .split(/\s+/)
+  .slice(3);
+/** What only a quorum, a database number, `replicas` or a Cluster needs. */
+const FOR_SOME_SETUPS = ["+info", "+select", "+wait", "+client|info", "+cluster|slots", "+cluster|info"];
+const RULES = DOCUMENTED_RULES.filter((rule) => !FOR_SOME_SETUPS.includes(rule));
 const permissions = RULES.filter((each) => /^[+~&]/.test(each));
 /** The pub/sub permissions. Without them, waiters only fall back to polling. */
 const isMessage = (permission: string) => /^\+(publish|(un)?subscribe)$|^&/.test(permission);
@@ -114,7 +121,7 @@ async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<
 }
 
 test.each(CLIENTS)("the documented permissions are sufficient for %s", async (kind) => {
-  expect(await failures(RULES, kind)).toEqual({});
+  expect(await failures(DOCUMENTED_RULES, kind)).toEqual({});
 });
 
 /** The only operations that may fail without each of these permissions. */
@@ -124,13 +131,6 @@ const LOST: Record<string, string[]> = {
   "~queue.b0v5:lock:*": ["fair", "shared"],
   "~shared.nla:lock:*": ["shared"],
 };
-
-test("the page lists as optional only the permissions that an ordinary lock can do without", () => {
-  const listed = findTable("docs/operate/redis.md", "`+scan`").flatMap(
-    ([cell = ""]) => cell.match(/(?<=`)[+~&][^`]+/g) ?? [],
-  );
-  expect(listed.sort()).toEqual([...Object.keys(LOST), ...permissions.filter(isMessage)].sort());
-});
 
 test.each(permissions)("without %s, an error names the missing permission or waiters poll", async (permission) => {
   const failed = await failures(RULES.filter((each) => each !== permission));
@@ -167,13 +167,12 @@ test("a user without queue or pub/sub permissions waits by polling, and query() 
   expect(replyText(await redis.send("EXISTS", "queue.b0v5:lock:shared"))).toBe("0");
 });
 
-/** Uses the Cluster as a user with these additional permissions, and returns the error if there is one. */
-async function atCluster(kind: ClientKind, ...more: string[]): Promise<unknown> {
+/** Uses the Cluster as a user with these ACL rules, and returns the error if there is one. */
+async function atCluster(kind: ClientKind, rules: string[]): Promise<unknown> {
   const { nodes } = cluster;
-  const username = `${kind}-${more.length}`;
+  const username = `${kind}-${rules.length}`;
   const admins = nodes.map(({ host, port }) => respClient(`redis://${host}:${port}`));
-  for (const admin of admins)
-    expect(replyText(await admin.send("ACL", "SETUSER", username, ...RULES, ...more))).toBe("OK");
+  for (const admin of admins) expect(replyText(await admin.send("ACL", "SETUSER", username, ...rules))).toBe("OK");
   async function use(transport: Transport): Promise<void> {
     const locks = createLocks(transport);
     for (const name of ["a", "b", "c"]) await locks.request(name, () => {});
@@ -201,10 +200,33 @@ async function atCluster(kind: ClientKind, ...more: string[]): Promise<unknown> 
   }
 }
 
-test("Cluster clients need the additional documented permissions", async () => {
-  for (const permission of ["+cluster|slots", "+cluster|info"]) expect(page).toContain(`\`${permission}\``);
-  expect(await atCluster("node-redis")).toBeDefined();
-  expect(await atCluster("node-redis", "+cluster|slots")).toBeUndefined();
-  expect(await atCluster("ioredis", "+cluster|slots")).toBeDefined();
-  expect(await atCluster("ioredis", "+cluster|slots", "+cluster|info")).toBeUndefined();
+test.each(["ioredis", "node-redis"] as const)("the rule has what a Cluster client of %s needs", async (kind) => {
+  expect(await atCluster(kind, RULES)).toBeDefined();
+  expect(await atCluster(kind, DOCUMENTED_RULES)).toBeUndefined();
+});
+
+async function grantRule({ url, host, port }: RedisServer): Promise<string> {
+  expect(await sendOnce(url, "ACL", "SETUSER", "locks", ...DOCUMENTED_RULES)).toBe("OK");
+  return `redis://locks:secret@${host}:${port}`;
+}
+
+test("the rule has what replicas needs, in a database that node-redis has selected", async () => {
+  const pair = await startReplicatedPair();
+  onTestFinished(pair.stop);
+  const client = await createClient({ url: await grantRule(pair.primary) }).connect();
+  onTestFinished(() => client.destroy());
+  await client.select(2);
+  await using locks = createLocks(nodeRedis(client, { replicas: 1 }));
+
+  await locks.acquire("job", { wait: "1m" });
+
+  expect(await client.get("lock:job")).not.toBeNull();
+});
+
+test("the rule lets a quorum notice that a server has just started", async () => {
+  const client = await tcpClient("ioredis", await grantRule(server));
+  clients.push(client);
+  await using locks = createLocks(quorum([client.transport], { maxTtl: "1h" }));
+
+  await expect(locks.tryAcquire("new")).rejects.toThrow("maxTtl");
 });

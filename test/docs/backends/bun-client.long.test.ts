@@ -1,20 +1,21 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
-import { findCode } from "../../support/docs/prose.ts";
+import { findSample } from "../../support/docs/samples.ts";
 import { BUN } from "../../support/processes/executables.ts";
 import { startProcess } from "../../support/processes/start.ts";
 import { freePort } from "../../support/servers/free-port.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
-const programFor = (url: string, documentedClient: string): string => `
+const programFor = (url: string, setup: string): string => `
   import { RedisClient } from "bun";
   import { command } from "./adapters/command.ts";
   import { createLocks } from "./src/index.ts";
 
   const url = ${JSON.stringify(url)};
-  const [documented, standard] = [${documentedClient}, new RedisClient(url)];
-  const locks = createLocks(command(([name, ...args]) => documented.send(name, args)));
+  const standard = new RedisClient(url);
+  ${setup}
+  const locks = createLocks(transport);
   const result = locks.request("job", { wait: "3m" }, () => "acquired");
 
   await standard.connect().catch(() => console.log("the default client gave up"));
@@ -23,7 +24,7 @@ const programFor = (url: string, documentedClient: string): string => `
 
 test("Bun's client with the manual's options locks on a Redis that starts late", { timeout: 240_000 }, async () => {
   const port = await freePort();
-  const program = programFor(`redis://127.0.0.1:${port}`, findCode("docs/backends/redis.md", "new RedisClient("));
+  const program = programFor(`redis://127.0.0.1:${port}`, findSample("docs/backends/redis.md", "new RedisClient("));
   const application = startProcess(root, [BUN, "--eval", program]);
   await application.prints(/gave up/);
   await sleep(5000);

@@ -3,13 +3,12 @@ import postgres from "postgres";
 import { expect, onTestFinished, test } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { createLocks } from "../../../src/index.ts";
-import { inlineCodeIn } from "../../support/docs/markdown.ts";
-import { findRow } from "../../support/docs/tables.ts";
+import { findSample } from "../../support/docs/samples.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 
-const [, settings = ""] = findRow("docs/backends/postgresql.md", "`backoff: ", "postgres.js 4");
-const connect = new Function("postgres", "url", `return postgres(url, { ${inlineCodeIn(settings).join(", ")} })`);
+const SETUP = findSample("docs/backends/postgresql.md", "postgres(url");
+const connect = new Function("postgres", "url", `${SETUP} return sql;`);
 
 test("with the documented options, postgres.js holders survive a 12-second outage", { timeout: 120_000 }, async () => {
   const server = await startPostgres();

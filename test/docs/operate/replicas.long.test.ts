@@ -1,13 +1,12 @@
 import { test } from "vitest";
-import { Operator } from "./operator.ts";
-import { stepsOf } from "./procedures.ts";
+import { Operator, PROCEDURES } from "./operator.ts";
 
 test.concurrent.for(["fail over", "restart", "add", "remove"] as const)(
   "%j never grants a lock that a replica lacks",
   async (procedure, context) => {
     const operator = await Operator.start(context);
 
-    await operator.follow(stepsOf(procedure));
+    await operator.follow(PROCEDURES[procedure]);
 
     await operator.expectSuccess();
   },
@@ -22,7 +21,7 @@ test.concurrent.for([
   const operator = await Operator.start(context);
   await operator.lose(role);
 
-  await operator.follow(stepsOf(procedure).slice(1));
+  await operator.follow(PROCEDURES[procedure].slice(1));
 
   await operator.expectSuccess();
 });

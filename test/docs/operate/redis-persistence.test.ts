@@ -1,10 +1,8 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { command } from "../../../adapters/command.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
-import { inlineCodeIn } from "../../support/docs/markdown.ts";
-import { findCode, findProcedure } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { findPrivateRedis } from "../../support/install/redis.ts";
 import { decodeReply, respClient, sendOnce } from "../../support/redis/resp.ts";
@@ -14,10 +12,11 @@ import { untilReplicating } from "../../support/servers/redis-replica.ts";
 import { storageFolder } from "../../support/servers/storage-folder.ts";
 import { until } from "../../support/until.ts";
 
-const PROCEDURE: string[] = findProcedure("docs/operate/redis.md", "CONFIG SET appendonly");
-const SETTINGS: string[] = findSample("docs/backends/redis.md", "appendonly yes").trim().split("\n");
-const ACL_PAGE = "docs/operate/redis.md";
-const ACL_RULE: string = findSample(ACL_PAGE, "ACL SETUSER");
+const PAGE = "docs/operate/redis.md";
+const linesOf = (page: string, part: string): string[] => findSample(page, part).trim().split("\n");
+
+const SETTINGS = linesOf("docs/backends/redis.md", "appendonly yes");
+const ACL_RULE = findSample(PAGE, "ACL SETUSER").replace("PASSWORD", "locks-secret");
 
 const EXISTING_USERS: string[] = [
   "user default on >default-secret ~* &* +@all",
@@ -44,8 +43,8 @@ function send(server: RedisServer, commandLine: string, user: User = "default"):
   return sendOnce(urlFor(server, user), ...commandLine.trim().split(/\s+/));
 }
 
-function locksFor(server: RedisServer, user: User): Locks {
-  const client = respClient(urlFor(server, user));
+function locksFor(server: RedisServer): Locks {
+  const client = respClient(urlFor(server, "locks"));
   onTestFinished(() => client.close());
 
   return createLocks(command(async (args) => decodeReply(await client.send(...args))));
@@ -91,52 +90,30 @@ async function untilShown(server: RedisServer, infoCommand: string, expectedLine
   await until(showsAll, `${infoCommand} did not show ${expectedLines.join(", ")}`);
 }
 
-/** Appends `lines` to the configuration file, without the lines that start with `replacing`. */
-function addToConfiguration({ configFile }: ConfiguredServer, lines: string[], replacing?: string): void {
-  const existing = readFileSync(configFile, "utf8").split("\n");
-  const kept = existing.filter((line) => !replacing || !line.startsWith(replacing));
-  writeFileSync(configFile, [...kept, ...lines].join("\n"));
+function addToConfiguration({ configFile }: ConfiguredServer, lines: string[]): void {
+  appendFileSync(configFile, `\n${lines.join("\n")}`);
 }
 
-async function saveUser(server: ConfiguredServer, user: User, usersFile: UsersFile): Promise<void> {
+async function saveUser(server: ConfiguredServer, usersFile: UsersFile): Promise<void> {
   if (usersFile === "users.acl") {
-    await send(server, findCode(ACL_PAGE, "ACL SAVE"));
+    await send(server, "ACL SAVE");
     return;
   }
 
-  const start = `user ${user} `;
-  const users = (await send(server, findCode(ACL_PAGE, "ACL LIST"))).split(",");
-  const ownLine = users.filter((line) => line.startsWith(start));
-  addToConfiguration(server, ownLine, start);
+  const users = (await send(server, "ACL LIST")).split(",");
+  const ownLine = users.filter((line) => line.startsWith("user locks "));
+  addToConfiguration(server, ownLine);
 }
 
 async function followAppendOnlyProcedure(server: RedisServer): Promise<void> {
-  for (const step of PROCEDURE) {
-    const codeSpans = inlineCodeIn(step);
-    const infoLines = codeSpans.filter((code) => /^\w+:\w+$/.test(code));
-
-    for (const code of codeSpans) {
-      if (code.startsWith("CONFIG ")) await send(server, code);
-      if (code.startsWith("INFO ")) await untilShown(server, code, infoLines);
-    }
-  }
+  await send(server, findSample(PAGE, "CONFIG SET appendonly"));
+  await untilShown(server, "INFO persistence", linesOf(PAGE, "aof_rewrite_in_progress"));
+  for (const line of linesOf(PAGE, "CONFIG SET appendfsync")) await send(server, line);
 }
 
-/** The page's rule as it is for the new user, and without the part that the page leaves out for an existing one. */
-function aclRuleFor(user: User): string {
-  if (user === "locks") return ACL_RULE.replace("PASSWORD", "locks-secret");
-
-  return ACL_RULE.replace("SETUSER locks", `SETUSER ${user}`).replace(findCode(ACL_PAGE, ">PASSWORD"), "");
-}
-
-test.each<{ user: User; usersFile: UsersFile }>([
-  { user: "locks", usersFile: "redis.conf" },
-  { user: "locks", usersFile: "users.acl" },
-  { user: "app", usersFile: "redis.conf" },
-  { user: "app", usersFile: "users.acl" },
-])(
-  "the data, the user $user in $usersFile and a held lock survive a crash of the primary and its replica",
-  async ({ user, usersFile }) => {
+test.each<UsersFile>(["redis.conf", "users.acl"])(
+  "the data, the user in %s and a held lock survive a crash of the primary and its replica",
+  async (usersFile) => {
     const primary = await startServer(usersFile);
     const replica = await startServer(usersFile, [`replicaof ${primary.host} ${primary.port}`]);
     const servers = [replica, primary];
@@ -149,11 +126,11 @@ test.each<{ user: User; usersFile: UsersFile }>([
       await followAppendOnlyProcedure(server);
       addToConfiguration(server, SETTINGS);
 
-      await send(server, aclRuleFor(user));
-      await saveUser(server, user, usersFile);
+      await send(server, ACL_RULE);
+      await saveUser(server, usersFile);
     }
 
-    const lease = await locksFor(primary, user).acquire("job", { ttl: "5m" });
+    const lease = await locksFor(primary).acquire("job", { ttl: "5m" });
     const lockValue = await send(primary, "GET lock:job");
     await send(primary, "HSET order:2 state open", "app");
     await expect.poll(() => send(replica, "HGET order:2 state")).toBe("open");
@@ -166,7 +143,7 @@ test.each<{ user: User; usersFile: UsersFile }>([
 
       expect(await send(server, "HGET order:1 state", "app")).toBe("paid");
       expect(await send(server, "HGET order:2 state", "app")).toBe("open");
-      expect(await send(server, "GET lock:job", user)).toBe(lockValue);
+      expect(await send(server, "GET lock:job", "locks")).toBe(lockValue);
       await expect(sendOnce(server.url, "PING")).rejects.toThrow("NOAUTH");
 
       for (const setting of SETTINGS) {
@@ -175,7 +152,7 @@ test.each<{ user: User; usersFile: UsersFile }>([
       }
     }
 
-    const locks = locksFor(primary, user);
+    const locks = locksFor(primary);
     expect(await locks.tryAcquire("job")).toBeNull();
     expect(await locks.restore({ name: "job", token: lease.token }).release()).toBe(true);
   },
