@@ -5,8 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { read, root } from "../support/docs/markdown.ts";
-import { findCode } from "../support/docs/prose.ts";
+import { root } from "../support/docs/markdown.ts";
 import { findSample } from "../support/docs/samples.ts";
 import { runCommand } from "../support/processes/command.ts";
 import { BUN, DENO, NODE } from "../support/processes/executables.ts";
@@ -84,12 +83,6 @@ function installCommands(): string {
   return commands.replace(/^npm install( holdfast)?$/, fromSources).replace("../..", '"$REPOSITORY"');
 }
 
-/** The README's command, unless it installs from the registry and so has none. */
-function addTarballCommand(): string {
-  const readme = read("examples/README.md");
-  return readme.includes(".tgz") ? findCode("examples/README.md", "git add") : "git add -f holdfast-*.tgz";
-}
-
 /** Installs a copy of the example, and then installs it again elsewhere from only the files that a platform gets. */
 async function uploaded(example: string): Promise<string> {
   const [local, remote] = [emptyFolder(), emptyFolder()];
@@ -99,7 +92,7 @@ async function uploaded(example: string): Promise<string> {
 
   // The usual .gitignore for Node.js has this line.
   appendFileSync(join(local, ".gitignore"), "*.tgz\n");
-  await shell(local, `git init --quiet && ${addTarballCommand()}`);
+  await shell(local, "git init --quiet && git add -f holdfast-*.tgz");
   const files = await shell(local, "git ls-files --cached --others --exclude-per-directory=.gitignore");
   for (const file of files.trim().split("\n")) {
     if (!file.startsWith("node_modules/")) cpSync(join(local, file), join(remote, file));

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { root } from "../support/docs/markdown.ts";
-import { findProcedure } from "../support/docs/prose.ts";
 import { startTcpProxy } from "../support/network/tcp-proxy.ts";
 import { runCommand } from "../support/processes/command.ts";
 import { BUN, NODE, TSC } from "../support/processes/executables.ts";
@@ -193,11 +192,10 @@ console.log(JSON.stringify([answer.status, await answer.text()]));`,
     await call();
     await later(app.redis, 13 * HOUR);
 
-    for (const step of findProcedure("examples/vercel-cron/README.md", "holdfast reset")) {
-      const args = /`npx --no-install holdfast (.+?)`/.exec(step)?.[1]?.split(" ");
-      if (args) await startProcess(app.folder, [...cli, ...args, "--yes"], app.upstash).succeeds();
-      else expect(await call()).toEqual(SENT);
-    }
+    const reset = () => startProcess(app.folder, [...cli, "reset", "cron:digest", "--yes"], app.upstash).succeeds();
+    await reset();
+    expect(await call()).toEqual(SENT);
+    await reset();
     await later(app.redis, 11 * HOUR);
 
     expect(await call()).toEqual(SENT);

@@ -3,9 +3,8 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { builtCli, type DevServer, startDevServer } from "../support/docs/dev-server.ts";
+import { builtCli, startDevServer } from "../support/docs/dev-server.ts";
 import { root } from "../support/docs/markdown.ts";
-import { findCode } from "../support/docs/prose.ts";
 import { findSample } from "../support/docs/samples.ts";
 import { NODE } from "../support/processes/executables.ts";
 import { type Service, startProcess, startService } from "../support/processes/start.ts";
@@ -13,10 +12,6 @@ import { deployed } from "./support/deployed.ts";
 import { startMockService } from "./support/mock-service.ts";
 import { documentedVariables, sendDocumentedRequests } from "./support/readme-steps.ts";
 import { startWorker } from "./support/worker.ts";
-
-function startServerOf(example: string): Promise<DevServer> {
-  return startDevServer(findCode(`examples/${example}/README.md`, "npx --no-install holdfast dev"));
-}
 
 /** Starts the stand-in service from this repository, which has the same layout as the installed package. */
 function startStandIn(): Promise<Service> {
@@ -34,7 +29,7 @@ describe("cloudflare-worker", () => {
   const app = deployed("cloudflare-worker");
 
   test("holds the order's lock in the local server during a charge", async () => {
-    const { variables } = await startServerOf("cloudflare-worker");
+    const { variables } = await startDevServer();
     const provider = await startMockService(async () => {
       const status = await startProcess(app.folder, builtCli("npx --no-install holdfast status"), variables).succeeds();
       return { body: JSON.stringify({ receipt: status }) };
@@ -51,7 +46,7 @@ describe("cloudflare-cron", () => {
   const app = deployed("cloudflare-cron");
 
   test("sends one digest for two deliveries", async () => {
-    const [upstash, chat] = await Promise.all([startServerOf("cloudflare-cron"), startStandIn()]);
+    const [upstash, chat] = await Promise.all([startDevServer(), startStandIn()]);
     const bindings = documentedVariables("cloudflare-cron", { 8079: upstash.url, 4000: chat.url });
     const { url } = await startWorker(join(app.folder, "src/index.ts"), bindings, { unsafeTriggerHandlers: true });
 
@@ -64,7 +59,7 @@ describe("vercel-cron", () => {
   const app = deployed("vercel-cron");
 
   test("sends one digest for two calls, under a separate prefix in each environment", async () => {
-    const [upstash, chat] = await Promise.all([startServerOf("vercel-cron"), startStandIn()]);
+    const [upstash, chat] = await Promise.all([startDevServer(), startStandIn()]);
     const variables = documentedVariables("vercel-cron", { 8079: upstash.url, 4000: chat.url });
     async function callWith(environment: Record<string, string>): Promise<string[]> {
       const { url } = await startService(app.folder, [NODE, "dev.ts"], { ...variables, ...environment });
@@ -89,7 +84,7 @@ describe("oauth-refresh", () => {
   const app = deployed("oauth-refresh");
 
   test("refreshes once for concurrent requests to the Worker", async () => {
-    const upstash = await startServerOf("oauth-refresh");
+    const upstash = await startDevServer();
     const provider = await startService(app.folder, [NODE, "fake-provider.ts"], {});
     const bindings = {
       ...documentedVariables("oauth-refresh", { 4000: provider.url, 6379: app.redisUrl, 8079: upstash.url }),

@@ -2,7 +2,6 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { builtCli, startDevServer } from "../support/docs/dev-server.ts";
-import { findCode } from "../support/docs/prose.ts";
 import { findSample } from "../support/docs/samples.ts";
 import { SYNC_PATH } from "../support/docs/walkthroughs.ts";
 import { latch } from "../support/network/fault-plan.ts";
@@ -11,7 +10,6 @@ import { startMockService } from "./support/mock-service.ts";
 import { builtExample, LONG, next, QUIET } from "./support/next.ts";
 import { documentedVariables, sendDocumentedRequests } from "./support/readme-steps.ts";
 
-const PAGE = "docs/platforms/nextjs.md";
 const { app, instance } = builtExample();
 
 /** Adds a file to the project until the test ends. */
@@ -66,9 +64,9 @@ test("the example runs on holdfast dev as its README says", LONG, async () => {
   expect(summarizer.calls).toHaveLength(1);
 });
 
-test("next start runs on holdfast dev with the page's .env.local", LONG, async () => {
-  const { lines } = await startDevServer(findCode(PAGE, "npx --no-install holdfast dev"));
-  save(findCode(PAGE, ".env.local"), lines + findCode(PAGE, "APP_ENV=local"));
+test("next start runs the guide's route on holdfast dev, with APP_ENV in .env.local", LONG, async () => {
+  const { lines } = await startDevServer();
+  save(".env.local", `${lines}APP_ENV=local`);
   const shop = await startMockService(() => ({ body: "" }));
   const { url } = await startService(app.folder, next("start", "--hostname", "127.0.0.1"), {
     ...QUIET,

@@ -13,7 +13,6 @@ import { blocksOf, docstringExamples, pages, read, root } from "../support/docs/
 import { createNodeProject } from "../support/docs/node-project.ts";
 import { findSample } from "../support/docs/samples.ts";
 import { shutdownOf } from "../support/docs/shutdown.ts";
-import { NODE_LOCKS } from "../support/docs/walkthroughs.ts";
 import { latch } from "../support/network/fault-plan.ts";
 import { BUN, DENO, NODE } from "../support/processes/executables.ts";
 import { type ProcessExit, type RunningProcess, startProcess, startService } from "../support/processes/start.ts";
@@ -40,9 +39,7 @@ interface Handler {
 const WORK = "async () => (await fetch(process.env.WORK_URL)).text()";
 
 /** `locks.ts` with a pg pool, which throws if it is closed twice. */
-const POSTGRES_LOCKS =
-  findSample("docs/backends/postgresql.md", "new Pool").replace(/^import .*sleep.*|^await locks[\s\S]*/gm, "") +
-  NODE_LOCKS.slice(NODE_LOCKS.indexOf("export async")).replace("redis.disconnect()", "await pool.end()");
+const POSTGRES_LOCKS = findSample("locks.ts", "pgOptions", "closeLocks");
 
 /** For a program in which a package registers the handler. */
 const LOG_SIGNALS = `
@@ -53,7 +50,7 @@ const LOG_SIGNALS = `
     return hasListeners;
   };`;
 
-const NEST_APPLICATION = `${LOG_SIGNALS}${POSTGRES_LOCKS}${findSample("docs/platforms/frameworks.md", "@nestjs/")}
+const NEST_APPLICATION = `${LOG_SIGNALS}${POSTGRES_LOCKS}${findSample("locks.module.ts")}
   import { NestFactory } from "@nestjs/core";
   const app = await NestFactory.createApplicationContext(LocksModule);
   app.enableShutdownHooks();
@@ -61,12 +58,12 @@ const NEST_APPLICATION = `${LOG_SIGNALS}${POSTGRES_LOCKS}${findSample("docs/plat
 
 const HANDLERS: Handler[] = [
   {
-    path: "docs/tasks/take-turns.md",
-    program: `${POSTGRES_LOCKS}const sendPending = ${WORK};\n${findSample("docs/tasks/take-turns.md", "SIGTERM")}
-      await pool.end();`,
+    path: "docs/tasks/leader.md",
+    program: `${POSTGRES_LOCKS}const sendPending = ${WORK};
+      ${findSample("outbox.ts")}${findSample("relay.ts").replace(/^import .*\n/m, "")}`,
   },
   {
-    path: "docs/operate/production.md",
+    path: "docs/platforms/nodejs.md",
     program: `${LOG_SIGNALS}${POSTGRES_LOCKS}${shutdownOf("createServer()")}
       await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
       await locks.request("job", ${WORK});`,
@@ -178,9 +175,9 @@ async function countHeldLocks(): Promise<number> {
   return count;
 }
 
-/** The examples, and the shutdown that the other pages link to, also handle SIGINT. */
+/** Nest is expected to end by the signal that it raises again, so it only gets one kind. */
 function signalsFor({ path }: Handler): NodeJS.Signals[] {
-  const handlesSigint = path.startsWith("examples/") || path === "docs/operate/production.md";
+  const handlesSigint = path !== "docs/platforms/frameworks.md";
   return handlesSigint ? ["SIGINT", "SIGINT", "SIGTERM", "SIGTERM"] : ["SIGTERM", "SIGTERM"];
 }
 

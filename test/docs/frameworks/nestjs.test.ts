@@ -6,7 +6,7 @@ import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findSample } from "../../support/docs/samples.ts";
 
 test("the example in docs/platforms/frameworks.md runs under Nest, and closes the locks after the workers and before the database", () => {
-  const sample = findSample("docs/platforms/frameworks.md", "@nestjs/");
+  const sample = findSample("locks.module.ts");
   const { outputText } = ts.transpileModule(sample, {
     compilerOptions: {
       target: ts.ScriptTarget.ES2023,
@@ -21,9 +21,4 @@ test("the example in docs/platforms/frameworks.md runs under Nest, and closes th
   const printed = execFileSync(process.execPath, [program, join(folder, "invoices.mjs")], { encoding: "utf8" });
 
   expect(printed).toBe("true settled 7\nnull\nsettled 8\nsettled last\njob finished\nCLOSED\nsettled 10\n");
-});
-
-test("with @locked above @Cron, three instances schedule the job and one runs it", () => {
-  const program = join(import.meta.dirname, "scheduled-job.ts");
-  expect(execFileSync(process.execPath, [program], { encoding: "utf8" })).toBe("runs: 1\n");
 });

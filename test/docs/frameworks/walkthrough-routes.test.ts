@@ -2,13 +2,13 @@
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import express, { type Express } from "express";
+import express, { type RequestHandler } from "express";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import { createLocks, isLockError } from "../../../src/index.ts";
+import { createLocks, isLockError, type Locks } from "../../../src/index.ts";
 import { faulty } from "../../../src/testing.ts";
 import { sampleExports } from "../../support/docs/samples.ts";
-import { NODE_PAGE, VERCEL_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
+import { DENO_PAGE, NEXT_PAGE, NODE_PAGE, VERCEL_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
 import { latch } from "../../support/network/fault-plan.ts";
 
 type Handler = (request: Request) => Promise<Response>;
@@ -18,13 +18,18 @@ type Work = { signal: AbortSignal };
 type Load = <T>(page: string) => T;
 
 /** Like the platforms, this responds with 500 to an error that the handler throws. */
-function withErrorPage(handle: Handler): Handler {
-  return (request) => handle(request).catch(() => new Response(null, { status: 500 }));
+function serveFetch(page: string): (load: Load, locks: Locks) => Handler {
+  return (load, locks) => {
+    const { handleSync } = load<{ handleSync(request: Request, locks: Locks): Promise<Response> }>(page);
+    return (request) => handleSync(request, locks).catch(() => new Response(null, { status: 500 }));
+  };
 }
 
-async function serveExpress(load: Load): Promise<Handler> {
+async function serveExpress(load: Load, locks: Locks): Promise<Handler> {
+  const { createSyncHandler } = load<{ createSyncHandler(locks: Locks): RequestHandler }>(NODE_PAGE);
   // Stops Express from logging the errors that the tests cause.
-  const server = load<{ app: Express }>(NODE_PAGE).app.set("env", "test").listen(0, "127.0.0.1");
+  const app = express().set("env", "test");
+  const server = app.post("/api/sync", createSyncHandler(locks)).listen(0, "127.0.0.1");
   await once(server, "listening");
   onTestFinished(async () => {
     server.closeAllConnections();
@@ -35,14 +40,13 @@ async function serveExpress(load: Load): Promise<Handler> {
   return ({ url, method, signal }) => fetch(url.replace("localhost", host), { method, signal });
 }
 
-const ROUTES: Record<string, (load: Load) => Handler | Promise<Handler>> = {
-  Workers: (load) => withErrorPage(load<{ handleSync: Handler }>(WORKERS_PAGE).handleSync),
-  Vercel: (load) => withErrorPage(load<{ POST: Handler }>(VERCEL_PAGE).POST),
-  "Next.js": (load) => withErrorPage(load<{ POST: Handler }>("docs/platforms/nextjs.md").POST),
+const ROUTES: Record<string, (load: Load, locks: Locks) => Handler | Promise<Handler>> = {
+  Workers: serveFetch(WORKERS_PAGE),
+  Vercel: serveFetch(VERCEL_PAGE),
+  "Next.js": serveFetch(NEXT_PAGE),
+  Deno: serveFetch(DENO_PAGE),
   "Node.js": serveExpress,
 };
-
-const APP_MODULES = ["locks", "shop"].flatMap((name) => [`./${name}.js`, `../lib/${name}.js`, `../../${name}`]);
 
 /** `work` replaces the stand-in, and lasts until `finishWork` is called. */
 async function setUp(start: (typeof ROUTES)[string]) {
@@ -55,13 +59,9 @@ async function setUp(start: (typeof ROUTES)[string]) {
 
   const { opened, open: finishWork } = latch();
   const work = vi.fn((_work: Work) => opened);
-  const app = { locks, getLocks: () => locks, syncShop: (_shop: number, options: Work) => work(options) };
-  const modules = {
-    express,
-    holdfast: { isLockError },
-    ...Object.fromEntries(APP_MODULES.map((path) => [path, app])),
-  };
-  const handle = await start((page) => sampleExports(page, "Invalid shop", modules));
+  const shop = { syncShop: (_shop: number, options: Work) => work(options) };
+  const modules = { holdfast: { isLockError }, "./shop": shop, "./shop.js": shop, "./shop.ts": shop };
+  const handle = await start((page) => sampleExports(page, "Invalid shop", modules), locks);
 
   async function post(query = "shop=42", signal?: AbortSignal): Promise<number> {
     const response = await handle(new Request(`http://localhost/api/sync?${query}`, { method: "POST", signal }));
@@ -142,7 +142,7 @@ test("the Node.js route responds with 503 during a shutdown", async () => {
   expect(await post()).toBe(503);
 });
 
-test.for([WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE, "docs/platforms/nextjs.md"])(
+test.for([WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE, NEXT_PAGE, DENO_PAGE])(
   "the stand-in of %s only needs setTimeout, and stops if its signal has aborted meanwhile",
   async (page) => {
     type Shop = { syncShop(shop: number, work: Work): Promise<void> };

@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Block, blocksOf, docstringExamples, pages, root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
+import { DENO_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { programOf, runPrograms } from "./programs.ts";
@@ -38,8 +38,9 @@ afterAll(async () => {
 
 test("every example type-checks", { timeout: 120_000 }, () => {
   const nest = ({ code }: Block) => code.includes("@nestjs/");
-  // test/docs/wrangler and test/docs/walkthroughs check these in their own projects.
-  const hasProject = ({ page, runnable }: Block) => [WORKERS_PAGE, "docs/start/testing.md"].includes(page) && !runnable;
+  // test/docs/{platforms,start,wrangler} check these in their own projects.
+  const hasProject = ({ page, runnable }: Block) =>
+    [WORKERS_PAGE, DENO_PAGE, "docs/start/testing.md"].includes(page) && !runnable;
   const needsCf = ({ page, code }: Block) => page === "docs/platforms/cf.md" && code.includes("defineConfig");
   expect(typeCheck(samples.filter((sample) => !nest(sample) && !hasProject(sample) && !needsCf(sample)))).toBe("");
   // The compiler options of a Nest project.
@@ -83,7 +84,7 @@ test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ c
   // Remove --watch, because it runs until it is interrupted.
   const child = spawn("/bin/sh", ["-ec", code.replace(" --watch", "")], {
     cwd: folder,
-    env: { PATH: `${folder}:${process.env.PATH}`, REDIS_URL: server.url, LOCK_PREFIX: "lock:" },
+    env: { PATH: `${folder}:${process.env.PATH}`, REDIS_URL: server.url, LOCKS_URL: server.url, LOCK_PREFIX: "lock:" },
     stdio: ["pipe", "ignore", "pipe"],
   });
   child.stdin.end("y\n");

@@ -1,4 +1,5 @@
 /** Stands for `cloudflare:workers` where the examples run in Node.js. */
+import type { LocksNamespace } from "../../../adapters/durable-object.ts";
 import { createFakeNamespace } from "../../support/docs/fake-clients.ts";
 
 export { waitUntil } from "../../support/docs/fake-clients.ts";
@@ -9,5 +10,14 @@ export const variables = {
   LOCK_PREFIX: "lock:",
 };
 
-/** No example that runs here uses the other bindings. */
-export const env = { ...variables, LOCKS: createFakeNamespace() } as typeof variables & Env;
+/** No example that runs here uses a database, so those bindings only exist for the type check. */
+interface Bindings {
+  LOCKS: LocksNamespace;
+  DB: {
+    batch(statements: object[]): Promise<unknown>;
+    prepare(sql: string): { bind(...values: unknown[]): object };
+  };
+  HYPERDRIVE: { connectionString: string };
+}
+
+export const env: typeof variables & Bindings = { ...variables, LOCKS: createFakeNamespace() } as typeof variables & Bindings;

@@ -1,10 +1,16 @@
-// Follows "Projects that use cf" in a project from `cf init`, changing only the ports.
+// Follows docs/platforms/cf.md in a project from `cf init`, changing only the ports.
 import { expect, test } from "vitest";
 import { DEV_VARIABLES } from "../../support/docs/dev-server.ts";
 import { read } from "../../support/docs/markdown.ts";
-import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { SYNC_PATH, WORKERS_PAGE, type WorkerAdapter, workerFiles } from "../../support/docs/walkthroughs.ts";
+import {
+  SYNC_PATH,
+  syncsIn,
+  WORKERS_PAGE,
+  type WorkerAdapter,
+  withStartLog,
+  workerFiles,
+} from "../../support/docs/walkthroughs.ts";
 import type { RunningProcess } from "../../support/processes/start.ts";
 import { freePort } from "../../support/servers/free-port.ts";
 import { createEmptyProject, type PackedProject } from "./packed-project.ts";
@@ -15,7 +21,7 @@ const VITE_PLUGIN_VERSION = "2.0.0-beta.v.12";
 
 const LONG = { timeout: 900_000 };
 const PAGE = "docs/platforms/cf.md";
-const TURN = ["sync started", "sync finished"];
+const TURN = ["syncing", "synced"];
 
 /** Runs `cf init`, installs holdfast, and saves the files of the Workers walkthrough. */
 async function createCfProject(adapter: WorkerAdapter): Promise<PackedProject> {
@@ -28,9 +34,10 @@ async function createCfProject(adapter: WorkerAdapter): Promise<PackedProject> {
   await project.install("npm install ./holdfast-*.tgz");
   const { "worker.ts": main = "", ...files } = workerFiles(adapter);
   project.save("src/index.ts", main);
-  for (const file of ["locks.ts", "shop.ts", "sync.ts", "locks.mock.ts", "locks.setup.ts", "sync.test.ts"]) {
+  for (const file of ["locks.ts", "shop.ts", "sync.ts", "sync.test.ts"]) {
     project.save(`src/${file}`, files[file] ?? "");
   }
+  project.save("src/shop.ts", withStartLog(project.read("src/shop.ts")));
   return project;
 }
 
@@ -76,14 +83,14 @@ async function expectOneSync(project: PackedProject): Promise<void> {
       "Already syncing",
       "Synced",
     ]);
-    await expect.poll(() => cf.printed().match(/sync (started|finished)/g)).toEqual(TURN);
+    await expect.poll(() => syncsIn(cf.printed())).toEqual(TURN);
   });
 }
 
 async function expectChecksToPass(project: PackedProject): Promise<void> {
-  await project.install(findSample(WORKERS_PAGE, "--save-dev vitest"));
+  await project.install(findSample("docs/start/testing.md", "@cloudflare/vitest-plugin\n"));
   project.save("vitest.config.mts", findSample(PAGE, "cloudflareTest"));
-  expect(await project.run("npx vitest run")).toMatch(/Tests +3 passed \(3\)/);
+  expect(await project.run("npx vitest run")).toMatch(/Tests +1 passed \(1\)/);
 
   // The project's own settings leave out the configuration of Vitest.
   const config = JSON.parse(project.read("tsconfig.json"));
@@ -92,20 +99,17 @@ async function expectChecksToPass(project: PackedProject): Promise<void> {
   expect(await project.run("npx tsc --listFiles")).toContain("shop/cloudflare.config.ts");
 }
 
-const TEST_WITHOUT_MOCK = `import { exports } from "cloudflare:workers";
-import { expect, test, vi } from "vitest";
-import * as locksFile from "./locks.js";
-vi.unmock("./locks.js");
+const TEST_WITH_REAL_LOCKS = `import { exports } from "cloudflare:workers";
+import { expect, test } from "vitest";
 test("syncs", async () => {
-  expect(Object.keys(locksFile)).toEqual(["getLocks"]);
   expect((await exports.default.fetch("http://localhost${SYNC_PATH}", { method: "POST" })).status).toBe(200);
 });`;
 
 /** The project's variables lead nowhere, so its test only passes if the script overrides them. */
 async function expectCiScriptToPass(project: PackedProject, variables: string): Promise<void> {
   project.save(".dev.vars", variables.replace(/:\d+/, `:${await freePort()}`));
-  project.save("src/sync.test.ts", TEST_WITHOUT_MOCK);
-  project.save("ci.sh", findSample("docs/operate/cli.md", "trap "));
+  project.save("src/sync.test.ts", TEST_WITH_REAL_LOCKS);
+  project.save("ci.sh", read("examples/dev-in-ci/ci.sh"));
   await project.run("npm pkg set scripts.test='vitest run'");
 
   expect(await project.run('PATH="$PATH:/usr/bin:/bin" bash ci.sh')).toMatch(/Tests +1 passed \(1\)/);
@@ -123,10 +127,10 @@ test("Supported versions names the cf that these tests use", () => {
 
 test("on Upstash, the declarations give a cf project a lock, a passing test and its secrets", LONG, async () => {
   const project = await createCfProject("upstash");
-  const devServer = project.start(`${findCode(PAGE, "npx --no-install holdfast dev")} --port 0`);
+  const devServer = project.start(`${findSample(WORKERS_PAGE, "holdfast dev").trim()} --port 0`);
   const [variables] = await devServer.prints(DEV_VARIABLES);
   project.save(".dev.vars", variables);
-  await expectFailure(project, "neither UPSTASH_REDIS_REST_URL nor KV_REST_API_URL is set");
+  await expectFailure(project, "Set LOCK_PREFIX");
 
   project.save("cloudflare.config.ts", findSample(PAGE, "bindings.secret"));
   await expectOneSync(project);

@@ -1,8 +1,8 @@
-// Builds the Worker of the Hyperdrive steps with Wrangler. test/docs/cloudflare runs it against PostgreSQL.
+// Builds the Worker of the Hyperdrive steps with Wrangler. test/docs/backends runs it against PostgreSQL.
 import { expect, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
-import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
+import { workerFiles } from "../../support/docs/walkthroughs.ts";
 import { createProject } from "./project.ts";
 
 const PAGE = "docs/backends/d1-and-hyperdrive.md";
@@ -15,19 +15,18 @@ function buildWith(settings: object): Promise<string> {
     ...settings,
   };
   const { run } = createProject({
+    ...workerFiles("upstash"),
     "wrangler.jsonc": JSON.stringify(config),
-    "worker.ts": findSample(PAGE, "env.HYPERDRIVE"),
+    "locks.ts": findSample("locks.ts", "env.HYPERDRIVE"),
   });
 
   return run(`ln -s "${root}/node_modules/pg" node_modules/pg && wrangler deploy --dry-run`);
 }
 
 test("the Hyperdrive Worker builds with the setting that the steps name", async () => {
-  const flag = JSON.parse(findCode(PAGE, "nodejs_compat"));
-
-  expect(await buildWith({ compatibility_flags: [flag] })).toContain("Total Upload");
+  expect(await buildWith({})).toContain("Total Upload");
 });
 
 test("the Hyperdrive Worker does not build without that setting", async () => {
-  await expect(buildWith({})).rejects.toThrow("Could not resolve");
+  await expect(buildWith({ compatibility_flags: [] })).rejects.toThrow("Could not resolve");
 });

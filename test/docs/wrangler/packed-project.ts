@@ -16,8 +16,6 @@ const PROGRAMS = ["npm", "npx", "sh", "curl"];
 export interface PackedProject extends Project {
   /** Runs an npm command that needs the registry. */
   install(command: string): Promise<void>;
-  /** Starts a shell command that keeps running, as in a terminal of its own. */
-  start(command: string): RunningProcess;
   read(file: string): string;
   /** Puts holdfast's tarball in the project's folder. */
   pack(): Promise<void>;
@@ -63,12 +61,12 @@ export function createEmptyProject(): PackedProject {
   };
 }
 
-/** Follows the README's install commands from `npm init` on. test/package/npm covers the build. */
+/** Follows the commands for a new Worker from `npm init` on. test/package/npm covers the build. */
 export async function createPackedProject(): Promise<PackedProject> {
   const project = createEmptyProject();
   await project.pack();
 
-  const commands = findSample("README.md", "npm init");
+  const commands = findSample("docs/start/install.md", "npm init");
   const fromInit = commands.slice(commands.indexOf("npm init"));
   await project.install(fromInit.replace(/install holdfast\b/, "install ./holdfast-*.tgz"));
   return project;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
-import { startProcess } from "../../support/processes/start.ts";
+import { type RunningProcess, startProcess } from "../../support/processes/start.ts";
 
 const PACKAGES = join(import.meta.dirname, "node_modules");
 
@@ -23,6 +23,8 @@ export interface Project {
   save(file: string, text: string): void;
   /** Runs a shell command, and resolves to its output. Rejects unless it succeeds. */
   run(command: string): Promise<string>;
+  /** Starts a shell command that keeps running, as in a terminal of its own. */
+  start(command: string): RunningProcess;
 }
 
 /** Creates a project with these files, which lasts until the test ends. */
@@ -46,5 +48,6 @@ export function createProject(files: Record<string, string>): Project {
   for (const [file, text] of Object.entries(files)) save(file, text);
 
   const env = { ...OFFLINE, XDG_CONFIG_HOME: folder, PATH: `${modules}/.bin:${process.env.PATH}` };
-  return { save, run: (command) => startProcess(folder, ["/bin/sh", "-ec", command], env).succeeds() };
+  const start = (command: string): RunningProcess => startProcess(folder, ["/bin/sh", "-ec", command], env);
+  return { save, start, run: (command) => start(command).succeeds() };
 }

@@ -1,11 +1,13 @@
 // Follows the Workers walkthrough with the tools that it names.
 import { expect, test } from "vitest";
 import { startMockService } from "../../examples/support/mock-service.ts";
-import { devVarsOf } from "../../support/docs/dev-server.ts";
+import { devVarsFor } from "../../support/docs/dev-server.ts";
 import { read } from "../../support/docs/markdown.ts";
-import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import {
+  MOCK_FILES,
+  PLUGIN_CONFIG,
+  SYNC_PATH,
   WORKER_ADAPTERS,
   WORKERS_PAGE,
   workerConfig,
@@ -14,12 +16,35 @@ import {
 } from "../../support/docs/walkthroughs.ts";
 import { createProject, type Project } from "./project.ts";
 
-const [, moduleType = "commonjs"] = /npm pkg set type=(\w+)/.exec(findSample("README.md", "npm init")) ?? [];
+const [, moduleType = "commonjs"] =
+  /npm pkg set type=(\w+)/.exec(findSample("docs/start/install.md", "npm init")) ?? [];
 
 const PACKAGE = { "package.json": JSON.stringify({ type: moduleType }) };
 
-/** The Durable Objects project without its tests, so that a test can add its own. */
-const { "sync.test.ts": _tests, ...FILES } = { ...PACKAGE, ...workerFiles("durableObject") } as Record<string, string>;
+const PLUGIN = { "vitest.config.mts": PLUGIN_CONFIG };
+
+/** The plugin's configuration with these setup files. */
+function withSetupFiles(...setupFiles: string[]): string {
+  return PLUGIN_CONFIG.replace("plugins:", `test: ${JSON.stringify({ setupFiles })}, $&`);
+}
+
+/** The Durable Objects project with the plugin and the mock, and without its test, so that a test can add its own. */
+const { "sync.test.ts": _test, ...FILES } = {
+  ...PACKAGE,
+  ...workerFiles("durableObject"),
+  ...MOCK_FILES,
+  "vitest.config.mts": withSetupFiles("./locks.setup.ts"),
+} as Record<string, string>;
+
+/** Only passes if the route gets the mock. */
+const THROUGH_ROUTER = `import { expect, test } from "vitest";
+import { locks } from "./locks.mock.js";
+${findSample("docs/start/testing.md", "exports.default").replace("const response = await", "const post = () =>")}
+test("is busy", async () => {
+  expect(url).toContain("${SYNC_PATH}");
+  await locks.acquire("shop:42");
+  expect((await post()).status).toBe(409);
+});`;
 
 /** A project without bindings, whose Worker and tests come from a folder next to this file. */
 function createFixtureProject(folder: string): Project {
@@ -33,24 +58,30 @@ function createFixtureProject(folder: string): Project {
 
 test.for(WORKER_ADAPTERS)("with %s, the Worker and its tests type-check without any secrets", async (adapter) => {
   const handler = 'import worker from "./worker.js"; worker satisfies ExportedHandler<Env>;';
-  const { run } = createProject({ ...PACKAGE, ...workerFiles(adapter), "handler.ts": handler });
+  const { run } = createProject({ ...PACKAGE, ...workerFiles(adapter), ...PLUGIN, "handler.ts": handler });
   await run("wrangler types && tsc --init");
 
   expect(await run("tsc --noEmit")).toBe("");
 });
 
-test("with a hand-written Env, the Worker type-checks after the page's cast", async () => {
+test("with a hand-written Env, the Worker type-checks after a cast, whether or not the generated types have the binding", async () => {
   const { run, save } = createProject({ ...FILES, "wrangler.jsonc": JSON.stringify(workerConfig("upstash")) });
   await run("wrangler types && tsc --init");
   await expect(run("tsc --noEmit")).rejects.toThrow("LOCKS");
 
-  save("locks.ts", workerLocks("durableObject").replace("env.LOCKS", findCode(WORKERS_PAGE, "env as ")));
+  save(
+    "locks.ts",
+    workerLocks("durableObject").replace("env.LOCKS", "(env as unknown as { LOCKS: DurableObjectNamespace }).LOCKS"),
+  );
+  expect(await run("tsc --noEmit")).toBe("");
 
+  save("wrangler.jsonc", JSON.stringify(workerConfig("durableObject")));
+  await run("wrangler types");
   expect(await run("tsc --noEmit")).toBe("");
 });
 
 test("the Upstash Worker type-checks once its secrets exist", async () => {
-  const devVars = devVarsOf(WORKERS_PAGE, "https://upstash.invalid");
+  const devVars = devVarsFor("https://upstash.invalid");
   const { run } = createProject({ ...PACKAGE, ...workerFiles("upstash"), ".dev.vars": devVars });
 
   expect(await run("wrangler types && tsc --init")).toContain("UPSTASH_REDIS_REST_TOKEN");
@@ -62,59 +93,40 @@ test.for(WORKER_ADAPTERS)("with %s, the Worker passes its tests in the plugin, w
   const { run } = createProject({
     ...PACKAGE,
     ...workerFiles(adapter),
-    ".dev.vars": devVarsOf(WORKERS_PAGE, server.url),
+    ...PLUGIN,
+    ".dev.vars": devVarsFor(server.url),
   });
 
-  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
+  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +1 passed \(1\)/);
   expect(server.calls).toEqual([]);
 });
 
 test("the Worker's tests pass without a package type, as in Cloudflare's templates", async () => {
-  const { run } = createProject({ "package.json": "{}", ...workerFiles("durableObject") });
+  const { run } = createProject({ "package.json": "{}", ...workerFiles("durableObject"), ...PLUGIN });
 
-  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
+  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +1 passed \(1\)/);
 });
 
-test("the Worker's tests get the mock although another setup file loads the Worker", async () => {
+test("a test through the router gets the mock although another setup file loads the Worker", async () => {
   const { run } = createProject({
-    ...PACKAGE,
-    ...workerFiles("durableObject"),
+    ...FILES,
     "migrations.ts": 'import "cloudflare:test";',
-    "merged.config.ts": `import { mergeConfig } from "vitest/config";
-import config from "./vitest.config.mts";
-export default mergeConfig(config, { test: { setupFiles: ["./migrations.ts"] } });`,
+    "vitest.config.mts": withSetupFiles("./locks.setup.ts", "./migrations.ts"),
+    "router.test.ts": THROUGH_ROUTER,
   });
 
-  expect(await run("vitest run --config merged.config.ts --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
+  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +1 passed \(1\)/);
 });
 
 test("the Worker's tests do not load its main file", async () => {
   const { run } = createProject({
     ...PACKAGE,
     ...workerFiles("upstash"),
+    ...PLUGIN,
     "worker.ts": 'throw new Error("The main file was loaded");',
   });
 
-  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
-});
-
-test("the Worker's tests pass in an existing Vitest project that lacks the plugin", async () => {
-  const { run } = createProject({
-    ...PACKAGE,
-    ...workerFiles("durableObject"),
-    "vitest.config.mts": 'export default { test: { setupFiles: ["./locks.setup.ts"] } };',
-  });
-
-  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
-});
-
-test("the Worker's tests can include its router", async () => {
-  const throughRouter = findSample(WORKERS_PAGE, "// sync.test.ts")
-    .replace(/import { handleSync }.*/, 'import { exports } from "cloudflare:workers";')
-    .replace("handleSync", findCode(WORKERS_PAGE, "exports.default"));
-  const { run } = createProject({ ...FILES, "sync.test.ts": throughRouter });
-
-  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +3 passed \(3\)/);
+  expect(await run("vitest run --testTimeout 60000")).toMatch(/Tests +1 passed \(1\)/);
 });
 
 test("in the plugin, resetting or closing the mock does not fail the run with another request's work", async () => {
@@ -152,11 +164,10 @@ test.each([
   ["vitest run --reporter verbose", ".dev.vars"],
   ["vitest run --reporter verbose", ".env"],
 ])("%s loads %s, but not the CLI's credentials", async (command, loaded) => {
-  const [, credentials = ""] = /--env-file (\S+)/.exec(findCode("docs/operate/runbook.md", "--env-file .")) ?? [];
   const { run } = createProject({
     ...FILES,
     [loaded]: "FOR_DEVELOPMENT=1\n",
-    [credentials]: "FOR_PRODUCTION=1\n",
+    ".env.holdfast.local": "FOR_PRODUCTION=1\n",
     "worker.test.ts": `import { env } from "cloudflare:workers";
 import { test } from "vitest";
 test("prints its variables", () => console.log(Object.keys(env)));`,

@@ -9,6 +9,11 @@ const work = (path: string) => async ({ signal }: { signal: AbortSignal }) =>
 export const syncShop = (_shop: number, lease: { signal: AbortSignal }) => work("/sync")(lease);
 export const buildReport = work("/report");`;
 
+const REPORTS = `// app/reports.ts
+import * as shop from "./shop";
+export const requireUserId = async () => "ann";
+export const buildReport = (_userId: string, lease: { signal: AbortSignal }) => shop.buildReport(lease);`;
+
 /** Next.js drops an action that no page uses. */
 const FORM = `// app/form/page.tsx
 "use client";
@@ -37,5 +42,5 @@ const EDGE_ROUTE =
 
 /** Writes the Next.js examples from the manual into a project unchanged. `cacheComponents` rejects the Edge route. */
 export function addSamples(folder: string, { cacheComponents = true }: { cacheComponents?: boolean } = {}): void {
-  addFiles(folder, [...SAMPLES, ...(cacheComponents ? [] : [EDGE_ROUTE]), SHOP, FORM]);
+  addFiles(folder, [...SAMPLES, ...(cacheComponents ? [] : [EDGE_ROUTE]), SHOP, REPORTS, FORM]);
 }

@@ -1,8 +1,9 @@
 import { mkdtemp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { transformSync } from "esbuild";
 import { beforeAll, describe, expect, inject, test } from "vitest";
 import { MOCK_SUITE } from "../../support/docs/mock-suite.ts";
-import { findSample, sampleAsCommonJs } from "../../support/docs/samples.ts";
+import { findSample, sampleAsCommonJs, samplesOf } from "../../support/docs/samples.ts";
 import { NODE_PAGE } from "../../support/docs/walkthroughs.ts";
 import { nodeBinary } from "../../support/processes/nodes.ts";
 import { installedPackage } from "./support/project.ts";
@@ -62,19 +63,26 @@ test("a default Jest project can use each client, with and without fair, and can
   );
 });
 
+/** The page's other tests, with the change that it names for Jest. */
+const FURTHER_TESTS = samplesOf("docs/start/testing.md")
+  .filter((code) => code.startsWith("test("))
+  .map((code) => code.replace('vi.spyOn(shop, "syncShop")', "jest.mocked(syncShop)").replace("vi.fn", "jest.fn"))
+  .map((code) => transformSync(code, { loader: "ts" }).code);
+
 const WALKTHROUGH = {
-  "app.js": sampleAsCommonJs(NODE_PAGE, "// app.ts"),
+  "try-sync.js": sampleAsCommonJs("try-sync.ts"),
   "locks.js": sampleAsCommonJs(NODE_PAGE, "// locks.ts"),
   "shop.js": sampleAsCommonJs(NODE_PAGE, "// shop.ts"),
-  "locks.mock.js": findSample("docs/start/testing.md", "// locks.mock.js"),
-  "sync.test.js": findSample("docs/start/testing.md", "// sync.test.js"),
+  "locks.mock.js": findSample("locks.mock.js"),
+  "locks.setup.js": findSample("locks.setup.js"),
+  "try-sync.test.js": findSample("try-sync.test.js") + FURTHER_TESTS.join("\n"),
 };
 
 describe("in Jest, the manual's", { timeout: 600_000 }, () => {
   let folder: string;
 
   beforeAll(async () => {
-    folder = await installJestWith(["express@5.3.0", "supertest@7.3.2"]);
+    folder = await installJestWith([]);
   }, 600_000);
 
   /** Runs Jest on the walkthrough's files and these, and resolves to its JSON report. */
@@ -82,7 +90,8 @@ describe("in Jest, the manual's", { timeout: 600_000 }, () => {
     const rootDir = await mkdtemp(join(folder, "shop-"));
     for (const [name, code] of Object.entries({ ...WALKTHROUGH, ...files })) await writeFile(join(rootDir, name), code);
 
-    const args = ["node_modules/jest/bin/jest.js", "--json", "--config", JSON.stringify({ rootDir, ...config })];
+    const settings = JSON.stringify({ rootDir, setupFiles: ["./locks.setup.js"], ...config });
+    const args = ["node_modules/jest/bin/jest.js", "--json", "--config", settings];
     return JSON.parse(await run(folder, nodeBinary("24"), args));
   }
 
@@ -91,34 +100,33 @@ describe("in Jest, the manual's", { timeout: 600_000 }, () => {
       const { closeLocks, locks, resetLocks } = require("./locks.mock");
       ${MOCK_SUITE}`;
 
-    expect(await runWalkthrough({ "hooks.test.js": hooks })).toMatchObject({ numPassedTests: 4 });
+    expect(await runWalkthrough({ "hooks.test.js": hooks })).toMatchObject({ numPassedTests: 7 });
   });
 
   test("test notices an early release", async () => {
-    const app = WALKTHROUGH["app.js"].replace("({ signal }) =>", "$& void");
+    const code = WALKTHROUGH["try-sync.js"].replace("({ signal }) =>", "$& void");
 
-    await expect(runWalkthrough({ "app.js": app })).rejects.toThrow("Expected: 409");
+    await expect(runWalkthrough({ "try-sync.js": code })).rejects.toThrow("● two requests take turns");
   });
 
   test("test ends an outage before the next test", async () => {
-    const tests = `${WALKTHROUGH["sync.test.js"]}
+    const tests = `${WALKTHROUGH["try-sync.test.js"]}
       test("outage", () => void resetLocks({ maxAttempts: 1 }).next("fail", { times: Infinity }));
-      test("existing", async () => expect((await post()).status).toBe(200));`;
+      test("existing", async () => expect(await trySync(42)).toBe(200));`;
 
-    expect(await runWalkthrough({ "sync.test.js": tests })).toMatchObject({ numPassedTests: 3 });
+    expect(await runWalkthrough({ "try-sync.test.js": tests })).toMatchObject({ numPassedTests: 6 });
   });
 
   test("test shares the application's modules with an existing setup file", async () => {
     const files = {
       "db.js": "globalThis.connections = (globalThis.connections ?? 0) + 1;",
       "shop.js": `${WALKTHROUGH["shop.js"]} require("./db");`,
-      "locks.setup.js": 'jest.mock("./locks", () => require("./locks.mock"));',
       "setup.js": `require("./db");
-        beforeEach(() => void require("./app"));
+        beforeEach(() => void require("./try-sync"));
         afterEach(() => expect(globalThis.connections).toBe(1));`,
     };
-    const config = { setupFiles: ["./locks.setup.js"], setupFilesAfterEnv: ["./setup.js"] };
+    const config = { setupFilesAfterEnv: ["./setup.js"] };
 
-    expect(await runWalkthrough(files, config)).toMatchObject({ numPassedTests: 1 });
+    expect(await runWalkthrough(files, config)).toMatchObject({ numPassedTests: 4 });
   });
 });

@@ -17,6 +17,22 @@ export const SYNC_PATH = "/api/sync?shop=42";
 /** Matches the timer that the stand-in work awaits. */
 export const WORK_TIMER: RegExp = /new Promise\(.*setTimeout.*\)/;
 
+/** Makes the stand-in work log `syncing 42` when it starts. It logs `synced 42` when it ends. */
+export function withStartLog(code: string): string {
+  return code.replace("await new Promise(", 'console.log("syncing", shop);\n  $&');
+}
+
+/** The starts and ends of that work in a process's output. */
+export function syncsIn(printed: string): string[] {
+  return printed.match(/sync(ing|ed)(?= \D*42)/g) ?? [];
+}
+
+/** A page's commands for its test: those that install packages, and the one that runs Vitest. */
+export function testCommandsOf(page: string): { install: string[]; run: string } {
+  const lines = findSample(page, "vitest run").trim().split("\n");
+  return { install: lines.slice(0, -1), run: lines.at(-1) ?? "" };
+}
+
 export const NODE_LOCKS: string = findSample(NODE_PAGE, "// locks.ts");
 export const CLASS_EXPORT: string = findSample(WORKERS_PAGE, "export { LocksObject }");
 
@@ -42,10 +58,16 @@ export function workerConfig(adapter: WorkerAdapter): Record<string, unknown> {
 }
 
 /** The variables in the configuration of a Worker on Upstash. */
-export const WORKER_VARS = workerConfig("upstash").vars as Record<string, string>;
+export const WORKER_VARS: Record<string, string> = workerConfig("upstash").vars as Record<string, string>;
 
 /** Runs a Worker's tests in Cloudflare's plugin. */
 export const PLUGIN_CONFIG: string = findSample("vitest.config.mts", "configPath");
+
+/** The mock of Testing, and the setup file that installs it in Vitest. */
+export const MOCK_FILES: Record<string, string> = {
+  "locks.mock.ts": findSample("locks.mock.ts"),
+  "locks.setup.ts": findSample("locks.setup.ts"),
+};
 
 /** Every file of a new Worker that has followed the walkthrough. */
 export function workerFiles(adapter: WorkerAdapter): Record<string, string> {

@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
 import { MOCK_SUITE } from "../../support/docs/mock-suite.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
-import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { filesOf, NODE_LOCKS } from "../../support/docs/walkthroughs.ts";
 import { BUN, DENO } from "../../support/processes/executables.ts";
@@ -43,21 +42,27 @@ ${MOCK_SUITE}`,
 const BUSY_TEST = `import assert from "node:assert/strict";
 import { test } from "node:test";
 import { locks, resetLocks } from "./locks.mock.js";
-import { sync } from "./sync.js";
+import { trySync } from "./try-sync.js";
 
 test("is busy", async () => {
   resetLocks({ maxAttempts: 1 });
   await locks.acquire("shop:42");
-  assert.equal(await sync(42), 409);
+  assert.equal(await trySync(42), 409);
 });`;
 
-const PRELOAD_FLAGS = findCode(PAGE, "--import").split(" ");
+/** The arguments of the page's command that loads this file. */
+function argumentsFor(preload: string): string[] {
+  return findSample(PAGE, `./${preload}`)
+    .trim()
+    .split(/[\s\\]+/)
+    .slice(1);
+}
 
 const PRELOAD_FILES = {
   ...filesOf(PAGE),
   "locks.ts": NODE_LOCKS,
   "shop.ts": "export async function syncShop() {}",
-  "sync.test.ts": BUSY_TEST,
+  "try-sync.test.ts": BUSY_TEST,
 };
 
 /** Returns those files with another extension in their imports. */
@@ -68,14 +73,14 @@ function preloadFilesWith(extension: string): Record<string, string> {
 
 test.for(NODE_VERSIONS)("the preload file mocks locks.ts in Node.js $major with tsx", async ({ file }) => {
   const folder = createNodeProject(PRELOAD_FILES);
-  const command = [file, "--import", "tsx", "--test", ...PRELOAD_FLAGS, "sync.test.ts"];
+  const command = [file, ...argumentsFor("locks.preload.ts")];
 
   expect(await startProcess(folder, command, { TSX_DISABLE_CACHE: "1" }).succeeds()).toMatch(/pass 1\b/);
 });
 
 test.for(["22", "24", "26"])("the preload file mocks locks.ts in Node.js %s without tsx", async (major) => {
   const folder = createNodeProject(preloadFilesWith(".ts"));
-  const command = [nodeBinary(major), "--test", ...PRELOAD_FLAGS, "sync.test.ts"];
+  const command = [nodeBinary(major), ...argumentsFor("locks.preload.ts").slice(2)];
 
   expect(await startProcess(folder, command).succeeds()).toMatch(/pass 1\b/);
 });
@@ -94,7 +99,7 @@ test.for(NODE_VERSIONS)("the CommonJS preload file mocks locks.ts in Node.js $ma
     "register.cjs": REGISTER,
     "locks.preload.cjs": findSample(PAGE, "// locks.preload.cjs"),
   });
-  const flags = ["--require", "./register.cjs", ...findCode(PAGE, "--require").split(" ")];
+  const args = argumentsFor("locks.preload.cjs").map((arg) => arg.replace("ts-node/register", "./register.cjs"));
 
-  expect(await startProcess(folder, [file, "--test", ...flags, "sync.test.ts"]).succeeds()).toMatch(/pass 1\b/);
+  expect(await startProcess(folder, [file, ...args]).succeeds()).toMatch(/pass 1\b/);
 });

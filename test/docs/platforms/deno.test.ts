@@ -1,19 +1,19 @@
-// Runs the Deno server and the Supabase function of the Upstash page in Deno.
+// Runs the Deno server and the Supabase function of their guide in Deno.
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startDevServer } from "../../support/docs/dev-server.ts";
 import { read, root } from "../../support/docs/markdown.ts";
-import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
+import { startUpstash } from "../../support/docs/upstash-worker.ts";
+import { DENO_PAGE, filesOf, SYNC_PATH } from "../../support/docs/walkthroughs.ts";
 import { DENO } from "../../support/processes/executables.ts";
 import { startProcess, startService } from "../../support/processes/start.ts";
 import { startRegistry } from "./registry.ts";
-import { PAGE, startUpstash } from "./worker.ts";
 
-const SERVER = findSample(PAGE, "Deno.env");
-const CONFIG = JSON.parse(findSample(PAGE, '"imports"'));
+const FILES = filesOf(DENO_PAGE);
+const CONFIG = JSON.parse(findSample(DENO_PAGE, '"imports"'));
 
 /** The packages that Deno may install. */
 const PACKAGES = ["node_modules/@opentelemetry/api", "test/package/runtimes/node_modules/types-node16"];
@@ -24,6 +24,11 @@ function createProject(): string {
   return folder;
 }
 
+function saveFiles(folder: string, edit = (code: string): string => code): void {
+  mkdirSync(folder, { recursive: true });
+  for (const [name, code] of Object.entries(FILES)) writeFileSync(join(folder, name), edit(code));
+}
+
 function copySources(folder: string): void {
   for (const name of ["src", "adapters"]) cpSync(join(root, name), join(folder, name), { recursive: true });
 }
@@ -32,7 +37,7 @@ function copySources(folder: string): void {
 function createImportMapProject(settings: { imports?: object; compilerOptions?: object } = {}): string {
   const folder = createProject();
   copySources(join(folder, "holdfast"));
-  writeFileSync(join(folder, "main.ts"), SERVER);
+  saveFiles(folder);
 
   const config = { ...settings, ...CONFIG, imports: { ...settings.imports, ...CONFIG.imports } };
   writeFileSync(join(folder, "deno.json"), `${JSON.stringify(config, null, 2)}\n`);
@@ -41,6 +46,7 @@ function createImportMapProject(settings: { imports?: object; compilerOptions?: 
 
 function createNpmProject(): string {
   const folder = createProject();
+  saveFiles(folder);
   writeFileSync(join(folder, "package.json"), '{ "dependencies": { "holdfast": "file:holdfast-0.2.0.tgz" } }');
   for (const name of ["package.json", "dist"]) {
     cpSync(join(root, name), join(folder, "node_modules/holdfast", name), { recursive: true });
@@ -60,14 +66,15 @@ async function installAndRun(folder: string, command: string): Promise<string> {
   return startProcess(folder, [DENO, ...command.split(" ")], env).succeeds();
 }
 
-async function responseOf(folder: string, server: string, variables: Record<string, string>): Promise<string> {
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, "main.ts"), server);
+/** Runs the page's command that starts the server, and resolves to its response. */
+async function responseOf(folder: string, variables: Record<string, string>): Promise<string> {
+  const command = findSample(DENO_PAGE, "deno serve").replace(
+    "deno serve",
+    `"${DENO}" serve --host=127.0.0.1 --port=0`,
+  );
+  const { url } = await startService(folder, ["/bin/sh", "-ec", command], { ...variables, ...(await createDenoEnv()) });
 
-  const command = [DENO, "serve", "--host=127.0.0.1", "--port=0", "--allow-net", "--allow-env", "main.ts"];
-  const { url } = await startService(folder, command, { ...variables, ...(await createDenoEnv()) });
-
-  const response = await fetch(url);
+  const response = await fetch(url + SYNC_PATH, { method: "POST" });
   return `${response.status} ${await response.text()}`;
 }
 
@@ -76,7 +83,7 @@ test.for([
   { installation: "a package that npm installed", create: createNpmProject },
 ])("with $installation, the Deno server responds on holdfast dev", async ({ create }) => {
   const { variables } = await startDevServer();
-  expect(await responseOf(create(), SERVER, variables)).toBe("200 Synced\n");
+  expect(await responseOf(create(), variables)).toBe("200 Synced\n");
 });
 
 test("the page's import map has every export of jsr.json", () => {
@@ -89,8 +96,8 @@ test("the page's import map has every export of jsr.json", () => {
 
 test.for([
   { command: "check", output: /Check.*holdfast\/src\/otel\.ts/ },
-  { command: "lint", output: /Checked 1 file/ },
-  { command: "fmt --check", output: /Checked 2 files/ },
+  { command: "lint", output: /Checked 4 files/ },
+  { command: "fmt --check", output: /Checked 5 files/ },
 ])("after the page's steps, deno $command passes for the whole project", async ({ command, output }) => {
   expect(await installAndRun(createImportMapProject(), command)).toMatch(output);
 });
@@ -114,10 +121,18 @@ test("the sources type-check alongside @types/node 16", async () => {
 
 test("a Supabase function can import holdfast without the project's node_modules", async () => {
   const folder = createProject();
-  copySources(join(folder, findCode(PAGE, "supabase/functions")));
-
-  const withCore = SERVER.replace('"holdfast"', `"${findCode(PAGE, "/index.ts")}"`);
-  const server = withCore.replace("holdfast/upstash", findCode(PAGE, "/upstash.ts"));
+  const functionFolder = join(folder, "supabase/functions/sync");
+  copySources(join(folder, "supabase/functions/_shared/holdfast"));
+  saveFiles(functionFolder, (code) =>
+    code
+      .replace('"holdfast"', '"../_shared/holdfast/src/index.ts"')
+      .replace("holdfast/upstash", "../_shared/holdfast/adapters/upstash.ts"),
+  );
   const { variables } = await startUpstash();
-  expect(await responseOf(join(folder, "supabase/functions/sync"), server, variables)).toBe("200 Synced\n");
+
+  expect(await responseOf(functionFolder, variables)).toBe("200 Synced\n");
+});
+
+test("the server does not start without a prefix", async () => {
+  await expect(installAndRun(createImportMapProject(), "run --allow-env main.ts")).rejects.toThrow("LOCK_PREFIX");
 });

@@ -1,9 +1,9 @@
 /** Evaluates the manual's samples with the variables that a build or a deployment has. */
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks, type Locks, type LocksOptions } from "../../../src/index.ts";
-import { sampleExports } from "../../support/docs/samples.ts";
+import { sampleBody, sampleExports } from "../../support/docs/samples.ts";
 
 type Variables = Record<string, string>;
 
@@ -62,6 +62,19 @@ test.each<Variables>([{}, { APP_ENV: "" }])("with %j, Next.js refuses to guess i
   const { getLocks } = importSample("docs/platforms/nextjs.md", { ...CREDENTIALS, ...env });
 
   expect(getLocks).toThrow("APP_ENV");
+});
+
+test.each<[Variables, string]>([
+  [PRODUCTION, "lock:"],
+  [PREVIEW, "lock:"],
+  [STAGING, "lock-staging:"],
+])("once previews are listed as live, the Vercel function's prefix with %j is %s", (env, prefix) => {
+  const code = sampleBody("lib/locks.ts", "const LIVE").replace('["production"]', '["production", "preview"]');
+  const scope = { process: { env: { ...CREDENTIALS, ...env } }, upstash, waitUntil() {}, createLocks: vi.fn() };
+
+  new Function(...Object.keys(scope), `${code} getLocks();`)(...Object.values(scope));
+
+  expect(scope.createLocks.mock.lastCall?.[1]).toMatchObject({ prefix });
 });
 
 test.each<[Variables, string]>([

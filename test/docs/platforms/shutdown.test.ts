@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { transformSync } from "esbuild";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createNodeProject } from "../../support/docs/node-project.ts";
-import { findCode, findSection } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { nestShutdown, shutdownOf } from "../../support/docs/shutdown.ts";
 import { NODE_LOCKS } from "../../support/docs/walkthroughs.ts";
@@ -139,7 +138,7 @@ test("a failure to stop the workers is logged, and the locks are still released"
 });
 
 test("the line for Fastify closes the application, and logs the error of a hook", async () => {
-  const lastLine = findCode("docs/operate/production.md", "app.close().catch");
+  const lastLine = "await app.close().catch(console.error)";
   const program = `${SHUTDOWN.replace(/\.unref\(\);/, `$& ${lastLine};`)}${LISTEN}
     const app = { close: () => Promise.reject(new Error("Could not flush")) };`;
   const service = await startService(...prepareProgram(program));
@@ -150,9 +149,8 @@ test("the line for Fastify closes the application, and logs the error of a hook"
 });
 
 test("the cron sample does not keep a server running after SIGTERM", async () => {
-  const program = `${findSample("docs/tasks/cron.md", "missedExecutionTolerance")}
+  const program = `${findSample("report.ts")}${findSample("docs/tasks/cron.md", "missedExecutionTolerance")}
     import { createServer } from "node:http";
-    async function sendReport() {}
     const server = createServer();
     ${LISTEN}`;
   const service = await startService(...prepareProgram(program));
@@ -162,15 +160,8 @@ test("the cron sample does not keep a server running after SIGTERM", async () =>
   expect(await service.ended).toMatchObject({ signal: "SIGTERM" });
 });
 
-/** The guide gives its default before the alternative for long requests. */
-function findDefaultNestShutdown(): string {
-  const [firstCall = ""] =
-    /app\.\w+\(\)/.exec(findSection("docs/platforms/frameworks.md", "enableShutdownHooks")) ?? [];
-  return firstCall === "app.getHttpServer()" ? nestShutdown() : firstCall;
-}
-
 test("a Nest application serves requests during its shutdown delay, and then releases its locks", async () => {
-  const program = `${findSample("docs/platforms/frameworks.md", "class LocksModule")}
+  const program = `${findSample("locks.module.ts")}
     import { Controller, Get } from "@nestjs/common";
     import { NestFactory } from "@nestjs/core";
 
@@ -195,7 +186,7 @@ test("a Nest application serves requests during its shutdown delay, and then rel
     class AppModule {}
 
     const app = await NestFactory.create(AppModule, { logger: ["error"] });
-    ${findDefaultNestShutdown()}
+    app.enableShutdownHooks();
     await app.listen(0, "127.0.0.1");
     console.log(app.getHttpServer().address());`;
   const service = await startService(...prepareProgram(program));
@@ -210,7 +201,7 @@ test("a Nest application serves requests during its shutdown delay, and then rel
 });
 
 test("a Nest application releases its locks and exits although an event stream is open", async () => {
-  const program = `${findSample("docs/platforms/frameworks.md", "class LocksModule")}${ENDLESS_WORK}
+  const program = `${findSample("locks.module.ts")}${ENDLESS_WORK}
     import { Controller, Sse } from "@nestjs/common";
     import { NestFactory } from "@nestjs/core";
     import { interval, map } from "rxjs";

@@ -1,4 +1,4 @@
-// Runs the runbook's remedies for a silent connection against a gateway that offers HTTP/2.
+// Runs the Upstash setups for Node.js and Deno on a silent connection, against a gateway that offers HTTP/2.
 import { once } from "node:events";
 import { createSecureServer } from "node:http2";
 import type { AddressInfo } from "node:net";
@@ -6,16 +6,15 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
-import { findSample } from "../../support/docs/samples.ts";
+import { sampleBody } from "../../support/docs/samples.ts";
+import { startUpstash } from "../../support/docs/upstash-worker.ts";
 import { createCertificate } from "../../support/network/certificate.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { runCommand } from "../../support/processes/command.ts";
 import { DENO } from "../../support/processes/executables.ts";
 import { nodeBinary } from "../../support/processes/nodes.ts";
-import { startUpstash } from "./worker.ts";
 
-const PAGE = "docs/operate/runbook.md";
-const WITH_TIMEOUT = "const backend = upstash.fromEnv(process.env, { timeout: 3000 });";
+const WITH_TIMEOUT = "const locks = createLocks(upstash.fromEnv(process.env, { timeout: 3000 }));";
 /** Wrangler depends on undici. */
 const FOLDER_WITH_UNDICI = join(root, "test/docs/wrangler");
 
@@ -23,9 +22,9 @@ const RUNTIMES = [
   {
     name: "Node.js 26",
     command: [nodeBinary("26"), "--input-type=module", "--eval"],
-    remedy: `${findSample(PAGE, "allowH2")} const backend = upstash.fromEnv(process.env);`,
+    remedy: `import { Agent, fetch } from "undici"; ${sampleBody("locks.ts", "allowH2")}`,
   },
-  { name: "Deno", command: [DENO, "eval", "--no-config"], remedy: findSample(PAGE, "createHttpClient") },
+  { name: "Deno", command: [DENO, "eval", "--no-config"], remedy: sampleBody("locks.ts", "createHttpClient") },
 ];
 
 /** Uses a lock, silences the open connections, and reports the outcome of the next call. */
@@ -53,16 +52,16 @@ async function callAfterSilence(
     import { createLocks } from "${new URL("../../../dist/index.js", import.meta.url)}";
     import { upstash } from "${new URL("../../../dist/upstash.js", import.meta.url)}";
     ${setup}
-    const locks = createLocks(backend, { wait: "15s" });
     await locks.query("job");
     console.log("connected");
     await once(process.stdin, "data");
-    console.log(await locks.request("job", () => "acquired").catch(({ code }) => code));
+    console.log(await locks.request("job", { wait: "15s" }, () => "acquired").catch(({ code }) => code));
     process.exit();`;
   const env = {
     PATH: process.env.PATH,
     UPSTASH_REDIS_REST_URL: `https://127.0.0.1:${proxy.port}`,
     UPSTASH_REDIS_REST_TOKEN: token,
+    LOCK_PREFIX: "lock:",
     NODE_EXTRA_CA_CERTS: file,
     DENO_CERT: file,
     DENO_NO_UPDATE_CHECK: "1",

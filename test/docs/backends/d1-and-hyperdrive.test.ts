@@ -1,15 +1,15 @@
-// Checks the D1, Hyperdrive and request.signal sections of the manual in workerd.
+// Checks the files for D1 and Hyperdrive in workerd.
 import { builtinModules } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
 import { build } from "esbuild";
 import { type Miniflare, Response, type V4MiniflareOptions } from "miniflare";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { DIRECT_SOCKET, QUIET, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
+import { QUIET, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { root } from "../../support/docs/markdown.ts";
-import { findCode } from "../../support/docs/prose.ts";
-import { findSample, sampleBody } from "../../support/docs/samples.ts";
-import { startD1Sample, startSample } from "../../support/docs/worker-samples.ts";
-import { call } from "../../support/network/call.ts";
+import { findSample } from "../../support/docs/samples.ts";
+import { SYNC_PATH, WORK_TIMER, workerModule } from "../../support/docs/walkthroughs.ts";
+import { startD1Sample, startSample, withWaiting } from "../../support/docs/worker-samples.ts";
+import { latch } from "../../support/network/fault-plan.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 
 /** Work that records whether two calls have overlapped. */
@@ -30,6 +30,25 @@ function startWorker(contents: string, options: Partial<V4MiniflareOptions>): Mi
   return miniflare;
 }
 
+/** The Worker of the Workers guide, with the page's `locks.ts` that contains `part`. */
+function workerWith(part: string): string {
+  return workerModule("upstash", findSample("locks.ts", part)).replace(WORK_TIMER, 'fetch("https://work.example/")');
+}
+
+test("on D1, the guide's route refuses a second request during the first", async () => {
+  const { opened, open: finishWork } = latch();
+  const work = vi.fn(() => opened);
+  const { fetchText } = await startSample(workerWith("database(env.DB)"), work);
+  const post = () => fetchText(SYNC_PATH, { method: "POST" });
+
+  const first = post();
+  await expect.poll(() => work).toHaveBeenCalled();
+  const second = await post();
+  finishWork();
+
+  expect([await first, second, await post()]).toEqual(["200 Synced\n", "409 Already syncing\n", "200 Synced\n"]);
+});
+
 test("the D1 example serves two concurrent requests one at a time", async () => {
   const { state, work } = exclusiveWork();
   const { fetchText, rows } = await startD1Sample(work);
@@ -45,7 +64,7 @@ test("the D1 example rejects the write of a stale holder", async () => {
   });
   const work = vi.fn().mockReturnValueOnce(stalled).mockReturnValue("current");
   // Each request steals the lock, so that the first lease is stale without waiting for its TTL.
-  const { fetchText, rows } = await startD1Sample(work, (code) => code.replace('{ wait: "20s" }', "{ steal: true }"));
+  const { fetchText, rows } = await startD1Sample(work, (code) => code.replace('wait: "20s"', "steal: true"));
   const stale = fetchText("/");
   await expect.poll(() => work.mock.calls.length).toBeGreaterThan(0);
   expect(await fetchText("/")).toBe("200 Updated");
@@ -89,44 +108,12 @@ test("a lock on D1 takes the documented number of queries", async () => {
   expect(await fetchText("/")).toBe('200 {"uncontended":3,"renewal":2,"poll":1,"queuedPoll":2}');
 });
 
-const CALLS_ACQUIRE_EXAMPLE = `
-import { createLocks } from "holdfast";
-import { database } from "holdfast/database";
-
-let locks;
-const getLocks = () => locks;
-let heldAfterWaitUntil;
-const waitUntil = (work) => {
-  heldAfterWaitUntil = work.then(() => locks.query("inventory")).then(({ held }) => held);
-};
-
-export default {
-  async fetch(_request, env) {
-    locks = createLocks(database(env.DB));
-    const { status } = await handleSync();
-    return Response.json({ status, held: await heldAfterWaitUntil });
-  },
-};`;
-
-test("the acquire example passes waitUntil a promise that covers the work and the release", async () => {
-  const work = vi.fn(async () => 1);
-  const { fetchText } = await startSample(
-    sampleBody("docs/platforms/workers-runtime.md", "handleSync") + CALLS_ACQUIRE_EXAMPLE,
-    work,
-  );
-
-  expect(await fetchText("/")).toBe('200 {"status":200,"held":false}');
-  expect(work).toHaveBeenCalledOnce();
-});
-
 test("the Hyperdrive example serves concurrent and later requests one at a time", async () => {
   const server = await startPostgres();
   onTestFinished(() => server.stop());
-  const page = "docs/backends/d1-and-hyperdrive.md";
-  const example = findSample(page, "env.HYPERDRIVE");
   const { outputFiles } = await build({
     stdin: {
-      contents: example.replace(/scheduler\.wait\(.*\)/, 'fetch("https://work.example/")'),
+      contents: withWaiting(workerWith("env.HYPERDRIVE")),
       loader: "ts",
       resolveDir: root,
     },
@@ -144,45 +131,12 @@ test("the Hyperdrive example serves concurrent and later requests one at a time"
   url.password ||= "unused";
   const { state, work } = exclusiveWork();
   const miniflare = startWorker(outputFiles[0]?.text ?? "", {
-    compatibilityFlags: [JSON.parse(findCode(page, "nodejs_compat"))],
+    compatibilityFlags: ["nodejs_compat"],
     hyperdrives: { HYPERDRIVE: url.href },
     ...QUIET,
     outboundService: async () => Response.json(await work()),
   });
-  const fetchText = async () => (await miniflare.dispatchFetch("http://worker/")).text();
-  expect([...(await Promise.all([fetchText(), fetchText()])), await fetchText()]).toEqual(["Sent", "Sent", "Sent"]);
+  const fetchText = async () => (await miniflare.dispatchFetch(`http://worker${SYNC_PATH}`, { method: "POST" })).text();
+  expect([...(await Promise.all([fetchText(), fetchText()])), await fetchText()]).toEqual(Array(3).fill("Synced\n"));
   expect(state).toMatchObject({ calls: 3, overlapped: false });
-});
-
-const WATCHES_SIGNAL = `
-const state = { arrived: false, aborted: false };
-export default {
-  async fetch(request, _env, ctx) {
-    if (request.url.endsWith("/state")) return Response.json(state);
-    request.signal.addEventListener("abort", () => (state.aborted = true));
-    state.arrived = true;
-    const work = scheduler.wait(60_000);
-    ctx.waitUntil(work);
-    await work;
-    return Response.json(null);
-  },
-};`;
-
-test.each([
-  { date: "2026-11-16", flags: [], aborted: false },
-  { date: "2026-11-16", flags: ["enable_request_signal"], aborted: true },
-  { date: "2026-11-17", flags: [], aborted: true },
-])("a disconnect aborts request.signal at $date with the flags $flags: $aborted", async ({ date, flags, aborted }) => {
-  const miniflare = startWorker(WATCHES_SIGNAL, {
-    compatibilityDate: date,
-    compatibilityFlags: flags,
-    ...DIRECT_SOCKET,
-  });
-  const url = await miniflare.unsafeGetDirectURL();
-  const state = () => call(new URL("/state", url), null).answer;
-  const { leave } = call(url, null);
-  await expect.poll(state).toMatchObject({ arrived: true });
-  leave();
-  if (!aborted) await sleep(500);
-  await expect.poll(state, { timeout: 10_000 }).toMatchObject({ aborted });
 });

@@ -4,13 +4,12 @@ import { expect, test } from "vitest";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks } from "../../../src/index.ts";
 import { bundleWithDist } from "../../support/cloudflare/bundle.ts";
-import { devVarsOf, startDevServer } from "../../support/docs/dev-server.ts";
+import { startDevServer } from "../../support/docs/dev-server.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
-import { findCode } from "../../support/docs/prose.ts";
+import { checkTypes, sendTwoRequests, TSX, withWorkUntilRefusal } from "../../support/docs/project-commands.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { filesOf, SYNC_PATH, VERCEL_PAGE } from "../../support/docs/walkthroughs.ts";
 import { startService } from "../../support/processes/start.ts";
-import { checkTypes, runVitest, sendTwoRequests, TSX, withWorkUntilRefusal } from "./commands.ts";
 
 const FILES = filesOf(VERCEL_PAGE);
 
@@ -25,10 +24,10 @@ const server = createServer(async ({ url, method }, response) => {
 server.listen(0, "127.0.0.1", () => console.log(server.address()));`;
 
 test("on holdfast dev, one of two requests syncs and the other is refused", async () => {
-  const devServer = await startDevServer(findCode(VERCEL_PAGE, /^npx --no-install holdfast dev/));
+  const devServer = await startDevServer(findSample(VERCEL_PAGE, "holdfast dev"));
   const folder = createNodeProject({
     ...withWorkUntilRefusal(FILES),
-    ".env": devVarsOf(VERCEL_PAGE, devServer.url),
+    ".env": devServer.lines,
     "server.ts": SERVER,
   });
 
@@ -62,10 +61,6 @@ test("on the Edge runtime, the function syncs, unless another instance holds the
 
   await using otherInstance = createLocks(upstash.fromEnv(variables));
   expect(await otherInstance.request("shop:42", { wait: 0 }, post)).toBe("409 Already syncing\n");
-});
-
-test("the page's tests pass without credentials", async () => {
-  expect(await runVitest(createNodeProject(FILES))).toBe("3 passed");
 });
 
 test("the page's files type-check", async () => {

@@ -1,9 +1,9 @@
-/** Runs the Vercel function in docs/platforms/vercel.md with Neon's driver, against an emulator of Neon's endpoint. */
+/** Runs the Vercel function with the `locks.ts` for Neon and its real driver, against an emulator of Neon's endpoint. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import { createLocks, isLockError } from "../../../src/index.ts";
 import { sampleExports } from "../../support/docs/samples.ts";
-import { SYNC_PATH, VERCEL_PAGE } from "../../support/docs/walkthroughs.ts";
+import { SYNC_PATH } from "../../support/docs/walkthroughs.ts";
 import { poolAt } from "../../support/drivers/postgres.ts";
 import { neon, neonConfig } from "../../support/drivers/sql.ts";
 import { latch } from "../../support/network/fault-plan.ts";
@@ -32,12 +32,14 @@ function loadFunction(work: () => Promise<void>): (request: Request) => Promise<
     "@vercel/functions": { waitUntil: (promise: Promise<unknown>) => background.push(promise) },
     holdfast: { createLocks, isLockError },
     "holdfast/database": { database },
-    "../lib/shop.js": { syncShop: work },
+    "./shop.js": { syncShop: work },
   };
   const globals = { process: { env: ENV }, console: { error() {} } };
-  const locksFile = sampleExports(VERCEL_PAGE, "neon(url)", modules, globals);
-  const imports = { ...modules, "../lib/locks.js": locksFile };
-  return sampleExports<{ POST: never }>(VERCEL_PAGE, "function POST(", imports, globals).POST;
+  const imports = {
+    "../lib/locks.js": sampleExports("lib/locks.ts", "neon(url)", modules, globals),
+    "../lib/sync.js": sampleExports("lib/sync.ts", "handleSync", modules),
+  };
+  return sampleExports<{ POST: never }>("api/sync.ts", "function POST(", imports).POST;
 }
 
 test("in an empty Neon database, the Vercel function refuses a second request during the first", async () => {

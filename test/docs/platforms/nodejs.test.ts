@@ -3,12 +3,17 @@ import { expect, onTestFinished, test } from "vitest";
 import { builtCli, MANUAL_REDIS_URL } from "../../support/docs/dev-server.ts";
 import { root } from "../../support/docs/markdown.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
-import { findCode } from "../../support/docs/prose.ts";
+import {
+  checkTypes,
+  runVitest,
+  sendTwoRequests,
+  TSX,
+  withWorkUntilRefusal,
+} from "../../support/docs/project-commands.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { filesOf, NODE_PAGE, SYNC_PATH } from "../../support/docs/walkthroughs.ts";
+import { filesOf, NODE_PAGE, SYNC_PATH, withStartLog } from "../../support/docs/walkthroughs.ts";
 import { startProcess, startService } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { checkTypes, runVitest, sendTwoRequests, TSX, withWorkUntilRefusal } from "./commands.ts";
 
 const FILES = filesOf(NODE_PAGE);
 
@@ -19,10 +24,14 @@ async function startServer() {
 
   const listen = 'app.listen(0, "127.0.0.1", () => console.log(server.address()))';
   const folder = createNodeProject({
-    ...withWorkUntilRefusal(FILES),
+    ...withWorkUntilRefusal({ ...FILES, "shop.ts": withStartLog(findSample(NODE_PAGE, "// shop.ts")) }),
     "server.ts": findSample(NODE_PAGE, "// server.ts").replace("app.listen(3000)", listen),
   });
-  const command = findSample(NODE_PAGE, "npx tsx").replace(MANUAL_REDIS_URL, redis.url).replace("npx tsx", `"${TSX}"`);
+  const command = findSample(NODE_PAGE, "npx tsx")
+    .replace(/^docker .*\n/, "")
+    .replace(MANUAL_REDIS_URL, redis.url)
+    .replace("npx tsx", `"${TSX}"`);
+  expect(command).toMatch(/^REDIS_URL=/);
 
   return { redis, server: await startService(folder, ["/bin/sh", "-ec", command], { TSX_DISABLE_CACHE: "1" }) };
 }
@@ -36,9 +45,9 @@ test("of two requests, one syncs and the other is refused", async () => {
 test("the status command names the process that holds the lock", async () => {
   const { server, redis } = await startServer();
   fetch(server.url + SYNC_PATH, { method: "POST" }).catch(() => {});
-  await server.prints(/sync started/);
+  await server.prints(/syncing/);
 
-  const status = startProcess(root, builtCli(findCode(NODE_PAGE, "holdfast status")), { REDIS_URL: redis.url });
+  const status = startProcess(root, builtCli("npx --no-install holdfast status"), { REDIS_URL: redis.url });
 
   expect(await status.succeeds()).toMatch(/^shop:42 +held .*:\d+$/m);
 });
@@ -53,20 +62,39 @@ test("while Redis is down, the route responds with 503 and the failure is logged
   await server.prints(/Could not acquire lock "shop…"/);
 });
 
-test("a script that imports the application exits", async () => {
+test("a script that imports the locks exits", async () => {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
-  const folder = createNodeProject({ ...FILES, "seed.ts": 'import "./app.js"; console.log("seeded");' });
+  const folder = createNodeProject({ ...FILES, "seed.ts": 'import "./locks.js"; console.log("seeded");' });
 
   const script = startProcess(folder, [TSX, "seed.ts"], { REDIS_URL: redis.url, TSX_DISABLE_CACHE: "1" });
 
   expect(await script.succeeds()).toBe("seeded\n");
 });
 
-test("the page's tests pass without a Redis, and without the real work", async () => {
+test("with --redis, the CLI locks on the other Redis, and its job keeps the cache's URL", async () => {
+  const [cache, own] = await Promise.all([startRedis(), startRedis()]);
+  onTestFinished(async () => void (await Promise.all([cache.stop(), own.stop()])));
+  const job = `import { Redis } from "ioredis";
+    for (const url of [process.env.REDIS_URL, process.env.LOCKS_URL]) {
+      const redis = new Redis(url);
+      console.log(url, await redis.exists("lock:report"));
+      redis.disconnect();
+    }`;
+  const command = builtCli(findSample(NODE_PAGE, "--redis LOCKS_URL"));
+
+  const cli = startProcess(createNodeProject({ "report.js": job }), command, {
+    REDIS_URL: cache.url,
+    LOCKS_URL: own.url,
+  });
+
+  expect(await cli.succeeds()).toContain(`${cache.url} 0\n${own.url} 1\n`);
+});
+
+test("the page's test passes without a Redis, and without the real work", async () => {
   const shop = 'export function syncShop() { throw new Error("The real work ran"); }';
 
-  expect(await runVitest(createNodeProject({ ...FILES, "shop.ts": shop }))).toBe("3 passed");
+  expect(await runVitest(createNodeProject({ ...FILES, "shop.ts": shop }))).toBe("1 passed");
 });
 
 test("the page's files type-check", async () => {

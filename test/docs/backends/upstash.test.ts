@@ -1,4 +1,4 @@
-// Runs the Upstash Workers of the walkthrough and the README in workerd, with the advice of the Upstash page.
+// Runs the Upstash Worker of the Workers guide in workerd, with the advice of the Upstash page.
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks } from "../../../src/index.ts";
@@ -6,7 +6,6 @@ import { bundleWithDist } from "../../support/cloudflare/bundle.ts";
 import { startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import {
   builtCli,
-  devVarsOf,
   MANUAL_DEV_URL,
   MANUAL_REDIS_URL,
   startDevServer,
@@ -14,20 +13,29 @@ import {
 } from "../../support/docs/dev-server.ts";
 import { root } from "../../support/docs/markdown.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
-import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { SYNC_PATH, WORK_TIMER, WORKERS_PAGE, workerConfig, workerModule } from "../../support/docs/walkthroughs.ts";
-import { walkthroughWorker, withWaiting } from "../../support/docs/worker-samples.ts";
+import { startUpstash, startWorker } from "../../support/docs/upstash-worker.ts";
+import {
+  NODE_LOCKS,
+  SYNC_PATH,
+  WORK_TIMER,
+  WORKER_VARS,
+  WORKERS_PAGE,
+  withStartLog,
+  workerConfig,
+  workerModule,
+} from "../../support/docs/walkthroughs.ts";
+import { withWaiting } from "../../support/docs/worker-samples.ts";
 import { latch } from "../../support/network/fault-plan.ts";
 import { NODE } from "../../support/processes/executables.ts";
-import { startProcess } from "../../support/processes/start.ts";
+import { type RunningProcess, startProcess } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { PAGE, startUpstash, startWorker } from "./worker.ts";
 
-const IN_TURNS = ["sync started 42", "sync finished 42", "sync started 42", "sync finished 42"];
+const PAGE = "docs/backends/upstash.md";
+const IN_TURNS = ["syncing 42", "synced 42", "syncing 42", "synced 42"];
 
 /** The walkthrough's Worker, which waits for its turn. */
-const WORKER = withWaiting(workerModule("upstash"));
+const WORKER = withStartLog(withWaiting(workerModule("upstash")));
 
 /** The Worker after the changes that let it share locks with Node.js. */
 function subscribingWorker(): string {
@@ -38,11 +46,12 @@ function subscribingWorker(): string {
 }
 
 /** Starts isolates of the Worker, which add to one log. */
-async function startIsolates(count: number, bindings: Record<string, string>, worker: string = WORKER) {
+async function startIsolates(count: number, secrets: Record<string, string>, worker: string = WORKER) {
   const stdin = { contents: worker, loader: "ts", resolveDir: root } as const;
   const contents = await bundleWithDist({ stdin, external: ["cloudflare:workers"] });
   const date = String(workerConfig("upstash").compatibility_date);
   const names = Array.from({ length: count }, (_, index) => `isolate-${index}`);
+  const bindings = { ...WORKER_VARS, ...secrets };
   const log: string[] = [];
 
   const miniflare = startWorkerd({
@@ -65,8 +74,7 @@ test("the manual's URL has the default port of holdfast dev", async () => {
 
 describe("two requests take turns", () => {
   test("in development, with the variables that holdfast dev prints", async () => {
-    const { url, lines } = await startDevServer();
-    expect(devVarsOf(WORKERS_PAGE, url)).toBe(lines);
+    const { lines } = await startDevServer(findSample(WORKERS_PAGE, "holdfast dev"));
     const { log, request } = await startIsolates(2, variablesIn(lines));
 
     expect(await Promise.all([request(0), request(1)])).toEqual(["200 Synced\n", "200 Synced\n"]);
@@ -82,16 +90,13 @@ describe("two requests take turns", () => {
   });
 });
 
-describe.each([
-  ["the walkthrough", walkthroughWorker("upstash")],
-  ["the README", findSample("README.md", "cloudflare:workers")],
-])("the Worker of %s", (_, code) => {
+describe("the Worker", () => {
   const SYNC = [SYNC_PATH, { method: "POST" }] as const;
 
   test("refuses a second request during the first", async () => {
     const { opened, open: finishWork } = latch();
     const work = vi.fn(() => opened);
-    const { fetchText } = await startWorker(work, undefined, code);
+    const { fetchText } = await startWorker(work);
 
     const first = fetchText(...SYNC);
     await expect.poll(() => work).toHaveBeenCalled();
@@ -103,7 +108,7 @@ describe.each([
 
   test("responds with 503 and does no work while Upstash is down", async () => {
     const work = vi.fn();
-    const { fetchText } = await startWorker(work, () => true, code);
+    const { fetchText } = await startWorker(work, () => true);
 
     expect(await fetchText(...SYNC)).toMatch(/^503 /);
     expect(work).not.toHaveBeenCalled();
@@ -115,14 +120,42 @@ test("the status command shows the Worker's lock", async () => {
   const { request } = await startIsolates(1, variables, WORKER.replace(WORK_TIMER, "scheduler.wait(600_000)"));
   request(0).catch(() => {});
 
-  const command = builtCli(findCode(PAGE, "status --watch"));
-  await startProcess(createNodeProject({ ".dev.vars": lines }), command).prints(/^shop:42 +held /m);
+  const folder = createNodeProject({ ".env.holdfast.local": lines });
+  const status = () => startProcess(folder, builtCli(findSample(PAGE, "holdfast status"))).succeeds();
+
+  await expect.poll(status).toMatch(/^shop:42 +held /m);
 });
+
+test("staging's prefix keeps its Worker out of production's lock", async () => {
+  const { variables } = await startUpstash();
+  const { request } = await startIsolates(1, { ...variables, LOCK_PREFIX: "lock-staging:" }, workerModule("upstash"));
+  await using production = createLocks(upstash.fromEnv(variables));
+
+  expect(await production.request("shop:42", () => request(0))).toBe("200 Synced\n");
+});
+
+/** Starts a process with this `locks.ts`, which holds the shop's lock until it receives SIGUSR2. */
+async function startHolder(locksFile: string, env: Record<string, string>): Promise<RunningProcess> {
+  const main = `import { once } from "node:events";
+    import { closeLocks, locks } from "./locks.ts";
+    const keepAlive = setInterval(() => {}, 1000);
+    await locks.request("shop:42", async () => {
+      const resumed = once(process, "SIGUSR2");
+      console.log("Working");
+      await resumed;
+    });
+    clearInterval(keepAlive);
+    await closeLocks();`;
+  const holder = startProcess(createNodeProject({ "locks.ts": locksFile, "main.ts": main }), [NODE, "main.ts"], env);
+
+  await holder.prints(/Working/);
+  return holder;
+}
 
 test.each([
   ["polls", () => WORKER],
   ["subscribes", subscribingWorker],
-])("with dev --redis, a Worker that %s waits for the README's Node.js sample", async (_, sourceOf) => {
+])("with dev --redis, a Worker that %s waits for a Node.js service on TCP", async (_, sourceOf) => {
   const command = findSample(PAGE, "dev --redis");
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
@@ -130,18 +163,7 @@ test.each([
   const { variables } = await startDevServer(command.replace(MANUAL_REDIS_URL, redis.url));
   const { log, request } = await startIsolates(1, variables, sourceOf());
 
-  // The work lasts until the test sends a signal.
-  const sample = findSample("README.md", "holdfast/ioredis")
-    .replace("inventory", "shop:42")
-    .replace(
-      'console.log("Working");',
-      'const resumed = new Promise((resolve) => process.once("SIGUSR2", resolve)); $&',
-    )
-    .replace(/await sleep\(.*/, "await resumed;");
-  const script = startProcess(createNodeProject({ "example.mjs": sample }), [NODE, "example.mjs"], {
-    REDIS_URL: redis.url,
-  });
-  await script.prints(/Working/);
+  const script = await startHolder(NODE_LOCKS, { REDIS_URL: redis.url });
 
   const response = request(0);
   await using observer = createLocks(upstash.fromEnv(variables));
@@ -149,26 +171,20 @@ test.each([
   expect(log).toEqual([]);
 
   script.kill("SIGUSR2");
-  expect(await script.succeeds()).toBe("Working\nDone\n");
+  expect(await script.succeeds()).toBe("Working\n");
   expect(await response).toBe("200 Synced\n");
 });
 
-test("a Node.js service on REST shares the local server's locks through .dev.vars", async () => {
-  const { lines, variables } = await startDevServer();
-  await startProcess(
-    root,
-    builtCli("npx --no-install holdfast lock inventory 10m --owner worker"),
-    variables,
-  ).succeeds();
+test("the page's locks.ts for Node.js excludes the Worker, and lets its process exit", async () => {
+  const { variables } = await startDevServer();
+  const { request } = await startIsolates(1, variables, workerModule("upstash"));
+  const service = await startHolder(findSample("locks.ts", "allowH2"), { ...variables, ...WORKER_VARS });
+  expect(await request(0)).toBe("409 Already syncing\n");
 
-  const service = `import { createLocks } from "holdfast";
-import { upstash } from "holdfast/upstash";
-const { holders } = await createLocks(${findCode(PAGE, "fromEnv(process.env")}).query("inventory");
-console.log(holders[0].owner);`;
-  const [, ...flags] = findCode(PAGE, "node --env-file").split(" ");
-  const folder = createNodeProject({ ".dev.vars": lines, "service.mjs": service });
+  service.kill("SIGUSR2");
+  await service.succeeds();
 
-  expect(await startProcess(folder, [NODE, ...flags, "service.mjs"]).succeeds()).toBe("worker\n");
+  expect(await request(0)).toBe("200 Synced\n");
 });
 
 test.each<[string, Record<string, string>]>([
@@ -181,17 +197,30 @@ test.each<[string, Record<string, string>]>([
   expect(await request(0)).toMatch(new RegExp(`^500 .*${missing}`, "s"));
 });
 
-test("a second database gets the locks, and the CLI finds them under the standard names", async () => {
-  const [first, second] = await Promise.all([startUpstash(), startDevServer()]);
-  const setup = findSample(PAGE, "LOCKS_REST_URL");
-  const worker = WORKER.replace("locks ??=", `${setup}$&`).replace("upstash.fromEnv(env)", "transport");
-  const ownNames = variablesIn(second.lines.replaceAll("UPSTASH_REDIS", "LOCKS"));
-  const bindings = { ...first.variables, ...ownNames };
-  const { request } = await startIsolates(1, bindings, worker.replace(WORK_TIMER, "scheduler.wait(600_000)"));
-  request(0).catch(() => {});
+describe("with a second database", () => {
+  test("the Worker keeps its locks there", async () => {
+    const [cache, own] = await Promise.all([startUpstash(), startUpstash()]);
+    const worker = workerModule("upstash")
+      .replace("locks ??=", `${findSample(PAGE, "LOCKS_REST_URL")}$&`)
+      .replace("upstash.fromEnv(env)", "backend");
+    const secrets = { ...cache.variables, LOCKS_REST_URL: own.url, LOCKS_REST_TOKEN: own.token };
+    const { request } = await startIsolates(1, secrets, worker);
+    await using locks = createLocks(upstash.fromEnv(own.variables));
 
-  const folder = createNodeProject({ ".env.holdfast.local": second.lines });
-  const status = () => startProcess(folder, builtCli(findSample(PAGE, "holdfast status"))).succeeds();
+    expect(await locks.request("shop:42", () => request(0))).toBe("409 Already syncing\n");
+  });
 
-  await expect.poll(status).toMatch(/^shop:42 +held /m);
+  test("the CLI locks there, and its job keeps the cache's variables", async () => {
+    const [cache, own] = await Promise.all([startUpstash(), startUpstash()]);
+    const job = `import { createLocks } from "holdfast";
+      import { upstash } from "holdfast/upstash";
+      for (const backend of [upstash.fromEnv(process.env), upstash({ url: "${own.url}", token: "${own.token}" })]) {
+        console.log((await createLocks(backend).query("report")).held);
+      }`;
+    const env = { ...cache.variables, LOCKS_URL: own.url.replace("//", `//:${own.token}@`) };
+
+    const cli = startProcess(createNodeProject({ "report.js": job }), builtCli(findSample(PAGE, "LOCKS_URL")), env);
+
+    expect(await cli.succeeds()).toContain("false\ntrue\n");
+  });
 });

@@ -1,10 +1,10 @@
 // Runs a walkthrough's commands in the reader's project.
 import { join } from "node:path";
-import { root } from "../../support/docs/markdown.ts";
-import { findSample } from "../../support/docs/samples.ts";
-import { WORK_TIMER } from "../../support/docs/walkthroughs.ts";
-import { NODE } from "../../support/processes/executables.ts";
-import { startProcess } from "../../support/processes/start.ts";
+import { NODE } from "../processes/executables.ts";
+import { startProcess } from "../processes/start.ts";
+import { root } from "./markdown.ts";
+import { findSample } from "./samples.ts";
+import { WORK_TIMER } from "./walkthroughs.ts";
 
 export const TSX: string = join(root, "test/docs/frameworks/node_modules/.bin/tsx");
 

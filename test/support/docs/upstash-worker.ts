@@ -1,10 +1,9 @@
 import { Response } from "miniflare";
 import { onTestFinished } from "vitest";
-import { type Sample, startSample, walkthroughWorker } from "../../support/docs/worker-samples.ts";
-import { startRedis } from "../../support/servers/redis.ts";
-import { startRestServer } from "../../support/upstash/server.ts";
+import { startRedis } from "../servers/redis.ts";
+import { startRestServer } from "../upstash/server.ts";
+import { type Sample, startSample, walkthroughWorker } from "./worker-samples.ts";
 
-export const PAGE = "docs/backends/upstash.md";
 const WORKER: string = walkthroughWorker("upstash");
 
 /** Starts an emulator of Upstash until the test ends. `variables` are the Worker's secrets. */

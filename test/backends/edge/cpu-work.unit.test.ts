@@ -3,21 +3,15 @@ import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
-import { findCode } from "../../support/docs/prose.ts";
-import { AsyncFunction } from "../../support/docs/samples.ts";
 import { wire } from "../../support/virtual/wire.ts";
 
 /** Longer than the default `commandTimeout`, and shorter than a renewal's interval. */
 const CPU_MS = 6000;
 
 test.each([
-  { ending: "nothing", code: "", events: ["acquired", "failed", "released"] },
-  {
-    ending: "a wait",
-    code: findCode("docs/platforms/workers-runtime.md", "scheduler.wait"),
-    events: ["acquired", "released"],
-  },
-])("CPU work followed by $ending reports $events", async ({ code, events }) => {
+  { ending: "nothing", events: ["acquired", "failed", "released"] },
+  { ending: "a wait", events: ["acquired", "released"] },
+])("CPU work followed by $ending reports $events", async ({ ending, events }) => {
   const time = virtualClock();
   let unnoticedMs = 0;
   const clock: Clock = {
@@ -39,7 +33,7 @@ test.each([
     locks.request("job", async () => {
       time.block(CPU_MS);
       unnoticedMs = CPU_MS;
-      await new AsyncFunction("scheduler", `return ${code}`)(scheduler);
+      if (ending === "a wait") await scheduler.wait(0);
     }),
   );
   await time.advance(1000);

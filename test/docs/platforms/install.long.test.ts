@@ -1,17 +1,13 @@
 // Resolves the walkthroughs' test packages against the npm registry, without downloading them.
 import { describe, expect, test } from "vitest";
-import { findCode } from "../../support/docs/prose.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { NODE_PAGE, VERCEL_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
+import { NODE_PAGE, testCommandsOf, VERCEL_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
 import { createEmptyProject } from "../wrangler/packed-project.ts";
 
-const INSTALL = "install --save-dev";
-
 describe.for([
-  { page: WORKERS_PAGE, command: findSample(WORKERS_PAGE, INSTALL).trim() },
-  { page: VERCEL_PAGE, command: findCode(VERCEL_PAGE, INSTALL) },
-  { page: NODE_PAGE, command: `${findCode(NODE_PAGE, INSTALL)} ${findCode(NODE_PAGE, "vitest@")}` },
-])("$page installs Vitest and Vite", { timeout: 600_000 }, ({ command }) => {
+  ...[WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE].map((page) => ({ page, commands: testCommandsOf(page).install })),
+  { page: "Testing", commands: [findSample("docs/start/testing.md", "npm install").trim()] },
+])("$page installs Vitest and Vite", { timeout: 600_000 }, ({ commands }) => {
   test.for([
     // create-next-app writes this range.
     { situation: "in a project that has @types/node 20", devDependencies: { "@types/node": "^20" }, flags: "" },
@@ -22,7 +18,7 @@ describe.for([
     project.save("package.json", JSON.stringify({ devDependencies }));
     await project.install("npm install --package-lock-only");
 
-    await project.install(`${command} --package-lock-only ${flags}`);
+    for (const command of commands) await project.install(`${command} --package-lock-only ${flags}`);
 
     const { packages } = JSON.parse(project.read("package-lock.json"));
     expect(Object.keys(packages)).toEqual(expect.arrayContaining(["node_modules/vitest", "node_modules/vite"]));

@@ -1,9 +1,9 @@
-// Runs the Upstash Worker in real time, with the `ttl` and `wait` of its checklist.
+// Runs the Upstash Worker in real time, with a `wait` that outlasts its `ttl`.
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
+import { startWorker } from "../../support/docs/upstash-worker.ts";
 import { SYNC_PATH } from "../../support/docs/walkthroughs.ts";
 import { walkthroughWorker, withWaiting } from "../../support/docs/worker-samples.ts";
-import { startWorker } from "./worker.ts";
 
 const WAITING = withWaiting(walkthroughWorker("upstash"));
 const SYNC = [SYNC_PATH, { method: "POST" }] as const;
