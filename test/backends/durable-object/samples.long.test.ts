@@ -1,8 +1,7 @@
 // Runs the examples from the docs in workerd, in real time and with their own `ttl` and `wait`.
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import { findSample } from "../../support/docs/samples.ts";
-import { SYNC_PATH, withWorkerLocks } from "../../support/docs/walkthroughs.ts";
+import { SYNC_PATH } from "../../support/docs/walkthroughs.ts";
 import {
   type Sample,
   startD1Sample,
@@ -35,19 +34,6 @@ describe.each<Program>([
     start: startD1Sample,
     call: ({ fetchText }) => fetchText("/"),
     answer: "200 Updated",
-    runs: 2,
-  },
-  {
-    name: "the nightly job example",
-    start: (work) => startSample(withWorkerLocks(findSample("docs/tasks/cron.md", "async scheduled(")), work),
-    call: ({ runScheduled }) => runScheduled("2026-12-01T03:00Z"),
-    answer: "ok",
-  },
-  {
-    name: "the queue example",
-    start: (work) => startSample(withWorkerLocks(findSample("docs/tasks/queues.md", "handleMessage")), work),
-    call: ({ deliver }) => deliver("a1"),
-    answer: { acked: ["a1"], retried: [] },
     runs: 2,
   },
 ])("$name", ({ start, call, answer, runs = 1 }) => {

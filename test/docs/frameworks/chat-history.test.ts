@@ -26,7 +26,7 @@ function respondWith(step: Step) {
 }
 
 /** A chat whose provider takes these steps, and ends every turn after that. */
-function createChat(steps: Step[], code = sampleBody("docs/tasks/streaming.md", "streamText(")) {
+function createChat(steps: Step[], code = sampleBody("chat.ts")) {
   clearTimersAfterTest();
   const model = new MockLanguageModelV4({ doStream: async () => respondWith(steps.shift() ?? "stop") });
   const refund = vi.fn(async (_input: object, _call: { abortSignal?: AbortSignal }) => "Refund 81 is paid");

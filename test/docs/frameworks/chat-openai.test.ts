@@ -57,7 +57,7 @@ test.for(ITEMS)("the chat continues after a Stop that follows an item of the typ
   const api = await startApi(item);
   await using locks = createLocks(memory());
   let history: UIMessage[] = [];
-  const route = await loadRoute(sampleBody("docs/tasks/streaming.md", "streamText("), "POST", {
+  const route = await loadRoute(sampleBody("chat.ts"), "POST", {
     locks,
     model: createOpenAI({ baseURL: api.url, apiKey: "local" })("gpt-5"),
     loadChat: async () => history,

@@ -4,8 +4,7 @@ import { expect, onTestFinished, vi } from "vitest";
 import { interruptSignal } from "../../../examples/patterns/interrupt.ts";
 import { isLockError } from "../../../src/index.ts";
 import { respond } from "../../../src/respond.ts";
-import { read } from "../../support/docs/markdown.ts";
-import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
+import { AsyncFunction, findSample, sampleBody } from "../../support/docs/samples.ts";
 
 const PAGE = "docs/tasks/streaming.md";
 
@@ -13,8 +12,10 @@ type Route = (request: Request) => Promise<Response>;
 
 /** Both routes of "Stop from another request", with the page's diff applied. */
 export function stoppableRoutesCode(): string {
-  let code = sampleBody(PAGE, "streamText(") + sampleBody(PAGE, "function DELETE(");
-  for (const [, removed = "", added = ""] of read(PAGE).matchAll(/^- +(.*)[,;]\n\+ +(.*)[,;]$/gm)) {
+  let code = sampleBody("chat.ts") + sampleBody("stop-chat.ts");
+  for (const [, removed = "", added = ""] of findSample(PAGE, "interruptSignal(").matchAll(
+    /^- +(.*)[,;]\n\+ +(.*)[,;]$/gm,
+  )) {
     expect(code).toContain(removed);
     code = code.replace(removed, added);
   }

@@ -1,7 +1,7 @@
 /** "Respond now and work afterward" in docs/platforms/workers-runtime.md. */
 import { describe, expect, test } from "vitest";
-import { BACKENDS } from "./backends.ts";
-import { CROWD_SIZE, startRecipe } from "./fixture.ts";
+import { BACKENDS } from "../../../support/worker-recipes/backends.ts";
+import { CROWD_SIZE, startRecipe } from "../../../support/worker-recipes/fixture.ts";
 import { BACKGROUND_WORK } from "./samples.ts";
 
 describe.for(BACKENDS)("on $name", (backend) => {

@@ -1,22 +1,10 @@
 /** Each recipe responds properly and stays within the subrequest limit when its waits and timeouts run out. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { describe, test } from "vitest";
-import { BACKENDS } from "./backends.ts";
-import { CROWD_SIZE, startRecipe } from "./fixture.ts";
-import { BACKGROUND_WORK, IDEMPOTENCY, OWN_STORE, STALE_RESULT } from "./samples.ts";
+import { BACKENDS } from "../../../support/worker-recipes/backends.ts";
+import { CROWD_SIZE, startRecipe } from "../../../support/worker-recipes/fixture.ts";
+import { BACKGROUND_WORK } from "./samples.ts";
 
-const BACKEND_ERROR = "500 LockBackendError";
-
-const WAITING_RECIPES = [
-  { title: "a stale result", sample: STALE_RESULT },
-  { title: "your own store", sample: OWN_STORE },
-];
-
-const RECIPES = [
-  { title: "background work", sample: BACKGROUND_WORK, inOutage: "503" },
-  { title: "idempotency keys", sample: IDEMPOTENCY, inOutage: BACKEND_ERROR },
-  ...WAITING_RECIPES.map((recipe) => ({ ...recipe, inOutage: BACKEND_ERROR })),
-];
+const RECIPES = [{ title: "background work", sample: BACKGROUND_WORK, inOutage: "503" }];
 
 describe.concurrent.for(BACKENDS)("on $name", (backend) => {
   describe.for(backend.outages)("if the backend %s", (outage) => {
@@ -37,34 +25,6 @@ describe.concurrent.for(BACKENDS)("on $name", (backend) => {
 
       await recipe.startOutage(outage);
 
-      await recipe.expectWithinLimit();
-    });
-
-    test.for(WAITING_RECIPES)("$title: requests that are already waiting give up", async ({ sample }, context) => {
-      const recipe = await startRecipe(sample, backend, context);
-      recipe.holdWork();
-      const responses = recipe.fetchAsCrowd();
-      // By the time of a takeover, the others have used half of their wait.
-      await recipe.waitForWork(2);
-
-      await recipe.startOutage(outage);
-
-      for (const response of await responses) context.expect(response).toMatch(/^500 Lock/);
-      await recipe.expectWithinLimit();
-    });
-
-    test("idempotency keys: a handler that has lost its lock still responds", async (context) => {
-      const recipe = await startRecipe(IDEMPOTENCY, backend, context);
-      const finishWork = recipe.holdWork();
-      const { response } = recipe.send();
-      await recipe.waitForWork();
-
-      await recipe.startOutage(outage);
-      // Outlasts the TTL.
-      await sleep(11_000);
-      finishWork();
-
-      context.expect(await response).toMatchObject({ summary: "201 result 1" });
       await recipe.expectWithinLimit();
     });
   });
@@ -93,13 +53,5 @@ describe.concurrent.for(BACKENDS)("on $name", (backend) => {
 
     recipe.send("/abortable");
     await recipe.waitForWork(2);
-  });
-
-  test.for(WAITING_RECIPES)("$title: a crowd waits in vain behind work that hangs", async ({ sample }, context) => {
-    const recipe = await startRecipe(sample, backend, context);
-    recipe.holdWork();
-
-    context.expect(await recipe.fetchAsCrowd()).toContain("500 LockTimeoutError");
-    await recipe.expectWithinLimit();
   });
 });

@@ -1,0 +1,56 @@
+/** Runs the samples of Semaphores with many callers, one of which crashes. */
+import { describe, expect, test } from "vitest";
+import { sampleBody } from "../../support/docs/samples.ts";
+import { MINUTE, service } from "../../support/docs/service.ts";
+import { SimulatedApp } from "../../support/docs/simulated-app.ts";
+
+const sample = (part: string): string => sampleBody("docs/tasks/semaphores.md", part);
+
+const [READER = "", WRITER = ""] = sample('mode: "shared"').split(/^(?=await)/m);
+const TRANSFER = sample("transfer(");
+const REVERSE_TRANSFER = TRANSFER.replace('"account:7", "account:9"', '"account:9", "account:7"');
+
+describe.each([
+  ["notified", true],
+  ["polling", false],
+])("with %s waiters", (_, wakeups) => {
+  test.each([
+    { title: "five of twenty calls", programs: Array(20).fill(sample("limit: 5")), atOnce: 5 },
+    { title: "two readers, but not the writer,", programs: [READER, READER, WRITER], atOnce: 2 },
+    { title: "no two opposite transfers", programs: [TRANSFER, REVERSE_TRANSFER, TRANSFER], atOnce: 1 },
+  ])("$title run at once, and the others outlast a crash", async ({ programs, atOnce }) => {
+    const app = new SimulatedApp({ wakeups });
+    const work = service(app, { ms: 15_000 });
+    const scope = { fetchRates: work.call, sendReport: work.call, syncShop: work.call, transfer: work.call };
+    for (const program of programs) await app.run(program, scope, 100);
+
+    app.instances[0]?.kill();
+    await app.clock.advance(5 * MINUTE);
+
+    expect(app.states.slice(1)).toEqual(programs.slice(1).map(() => "ended"));
+    expect(work.mostAtOnce).toBe(atOnce);
+  });
+});
+
+test("the rate limit holds in every minute across all callers", async () => {
+  const app = new SimulatedApp();
+  const starts: number[] = [];
+  const fetchRates = () => starts.push(app.clock.monotonic());
+
+  app.start(10, sample("limit: 60").replace("limit: 60", "limit: 4"), () => ({ fetchRates }));
+  await app.clock.advance(5 * MINUTE);
+
+  const gaps = starts.slice(4).map((time, index) => time - (starts[index] as number));
+  expect(gaps).toHaveLength(6);
+  expect(Math.min(...gaps)).toBeGreaterThanOrEqual(MINUTE);
+});
+
+test("a reader that requests the lock again behind a writer times out", async () => {
+  const app = new SimulatedApp();
+  const nested = 'const sendReport = () => pause().then(() => locks.request("shop:42", { mode: "shared" }, () => {}));';
+  const reader = await app.run(nested + READER, { pause: () => app.sleep(5000) });
+
+  const writer = await app.run(WRITER, { syncShop() {} }, MINUTE);
+
+  expect([reader.state, writer.state]).toMatchObject([{ code: "TIMEOUT" }, "ended"]);
+});

@@ -1,0 +1,82 @@
+/** Each recipe responds properly and stays within the subrequest limit when its waits and timeouts run out. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { describe, test } from "vitest";
+import { BACKENDS } from "../../support/worker-recipes/backends.ts";
+import { startRecipe } from "../../support/worker-recipes/fixture.ts";
+import { IDEMPOTENCY, STALE_RESULT } from "./worker-recipes.ts";
+
+const RECIPES = [
+  { title: "idempotency keys", sample: IDEMPOTENCY, inOutage: "503 Try again later" },
+  { title: "a stale result", sample: STALE_RESULT, inOutage: "500 LockBackendError" },
+];
+
+describe.concurrent.for(BACKENDS)("on $name", (backend) => {
+  describe.for(backend.outages)("if the backend %s", (outage) => {
+    test.for(RECIPES)("$title: a request fails without doing the work", async ({ sample, inOutage }, context) => {
+      const recipe = await startRecipe(sample, backend, context);
+      await recipe.startOutage(outage);
+
+      context.expect(await recipe.fetchText()).toBe(inOutage);
+      await recipe.expectWithinLimit();
+      context.expect(recipe.countWork()).toBe(0);
+    });
+
+    test.for(RECIPES)("$title: work that has started is aborted", async ({ sample }, context) => {
+      const recipe = await startRecipe(sample, backend, context);
+      recipe.holdWork();
+      recipe.send("/abortable");
+      await recipe.waitForWork();
+
+      await recipe.startOutage(outage);
+
+      await recipe.expectWithinLimit();
+    });
+
+    test("a stale result: requests that are already waiting give up", async (context) => {
+      const recipe = await startRecipe(STALE_RESULT, backend, context);
+      recipe.holdWork();
+      const responses = recipe.fetchAsCrowd();
+      // By the time of a takeover, the others have used half of their wait.
+      await recipe.waitForWork(2);
+
+      await recipe.startOutage(outage);
+
+      for (const response of await responses) context.expect(response).toMatch(/^500 Lock/);
+      await recipe.expectWithinLimit();
+    });
+
+    test("idempotency keys: a handler that has lost its lock still responds", async (context) => {
+      const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+      const finishWork = recipe.holdWork();
+      const { response } = recipe.send();
+      await recipe.waitForWork();
+
+      await recipe.startOutage(outage);
+      // Outlasts the TTL.
+      await sleep(11_000);
+      finishWork();
+
+      context.expect(await response).toMatchObject({ summary: "201 result 1" });
+      await recipe.expectWithinLimit();
+    });
+  });
+
+  test.for(RECIPES)("$title: work that hangs ends at maxHold", async ({ sample }, context) => {
+    const recipe = await startRecipe(sample, backend, context);
+    recipe.holdWork();
+
+    await recipe.fetchText("/abortable");
+    await recipe.expectWithinLimit();
+
+    recipe.send("/abortable");
+    await recipe.waitForWork(2);
+  });
+
+  test("a stale result: a crowd waits in vain behind work that hangs", async (context) => {
+    const recipe = await startRecipe(STALE_RESULT, backend, context);
+    recipe.holdWork();
+
+    context.expect(await recipe.fetchAsCrowd()).toContain("500 LockTimeoutError");
+    await recipe.expectWithinLimit();
+  });
+});
