@@ -89,7 +89,9 @@ function withoutFunctionExports(code: string): string {
 /** The Worker as one module, optionally with another page's `locks.ts`. */
 export function workerModule(adapter: WorkerAdapter, locksFile: string = workerLocks(adapter)): string {
   const files = workerFiles(adapter);
-  const code = locksFile + ["shop.ts", "sync.ts", "worker.ts"].map((path) => files[path]).join("");
+  const others = ["shop.ts", "sync.ts", "worker.ts"].map((path) => files[path]).join("");
+  // `locks.ts` has already imported that type.
+  const code = locksFile + others.replace(", type Locks }", " }");
 
   return withoutFunctionExports(code).replace(/^import .* from "\.\/.*\n/gm, "");
 }
