@@ -20,4 +20,5 @@ interface Bindings {
   HYPERDRIVE: { connectionString: string };
 }
 
-export const env: typeof variables & Bindings = { ...variables, LOCKS: createFakeNamespace() } as typeof variables & Bindings;
+export const env: typeof variables & Bindings = { ...variables, LOCKS: createFakeNamespace() } as typeof variables &
+  Bindings;

@@ -1,8 +1,8 @@
-/** "Respond now and work afterward" in docs/platforms/workers-runtime.md. */
+/** Runs the background work of docs/platforms/workers-runtime.md. */
 import { describe, expect, test } from "vitest";
-import { BACKENDS } from "../../../support/worker-recipes/backends.ts";
-import { CROWD_SIZE, startRecipe } from "../../../support/worker-recipes/fixture.ts";
-import { BACKGROUND_WORK } from "./samples.ts";
+import { BACKENDS } from "../../support/worker-recipes/backends.ts";
+import { CROWD_SIZE, startRecipe } from "../../support/worker-recipes/fixture.ts";
+import { BACKGROUND_WORK } from "./background-work.ts";
 
 describe.for(BACKENDS)("on $name", (backend) => {
   test("one request of a crowd starts the work", async (context) => {

@@ -17,8 +17,6 @@ interface Program {
   start(work: () => unknown): Promise<Sample>;
   call(sample: Sample): Promise<unknown>;
   answer: unknown;
-  /** How many times the work runs for two callers. */
-  runs?: number;
 }
 
 describe.each<Program>([
@@ -27,21 +25,19 @@ describe.each<Program>([
     start: (work) => startSample(withWaiting(walkthroughWorker()), work),
     call: ({ fetchText }) => fetchText(SYNC_PATH, { method: "POST" }),
     answer: "200 Synced\n",
-    runs: 2,
   },
   {
     name: "the D1 example",
     start: startD1Sample,
     call: ({ fetchText }) => fetchText("/"),
     answer: "200 Updated",
-    runs: 2,
   },
-])("$name", ({ start, call, answer, runs = 1 }) => {
+])("$name", ({ start, call, answer }) => {
   test("serves a second caller that waits for 15 s of work", LONG, async () => {
     const work = vi.fn().mockImplementationOnce(() => sleep(15_000));
     const sample = await start(work);
     expect(await Promise.all([call(sample), call(sample)])).toEqual([answer, answer]);
-    expect(work).toHaveBeenCalledTimes(runs);
+    expect(work).toHaveBeenCalledTimes(2);
   });
 
   test("serves the next caller after the holder was killed", LONG, async () => {

@@ -1,4 +1,4 @@
-// Runs the examples from the docs in workerd. samples.long.test.ts covers slow work and killed holders.
+// Runs the Durable Objects page's examples in workerd.
 import { expect, test } from "vitest";
 import { findSample } from "../../support/docs/samples.ts";
 import { SYNC_PATH, withWorkerLocks } from "../../support/docs/walkthroughs.ts";
@@ -6,10 +6,10 @@ import { startSample, walkthroughWorker } from "../../support/docs/worker-sample
 
 test("the protected route responds with 400 to an invalid name, and with 401 to a missing token", async () => {
   const { fetchText } = await startSample(
-    withWorkerLocks(findSample("docs/backends/durable-objects.md", "ADMIN_TOKEN")),
+    withWorkerLocks(findSample("docs/backends/durable-objects.md", "LOCKS_ADMIN_TOKEN")),
     undefined,
     {
-      ADMIN_TOKEN: "secret",
+      LOCKS_ADMIN_TOKEN: "secret",
     },
   );
   const headers = { authorization: "Bearer secret" };
