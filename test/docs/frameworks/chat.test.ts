@@ -9,7 +9,7 @@ import { sampleAsCommonJs, sampleExports } from "../../support/docs/samples.ts";
 import { type HttpServer, serveHttp } from "../../support/network/http.ts";
 import { type Chat, handle, type Load, type Stage, type Turn } from "./chat-server.ts";
 
-const SAMPLE = ["chat.ts"] as const;
+const SAMPLE = ["chat.ts", "streamText("] as const;
 
 // A Worker cannot evaluate code, so the route is part of its bundle.
 const WORKER = `

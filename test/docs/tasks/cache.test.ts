@@ -83,7 +83,7 @@ async function setUp({ onTestFinished }: TestContext, replicas?: number) {
   const server = await startRedis();
   const proxy = await startTcpProxy(server.port);
   const client = new Redis(proxy.url).on("error", () => {});
-  const locks = createLocks(ioredis(client, { replicas }));
+  const locks = createLocks(ioredis(client, { replicas }), { onEvent() {} });
   onTestFinished(async () => {
     const closing = locks.close();
     client.disconnect();

@@ -26,7 +26,8 @@ const WORKER = `${findSample("hono-export.ts")}
 
 const CONFIGURATIONS = pages()
   .flatMap(blocksOf)
-  .filter(({ code }) => DATE.test(code));
+  // The Worker of a backend's page only hosts the locks.
+  .filter(({ page, code }) => DATE.test(code) && !page.startsWith("docs/backends/"));
 
 test.for(CONFIGURATIONS)("with $page:$line, a client that disconnects leaves the wait queue", async ({ code }) => {
   const contents = await bundleWorker({
