@@ -62,7 +62,7 @@ test("every example runs in memory, and none keeps the process alive", { timeout
 
 const typed = all
   .filter(({ language, code }) => language === "sh" && /^(.*\()?(npx --no-install )?holdfast /m.test(code))
-  // The server runs until it is interrupted, on a fixed port. test/docs/upstash starts it on a free one.
+  // The server runs until it is interrupted, on a fixed port. test/docs/backends starts it on a free one.
   .filter(({ code }) => !/holdfast dev\b/.test(code));
 
 test.each(typed)("$page:$line runs in a shell", { timeout: 300_000 }, async ({ code }) => {
