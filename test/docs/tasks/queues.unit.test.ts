@@ -86,6 +86,7 @@ test("a Workflow's lock outlasts a deploy between its steps", async () => {
     buildSite: () => new Promise(() => {}),
   });
   run.close();
+  await app.clock.advance(MINUTE);
 
   expect((await app.run('return (await locks.query("site:7")).held;')).value).toBe(true);
 });
