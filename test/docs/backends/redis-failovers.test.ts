@@ -1,6 +1,8 @@
 import { Redis } from "ioredis";
+import { createSentinel } from "redis";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { clientOptions, ioredis } from "../../../adapters/ioredis.ts";
+import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { createLocksProject, expectTurns, startMain } from "../../support/docs/locks-project.ts";
@@ -46,6 +48,29 @@ test("the replicas example grants only confirmed locks, and keeps them through a
   const other = await runExample(deployment.sentinelPort);
   expect(await other.tryAcquire("confirmed")).toBeNull();
   expect(await other.query("confirmed")).toMatchObject({ holders: [{ fence: lease.fence }] });
+});
+
+test("node-redis's Sentinel client keeps its lock through a failover", async () => {
+  const deployment = await startDeployment(2);
+  onTestFinished(() => deployment.stop());
+  await deployment.untilInSync();
+  const local = sampleBody(PAGE, "createSentinel")
+    .replace('"mymaster"', '"it"')
+    .replace('"sentinel.internal", port: 26379', `"127.0.0.1", port: ${deployment.sentinelPort}`);
+  expect(local).not.toContain("sentinel.internal");
+  const example = new AsyncFunction("createSentinel", "console", `${local}return redis;`);
+  const redis: ReturnType<typeof createSentinel> = await example(createSentinel, { error() {} });
+  const locks = createLocks(nodeRedis(redis, { replicas: 2 }), { ttl: "10m", onEvent() {} });
+  onTestFinished(async () => {
+    await locks.close();
+    await redis.destroy();
+  });
+  const lease = await locks.acquire("confirmed", PATIENT);
+
+  await deployment.failOver();
+
+  await locks.request("new", PATIENT, () => lease.extend());
+  expect(await lease.verify()).toBe(true);
 });
 
 /** The quorum's `locks.ts`, on three new servers. */
