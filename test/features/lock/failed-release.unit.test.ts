@@ -176,3 +176,14 @@ describe.each([
     expect(await clock.runUntilSettled(failsWith("LOST", call))).toMatchObject({ reason: "taken" });
   });
 });
+
+test("a direct release() retries until the lock expires, whatever maxOutage is", async () => {
+  const { clock, locks, network } = virtualLocks({ maxOutage: "2s" });
+  const lease = await locks.acquire("a");
+  const began = clock.monotonic();
+  network.treat = () => DOWN;
+
+  await clock.runUntilSettled(failsWith("BACKEND", lease.release()));
+
+  expect(clock.monotonic() - began).toBeGreaterThan(29_000);
+});
