@@ -26,7 +26,6 @@ function inBase64(reply: unknown): unknown {
 /** The work that the examples do under their locks. */
 const work = {
   fetchRates: async () => ({ USD: 1.08 }),
-  fetchNewToken: async () => "token",
   charge: async () => "receipt",
   transfer: done,
   importBatch: done,

@@ -1,6 +1,5 @@
 import { read } from "../../support/docs/markdown.ts";
-import { figuresIn } from "../../support/docs/prose.ts";
-import { tablesIn } from "../../support/docs/tables.ts";
+import { figuresIn, tablesIn } from "../../support/docs/tables.ts";
 
 /** The tests' names for the rows of each cost table, in order. A README may word them differently. */
 const CASES: Record<string, string[]> = {

@@ -9,7 +9,7 @@ export function samplesOf(page: string, language?: string): string[] {
 }
 
 /** The file that a sample names in its first line, as in `// report.ts` or `# job.sh`, or after its `#!` line. */
-export function fileNameOf(code: string): string | undefined {
+function fileNameOf(code: string): string | undefined {
   return /^(?:#!.*\n)?(?:\/\/|#|--) (\S*\.\w+)\n/.exec(code)?.[1];
 }
 

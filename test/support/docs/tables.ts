@@ -1,6 +1,5 @@
-/** Finds tables and rows by their code, links, product names and figures, so that their wording can change. */
+/** Finds tables and rows by their code and figures, so that their wording can change. */
 import { inlineCodeIn, proseOf, read } from "./markdown.ts";
-import { figuresIn } from "./prose.ts";
 
 export type Row = string[];
 
@@ -22,29 +21,10 @@ export function findTable(page: string, part: string): Row[] {
   return table;
 }
 
-function wordsIn(text: string): string[] {
-  const withoutTargets = text.replace(/\]\(.*?\)/g, "");
-  return withoutTargets.toLowerCase().match(/[\w@]+(?:[./-]\w+)*/g) ?? [];
-}
-
-/** The product that a row's first cell names. The longest name wins, so a "MongoDB driver" is not "MongoDB". */
-export function productOf([label = ""]: Row, products: string[]): string | undefined {
-  const named = products.filter((product) => wordsIn(product).every((word) => wordsIn(label).includes(word)));
-  return named.sort((a, b) => b.length - a.length)[0];
-}
-
-/** Returns the first row that names `product`, in the table that contains `tablePart`. */
-export function findRow(page: string, tablePart: string, product: string): Row {
-  const row = findTable(page, tablePart).find((cells) => productOf(cells, [product]));
-  if (!row) throw new Error(`${page} has no row for ${product} in the table with ${tablePart}`);
-  return row;
-}
-
-/** Whether a cell says yes or no, however it goes on. Undefined if it says neither. */
-export function verdictOf(cell = ""): boolean | undefined {
-  if (/^\W*(yes|always)\b/i.test(cell)) return true;
-  if (/^\W*(no|not|never|only)\b/i.test(cell)) return false;
-  return undefined;
+/** The numbers in a cell, outside its code and link targets, without thousands separators. */
+export function figuresIn(cell: string): string[] {
+  const words = cell.replace(/`.*?`|\]\(.*?\)/g, " ");
+  return words.replace(/(?<=\d),(?=\d)/g, "").match(/\d+(?:\.\d+)*/g) ?? [];
 }
 
 const settingsOf = ([label = ""]: Row): string[] => inlineCodeIn(label).filter((code) => code.includes(": "));
