@@ -53,11 +53,13 @@ killed or hangs. --wait covers an outage, but not a server that is down when run
 starts. To follow a failover, keep --timeout below a third of --ttl, and lower
 if you increase --grace. With --replicas, keep --ttl at 18s or more.
 
-run forwards signals, and holds the lock until COMMAND exits. On a terminal, it
-does not forward SIGINT, because Ctrl-C reaches COMMAND directly. It then
-terminates COMMAND's remaining processes, which needs ps outside Linux. Put
-nohup inside the lock, as in -- nohup COMMAND. Under make -j or xargs -P, give
-each run its own log file, because a waiting run makes its pipe non-blocking.
+run forwards signals, except SIGINT on a terminal, where Ctrl-C reaches COMMAND
+directly. When COMMAND exits, run terminates the processes that it has left
+behind, and then releases the lock. Outside Linux, it needs ps to find them.
+
+Put nohup inside the lock, as in -- nohup COMMAND. Under make -j or xargs -P,
+give each run its own log file, because a waiting run makes its output pipe
+non-blocking, so other processes can fail to write to it.
 
 run is not available on Windows.`;
 
@@ -126,7 +128,7 @@ It imitates neither Upstash's latency nor its quotas. With --redis, it also:
 export const HELP_WIDTH = 80;
 
 export const WAIT_HELP = "maximum wait time; 0 tries once";
-export const LIMIT_HELP = "maximum number of concurrent holders";
+export const LIMIT_HELP = "maximum number of concurrent holders; every caller must pass the same value";
 export const SHARED_HELP = "acquire a shared (read) lock";
 export const OWNER_HELP = "owner label shown by status";
 export const NO_FENCE_HELP = "do not generate a fencing token";
