@@ -141,7 +141,8 @@ class Supervisor {
       const wasHeldAtExit = !this.#loss && this.#lease.held;
       if (status.code === 0) await this.#waitForLeftovers();
 
-      // Leftover processes must not keep running without the lock.
+      // Leftover processes must not keep running without the lock. If a signal has killed a script, the job that it
+      // started is among them, and so only has the grace period to shut down.
       if (!this.#termination && this.#group.hasRunningMembers()) this.#options.onLeftBehind(status);
       let areAllGone = true;
       if (this.#termination || this.#group.hasRunningMembers()) areAllGone = await this.#terminate("exited");
@@ -190,6 +191,7 @@ class Supervisor {
     const stopForwarding = onEverySignal(leads, (received) => {
       // A command that shares our foreground process group already gets the terminal's signals.
       const isFromTerminal = !leads && TERMINAL_SIGNALS.has(received) && inForeground();
+      // The sender is unknown, so a `kill -INT` is not forwarded there either, unless the command has its own group.
       if (isFromTerminal) this.#group.signalIfInOwnGroup(received);
       else this.#group.signalProcessGroup(received);
 

@@ -75,6 +75,8 @@ export async function askGroupToExit(
 ): Promise<boolean> {
   const graceEnd = deadlineIn(grace);
   if (Math.min(grace, timeLeft()) > 0) {
+    // After an exit, a process that already got a forwarded SIGTERM only gets the SIGKILL, as do the children that it
+    // has started since, because a second SIGTERM could cut its shutdown short.
     if (cause === "lost") group.signalAllMembers("SIGTERM");
     else group.terminateOnce();
     // A suspended process cannot handle SIGTERM.
