@@ -98,7 +98,8 @@ export class Client {
     const db = "asPromise" in this.#client ? await databaseOf(this.#client) : this.#client;
     const options = acceptsSignal(db, signal) ? { ...COMMAND_OPTIONS, signal } : COMMAND_OPTIONS;
 
-    // Over a direct connection, the driver ignores the read preference and lets a secondary respond.
+    // Over a direct connection, the driver ignores the read preference and lets a secondary respond. It also
+    // stays on a former primary after a switchover, which only replacing the application's client would fix.
     const isDirect = (db as DatabaseInternals).client?.options?.directConnection;
     if ("aggregate" in command && isDirect && !this.#isStandalone) {
       const hello = (await db.command({ hello: 1 }, options)) as ServerResponse;

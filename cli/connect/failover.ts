@@ -84,6 +84,8 @@ class PrimaryTracker {
     while (this.#needsReplacement && !this.#isClosed) {
       this.#needsReplacement = false;
       const next = await connect(this.#current.server, this.#options.timeout);
+      // With `?protocol=2` and no password there is no handshake, so a connection that a full server refuses counts as
+      // ready. Probing it first would break failovers and twemproxy.
       await next.ready().then(() => this.#switchTo(next), next.close);
     }
     this.#isReplacing = false;

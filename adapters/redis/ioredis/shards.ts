@@ -31,6 +31,7 @@ function addressOf(node: IoredisClient): string {
   return `${host}:${port}`;
 }
 
+/** Omits a shard that the client has not discovered, because `Transport.nodes` is synchronous and cannot ask Redis. */
 function listShards(cluster: Cluster): Shard[] {
   // A redirection overwrites the primary of a whole range of slots until they are reloaded, so the nodes count too.
   const addresses = cluster.status === "ready" ? cluster.nodes("master").map(addressOf) : [];

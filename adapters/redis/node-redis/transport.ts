@@ -47,6 +47,7 @@ function createClusterTransport(cluster: NodeRedisCluster): Transport {
   return {
     ...createRedisTransport(cluster, withClosedCheck(cluster, send)),
     nodes: () => {
+      // This omits a shard that the client has not discovered, because `nodes` is synchronous and cannot ask Redis.
       const transports = cluster.masters.map((node) => {
         // `nodeClient` returns the client or a promise, and always a promise in version 6. It connects on first use.
         const getNodeClient = async () => cluster.nodeClient(node) as Promise<NodeRedisClient>;

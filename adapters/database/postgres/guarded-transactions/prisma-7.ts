@@ -43,6 +43,9 @@ export async function runInPrisma7(db: Prisma7, work: TransactionBody): Promise<
 /**
  * One Prisma operation can be many statements, and those that follow the rollback would run unguarded and commit. So
  * before the rollback, this makes PostgreSQL reject the next statement of every operation that is still running.
+ * That also rejects a statement that an extension runs after the callback has thrown, whose error then replaces the
+ * callback's.
+ *
  * Operations that outlive a successful callback are not stopped, because that would break wrappers of `$transaction`.
  */
 async function runOrAbort(tx: Prisma7Transaction, work: TransactionBody): Promise<unknown> {
