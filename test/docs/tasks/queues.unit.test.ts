@@ -37,10 +37,17 @@ describe.each(CONSUMERS)("$queue", ({ work, deliver, file }) => {
     return { app, other, run: (ms?: number) => app.run(sample, own, ms) };
   }
 
-  test("a job that hangs is retried after a minute, and the customer's next job runs", async () => {
+  test("a job that hangs is retried after 15 minutes, and the customer's next job runs", async () => {
     const { other, run } = setUp(HANGS, {});
-    const first = await run(MINUTE + 1000);
+    const first = await run(15 * MINUTE + 1000);
     expect([first.value, (await run()).value, other.mostAtOnce]).toEqual(["retry", "done", 1]);
+  });
+
+  test("a job of five minutes succeeds, and keeps the next one out although it ignores its signal", async () => {
+    const { other, run } = setUp({ ms: 5 * MINUTE, ignoresSignal: true }, {});
+    const first = await run(2 * MINUTE);
+    const second = await run(4 * MINUTE);
+    expect([first.value, second.value, other.mostAtOnce]).toEqual(["done", "retry", 1]);
   });
 
   test("the customer's next job runs after a crash", async () => {
@@ -58,6 +65,17 @@ describe.each(CONSUMERS)("$queue", ({ work, deliver, file }) => {
     const second = await run();
     expect([first.value, second.value, other.mostAtOnce]).toEqual(["retry", "done", 1]);
   });
+});
+
+test("a job and the payment of Run work once give one invoice the same idempotency key", async () => {
+  const charge = vi.fn(async (_: { idempotencyKey: string }) => "receipt");
+  const program = `${sampleBody("invoice-worker.ts")}${sampleBody("payments.ts")}
+    await processJob({ data: { customer: 7, invoice: 42 } });
+    await payInvoice(42);`;
+
+  await new SimulatedApp().run(program, { charge, Worker, receipts: new Map() });
+
+  expect(charge.mock.calls.map(([{ idempotencyKey }]) => idempotencyKey)).toEqual(["charge:42", "charge:42"]);
 });
 
 test("a batch of twelve customers is handled five at a time", async () => {
