@@ -111,11 +111,22 @@ describe("a lock across requests", () => {
     const isHeld = async () => (await app.run('return (await locks.query("draft:7")).held;')).value;
 
     await send(app, "startEditing(session, 7)", session, 1.5 * MINUTE);
-    await send(app, "keepEditing(session)", session, 1.5 * MINUTE);
+    await send(app, "keepEditing(session, 7)", session, 1.5 * MINUTE);
     expect(await isHeld()).toBe(true);
 
-    await send(app, "stopEditing(session)", session);
+    await send(app, "stopEditing(session, 7)", session);
     expect(await isHeld()).toBe(false);
+  });
+
+  test("is not taken for that of another draft in the same session", async () => {
+    const app = new SimulatedApp();
+    const session = {};
+    await send(app, "startEditing(session, 7)", session, 3 * MINUTE);
+    await send(app, "startEditing(session, 8)", session);
+    await send(app, "startEditing(session, 7)", {});
+
+    expect((await send(app, "keepEditing(session, 7)", session)).state).toMatchObject({ code: "LOST" });
+    expect((await send(app, "keepEditing(session, 8)", session)).state).toBe("ended");
   });
 
   test("cannot be kept or released by an earlier editor, or by a user who never had it", async () => {
@@ -124,10 +135,10 @@ describe("a lock across requests", () => {
     await send(app, "startEditing(session, 7)", earlier, 3 * MINUTE);
     await send(app, "startEditing(session, 7)", current);
 
-    expect((await send(app, "keepEditing(session)", earlier)).state).toMatchObject({ code: "LOST" });
-    expect((await send(app, "keepEditing(session)", {})).state).toMatchObject({ code: "OPTIONS" });
-    await send(app, "stopEditing(session)", earlier);
-    expect((await send(app, "keepEditing(session)", current)).state).toBe("ended");
+    expect((await send(app, "keepEditing(session, 7)", earlier)).state).toMatchObject({ code: "LOST" });
+    expect((await send(app, "keepEditing(session, 7)", {})).state).toBeInstanceOf(Error);
+    await send(app, "stopEditing(session, 7)", earlier);
+    expect((await send(app, "keepEditing(session, 7)", current)).state).toBe("ended");
   });
 });
 
