@@ -110,7 +110,12 @@ describe("the payment", () => {
     const app = new SimulatedApp();
     const provider = service(app, ...replies);
     const warn = vi.fn();
-    const scope = { receipts: new Map(), charge: provider.call, console: { warn } };
+    function timeout(ms: number): AbortSignal {
+      const controller = new AbortController();
+      app.clock.timer(ms, () => controller.abort());
+      return controller.signal;
+    }
+    const scope = { receipts: new Map(), charge: provider.call, console: { warn }, AbortSignal: { timeout } };
     const pay = ({ ms = 1000, invoice = 42, code = SAMPLE, own = {} } = {}) =>
       app.run(`${code} return payInvoice(${invoice});`, { ...scope, ...own }, ms);
     return { app, provider, warn, pay };
@@ -142,6 +147,15 @@ describe("the payment", () => {
 
     expect((await pay()).value).toBe("receipt");
     expect(provider.calls).toMatchObject(Array(2).fill({ idempotencyKey: "charge:42" }));
+  });
+
+  test("a charge that hangs gives up its lock, and the retry has the same key", async () => {
+    const { provider, pay } = setUp(HANGS, PAID);
+    await pay({ ms: MINUTE });
+
+    expect((await pay()).value).toBe("receipt");
+    expect(provider.calls).toMatchObject(Array(2).fill({ idempotencyKey: "charge:42" }));
+    expect(provider.mostAtOnce).toBe(1);
   });
 
   test("a lock that is lost during the charge still returns its receipt", async () => {
