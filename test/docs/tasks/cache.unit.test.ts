@@ -54,11 +54,13 @@ describe("the cache stampede", () => {
     expect([waiter.value, other.mostAtOnce]).toEqual([NEW, 1]);
   });
 
-  test("drops a result that was being computed when other code changed the data and invalidated it", async () => {
+  test.each([":v1:", ":v2:"])("invalidates a result that is being computed, in version %s", async (version) => {
     const { call } = cache({ ms: 5000, value: OLD }, { value: NEW });
-    await call();
-    expect((await call(10_000, sampleBody(PAGE, "deleteResult("))).state).toBe("ended");
-    expect((await call()).value).toEqual(NEW);
+    const edited = sample.replace(":v1:", version);
+    const invalidate = `${sampleBody(PAGE, "deleteResult(")}return invalidateRates("EUR");`;
+    await call(1000, edited);
+    expect((await call(10_000, edited.replace('return getRates("EUR");', invalidate))).state).toBe("ended");
+    expect((await call(1000, edited)).value).toEqual(NEW);
   });
 
   test("does not serve the old format to a release that changes the version in the name", async () => {
