@@ -27,7 +27,11 @@ export interface UpstashOptions {
   url: string;
   /** The value of `UPSTASH_REDIS_REST_TOKEN`. The read-only token does not work. */
   token: string;
-  /** A custom `fetch` implementation. @default the global `fetch`, looked up on each request */
+  /**
+   * A custom `fetch` implementation. It may resend a release unnoticed, so a release that finds no lock is then not
+   * reported as a loss. End your work with `lease.verify()` if you need to know.
+   * @default the global `fetch`, looked up on each request
+   */
   fetch?: Fetch | undefined;
   /**
    * The request timeout in milliseconds, at least 1. Redis may still have executed a request that timed out.

@@ -14,7 +14,7 @@ import {
 import { root } from "../../support/docs/markdown.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { startUpstash, startWorker } from "../../support/docs/upstash-worker.ts";
+import { EVICTED_HOLDER, startUpstash, startWorker } from "../../support/docs/upstash-worker.ts";
 import {
   NODE_LOCKS,
   SYNC_PATH,
@@ -185,6 +185,22 @@ test("the page's locks.ts for Node.js excludes the Worker, and lets its process 
   await service.succeeds();
 
   expect(await request(0)).toBe("200 Synced\n");
+});
+
+test("the page's locks.ts for Node.js does not load without a prefix", async () => {
+  const { variables } = await startUpstash();
+  const folder = createNodeProject({ "locks.ts": findSample("locks.ts", "allowH2") });
+
+  await expect(startProcess(folder, [NODE, "locks.ts"], variables).succeeds()).rejects.toThrow("Set LOCK_PREFIX");
+});
+
+test("the page's locks.ts for Node.js reports a lock that was evicted during the work", async () => {
+  const { variables } = await startUpstash();
+  const folder = createNodeProject({ "locks.ts": findSample("locks.ts", "allowH2"), "main.ts": EVICTED_HOLDER });
+
+  const holder = startProcess(folder, [NODE, "main.ts"], { ...variables, ...WORKER_VARS });
+
+  expect(await holder.succeeds()).toMatch(/^LOST$/m);
 });
 
 test.each<[string, Record<string, string>]>([

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { startDevServer } from "../../support/docs/dev-server.ts";
 import { read, root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { startUpstash } from "../../support/docs/upstash-worker.ts";
+import { EVICTED_HOLDER, startUpstash } from "../../support/docs/upstash-worker.ts";
 import { DENO_PAGE, filesOf, SYNC_PATH } from "../../support/docs/walkthroughs.ts";
 import { DENO } from "../../support/processes/executables.ts";
 import { startProcess, startService } from "../../support/processes/start.ts";
@@ -135,4 +135,15 @@ test("a Supabase function can import holdfast without the project's node_modules
 
 test("the server does not start without a prefix", async () => {
   await expect(installAndRun(createImportMapProject(), "run --allow-env main.ts")).rejects.toThrow("LOCK_PREFIX");
+});
+
+test("the page's locks.ts reports a lock that was evicted during the work", async () => {
+  const { variables } = await startUpstash();
+  const folder = createNpmProject();
+  writeFileSync(join(folder, "holder.ts"), EVICTED_HOLDER);
+  const env = { ...variables, ...(await createDenoEnv()), LOCK_PREFIX: "lock:" };
+
+  const holder = startProcess(folder, [DENO, "run", "--allow-net", "--allow-env", "holder.ts"], env);
+
+  expect(await holder.succeeds()).toMatch(/^LOST$/m);
 });

@@ -6,6 +6,13 @@ import { type Sample, startSample, walkthroughWorker } from "./worker-samples.ts
 
 const WORKER: string = walkthroughWorker("upstash");
 
+/** A program next to an Upstash `locks.ts`, whose lock is deleted during its work. It prints the error's code, if any. */
+export const EVICTED_HOLDER: string = `import { locks } from "./locks.ts";
+  const { UPSTASH_REDIS_REST_URL: url, UPSTASH_REDIS_REST_TOKEN: token } = process.env;
+  const headers = { authorization: "Bearer " + token };
+  const evict = () => fetch(url, { method: "POST", headers, body: '["DEL", "lock:job"]' });
+  await locks.request("job", evict).catch((error) => console.log(error.code));`;
+
 /** Starts an emulator of Upstash until the test ends. `variables` are the Worker's secrets. */
 export async function startUpstash(): Promise<{ url: string; token: string; variables: Record<string, string> }> {
   const redis = await startRedis();
