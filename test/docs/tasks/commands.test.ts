@@ -92,13 +92,28 @@ test.each([CRON, KUBERNETES, SYSTEMD])(
 
 test.each([
   { outcome: "fails", job: "process.exitCode = 1;", code: 1, limit: "--max-hold 1h" },
-  { outcome: "hangs", job: "setInterval(() => {}, 1000);", code: 114, limit: "--max-hold 2s --ttl 2s" },
+  { outcome: "hangs", job: "setInterval(() => {}, 1000);", code: 114, limit: "--ttl 2s --max-hold 2s" },
 ])("a job that $outcome exits with $code, and a late machine skips it", async ({ job, code, limit }) => {
   const script = SCRIPT.replace("--max-hold 1h", limit);
   const { run } = await install(CRON, { "daily.sh": script, "job.sh": `${JOB}echo next step`, "report.js": job });
 
   expect(await run()).toMatchObject({ code });
   expect(await run()).toEqual(SKIPPED);
+});
+
+test("a manual run waits for a scheduled one, and SIGTERM stops that job and frees its lock", async () => {
+  const runsUntilStopped = 'console.log("started"); setInterval(() => {}, 1000);';
+  const { app, server, start } = await install(KUBERNETES, { "report.js": runsUntilStopped });
+  const scheduled = start();
+  await scheduled.prints(/started/);
+
+  const byHand = findSample(PAGE, "npx").replace("npx --no-install ", "").replace("sh job.sh", "echo by hand");
+  const variables = { PATH: `${app}/node_modules/.bin:/usr/bin:/bin`, REDIS_URL: server.url, LOCK_PREFIX: "lock:" };
+  const manual = startProcess(app, ["/bin/sh", "-c", byHand], variables);
+  await manual.prints(/waiting/);
+
+  scheduled.kill("SIGTERM");
+  expect(await manual.succeeds()).toContain("by hand");
 });
 
 test("a machine that skips the job leaves the output of its pipeline alone", async () => {
