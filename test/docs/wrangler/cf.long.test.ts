@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { DEV_VARIABLES } from "../../support/docs/dev-server.ts";
 import { read } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
+import { findTable } from "../../support/docs/tables.ts";
 import {
   SYNC_PATH,
   syncsIn,
@@ -122,7 +123,7 @@ function deployDryRun(project: PackedProject, part: string): Promise<string> {
 }
 
 test("Supported versions names the cf that these tests use", () => {
-  expect(read("docs/reference/versions.md")).toContain(CF_VERSION);
+  expect(findTable("docs/reference/versions.md", "`cf`").flat()).toContain(CF_VERSION);
 });
 
 test("on Upstash, the declarations give a cf project a lock, a passing test and its secrets", LONG, async () => {
