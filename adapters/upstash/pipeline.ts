@@ -45,6 +45,14 @@ const REFUSED_UNEXECUTED = [403, 404, 405];
 /** With these, the pipeline may have run, because its response can be what was too large. */
 const REFUSED_IN_DOUBT = [400, 413];
 
+/**
+ * Next.js decides from the async context of each `fetch` whether a page is dynamic, and whether to send the request at
+ * all. A pipeline would have the context of its first command, whichever page the others are from.
+ */
+export function canPipeline(): boolean {
+  return !Object(globalThis.fetch).__nextPatched;
+}
+
 export function createPipeliningSender(api: RestApi): SendCommand {
   const queue: QueuedCommand[] = [];
   // One dead connection fails a whole pipeline, whose commands would use up their shared resends in a round or two.
@@ -59,6 +67,7 @@ export function createPipeliningSender(api: RestApi): SendCommand {
 
   return (words, { timeout, onCopy, requests }) => {
     if (requests?.isOvertaken) return Promise.reject(overtakenByReleaseError());
+    if (!canPipeline()) return api.withTimeout(timeout, (signal) => api.sendCommand(words, { signal, onCopy }));
 
     const enqueue = (signal: AbortSignal) =>
       new Promise((resolve, reject) => {

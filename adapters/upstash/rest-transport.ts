@@ -10,7 +10,7 @@ import { createScriptSender } from "./evalsha.ts";
 import { withKeyLocking } from "./key-locking.ts";
 import { isDevServer } from "./loopback.ts";
 import type { UpstashOptions } from "./options.ts";
-import { createPipeliningSender, type SendCommand } from "./pipeline.ts";
+import { canPipeline, createPipeliningSender, type SendCommand } from "./pipeline.ts";
 import { RestApi } from "./rest.ts";
 
 export function createRestTransport(options: UpstashOptions): Transport {
@@ -46,7 +46,7 @@ export function createRestTransport(options: UpstashOptions): Transport {
       return resender.send(run, timeout);
     },
     deleteIf: createDeleteIf(send, openRequests),
-    pipelines: true,
+    pipelines: canPipeline(),
     holdfastVersion: VERSION,
   };
   if (options.subscribe && options.wakeups !== false) transport.wakeups = options.subscribe(options);
