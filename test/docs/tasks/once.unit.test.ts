@@ -67,14 +67,14 @@ describe("the webhook", () => {
     expect(mail.calls).toMatchObject(twiceWithOneKey);
   });
 
-  test("with wait: 0, it responds with 503 to a duplicate and in an outage", async () => {
+  test("with a Worker's wait, it responds with 503 behind a hung duplicate and in an outage", async () => {
     const { app, deliver } = setUp(HANGS);
-    const code = SAMPLE.replace('wait: "2m"', "wait: 0");
+    const code = SAMPLE.replace('wait: "2m"', 'wait: "10s"');
     await deliver({ code });
-    expect((await deliver({ code })).value).toBe(503);
+    expect((await deliver({ code, ms: 11_000 })).value).toBe(503);
 
     app.outage(100_000);
-    expect((await deliver({ code, ms: 5001 })).value).toBe(503);
+    expect((await deliver({ code, ms: 11_000 })).value).toBe(503);
   });
 
   test("a deploy causes a 503, and the retry has the same key", async () => {
