@@ -46,7 +46,10 @@ export function createRestTransport(options: UpstashOptions): Transport {
       return resender.send(run, timeout);
     },
     deleteIf: createDeleteIf(send, openRequests),
-    pipelines: canPipeline(),
+    // A getter, because Next.js may patch `fetch` after this has run.
+    get pipelines() {
+      return canPipeline();
+    },
     holdfastVersion: VERSION,
   };
   if (options.subscribe && options.wakeups !== false) transport.wakeups = options.subscribe(options);

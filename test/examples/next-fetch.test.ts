@@ -18,14 +18,16 @@ test("two pages that resume together send their commands in their own contexts",
     sent.push({ page: currentPage.getStore(), names: (await sending.text()).match(/lock:\w+/g) });
     return Response.json({ result: "OK" });
   }
+  const backend = upstash({ url: DATABASE, token: "local" });
   const storages = { workAsyncStorage: new AsyncLocalStorage(), workUnitAsyncStorage: new AsyncLocalStorage() };
   vi.stubGlobal("fetch", createPatchedFetcher(respond, storages as never));
   onTestFinished(() => void vi.unstubAllGlobals());
 
-  const locks = createLocks(upstash({ url: DATABASE, token: "local" }), { fence: false, renew: false });
+  const locks = createLocks(backend, { fence: false, renew: false });
   const lockIn = (page: string) => currentPage.run(page, async () => (await locks.tryAcquire(page))?.handOver());
   await Promise.allSettled([lockIn("live"), lockIn("report")]);
 
+  expect(backend.pipelines).toBe(false);
   expect(sent).toEqual([
     { page: "live", names: ["lock:live"] },
     { page: "report", names: ["lock:report"] },
