@@ -106,7 +106,7 @@ Global Options:
   --json                print JSON, one object per line
   --quiet               print only the variables, warnings and errors
 
-dev never reads REDIS_URL by itself. Without --redis, it forgets its locks when
+dev only uses a Redis if you pass --redis. Otherwise, it forgets its locks when
 it stops, and only serves the holdfast version that it comes with.
 
 It refuses a request without its token, with a Host that is not a loopback
