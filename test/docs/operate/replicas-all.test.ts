@@ -18,6 +18,16 @@ async function pairInUse(context: TestContext) {
   return { ...pair, locks, lease: await locks.acquire("held", { wait: "1m" }) };
 }
 
+/** A pair whose replica has died without closing its connection, so that the primary still lists it. */
+async function pairWithVanishedReplica(context: TestContext) {
+  const pair = await pairInUse(context);
+  await sendOnce(pair.primary.url, "CONFIG", "SET", "repl-timeout", "600");
+  pair.link.forget();
+  pair.link.blackhole(true);
+  await pair.replica.kill("SIGKILL");
+  return pair;
+}
+
 async function addReplica(context: TestContext, primary: RedisServer, locks: Locks): Promise<void> {
   context.onTestFinished((await startReplica(primary)).stop);
   await until(async () => {
@@ -51,11 +61,7 @@ describe.concurrent('with replicas: "all"', () => {
   });
 
   test("deleting the replica count only helps after the primary has disconnected a vanished replica", async (context) => {
-    const { primary, replica, link, locks, lease } = await pairInUse(context);
-    await sendOnce(primary.url, "CONFIG", "SET", "repl-timeout", "600");
-    link.forget();
-    link.blackhole(true);
-    await replica.kill("SIGKILL");
+    const { primary, locks, lease } = await pairWithVanishedReplica(context);
     await addReplica(context, primary, locks);
     await deleteCount(primary);
     context.expect(await works(locks)).toBe(false);
@@ -68,11 +74,7 @@ describe.concurrent('with replicas: "all"', () => {
   });
 
   test("after a replica's machine reboots, locks resume once repl-timeout has closed its old connection", async (context) => {
-    const { primary, replica, link, locks, lease } = await pairInUse(context);
-    await sendOnce(primary.url, "CONFIG", "SET", "repl-timeout", "600");
-    link.forget();
-    link.blackhole(true);
-    await replica.kill("SIGKILL");
+    const { primary, replica, locks, lease } = await pairWithVanishedReplica(context);
     await until(async () => /lag=([2-9]|\d\d)/.test(await sendOnce(primary.url, "INFO")), "the replica did not lag");
 
     const args = ["--replicaof", primary.host, `${primary.port}`];

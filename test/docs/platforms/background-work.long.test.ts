@@ -2,29 +2,12 @@
 import { describe, test } from "vitest";
 import { BACKENDS } from "../../support/worker-recipes/backends.ts";
 import { CROWD_SIZE, startRecipe } from "../../support/worker-recipes/fixture.ts";
+import { testOutage } from "../../support/worker-recipes/outages.ts";
 import { BACKGROUND_WORK } from "./background-work.ts";
 
 describe.concurrent.for(BACKENDS)("on $name", (backend) => {
   describe.for(backend.outages)("if the backend %s", (outage) => {
-    test("a request fails without doing the work", async (context) => {
-      const recipe = await startRecipe(BACKGROUND_WORK, backend, context);
-      await recipe.startOutage(outage);
-
-      context.expect(await recipe.fetchText()).toBe("503");
-      await recipe.expectWithinLimit();
-      context.expect(recipe.countWork()).toBe(0);
-    });
-
-    test("work that has started is aborted", async (context) => {
-      const recipe = await startRecipe(BACKGROUND_WORK, backend, context);
-      recipe.holdWork();
-      recipe.send("/abortable");
-      await recipe.waitForWork();
-
-      await recipe.startOutage(outage);
-
-      await recipe.expectWithinLimit();
-    });
+    testOutage([{ title: "background work", sample: BACKGROUND_WORK, inOutage: "503" }], backend, outage);
   });
 
   test("a holder does not send the resends of an earlier crowd", async (context) => {

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, test } from "vitest";
 import { BACKENDS } from "../../support/worker-recipes/backends.ts";
 import { startRecipe } from "../../support/worker-recipes/fixture.ts";
+import { testOutage } from "../../support/worker-recipes/outages.ts";
 import { IDEMPOTENCY, STALE_RESULT } from "./worker-recipes.ts";
 
 const RECIPES = [
@@ -12,25 +13,7 @@ const RECIPES = [
 
 describe.concurrent.for(BACKENDS)("on $name", (backend) => {
   describe.for(backend.outages)("if the backend %s", (outage) => {
-    test.for(RECIPES)("$title: a request fails without doing the work", async ({ sample, inOutage }, context) => {
-      const recipe = await startRecipe(sample, backend, context);
-      await recipe.startOutage(outage);
-
-      context.expect(await recipe.fetchText()).toBe(inOutage);
-      await recipe.expectWithinLimit();
-      context.expect(recipe.countWork()).toBe(0);
-    });
-
-    test.for(RECIPES)("$title: work that has started is aborted", async ({ sample }, context) => {
-      const recipe = await startRecipe(sample, backend, context);
-      recipe.holdWork();
-      recipe.send("/abortable");
-      await recipe.waitForWork();
-
-      await recipe.startOutage(outage);
-
-      await recipe.expectWithinLimit();
-    });
+    testOutage(RECIPES, backend, outage);
 
     test("a stale result: requests that are already waiting give up", async (context) => {
       const recipe = await startRecipe(STALE_RESULT, backend, context);

@@ -34,7 +34,7 @@ export function testCommandsOf(page: string): { install: string[]; run: string }
 }
 
 export const NODE_LOCKS: string = findSample(NODE_PAGE, "// locks.ts");
-export const CLASS_EXPORT: string = findSample(WORKERS_PAGE, "export { LocksObject }");
+const CLASS_EXPORT: string = findSample(WORKERS_PAGE, "export { LocksObject }");
 
 /** The page's samples that start with their path in a comment, by path. Of two alternatives, it has the first. */
 export function filesOf(page: string): Record<string, string> {
