@@ -6,10 +6,10 @@ import { locksOver, type Store } from "../../support/stores/store.ts";
 import { connect } from "./client.ts";
 
 export function readsFormat1(store: Store): void {
-  test("the documents of format 1 keep their meaning", async () => {
-    const sample = new URL("../../protocol/compat/released/documents-1.json", import.meta.url);
+  test.each([1, 2])("the documents of format 1 keep their meaning: recording %i", async (recording) => {
+    const sample = new URL(`../../protocol/compat/released/documents-${recording}.json`, import.meta.url);
     const { collection, indexes, documents, leases } = BSON.EJSON.parse(readFileSync(sample, "utf8"));
-    const connection = connect(`${store.server().url}_format`);
+    const connection = connect(`${store.server().url}_format_${recording}`);
     const locks = locksOver(connection);
     const stored = connection.client.db().collection(collection);
     await stored.insertMany(documents);

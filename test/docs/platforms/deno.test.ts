@@ -47,7 +47,7 @@ function createImportMapProject(settings: { imports?: object; compilerOptions?: 
 function createNpmProject(): string {
   const folder = createProject();
   saveFiles(folder);
-  writeFileSync(join(folder, "package.json"), '{ "dependencies": { "holdfast": "file:holdfast-0.2.0.tgz" } }');
+  writeFileSync(join(folder, "package.json"), '{ "dependencies": { "holdfast": "file:holdfast-0.3.0.tgz" } }');
   for (const name of ["package.json", "dist"]) {
     cpSync(join(root, name), join(folder, "node_modules/holdfast", name), { recursive: true });
   }

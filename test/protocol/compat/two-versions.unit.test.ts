@@ -44,14 +44,19 @@ test.each<[string, () => Transport | ReturnType<typeof createQuorum>]>([
 });
 
 describe.each(PAIRS)("createLocks of $holder, with $other", ({ ours, theirs }) => {
+  test("refuses an adapter", () => {
+    expect(() => ours.createLocks(theirs.memory())).toThrow(expect.objectContaining(REFUSAL));
+  });
+
   test("refuses a quorum", () => {
     expect(() => ours.createLocks(createQuorum(theirs))).toThrow(expect.objectContaining(REFUSAL));
   });
 
-  test.each([{}, { skipIfHeld: true }])("runs no work on an adapter that recognizes scripts: %j", async (options) => {
+  test.each([{}, { skipIfHeld: true }])("runs no work if a wrapper hides the version: %j", async (options) => {
     const store = theirs.memory();
+    const wrapper = { set: store.set, eval: store.eval };
     const work = vi.fn();
-    await using locks = ours.createLocks(store, { wait: 100, commandTimeout: 100, onEvent() {} });
+    await using locks = ours.createLocks(wrapper, { wait: 100, commandTimeout: 100, onEvent() {} });
 
     await expect(locks.request("job", options, work)).rejects.toThrow("holdfast's own scripts");
 

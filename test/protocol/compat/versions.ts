@@ -6,12 +6,12 @@ import { upstash } from "../../../adapters/upstash.ts";
 import { type AcquireOptions, createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import * as da0144dc from "./released/da0144dc.js";
+import * as f29e504b from "./released/f29e504b.js";
 
 /** The exports that the tests need from each version. */
-export type Version = typeof da0144dc;
+export type Version = typeof f29e504b;
 
-export const released: Version = da0144dc;
+export const released: Version = f29e504b;
 export const today: Version = { createLocks, database, ioredis, memory, mongodb, quorum, singleFlight, upstash };
 export const VERSIONS: Record<string, Version> = { released, today };
 
