@@ -3,7 +3,9 @@ import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type LocksOptions, type Transport } from "../../../src/index.ts";
 import { mockLocks, type VirtualClock, virtualClock } from "../../../src/testing.ts";
+import { sleep } from "../../support/virtual/faults-and-timing.ts";
 
+const MINUTE = 60_000;
 const DAY = 86_400_000;
 const ignore = (): void => {};
 
@@ -22,6 +24,8 @@ beforeEach(() => {
   });
   onTestFinished(() => spy.mockRestore());
 });
+
+const printedNames = () => lines.map((line) => line.split('"')[1]);
 
 const openLocks = (options?: LocksOptions, backend: Transport = memory({ clock })) =>
   createLocks(backend, { clock, ...options });
@@ -43,7 +47,7 @@ test("a loss is printed", async () => {
   expect(lines).toEqual([expect.stringMatching(/^holdfast: Lost lock "logged": it was taken/)]);
 });
 
-test("each kind is printed once in ten seconds, across instances", async () => {
+test("each kind and name is printed once in ten seconds, across instances", async () => {
   await failOnce("logged");
   await clock.advance(9999);
   await failOnce("logged");
@@ -65,6 +69,63 @@ test("one kind does not hide another", async () => {
   expect(lines).toEqual([expect.stringContaining("NOPERM"), expect.stringContaining("Lost lock")]);
 });
 
+test("one name does not hide another, unless they are shown alike", async () => {
+  for (const name of ["logged:report", "logged:backup", "logged:1", "logged:2"]) await failOnce(name);
+
+  expect(printedNames()).toEqual(["logged:report", "logged:backup", "logged…"]);
+});
+
+test("an outage prints at most 100 names in ten seconds, and hides no loss", async () => {
+  const locks = openLocks();
+  const lease = await locks.acquire("logged");
+  for (let length = 1; length <= 150; length++) await failOnce(`logged${":a".repeat(length)}`);
+  expect(lines).toHaveLength(100);
+
+  await locks.forceRelease("logged");
+  await lease.verify();
+  await clock.advance("10s");
+  await failOnce("logged:later");
+
+  expect(printedNames().slice(100)).toEqual(["logged", "logged:later"]);
+});
+
+test("a name's hidden words are masked only in the backend's text", async () => {
+  const locks = openLocks();
+  const lease = await locks.acquire("logged:42:lock:taken");
+  await locks.forceRelease(lease.name);
+  await lease.verify();
+  await failOnce("logged:42:acquire", (key) => key);
+
+  expect(lines).toEqual([
+    expect.stringContaining('Lost lock "logged…": it was taken'),
+    expect.stringMatching(/Could not acquire lock "logged…".*'lock:logged:…:…' key/),
+  ]);
+});
+
+test("a lock that is kept past maxHold repeats its line every 60 renewals, until its callback returns", async () => {
+  void openLocks()
+    .request("logged:report", () => sleep(clock, 40 * MINUTE))
+    .catch(ignore);
+
+  await clock.advance("24m");
+  expect(lines).toEqual([expect.stringContaining("blocks other callers")]);
+
+  await clock.advance("12m");
+  expect(lines).toEqual(Array(3).fill(lines[0]));
+
+  await clock.advance("1h");
+  expect(lines).toHaveLength(3);
+});
+
+test("with onEvent, a kept lock is reported once and never printed", async () => {
+  const losses: unknown[] = [];
+  const locks = openLocks({ onEvent: ({ reason }) => reason && losses.push(reason) });
+
+  await clock.runUntilSettled(locks.request("logged", () => sleep(clock, 40 * MINUTE)).catch(ignore));
+
+  expect({ losses, lines }).toEqual({ losses: ["max-hold"], lines: [] });
+});
+
 test.each<[string, string, (key: string) => string]>([
   ["repeats", "logged:hunter2hunter2", (key) => key],
   ["truncates", "logged:hunter2hunter2", (key) => key.slice(0, -3)],
@@ -74,7 +135,7 @@ test.each<[string, string, (key: string) => string]>([
   ["repeats, with quotes and a login in", 'logged:{"url":"https://a:b@example.com","key":"hunter2"}', (key) => key],
   ["truncates, with quotes in", 'logged:{"key":"hunter2hunter2"}', (key) => key.slice(0, -3)],
   ["repeats, with a token at the start of", "t1BCDEFGHIJKLMNOPQRSTUV:hunter2", (key) => key],
-])("only the leading word is printed if the backend %s the name", async (_, name, describeKey) => {
+])("only the leading words are printed if the backend %s the name", async (_, name, describeKey) => {
   await failOnce(name, describeKey);
 
   expect(lines).toHaveLength(1);
