@@ -1,4 +1,4 @@
-import { DAY, parseDuration } from "../src/core/duration.ts";
+import { DAY, isCommonSeconds, parseDuration } from "../src/core/duration.ts";
 import { usageError } from "./exits.ts";
 
 /** Whether this is a small number without a unit, which may have been meant as seconds. */
@@ -8,7 +8,7 @@ export function isAmbiguous(text: string): boolean {
 }
 
 function rejectIfAmbiguous(flag: string, text: string): void {
-  if (!isAmbiguous(text)) return;
+  if (!isAmbiguous(text) && !isCommonSeconds(text)) return;
   const bare = Number(text);
   throw usageError(`${flag} ${bare} is ambiguous. Write ${bare}s for seconds, or ${bare}ms for milliseconds.`);
 }
@@ -25,7 +25,7 @@ export function parseMilliseconds(flag: string, text: string, min: number, max: 
   return parseInRange(flag, text, min, max);
 }
 
-/** Accepts a small bare number, because a timeout that is too short fails loudly. */
+/** Accepts any bare number, because a timeout that is too short fails loudly. */
 export function parseTimeout(text: string): number {
   return parseInRange("--timeout", text, 1, DAY);
 }

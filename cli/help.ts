@@ -27,7 +27,7 @@ Percent-encode passwords: %40 for @, %2F for /, %23 for #, %3F for ?`;
 
 export const EXIT_CODES_HELP: string = `
 Durations: 250ms, 30s, 5m, 1h, 7d, forever. A bare number is milliseconds,
-but 1 to 999 need a unit.
+but one that looks like seconds, such as 1 to 999 or 3600, needs a unit.
 
 Exit codes:
 ${EXIT_DESCRIPTIONS.map(([code, meaning]) => `  ${code.padEnd(13)}  ${meaning}`).join("\n")}

@@ -73,8 +73,8 @@ export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
   );
 
   timed("acquire renews only with renew: true", async ({ locks, assertTaken }, ms) => {
-    const renewed = await locks.acquire("a", { ttl: ms(1200), renew: true });
-    const left = await locks.acquire("b", { ttl: ms(1200) });
+    const renewed = await locks.acquire("a", { ttl: `${ms(1200)}ms`, renew: true });
+    const left = await locks.acquire("b", { ttl: `${ms(1200)}ms` });
     await untilAborted(left.signal, "the signal of a lease without renewal did not abort");
     equal(left.held, false, "held without renewal");
 
@@ -112,7 +112,7 @@ export function testRenewal(scenario: Scenario, timed: TimedScenario): void {
 
   timed("nothing is sent after a release with a renewal in flight", async ({ transport, open, assertFree }, ms) => {
     const tapped = createTap(transport);
-    const lease = await open(tapped.transport).acquire("a", { ttl: ms(1200), renew: true });
+    const lease = await open(tapped.transport).acquire("a", { ttl: `${ms(1200)}ms`, renew: true });
     tapped.intercept = async (request) => {
       await sleep(100);
       return request();

@@ -14,6 +14,7 @@ import {
   readObject,
   readTtl,
   rejectIfAmbiguous,
+  rejectIfSeconds,
   rejectInherited,
   rejectOption,
 } from "./validation.ts";
@@ -88,7 +89,10 @@ const readBoolean = createValidator((value) => typeof value === "boolean", "a bo
 
 /** The parsers for options that every call accepts. The type requires an entry for each documented option. */
 const OPTION_PARSERS: Record<keyof AcquireOptions, OptionParser> = {
-  ttl: readTtl,
+  ttl(value, name) {
+    rejectIfSeconds(name, value);
+    return readTtl(value);
+  },
   wait: createDurationParser(0, Infinity),
   maxOutage(value, name) {
     rejectIfAmbiguous(name, value);
@@ -102,7 +106,7 @@ const OPTION_PARSERS: Record<keyof AcquireOptions, OptionParser> = {
   // Parsed in `resolveSettings`, because it is compared with the TTL.
   maxHold: (value) => value,
   minHold(value, name) {
-    rejectIfAmbiguous(name, value);
+    rejectIfSeconds(name, value);
     return readDuration(name, value, 0, DAY);
   },
   fair: readBoolean,
