@@ -27,5 +27,9 @@ export function withDevServerHint(transport: Transport): Transport {
     ...transport,
     set: (...request) => transport.set(...request).catch(rethrowWithHint),
     eval: (...request) => transport.eval(...request).catch(rethrowWithHint),
+    // The spread only copies the current value, which changes once Next.js has patched `fetch`.
+    get pipelines() {
+      return transport.pipelines === true;
+    },
   };
 }

@@ -42,15 +42,21 @@ const MAX_BYTES_PER_CHARACTER = 3;
 /** With these statuses, a proxy that does not forward pipelines has executed nothing. */
 const REFUSED_UNEXECUTED = [403, 404, 405];
 
+/** Upstash also sends 403 for a database that is suspended or at its limit, and would refuse each command as well. */
+const DATABASE_SUSPENDED = /^ERR This database has /;
+
 /** With these, the pipeline may have run, because its response can be what was too large. */
 const REFUSED_IN_DOUBT = [400, 413];
 
 /**
  * Next.js decides from the async context of each `fetch` whether a page is dynamic, and whether to send the request at
  * all. A pipeline would have the context of its first command, whichever page the others are from.
+ *
+ * Next.js marks both its `fetch` and the global object. An application's wrapper of `fetch` hides the first mark.
  */
 export function canPipeline(): boolean {
-  return !Object(globalThis.fetch).__nextPatched;
+  if (Object(globalThis.fetch).__nextPatched) return false;
+  return !Reflect.get(globalThis, Symbol.for("next-patch"));
 }
 
 export function createPipeliningSender(api: RestApi): SendCommand {
@@ -154,8 +160,10 @@ class Pipeline {
       throw error;
     });
 
-    const { status } = response;
-    if (REFUSED_IN_DOUBT.includes(status)) {
+    const { status, body } = response;
+    if (DATABASE_SUSPENDED.test(Object(body).error)) {
+      this.#settle(batch, response);
+    } else if (REFUSED_IN_DOUBT.includes(status)) {
       this.#mayHaveRun = true;
       this.#sendOneByOne();
     } else if (REFUSED_UNEXECUTED.includes(status)) {

@@ -24,6 +24,7 @@ import { countCopies } from "../../support/redis/copies.ts";
 import { busyReply, errorResponse, hang, type RestStub, withRestStub } from "../../support/upstash/stub.ts";
 
 const TOO_LARGE = "ERR max request size exceeded";
+const SUSPENDED = "ERR This database has been suspended for exceeding the defined budget limit";
 
 const acquire = (transport: Transport, key: string, timeout?: number) =>
   transport.eval(ACQUIRE, [key], [`token-${key}`], timeout);
@@ -247,6 +248,7 @@ describe("a refused pipeline", () => {
     { status: 429, error: "Too Many Requests", failure: { refused: true, situation: "rate-limited" } },
     { status: 200, error: "Your database has been temporarily rate-limited", failure: { situation: "rate-limited" } },
     { status: 401, error: "Unauthorized", failure: { refused: true, retryable: false } },
+    { status: 403, error: SUSPENDED, failure: { refused: true, retryable: false, kind: "capacity" } },
     { status: 503, error: "Service Unavailable", failure: { refused: false, retryable: true } },
   ])("after $status, every command fails without another request", ({ status, error, failure }) =>
     withRestStub(async (stub) => {
