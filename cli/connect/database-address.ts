@@ -32,7 +32,7 @@ export function readDatabaseServer(
 
   const server = parseDatabaseUrl(optionSource("--database", given, env));
   checkHost(server, env);
-  if (server.kind === "mongodb") checkMongoDatabase(server);
+  checkDatabaseName(server, env);
   return { ...server, table };
 }
 
@@ -47,10 +47,16 @@ function checkHost({ kind, url, from }: Server, env: NodeJS.ProcessEnv): void {
   throw usageError(`${from} names no host. Add it to the URL, as in ${scheme}host/app.`);
 }
 
-/** Applications often name their database in code, and the driver would use "test" instead. */
-function checkMongoDatabase({ url, from }: Server): void {
+/**
+ * Applications often name their database in code. MongoDB's driver would use "test" instead, and those of PostgreSQL the
+ * user's name. `connectMysql` has its own check, because `--table` can name the database there.
+ */
+function checkDatabaseName({ kind, url, from }: Server, env: NodeJS.ProcessEnv): void {
   const { scheme, path, query } = addressParts(url);
-  if (path.length > 1 || new URLSearchParams(query).get("dbName")) return;
+  if (kind === "mysql" || path.length > 1) return;
+
+  if (kind === "postgres" && env.PGDATABASE) return;
+  if (kind === "mongodb" && new URLSearchParams(query).get("dbName")) return;
   throw usageError(`the URL in ${from} names no database. Add the one that has the locks, as in ${scheme}host/app.`);
 }
 
