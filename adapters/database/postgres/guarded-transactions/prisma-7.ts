@@ -1,6 +1,5 @@
 import { LockOptionsError } from "../../../../src/api/errors.ts";
 import { nextTurn } from "../../../support/timers.ts";
-import { codeAndMessageOf } from "../../errors.ts";
 import type { RunSql, TransactionBody } from "./body.ts";
 
 interface Prisma7Transaction {
@@ -9,6 +8,8 @@ interface Prisma7Transaction {
 
 export interface Prisma7 {
   $transaction(work: (tx: Prisma7Transaction) => unknown, options: { timeout: number }): Promise<unknown>;
+  /** Private to Prisma. */
+  _engineConfig?: { accelerateUrl?: string };
 }
 
 /**
@@ -19,25 +20,15 @@ const LONGEST_TIMEOUT = 2 ** 31 - 1;
 
 const ABORT_TRANSACTION = "DO $$ BEGIN RAISE 'The guarded transaction has failed, and is being rolled back'; END $$";
 
-/** Accelerate's code for a timeout above its limit. Some of its responses only have it in their message. */
-const REFUSED_BY_ACCELERATE = /\bP6005\b/;
-
 export async function runInPrisma7(db: Prisma7, work: TransactionBody): Promise<unknown> {
-  let hasBegun = false;
-  function startWork(tx: Prisma7Transaction): Promise<unknown> {
-    hasBegun = true;
-    return runOrAbort(tx, work);
-  }
-
-  try {
-    return await db.$transaction(startWork, { timeout: LONGEST_TIMEOUT });
-  } catch (cause) {
-    if (hasBegun || !REFUSED_BY_ACCELERATE.test(codeAndMessageOf(cause))) throw cause;
+  // A remote engine may silently shorten the timeout.
+  if (db._engineConfig?.accelerateUrl) {
     throw new LockOptionsError(
-      "transaction() does not support Prisma Accelerate, because its timeout can end a transaction in the middle of a write. Pass a Prisma client that connects directly, with @prisma/adapter-pg.",
-      { cause },
+      'transaction() does not support a Prisma client with "accelerateUrl", because its timeout can end a transaction in the middle of a write. Pass a Prisma client that connects directly, with @prisma/adapter-pg.',
     );
   }
+
+  return db.$transaction((tx) => runOrAbort(tx, work), { timeout: LONGEST_TIMEOUT });
 }
 
 /**
