@@ -27,6 +27,8 @@ function createPgPool(driver: typeof pg, url: string, timeout: number): Pool {
     query_timeout: timeout,
     // Keep the connection open between renewals, because a server at its connection limit would refuse a new one.
     idleTimeoutMillis: 0,
+    // The session decides when the process ends, as with every other driver.
+    allowExitOnIdle: false,
     // With a long TTL, a NAT would otherwise forget that connection.
     keepAlive: true,
     keepAliveInitialDelayMillis: 30_000,

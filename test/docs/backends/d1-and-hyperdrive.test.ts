@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { build } from "esbuild";
 import { type Miniflare, Response, type V4MiniflareOptions } from "miniflare";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { QUIET, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
+import { DOCUMENTED_DATE, QUIET, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { SYNC_PATH, WORK_TIMER, workerModule } from "../../support/docs/walkthroughs.ts";
@@ -108,7 +108,10 @@ test("a lock on D1 takes the documented number of queries", async () => {
   expect(await fetchText("/")).toBe('200 {"uncontended":3,"renewal":2,"poll":1,"queuedPoll":2}');
 });
 
-test("the Hyperdrive example serves concurrent and later requests one at a time", async () => {
+// With the earlier date, timers lack the `unref` that pg calls for `allowExitOnIdle`.
+const DATES = [DOCUMENTED_DATE, "2025-10-01"];
+
+test.for(DATES)("the Hyperdrive example serves concurrent and later requests one at a time: %s", async (date) => {
   const server = await startPostgres();
   onTestFinished(() => server.stop());
   const { outputFiles } = await build({
@@ -131,6 +134,7 @@ test("the Hyperdrive example serves concurrent and later requests one at a time"
   url.password ||= "unused";
   const { state, work } = exclusiveWork();
   const miniflare = startWorker(outputFiles[0]?.text ?? "", {
+    compatibilityDate: date,
     compatibilityFlags: ["nodejs_compat"],
     hyperdrives: { HYPERDRIVE: url.href },
     ...QUIET,
