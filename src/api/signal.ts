@@ -5,7 +5,7 @@ export interface AbortSignalLike {
   /** Whether the signal has been aborted. */
   readonly aborted: boolean;
   /**
-   * The abort reason, or `undefined` if the signal has not been aborted. For a lease's signal, it is a `LockLostError`.
+   * The abort reason, or `undefined` if the signal has not been aborted. For a lost lease, it is a `LockLostError`.
    */
   readonly reason: unknown;
   /** Throws the abort reason if the signal has been aborted. */

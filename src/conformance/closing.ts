@@ -43,18 +43,24 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
     equal(tapped.requests.length, 0, "requests sent");
   });
 
-  scenario("close aborts the signals of held leases and releases them", async ({ transport, open, assertFree }) => {
-    const locks = open(transport);
-    const lease = await locks.acquire("a");
-    const { signal } = lease;
+  scenario(
+    "close ends a lease, and leaves its lock until the holder releases it",
+    async ({ transport, open, assertTaken, assertFree }) => {
+      const locks = open(transport);
+      const lease = await locks.acquire("a");
+      const { signal } = lease;
 
-    await locks.close();
-    ok(signal.aborted, "the signal did not abort");
-    const error = await rejectsWithCode(Promise.reject(signal.reason), "LOST", "the signal's reason");
-    equal(error.reason, "closed", "the loss reason");
-    equal(lease.held, false, "held");
-    await assertFree("a", "after close()");
-  });
+      await locks.close();
+      ok(signal.aborted, "the signal did not abort");
+      const error = await rejectsWithCode(Promise.reject(signal.reason), "LOST", "the signal's reason");
+      equal(error.reason, "closed", "the loss reason");
+      equal(lease.held, false, "held");
+      await assertTaken("a", "after close()");
+
+      equal(await lease.release(), true, "release() after close()");
+      await assertFree("a", "after the release");
+    },
+  );
 
   scenario(
     "closing during a callback keeps its lock until it returns, and rejects with its result",
@@ -98,22 +104,26 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
     },
   );
 
-  scenario("leases end when the grace period is over", async ({ transport, open, assertFree }) => {
-    const locks = open(transport);
-    const lease = await locks.acquire("a");
-    const { signal } = lease;
+  scenario(
+    "a lease stays valid after the grace period, until its holder releases it",
+    async ({ transport, open, assertFree }) => {
+      const locks = open(transport);
+      const lease = await locks.acquire("a");
 
-    await locks.close({ grace: "200ms" });
-    equal(signal.aborted, true, "signal.aborted");
-    equal(lease.held, false, "held");
-    await assertFree("a", "after close()");
-  });
+      const closed = locks.close({ grace: "200ms" });
+      await until(() => lease.signal.aborted, "the signal did not abort");
+      equal(lease.held, true, "held after the signal has aborted");
 
-  scenario("locks are disposable", async ({ transport, open, assertFree }) => {
+      equal(await lease.release(), true, "release() during close()");
+      await closed;
+      await assertFree("a", "after close()");
+    },
+  );
+
+  scenario("locks are disposable", async ({ transport, open }) => {
     const locks = open(transport);
-    await locks.acquire("a");
     await locks[Symbol.asyncDispose]();
-    await assertFree("a", "after the disposal");
+    await rejectsWithCode(locks.acquire("a"), "CLOSED", "acquire() after the disposal");
   });
 
   scenario("closing stops renewals", async ({ transport, open }) => {
@@ -126,5 +136,6 @@ export function testClosing(scenario: Scenario, timed: TimedScenario): void {
     const sent = tapped.requests.length;
     await sleep(500);
     equal(tapped.requests.length, sent, "requests sent after close()");
+    await lease.release();
   });
 }

@@ -39,7 +39,7 @@ function isReasonOf(signal: Signal, error: unknown): boolean {
 /** workerd rejects an aborted `fetch` with a clone of the reason, or with an error that describes it. */
 function isCopyOfReason(signal: Signal, error: unknown): boolean {
   const { reason } = signal;
-  if (reason instanceof Error) return restoreAbortReason(error, signal) === reason;
+  if (reason instanceof Error) return restoreAbortReason(error, reason) === reason;
   if (Object(reason) !== reason) return Object(error).message === String(reason);
   if (error instanceof Error) return /^(#<\w+>|\[object \w+])$/.test(error.message);
   return error instanceof Object && Object.keys(error).join() === Object.keys(Object(reason)).join();

@@ -2,9 +2,11 @@ import type { Clock } from "../api/clock.ts";
 import type { Locks, WrapOptions } from "../api/locks.ts";
 import type { LocksOptions } from "../api/options.ts";
 import type { Transport } from "../api/transport.ts";
-import { type HasInternals, INTERNALS, internalsOf } from "../core/context.ts";
+import { type Context, type HasInternals, INTERNALS, internalsOf } from "../core/context.ts";
 import { asyncDisposeMembers } from "../core/disposable.ts";
+import { readGrace } from "../core/manage/close.ts";
 import { rejectInheritedOptions } from "../core/options.ts";
+import { withTimeout } from "../core/send/timers.ts";
 import { readObject } from "../core/validation.ts";
 import { withLengthOf } from "../core/wrapper-length.ts";
 import { createLocks } from "../create-locks.ts";
@@ -22,8 +24,8 @@ export interface MockLocks {
    * anything that `withOptions` or `wrap` returns.
    *
    * So that a simulated outage does not delay it, `close()` first clears the faults. Outside workerd, it also cancels
-   * pending cleanups, and a `release()` that is still retrying rejects. It does not wait for a running callback, but it
-   * does for a pending `verify` or `extend`. Disposing of the locks calls `close()`, and they stay closed until the next reset.
+   * pending cleanups, and a `release()` that is still retrying rejects. After `grace`, it ends every lease without waiting
+   * for its holder. Disposing of the locks calls `close()`, and they stay closed until the next reset.
    */
   readonly locks: Locks;
   /**
@@ -85,8 +87,6 @@ export function mockLocks(
   function createInstance(lockOptions: LocksOptions): Instance {
     const backend = faulty(memory({ clock: lockOptions.clock, wakeups }));
     const locks = createLocks(backend, { onEvent() {}, ...lockOptions });
-    // A test may leave a callback pending, and its timers may be fake.
-    internalsOf(locks, "mockLocks").context.waitsForCallbacks = false;
     return { backend, locks };
   }
 
@@ -123,24 +123,41 @@ function isWorkerd(): boolean {
   return typeof navigator !== "undefined" && navigator.userAgent === "Cloudflare-Workers";
 }
 
-function closeInstance({ backend, locks }: Instance, options?: Parameters<Locks["close"]>[0]): Promise<void> {
+async function closeInstance({ backend, locks }: Instance, options?: Parameters<Locks["close"]>[0]): Promise<void> {
+  const { context } = internalsOf(locks, "mockLocks");
+  const grace = readGrace(options);
+  const isFirstCall = !context.closing;
   backend.clear();
 
   // In workerd, a cleanup can belong to another request, and ending it would fail the test run.
-  if (!isWorkerd()) void cancelCleanUps(locks);
+  if (!isWorkerd()) void cancelCleanUps(context);
 
-  return locks.close(options);
+  const closed = locks.close(options);
+  if (isFirstCall) void endLeases(context, grace, closed);
+  return closed;
+}
+
+/** A timer would not do, because it may be fake. */
+async function waitForResponses(): Promise<void> {
+  for (let turn = 0; turn < RESPONSE_MICROTASKS; turn++) await undefined;
 }
 
 /** Cancels the cleanups and releases that are waiting for a retry, or for a response that never comes. */
-async function cancelCleanUps(locks: Locks): Promise<void> {
-  const { cleanUps } = internalsOf(locks, "mockLocks").context;
+async function cancelCleanUps({ cleanUps }: Context): Promise<void> {
   const pending = [...cleanUps];
 
-  // Lets a healthy release finish, or an unawaited one would reject. A timer would not do, because it may be fake.
-  for (let turn = 0; turn < RESPONSE_MICROTASKS; turn++) await undefined;
-
+  // Lets a healthy release finish, or an unawaited one would reject.
+  await waitForResponses();
   for (const cleanUp of pending) cleanUp.end();
+}
+
+/** Keeps `close` from waiting for the holders, because a test may leave a callback pending, and its timers may be fake. */
+async function endLeases({ clock, holds }: Context, grace: number, closed: Promise<void>): Promise<void> {
+  if (grace > 0) await withTimeout(clock, grace, closed).catch(() => {});
+
+  // Lets `close` end the waits first, so that none of them gets a lock afterward.
+  await waitForResponses();
+  for (const hold of [...holds]) hold.end();
 }
 
 /** Creates locks that look up their target at every call, so that they outlive a reset. */

@@ -1,5 +1,5 @@
 import type { LostReason } from "../../api/errors.ts";
-import { LockLostError } from "../../api/errors.ts";
+import { isLockError, LockLostError } from "../../api/errors.ts";
 import type { Signal } from "../../api/signal.ts";
 
 const EXPLANATIONS: Record<LostReason, string> = {
@@ -33,14 +33,18 @@ export function lostErrorWithResult({ lockName, reason, cause }: LockLostError, 
   return lostError(lockName as string, reason, { result, cause });
 }
 
+/** Returns the loss with which a lease's signal has aborted. The signal also aborts when the lease's callback throws. */
+export function lossOf({ reason }: Signal): LockLostError | undefined {
+  return isLockError(reason, "LOST") ? reason : undefined;
+}
+
 /**
- * Returns the reason of a lease's signal if `thrown` is a copy of it, and otherwise `thrown`. workerd rejects an aborted
+ * Returns a signal's abort reason if `thrown` is a copy of it, and otherwise `thrown`. workerd rejects an aborted
  * `fetch` with a copy, and for older compatibility dates it moves the name into the message.
  */
-export function restoreAbortReason(thrown: unknown, signal: Signal): unknown {
-  if (!signal.aborted) return thrown;
+export function restoreAbortReason(thrown: unknown, reason: Error | undefined): unknown {
+  if (!reason) return thrown;
 
-  const reason = signal.reason as Error;
   const { name, message } = Object(thrown);
   const isCopy = name === reason.name ? message === reason.message : name === "Error" && message === `${reason}`;
   return isCopy ? reason : thrown;

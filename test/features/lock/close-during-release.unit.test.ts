@@ -9,7 +9,8 @@ const failuresIn = (events: LockEvent[]): LockEvent[] => events.filter(({ type }
 
 test("close() reports no failure for a slow release that succeeds", async () => {
   const { clock, locks, network, events } = virtualLocks();
-  await locks.acquire("job");
+  const lease = await locks.acquire("job");
+  lease.signal.addEventListener("abort", () => lease.release());
   network.treat = () => ({ responseDelay: 4000 });
 
   await clock.runUntilSettled(locks.withOptions({ commandTimeout: "1s" }).close());

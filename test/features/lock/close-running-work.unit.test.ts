@@ -1,14 +1,16 @@
-// `close` must not admit a second holder alongside a callback, or fail a job that its grace lets finish.
+// `close` must not admit a second holder alongside running work, or fail a job that its grace lets finish.
 import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import type { Lease } from "../../../src/index.ts";
+import type { Lease, Locks, SharedLease } from "../../../src/index.ts";
 import { lead } from "../../../src/leader.ts";
+import { respond } from "../../../src/respond.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
 import { mockLocks, virtualClock } from "../../../src/testing.ts";
 import { rejection } from "../../support/outcome.ts";
 import { CALLBACK_CALLS } from "../../support/virtual/callbacks.ts";
 import { sleep } from "../../support/virtual/faults-and-timing.ts";
 import { lockKeys, virtualLocks } from "../../support/virtual/locks.ts";
-import { startStopwatch } from "./fixtures.ts";
+import { eventsOf, startStopwatch } from "./fixtures.ts";
 
 const hang = (): Promise<never> => new Promise(() => {});
 
@@ -46,9 +48,125 @@ describe.each(CALLS)("close during $call", ({ keys, run }) => {
     await clock.runUntilSettled(locks.close());
     expect([elapsed(), lockKeys(store), clock.pending.count]).toEqual([5000, keys, 0]);
 
-    await clock.advance("26s");
+    await clock.advance("31s");
     expect(lockKeys(store)).toEqual([]);
   });
+});
+
+describe.each(CALLBACK_CALLS)("while close waits for $call", ({ run }) => {
+  test("the lease stays valid beyond a short TTL, but the call rejects", async () => {
+    const { clock, locks } = virtualLocks({ ttl: "3s" });
+    let wasHeld: boolean | undefined;
+    const call = run(locks, async (lease) => {
+      await sleep(clock, 3800);
+      wasHeld = lease.held;
+    });
+    await clock.advance(900);
+
+    const [error] = await clock.runUntilSettled(Promise.all([rejection(call), locks.close()]));
+
+    expect([wasHeld, error]).toMatchObject([true, { code: "LOST", reason: "closed" }]);
+  });
+});
+
+const LEASES: { kind: string; keys: string[]; acquire(locks: Locks): Promise<Lease | SharedLease> }[] = [
+  { kind: "a renewed lease", keys: ["lock:x"], acquire: (locks) => locks.acquire("x") },
+  { kind: "an expiring lease", keys: ["lock:x"], acquire: (locks) => locks.acquire("x", { ttl: "20s" }) },
+  { kind: "a short minHold", keys: ["lock:x"], acquire: (locks) => locks.acquire("x", { minHold: "1s" }) },
+  { kind: "a permit", keys: ["lock:x"], acquire: (locks) => locks.acquire("x", { limit: 2 }) },
+  { kind: "a multi-key lease", keys: ["lock:x", "lock:y"], acquire: (locks) => locks.acquire(["x", "y"]) },
+  {
+    kind: "a restored lease",
+    keys: ["lock:x"],
+    async acquire(locks) {
+      const lease = locks.restore((await locks.acquire("x")).handOver(), { renew: true });
+      await lease.verify();
+      return lease;
+    },
+  },
+];
+
+describe.each(LEASES)("close beside $kind", ({ keys, acquire }) => {
+  test("leaves it valid after the grace, and resolves at its release", async () => {
+    const { clock, locks, store } = virtualLocks();
+    const lease = await acquire(locks);
+    const elapsed = startStopwatch(clock);
+
+    const closed = locks.close({ grace: "1s" });
+    await clock.advance("3s");
+    expect([lease.signal.reason, lease.held, lockKeys(store)]).toMatchObject([{ reason: "closed" }, true, keys]);
+
+    expect(await lease.release()).toBe(true);
+    await clock.runUntilSettled(closed);
+    expect([elapsed(), lockKeys(store)]).toEqual([3000, []]);
+  });
+
+  test("ends it one command timeout after the grace, and a later release still frees the lock", async () => {
+    const { clock, locks, store, events } = virtualLocks();
+    const lease = await acquire(locks);
+    const elapsed = startStopwatch(clock);
+
+    await clock.runUntilSettled(locks.close({ grace: "1s" }));
+    expect([elapsed(), lease.held, lockKeys(store), clock.pending.count]).toEqual([6000, false, keys, 0]);
+
+    expect(await lease.release()).toBe(true);
+    expect(lockKeys(store)).toEqual([]);
+    expect(eventsOf(events, "lost")).toHaveLength(keys.length);
+  });
+
+  test("does not wait without a grace", async () => {
+    const { locks, store } = virtualLocks();
+    const lease = await acquire(locks);
+
+    await locks.close();
+
+    expect([lease.held, lockKeys(store)]).toEqual([false, keys]);
+  });
+});
+
+test("a lease can be handed over while close waits for it", async () => {
+  const { clock, locks, rival } = virtualLocks();
+  const lease = await locks.acquire("x");
+  const elapsed = startStopwatch(clock);
+  const closed = locks.close({ grace: "1s" });
+  await clock.advance("2s");
+
+  const serialized = lease.handOver();
+  await clock.runUntilSettled(closed);
+
+  expect(elapsed()).toBe(2000);
+  expect(await rival.restore(serialized).verify()).toBe(true);
+});
+
+test("close only waits its grace for a cooldown, and keeps the cooldown", async () => {
+  const { clock, locks, rival } = virtualLocks();
+  await locks.tryAcquire("digest", { minHold: "1h" });
+  const elapsed = startStopwatch(clock);
+
+  await clock.runUntilSettled(locks.close({ grace: "1s" }));
+
+  expect(elapsed()).toBe(1000);
+  expect(await rival.tryAcquire("digest")).toBe(null);
+});
+
+test("a callback that reaches the default maxHold while close waits is not renewed afterward", async () => {
+  const { clock, locks } = virtualLocks();
+  void locks.request("x", hang);
+  await clock.advance(900_000 - 2000);
+
+  await clock.runUntilSettled(locks.close());
+
+  expect(clock.pending.count).toBe(0);
+});
+
+test("a single-flight call that close has stopped stores nothing", async () => {
+  const { clock, locks, rival } = virtualLocks();
+  const call = singleFlight(locks, "x", { keep: "1h" }, () => sleep(clock, 1000).then(() => "partial"));
+  await clock.advance(0);
+
+  await clock.runUntilSettled(Promise.all([rejection(call), locks.close()]));
+
+  expect(await singleFlight(rival, "x", { keep: "1h" }, () => "whole")).toBe("whole");
 });
 
 test("a callback that awaits close releases its lock after one command timeout", async () => {
@@ -61,15 +179,26 @@ test("a callback that awaits close releases its lock after one command timeout",
   expect([elapsed(), lockKeys(store)]).toEqual([5000, []]);
 });
 
-test("a mock's close does not wait for a callback", async () => {
+test.each([0, 100])("a mock's close only waits its grace of %i ms, and ends every kind of lease", async (grace) => {
   const clock = virtualClock();
   const { locks } = mockLocks(memory, { clock });
-  void locks.request("x", hang);
+  const leases = [await locks.acquire("lease")];
+  void locks.request("callback", (lease) => {
+    leases.push(lease);
+    return hang();
+  });
+  const stream = respond(locks, "stream", (lease) => {
+    leases.push(lease);
+    return new Response(new ReadableStream());
+  });
+  await clock.runUntilSettled(stream);
+  const elapsed = startStopwatch(clock);
+
+  await clock.runUntilSettled(locks.close({ grace }));
   await clock.advance(0);
 
-  await locks.close();
-
-  expect(clock.pending.count).toBe(0);
+  expect([elapsed(), clock.pending.count]).toEqual([grace, 0]);
+  expect(leases.map(({ held }) => held)).toEqual([false, false, false]);
 });
 
 describe("during the grace", () => {

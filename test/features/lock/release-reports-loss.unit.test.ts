@@ -3,12 +3,13 @@ import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type AcquireOptions, createLocks, type Lease, type Locks, type Transport } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
 import { virtualClock } from "../../../src/testing.ts";
 import { rejection } from "../../support/outcome.ts";
 import { CALLBACK_CALLS } from "../../support/virtual/callbacks.ts";
+import { sleep } from "../../support/virtual/faults-and-timing.ts";
 import { virtualLocks } from "../../support/virtual/locks.ts";
 import { LOST_REPLY, type Treatment, wire } from "../../support/virtual/wire.ts";
-import { eventsOf } from "./fixtures.ts";
 
 const LOADING = new Error("LOADING Redis is loading the dataset in memory");
 const RESET = new Error("read ECONNRESET");
@@ -160,13 +161,62 @@ describe("on a quorum of three", () => {
   });
 });
 
-test("a release that arrives after the deadline reports an expiry", async () => {
-  const { clock, locks, network, events } = virtualLocks();
-  const lease = await locks.acquire("x", { ttl: "2s" });
-  await clock.advance(1500);
-  network.treat = () => ({ requestDelay: 1000 });
+describe("a release that arrives after the expiry", () => {
+  /** The work ends a second before its lock expires. */
+  function endInStall(requestDelay: number) {
+    const all = virtualLocks({ ttl: "10s", renew: false, commandTimeout: "2s" });
+    const work = async () => {
+      await sleep(all.clock, 9000);
+      all.network.treat = () => ({ requestDelay });
+      return "done";
+    };
+    return { ...all, work };
+  }
 
-  await clock.runUntilSettled(lease.release());
+  test("does not fail work that ended in time", async () => {
+    const { clock, locks, events, work } = endInStall(1500);
 
-  expect(eventsOf(events, "lost")).toMatchObject([{ reason: "expired" }]);
+    expect(await clock.runUntilSettled(locks.request("x", work))).toBe("done");
+    expect(events.map(({ type }) => type)).toEqual(["acquired", "released"]);
+  });
+
+  test("reports an expiry if the clock has jumped by more than two command timeouts, as a Worker's does", async () => {
+    const [clock, backendClock] = [virtualClock(), virtualClock()];
+    const store = memory({ clock: backendClock });
+    let lag = 0;
+    const catchUp = () => clock.block(lag);
+    const locks = createLocks(
+      { set: store.set, eval: (...args) => store.eval(...args).finally(catchUp) },
+      { clock, onEvent() {} },
+    );
+
+    const call = locks.request("x", async () => {
+      await backendClock.advance("40s");
+      lag = 40_000;
+    });
+
+    await expect(call).rejects.toMatchObject({ code: "LOST", reason: "expired" });
+  });
+
+  test("reports a takeover", async () => {
+    const { clock, locks, rival, work } = endInStall(1500);
+
+    const call = locks.request("x", () => rival.forceRelease("x").then(work));
+
+    await expect(clock.runUntilSettled(call)).rejects.toMatchObject({ code: "LOST", reason: "taken" });
+  });
+
+  test("fails a single-flight call, whose result it could not store", async () => {
+    const { clock, locks, work } = endInStall(1500);
+
+    const call = singleFlight(locks, "x", { keep: "1m" }, work);
+
+    await expect(clock.runUntilSettled(call)).rejects.toMatchObject({ code: "LOST", result: "done" });
+  });
+
+  test("does not fail a single-flight call that stores nothing", async () => {
+    const { clock, locks, work } = endInStall(1500);
+
+    expect(await clock.runUntilSettled(singleFlight(locks, "x", { keep: 0 }, work))).toBe("done");
+  });
 });

@@ -160,9 +160,38 @@ test("an unrenewed lease's expiry is only printed if its holder then releases it
 
 test("a timeout and close print nothing", async () => {
   const locks = openLocks();
-  await locks.acquire("logged");
+  const lease = await locks.acquire("logged");
+  lease.signal.addEventListener("abort", () => lease.release());
 
   await clock.runUntilSettled(locks.acquire("logged").catch(ignore));
+  await clock.runUntilSettled(locks.close());
+
+  expect(lines).toEqual([]);
+});
+
+test("close prints one line about the locks that it leaves to expire", async () => {
+  const locks = openLocks();
+  await locks.acquire("logged:42");
+  await locks.acquire(["a", "b"]);
+
+  await clock.runUntilSettled(locks.close());
+
+  expect(lines).toEqual([expect.stringMatching(/close\(\) left lock "logged:?…" and 2 more to expire/)]);
+});
+
+test("close prints nothing about a cooldown", async () => {
+  const locks = openLocks();
+  await locks.acquire("logged", { minHold: "1h" });
+
+  await clock.runUntilSettled(locks.close());
+
+  expect(lines).toEqual([]);
+});
+
+test("close prints nothing with onEvent", async () => {
+  const locks = openLocks({ onEvent: ignore });
+  await locks.acquire("logged");
+
   await clock.runUntilSettled(locks.close());
 
   expect(lines).toEqual([]);

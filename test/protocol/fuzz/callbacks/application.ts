@@ -1,4 +1,4 @@
-import type { Lease, LockEvent, Locks } from "../../../../src/index.ts";
+import { isLockError, type Lease, type LockEvent, type Locks } from "../../../../src/index.ts";
 import { lead } from "../../../../src/leader.ts";
 import { respond } from "../../../../src/respond.ts";
 import { singleFlight } from "../../../../src/single-flight.ts";
@@ -123,7 +123,10 @@ export class Application {
       const worked = this.#work(lease, workTime);
       void this.#world.track("a response body", () => worked);
 
-      return new Response(new ReadableStream({ pull: (body) => worked.then(() => body.close()) }));
+      const cancel = (reason: unknown) => {
+        if (isLockError(reason, "LOST") && reason.reason === "closed") this.#world.leftToExpire.add("lock:b");
+      };
+      return new Response(new ReadableStream({ pull: (body) => worked.then(() => body.close()), cancel }));
     });
     await response.text();
   }

@@ -21,6 +21,8 @@ export class World {
   /** For how long the program has blocked the event loop, in milliseconds. */
   stalledFor = 0;
   hasForced = false;
+  /** The keys of the responses that `close` has given up on. */
+  readonly leftToExpire: Set<string> = new Set();
   readonly #program: Program;
   readonly #began = this.clock.monotonic();
   readonly #stores: MemoryTransport[];

@@ -63,7 +63,8 @@ export function checkGrant(witness: Witness, fresh: TokenFacts, byForce: boolean
       );
     }
     const awake = !client.dead && !client.clock.paused;
-    if (!holding.ended && holding.wasHeld && hasTimelySignal(holding) && awake) {
+    const isUntold = !holding.ended && !holding.isStopped;
+    if (isUntold && holding.wasHeld && hasTimelySignal(holding) && awake) {
       witness.fail(
         "signalBeforeExpiry",
         `${fresh.label} is granted while the signal of ${token.label} has not aborted`,

@@ -38,6 +38,7 @@ export function hold(witness: Witness, client: Client, lease: Lease, terms: Term
     tripOfOriginal: witness.waits.find(lease.token, token.lock)?.pacing.tripOfOriginal ?? 0,
     renewsUntil: now + renewsFor * 0.99,
     ended: undefined,
+    isStopped: false,
     wasHeld: false,
     wasOver: false,
   };

@@ -51,14 +51,15 @@ export class Releases {
 
   /** Call this before the event has ended its holding. */
   received(client: Client, { type, name, owner, reason }: LockEvent): void {
-    for (const { client: holder, token, ended } of this.#witness.holdings) {
+    for (const { client: holder, token, ended, lease } of this.#witness.holdings) {
       // Two leases with one token have a release each.
       if (holder !== client || token.label !== owner || token.lock !== `lock:${name}` || token.shared) continue;
       if (ended !== "released") continue;
 
       const byServer = this.#listByServer(client, token.id);
       if (type === "lost" && reason === "deleted") this.#checkLoss(token.label, byServer);
-      if (type === "released") this.#checkSuccess(token.label, byServer);
+      // The lock may have expired after the work had ended in time.
+      if (type === "released" && lease.expiresAt > client.clock.now()) this.#checkSuccess(token.label, byServer);
     }
   }
 

@@ -124,7 +124,8 @@ export class Witness {
     for (const holding of this.holdings) {
       if (holding.client !== client || holding.token.label !== owner) continue;
       checkLost(this, holding, `${reason}`);
-      holding.ended ??= "lost";
+      if (reason === "closed") holding.isStopped = true;
+      else holding.ended ??= "lost";
     }
   }
 

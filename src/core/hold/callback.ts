@@ -1,0 +1,59 @@
+// Runs the application's callback under a lock, and keeps its work from continuing after the release.
+import { LockOptionsError } from "../../api/errors.ts";
+import type { Lease } from "../../api/lease.ts";
+import { withErrorsIgnored } from "../ignore-errors.ts";
+import { createLease } from "./lease-handle.ts";
+import type { LeaseState } from "./lease-state.ts";
+import { lossOf, lostErrorWithResult, restoreAbortReason } from "./lost-error.ts";
+import { carriesUnreadResponse, isEventStream, lazyKindOf } from "./work-shapes.ts";
+
+/** Runs the callback, and then releases the lock. */
+export async function runAndRelease<T>(hold: LeaseState, callback: (lease: Lease) => T | PromiseLike<T>): Promise<T> {
+  let result: T;
+  try {
+    const returned = callback(createLease(hold));
+    rejectLazyWork(hold, returned);
+    result = await returned;
+    if (!hold.acceptsEventStream) rejectEventStream(hold, result);
+  } catch (error) {
+    abortFailedWork(hold, error);
+    // The callback's error matters more than a loss or a failed release.
+    if (!hold.isLeftToExpire) await hold.releaseQuietly();
+    throw restoreAbortReason(error, lossOf(hold.signal()));
+  }
+
+  const loss = await hold.releaseQuietly();
+  if (loss) throw lostErrorWithResult(loss, result);
+  return result;
+}
+
+/** Stops the tasks that a failed callback has left running, as after a rejected `Promise.all`. */
+export function abortFailedWork(hold: LeaseState, thrown: unknown): void {
+  // Aborting a `fetch` destroys its body, which whoever catches the error may still read.
+  if (carriesUnreadResponse(thrown)) return;
+
+  const message = `Aborted the work under lock ${JSON.stringify(hold.keys.name)} because its callback threw. Await or catch every task that has the signal.`;
+  hold.abort(new DOMException(message, "AbortError"));
+}
+
+/** An async callback may have finished its work before it returns such a value, so only a direct one is refused. */
+function rejectLazyWork({ keys }: LeaseState, returned: unknown): void {
+  const kind = lazyKindOf(returned);
+  if (!kind) return;
+
+  throw new LockOptionsError(
+    `The callback returned ${kind}, whose work would only run after the lock is released. Finish the work in an async callback, or stream it with respond() from "holdfast/respond".`,
+    { lockName: keys.name },
+  );
+}
+
+function rejectEventStream({ keys }: LeaseState, result: unknown): void {
+  if (!isEventStream(result)) return;
+
+  // Nobody else can end this stream.
+  withErrorsIgnored(() => result.body?.cancel())();
+  throw new LockOptionsError(
+    'The callback returned an event stream, which would continue after the lock is released. Use respond() from "holdfast/respond", or return { response } if the stream needs no lock.',
+    { lockName: keys.name },
+  );
+}
