@@ -1,15 +1,33 @@
 import type { Lease, Locks } from "holdfast";
 
-/**
- * With `fair`, callers queue in order even without pub/sub. Every caller of the
- * lock needs it.
- */
-const OPTIONS = { fair: true, wait: "1m" };
+const WAIT = "1m";
+
+/** The short TTL limits how long a caller that has crashed interrupts others. */
+const STOP_OPTIONS = { fair: true, ttl: "5s", renew: true, wait: WAIT };
+
+const stopName = (name: string) => `stop:${name}`;
 
 /**
- * Returns a signal that aborts when someone is queued for the lock, or when the
- * lock is lost. Needs `AbortSignal.any`, which the Edge runtimes of Vercel and
- * Next.js lack.
+ * Like `request`, but asks the holder to stop, by holding a second lock until it
+ * has the first. That lock is fair, so the newest caller runs last.
+ */
+async function interruptAndRequest<Result>(
+  locks: Locks,
+  name: string,
+  callback: (lease: Lease) => Promise<Result>,
+): Promise<Result> {
+  await using stop = await locks.acquire(stopName(name), STOP_OPTIONS);
+
+  return await locks.request(name, { wait: WAIT }, async (lease) => {
+    await stop.release(); // Otherwise, this caller would interrupt itself.
+    return callback(lease);
+  });
+}
+
+/**
+ * Returns a signal that aborts when `stopHolder` or `runUntilInterrupted` is
+ * called for this lock, or when the lease's signal aborts. Needs
+ * `AbortSignal.any`, which the Edge runtimes of Vercel and Next.js lack.
  */
 export async function interruptSignal(
   locks: Locks,
@@ -19,8 +37,10 @@ export async function interruptSignal(
 
   async function poll(): Promise<void> {
     if (!lease.held) return;
-    const lock = await locks.query(lease.name).catch(() => undefined);
-    if (lock?.waiting && lease.held) interrupt.abort();
+    const stop = await locks.query(stopName(lease.name)).catch(() => undefined);
+    // Between two callers, the lock can be free while the second is queued.
+    const isAsked = stop?.held || stop?.waiting;
+    if (isAsked && lease.held) interrupt.abort();
     else setTimeout(poll, 500);
   }
 
@@ -29,7 +49,7 @@ export async function interruptSignal(
 }
 
 /**
- * Runs `work` until it finishes or another caller queues for the lock. The lock
+ * Runs `work` until it finishes or another caller interrupts it. The lock
  * is held until `work` returns, so it can still save its progress, without
  * passing the aborted signal. Rejects if that save fails or the lock is lost.
  */
@@ -38,7 +58,7 @@ export async function runUntilInterrupted(
   name: string,
   work: (options: { signal: AbortSignal }) => Promise<unknown>,
 ): Promise<"finished" | "stopped" | "skipped"> {
-  return locks.request(name, OPTIONS, async (lease) => {
+  return interruptAndRequest(locks, name, async (lease) => {
     const signal = await interruptSignal(locks, lease);
     if (signal.aborted) return "skipped"; // A newer request is waiting.
 
@@ -55,5 +75,5 @@ export async function runUntilInterrupted(
  * its work ignores the signal.
  */
 export async function stopHolder(locks: Locks, name: string): Promise<void> {
-  await locks.request(name, OPTIONS, () => {});
+  await interruptAndRequest(locks, name, async () => {});
 }

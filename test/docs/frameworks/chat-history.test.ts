@@ -1,4 +1,5 @@
 /** Checks what the model sees in the next turn, after a turn of the chat route in docs/tasks/streaming.md has gone wrong. */
+import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as ai from "ai";
 import { MockLanguageModelV4 } from "ai/test";
@@ -41,9 +42,9 @@ function createChat(steps: Step[], code = sampleBody("chat.ts")) {
     streamText: (options: { model: never; messages: never }) =>
       ai.streamText({ ...options, tools, stopWhen: ai.stepCountIs(3), onError() {} }),
     loadChat: async () => history,
-    async saveChat(_id: string, messages: ai.UIMessage[]) {
+    saveChat: vi.fn(async (_id: string, messages: ai.UIMessage[]) => {
       history = structuredClone(messages);
-    },
+    }),
   };
 
   async function send(method: "POST" | "DELETE", text: string, signal?: AbortSignal): Promise<void> {
@@ -61,7 +62,7 @@ function createChat(steps: Step[], code = sampleBody("chat.ts")) {
     return prompt;
   }
 
-  return { send, nextPrompt, refund };
+  return { send, nextPrompt, refund, locks, saveChat: scope.saveChat };
 }
 
 /** Starts a turn whose tool runs until it is aborted. */
@@ -91,6 +92,40 @@ test("the chat continues after another request has stopped a tool call", async (
   await chat.send("DELETE", "");
   await ended;
 
+  expect(await chat.nextPrompt()).toContain("Refund order 81");
+});
+
+test.for(["succeeds", "fails"])("Stop waits for a tool that ignores its signal, if the save %s", async (save) => {
+  const chat = createChat(["tool"], stoppableRoutesCode());
+  const log: string[] = [];
+  if (save === "fails") chat.saveChat.mockRejectedValue(new Error("The database is down"));
+  chat.refund.mockImplementation(async (_input, { abortSignal }) => {
+    await once(abortSignal as AbortSignal, "abort");
+    await sleep(300);
+    log.push("refunded");
+    return "Refund 81 is paid";
+  });
+  const ended = chat.send("POST", "Refund order 81");
+  await expect.poll(() => chat.refund).toHaveBeenCalled();
+
+  await chat.send("DELETE", "");
+  log.push("stopped");
+
+  await ended;
+  expect(log).toEqual(["refunded", "stopped"]);
+});
+
+test("after a disconnect, the message is saved although its tool outlasts the lock", async () => {
+  const chat = createChat(["tool"]);
+  chat.refund.mockReturnValue(new Promise(() => {}));
+  const client = new AbortController();
+  const ended = chat.send("POST", "Refund order 81", client.signal);
+  await expect.poll(() => chat.refund).toHaveBeenCalled();
+
+  client.abort();
+  await ended;
+
+  await expect.poll(async () => (await chat.locks.query("chat:42")).held).toBe(false);
   expect(await chat.nextPrompt()).toContain("Refund order 81");
 });
 

@@ -1,7 +1,7 @@
 /** Loads the chat routes of docs/tasks/streaming.md as functions that a test calls directly. */
 import * as ai from "ai";
 import { expect, onTestFinished, vi } from "vitest";
-import { interruptSignal } from "../../../examples/patterns/interrupt.ts";
+import { interruptSignal, stopHolder } from "../../../examples/patterns/interrupt.ts";
 import { isLockError } from "../../../src/index.ts";
 import { respond } from "../../../src/respond.ts";
 import { AsyncFunction, findSample, sampleBody } from "../../support/docs/samples.ts";
@@ -24,7 +24,15 @@ export function stoppableRoutesCode(): string {
 
 /** `own` has what the page leaves to the application: `locks`, `model`, `loadChat` and `saveChat`. */
 export function loadRoute(code: string, method: "POST" | "DELETE", own: object): Promise<Route> {
-  const scope = { ...ai, isLockError, respond, interruptSignal, findChat: async () => ({ id: "42" }), ...own };
+  const scope = {
+    ...ai,
+    isLockError,
+    respond,
+    interruptSignal,
+    stopHolder,
+    findChat: async () => ({ id: "42" }),
+    ...own,
+  };
   return new AsyncFunction(...Object.keys(scope), `${code}return ${method};`)(...Object.values(scope));
 }
 

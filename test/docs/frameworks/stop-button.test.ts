@@ -1,4 +1,5 @@
 /** Follows "Stop from another request" in docs/tasks/streaming.md, with clients that never disconnect. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type * as ai from "ai";
 import { expect, onTestFinished, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
@@ -7,27 +8,26 @@ import { rejection } from "../../support/outcome.ts";
 import { clearTimersAfterTest, loadRoute, stoppableRoutesCode } from "./chat-routes.ts";
 import { mockModel } from "./chat-server.ts";
 
-function setUp() {
+function setUp(code = stoppableRoutesCode()) {
   clearTimersAfterTest();
 
   const store = memory();
-  const chat = { messages: [] as ai.UIMessage[], prompts: [] as number[], isSaveBlocked: false, isSaveBroken: false };
+  const chat = { messages: [] as ai.UIMessage[], prompts: [] as number[], isPaused: true, isSaveBroken: false };
 
-  /** Sends a request to a new instance and reads the body. The reply to "endless" only ends if it is stopped. */
+  /** Sends a request to a new instance and reads the body. The reply to "endless" continues while the chat is paused. */
   async function send(method: "POST" | "DELETE", text = ""): Promise<string> {
     const locks = createLocks(store);
     onTestFinished(() => locks.close());
     const scope = {
       locks,
-      model: mockModel(chat, async () => text === "endless"),
+      model: mockModel(chat, async () => text === "endless" && chat.isPaused),
       loadChat: async () => chat.messages,
       async saveChat(_id: string, messages: ai.UIMessage[]) {
-        await expect.poll(() => chat.isSaveBlocked, { message: "the save stays blocked" }).toBeFalsy();
         if (chat.isSaveBroken) throw new Error("The database is down");
         chat.messages = messages;
       },
     };
-    const route = await loadRoute(stoppableRoutesCode(), method, scope);
+    const route = await loadRoute(code, method, scope);
 
     const body = JSON.stringify({ id: "042", message: { id: text, role: "user", parts: [{ type: "text", text }] } });
     const response = await route(new Request("https://app.example/", { method, body }));
@@ -40,8 +40,7 @@ function setUp() {
     chat,
     send,
     replying: () => expect.poll(() => chat.prompts.length, { message: "the reply does not start" }).toBeGreaterThan(0),
-    queued: (count: number) =>
-      expect.poll(async () => (await observer.query("chat:42")).waiting, { message: "not queued" }).toBe(count),
+    queued: () => expect.poll(async () => (await observer.query("chat:42")).waiting, { message: "not queued" }).toBe(1),
     saved: () => chat.messages.map(({ parts }) => parts.map((part) => ("text" in part ? part.text : "")).join("")),
   };
 }
@@ -67,18 +66,28 @@ test("if the save fails, the reply's stream fails, and Stop responds without the
   expect(await failure).toMatchObject({ message: "The database is down" });
 });
 
-test("new messages interrupt the reply, and all of them are saved", async () => {
+test("a new message waits for the reply without stopping it", async () => {
   const { chat, send, replying, queued, saved } = setUp();
-  chat.isSaveBlocked = true;
   const first = send("POST", "endless");
   await replying();
+
   const second = send("POST", "second");
-  await queued(1);
-  const third = send("POST", "third");
-  await queued(2);
-  chat.isSaveBlocked = false;
+  await queued();
+  await sleep(1200); // Two polls of the holder.
+  chat.isPaused = false;
 
   await Promise.all([first, second]);
-  expect(await third).toContain('"type":"finish"');
-  expect(saved()).toEqual(["endless", "second", "third", "Hello world"]);
+  expect(saved()).toEqual(["endless", expect.stringMatching(/^Hello\.+ world$/), "second", "Hello world"]);
+});
+
+test("a new message stops the reply if the route calls stopHolder first", async () => {
+  const { send, replying, saved } = setUp(
+    stoppableRoutesCode().replace("return await respond(", 'await stopHolder(locks, "chat:" + id); $&'),
+  );
+  const first = send("POST", "endless");
+  await replying();
+
+  await Promise.all([first, send("POST", "second")]);
+
+  expect(saved()).toEqual(["endless", "second", "Hello world"]);
 });

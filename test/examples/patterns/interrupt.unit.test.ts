@@ -1,12 +1,12 @@
-/** Checks `interruptSignal` from examples/patterns/interrupt.ts. stop.unit.test.ts runs the functions that use it. */
+/** Checks who interrupts whom in examples/patterns/interrupt.ts. stop.unit.test.ts checks what its functions return. */
 import { describe, expect, test } from "vitest";
-import type { interruptSignal } from "../../../examples/patterns/interrupt.ts";
-import type { Lease } from "../../../src/index.ts";
+import type { runUntilInterrupted } from "../../../examples/patterns/interrupt.ts";
+import type { RequestOptions } from "../../../src/index.ts";
 import { exampleFileBody } from "../../support/docs/samples.ts";
 import { MODES, virtualQueue } from "../../support/virtual/queue.ts";
 import { BLACK_HOLE } from "../../support/virtual/wire.ts";
 
-const load = new Function("setTimeout", `${exampleFileBody("patterns/interrupt.ts")}return interruptSignal;`);
+const load = new Function("setTimeout", `${exampleFileBody("patterns/interrupt.ts")}return runUntilInterrupted;`);
 
 describe.each(MODES)("with waiters that are %s", (mode) => {
   async function setUp() {
@@ -16,25 +16,51 @@ describe.each(MODES)("with waiters that are %s", (mode) => {
     const setTimeout = (callback: () => void, ms: number) => clock.timer(ms, callback);
     const log: string[] = [];
 
-    /** A new process works for 20 seconds unless it is interrupted, and then takes 2 seconds to save. */
-    async function start(who: string) {
-      const process = queue.process({ fair: true, wait: "1m" });
-      const { locks } = process;
-      const signalOf: typeof interruptSignal = load(setTimeout);
-      async function work(lease: Lease) {
-        const signal = await signalOf(locks, lease);
-        if (signal.aborted) return log.push(`${who} skipped`);
+    /** A new process works for 20 seconds unless it is interrupted, and then saves. */
+    async function start(who: string, saveMs = 2000) {
+      const process = queue.process();
+      const run: typeof runUntilInterrupted = load(setTimeout);
+      async function work({ signal }: { signal: AbortSignal }) {
         log.push(`${who} started`);
         for (let step = 0; step < 200 && !signal.aborted; step++) await sleep(100);
-        await sleep(2000);
-        return log.push(`${who} ${lease.held ? "saved" : "lost"} ${signal.aborted ? "part" : "all"}`);
+        await sleep(saveMs);
+        log.push(`${who} saved ${signal.aborted ? "part" : "all"}`);
       }
-      locks.request("x", work).catch(() => {});
+      run(process.locks, "x", work).then(
+        (status) => status === "skipped" && log.push(`${who} skipped`),
+        () => log.push(`${who} failed`),
+      );
       await clock.advance(100);
       return process;
     }
-    return { clock, log, start };
+
+    /** A new process only wants its turn. */
+    function wait(who: string, options: RequestOptions) {
+      void queue.process().locks.request("x", { wait: "1m", ...options }, () => log.push(`${who} ran`));
+    }
+    return { clock, log, start, wait };
   }
+
+  test.for([true, false])("a waiter with fair: %s does not interrupt the holder", async (fair) => {
+    const { clock, log, start, wait } = await setUp();
+    await start("a");
+
+    wait("b", { fair });
+    await clock.advance(60_000);
+
+    expect(log).toEqual(["a started", "a saved all", "b ran"]);
+  });
+
+  test("the newest request wins although the holder takes longer to stop than the second lock's TTL", async () => {
+    const { clock, log, start } = await setUp();
+    await start("a", 12_000);
+
+    await start("b");
+    await start("c");
+    await clock.advance(60_000);
+
+    expect(log).toEqual(["a started", "a saved part", "b skipped", "c started", "c saved all"]);
+  });
 
   test("the holder saves under the lock, and then only the newest request runs", async () => {
     const { clock, log, start } = await setUp();
@@ -44,7 +70,7 @@ describe.each(MODES)("with waiters that are %s", (mode) => {
     expect(clock.pending.referenced).toBe(0);
   });
 
-  test("a waiter that crashed does not interrupt a later holder", async () => {
+  test("an interrupter that crashed does not interrupt a later holder", async () => {
     const { clock, log, start } = await setUp();
     await start("a");
     (await start("b")).die();
@@ -53,7 +79,7 @@ describe.each(MODES)("with waiters that are %s", (mode) => {
     expect(log).toEqual(["a started", "a saved part", "c started", "c saved all"]);
   });
 
-  test("a waiter that crashes still interrupts the holder, so nobody finishes the work", async () => {
+  test("an interrupter that crashes still interrupts the holder, so nobody finishes the work", async () => {
     const { clock, log, start } = await setUp();
     await start("a");
     (await start("b")).die();
