@@ -40,6 +40,25 @@ describe.for(BACKENDS)("on $name", (backend) => {
     expect(await recipe.send().response).toMatchObject({ summary: "201 result 1", headers: { location: "/order" } });
   });
 
+  test("a key that is reused with another body or query is refused", async (context) => {
+    const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+    await recipe.fetchText("/?to=ann", {}, "10 EUR");
+
+    expect(await recipe.fetchText("/?to=ann", {}, "99 EUR")).toMatch(/^422/);
+    expect(await recipe.fetchText("/?to=bob", {}, "10 EUR")).toMatch(/^422/);
+    expect(await recipe.fetchText("/?to=ann", {}, "10 EUR")).toBe("201 result 1");
+    expect(recipe.countWork()).toBe(1);
+  });
+
+  test("earlier middleware and the handler can still read the body", async (context) => {
+    const recipe = await startRecipe(IDEMPOTENCY, backend, context);
+
+    for (const path of ["/parsed", "/raw"]) {
+      expect(await recipe.fetchText(path, {}, "[1]")).toBe("200 [1]");
+      expect(await recipe.fetchText(path, {}, "[2]")).toMatch(/^422/);
+    }
+  });
+
   test("a response without a body is repeated", async (context) => {
     const recipe = await startRecipe(IDEMPOTENCY, backend, context);
     await recipe.fetchText("/empty");

@@ -26,7 +26,10 @@ app.use((c, next) => {
   c.set("user", claims ? JSON.parse(claims) : { tenant: "acme", id: decodeURIComponent(c.req.header("user") ?? "ann") });
   return next();
 });
+app.use("/parsed", (c, next) => c.req.json().then(next));
 app.use(idempotent);
+app.post("/parsed", async (c) => c.json(await c.req.json()));
+app.post("/raw", async (c) => c.text(await c.req.raw.text()));
 app.post("/empty", async (c) => {
   await callTest("work");
   return c.body(null, 204);

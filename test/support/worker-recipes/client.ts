@@ -14,8 +14,8 @@ export interface ClientRequest {
   disconnect(): void;
 }
 
-export function sendRequest(url: URL, headers: Record<string, string> = {}): ClientRequest {
-  const request = httpRequest(url, { method: "POST", headers, agent: false }).end();
+export function sendRequest(url: URL, headers: Record<string, string> = {}, body = ""): ClientRequest {
+  const request = httpRequest(url, { method: "POST", headers, agent: false }).end(body);
 
   async function readResponse(): Promise<ClientResponse> {
     const [message] = (await once(request, "response")) as [IncomingMessage];

@@ -15,9 +15,9 @@ export const CROWD_SIZE = 20;
 
 export interface Recipe extends Application {
   /** Every request has the same `Idempotency-Key`, unless `headers` has another. */
-  send(path?: string, headers?: Record<string, string>): ClientRequest;
+  send(path?: string, headers?: Record<string, string>, body?: string): ClientRequest;
   /** Resolves to the status and the body. */
-  fetchText(path?: string, headers?: Record<string, string>): Promise<string>;
+  fetchText(path?: string, headers?: Record<string, string>, body?: string): Promise<string>;
   /** Sends concurrent requests, and resolves to their sorted statuses and bodies. */
   fetchAsCrowd(): Promise<string[]>;
   /** Resolves once this many requests in total have sent a subrequest. */
@@ -72,8 +72,9 @@ export async function startRecipe(sample: string, backend: Backend, context: Tes
 
   const recipe: Recipe = {
     ...application,
-    send: (path = "/", headers = {}) => sendRequest(new URL(path, url), { "idempotency-key": "a", ...headers }),
-    fetchText: async (path, headers) => (await recipe.send(path, headers).response).summary,
+    send: (path = "/", headers = {}, body = "") =>
+      sendRequest(new URL(path, url), { "idempotency-key": "a", ...headers }, body),
+    fetchText: async (path, headers, body) => (await recipe.send(path, headers, body).response).summary,
     async fetchAsCrowd() {
       const summaries = await Promise.all(Array.from({ length: CROWD_SIZE }, () => recipe.fetchText()));
       return summaries.sort();
