@@ -69,6 +69,20 @@ test("alongside another Redis client, a server exits once an aborted job has sav
   expect(await redis.send("EXISTS", "lock:import")).toBe(0);
 });
 
+test("a running job can still use the client that the shutdown closes", async () => {
+  const shutdown = SHUTDOWN.replace(/\/\/ Close your database.*/, "db.disconnect();");
+  const program = `${shutdown}${ENDLESS_WORK}${LISTEN}
+    const db = new Redis(process.env.REDIS_URL);
+    await locks.request("billing", (lease) => work(lease).then(() => db.set("billed", "all"))).catch(() => {});`;
+  const service = await startService(...prepareProgram(program));
+  await service.prints(/working/);
+
+  await terminate(service);
+
+  expect(shutdown).toContain("db.disconnect()");
+  expect(await redis.send("EXISTS", "billed")).toBe(1);
+});
+
 test("a request that was accepted before the signal gets its response", async () => {
   const program = `${SHUTDOWN}${LISTEN}
     server.on("request", async (_request, response) => {
