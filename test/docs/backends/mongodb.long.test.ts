@@ -10,7 +10,7 @@ test("the TTL in the example outlasts a primary that stops responding", { timeou
   const set = await startMongoReplicaSet();
   const client = new MongoClient(set.url);
   // At worst, the failover begins just before a renewal, with two thirds of the TTL left.
-  const ttl = Number(/ttl: "(\d+)m"/.exec(findSample("locks.ts", "mongoClientOptions", "closeLocks"))?.[1]) * 40_000;
+  const ttl = Number(/ttl: "(\d+)m"/.exec(findSample("locks.ts", "new MongoClient(", "closeLocks"))?.[1]) * 40_000;
   const locks = createLocks(mongodb(client.db()), { ttl });
   const primary = set.members[0] as MongoServer;
   onTestFinished(async () => {

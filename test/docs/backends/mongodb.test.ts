@@ -5,22 +5,34 @@ import { exampleFileBody, findSample } from "../../support/docs/samples.ts";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
 import { startMongo } from "../../support/servers/mongodb.ts";
 
-const LOCKS = findSample("locks.ts", "mongoClientOptions", "closeLocks");
+const LOCKS = findSample("locks.ts", "new MongoClient(", "closeLocks");
+const SETUPS = [
+  ["the driver", LOCKS],
+  ["Mongoose", findSample("locks.ts", "mongoose")],
+] as const;
 
-test("locks.ts lets three processes take turns, in the database of their data", { timeout: 300_000 }, async () => {
-  const server = await startMongo();
-  onTestFinished(() => server.stop());
-  const client = new MongoClient(server.url);
-  onTestFinished(() => client.close());
+test.for(SETUPS)(
+  "with %s, three processes take turns, in the database of their data",
+  { timeout: 300_000 },
+  async ([, locksFile]) => {
+    const server = await startMongo();
+    onTestFinished(() => server.stop());
+    const client = new MongoClient(server.url);
+    onTestFinished(() => client.close());
 
-  await expectTurns(createLocksProject({ "locks.ts": LOCKS }), { MONGODB_URI: server.url, MONGODB_DB: "staging" });
+    await expectTurns(createLocksProject({ "locks.ts": locksFile }), {
+      MONGODB_URI: server.url,
+      MONGODB_DB: "staging",
+    });
 
-  // The URL names the database "test".
-  expect(await client.db("staging").collection("holdfast_locks").countDocuments()).toBe(1);
-});
+    // The URL names the database "test".
+    expect(await client.db("staging").collection("holdfast_locks").countDocuments()).toBe(1);
+  },
+);
 
-test("locks.ts refuses to start without a database", () =>
-  expectRefusal(LOCKS, "MONGODB_DB", { MONGODB_URI: "mongodb://mongodb.invalid" }));
+test.for(SETUPS)("with %s, locks.ts refuses to start without a database", ([, locksFile]) =>
+  expectRefusal(locksFile, "MONGODB_DB", { MONGODB_URI: "mongodb://mongodb.invalid" }),
+);
 
 test("the fenced write rejects a stale holder", { timeout: 300_000 }, async () => {
   const server = await startMongo();

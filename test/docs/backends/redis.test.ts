@@ -8,7 +8,8 @@ const IOREDIS = findSample(PAGE, "ioredis(redis)");
 
 describe.each([
   ["ioredis", IOREDIS],
-  ["node-redis", findSample("locks.ts", "nodeRedis(")],
+  ["node-redis 6", findSample(PAGE, "nodeRedis(")],
+  ["node-redis 5", findSample(PAGE, "disableOfflineQueue").replace('from "redis"', 'from "redis5"')],
 ])("locks.ts with %s", (_, locksFile) => {
   test("lets three processes take turns and exit", async () => {
     const server = await startRedis();

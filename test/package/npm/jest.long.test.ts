@@ -78,6 +78,14 @@ const WALKTHROUGH = {
   "try-sync.test.js": findSample("try-sync.test.js") + FURTHER_TESTS.join("\n"),
 };
 
+const ESM_TESTS = `import { jest } from "@jest/globals";
+  import { locks, resetLocks } from "./locks.mock.js";
+
+  const syncShop = jest.fn();
+  jest.unstable_mockModule("./shop.js", () => ({ syncShop }));
+  const { trySync } = await import("./try-sync.js");
+  ${FURTHER_TESTS.join("\n")}`;
+
 describe("in Jest, the manual's", { timeout: 600_000 }, () => {
   let folder: string;
 
@@ -94,6 +102,25 @@ describe("in Jest, the manual's", { timeout: 600_000 }, () => {
     const args = ["node_modules/jest/bin/jest.js", "--json", "--config", settings];
     return JSON.parse(await run(folder, nodeBinary("24"), args));
   }
+
+  test("moduleNameMapper installs the mock for ES modules", async () => {
+    const rootDir = await mkdtemp(join(folder, "esm-"));
+    const toJavaScript = (code: string) => transformSync(code, { loader: "ts" }).code;
+    const files = {
+      "package.json": '{ "type": "module" }',
+      "jest.config.js": findSample("jest.config.js"),
+      "locks.js": 'throw new Error("Set REDIS_URL");',
+      "shop.js": toJavaScript(findSample(NODE_PAGE, "// shop.ts")),
+      "locks.mock.js": findSample("locks.mock.ts"),
+      "try-sync.js": toJavaScript(findSample("try-sync.ts")),
+      "try-sync.test.js": ESM_TESTS,
+    };
+    for (const [name, code] of Object.entries(files)) await writeFile(join(rootDir, name), code);
+
+    const args = ["--experimental-vm-modules", join(folder, "node_modules/jest/bin/jest.js"), "--json"];
+
+    expect(JSON.parse(await run(rootDir, nodeBinary("24"), args))).toMatchObject({ numPassedTests: 3 });
+  });
 
   test("mock works in hooks", async () => {
     const hooks = `const assert = require("node:assert/strict");

@@ -12,11 +12,13 @@ type Env = Record<string, string>;
 /** The clients that only these projects import, and the folder that installs each. */
 const CLIENTS: Record<string, string> = {
   redis: ".",
+  redis5: "test/extras",
   mysql2: "test/backends/database",
   libsql: "test/backends/database",
   "better-sqlite3": "test/backends/database",
   "drizzle-orm": "test/backends/database",
   mongodb: "test/backends/mongodb",
+  mongoose: "test/backends/mongodb",
 };
 
 const TAKE_TURN = `import { appendFileSync } from "node:fs";
