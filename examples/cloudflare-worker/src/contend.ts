@@ -60,7 +60,7 @@ export function contend(request: Request, url: URL, env: Env): Response {
     },
     {
       owner: "page",
-      ttl,
+      ttl: `${ttl}ms`,
       wait: "60s",
       maxAttempts: 40,
     },

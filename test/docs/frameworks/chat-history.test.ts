@@ -32,7 +32,8 @@ function createChat(steps: Step[], code = sampleBody("chat.ts")) {
   const model = new MockLanguageModelV4({ doStream: async () => respondWith(steps.shift() ?? "stop") });
   const refund = vi.fn(async (_input: object, _call: { abortSignal?: AbortSignal }) => "Refund 81 is paid");
   const tools = { refund: ai.tool({ inputSchema: z.object({}), execute: refund }) };
-  const locks = createLocks(memory());
+  const store = memory();
+  const locks = createLocks(store);
   onTestFinished(() => locks.close());
 
   let history: ai.UIMessage[] = [];
@@ -62,7 +63,7 @@ function createChat(steps: Step[], code = sampleBody("chat.ts")) {
     return prompt;
   }
 
-  return { send, nextPrompt, refund, locks, saveChat: scope.saveChat };
+  return { send, nextPrompt, refund, locks, observer: createLocks(store), saveChat: scope.saveChat };
 }
 
 /** Starts a turn whose tool runs until it is aborted. */
@@ -125,8 +126,27 @@ test("after a disconnect, the message is saved although its tool outlasts the lo
   client.abort();
   await ended;
 
-  await expect.poll(async () => (await chat.locks.query("chat:42")).held).toBe(false);
+  await expect.poll(async () => (await chat.observer.query("chat:42")).held).toBe(false);
   expect(await chat.nextPrompt()).toContain("Refund order 81");
+});
+
+test.for([
+  { recipe: "the chat route", code: sampleBody("chat.ts") },
+  { recipe: "the route with Stop", code: stoppableRoutesCode() },
+])("in a deploy, $recipe saves the turn and then releases the lock", async ({ code }) => {
+  const chat = createChat(["tool"], code);
+  const saves: object[] = [];
+  chat.saveChat.mockImplementation(async (_id, messages) => {
+    await sleep(100);
+    saves.push({ messages, isLocked: (await chat.observer.query("chat:42")).held });
+  });
+  const { ended } = await startEndlessTool(chat);
+
+  await chat.locks.close({ grace: 50 });
+
+  expect(saves).toMatchObject([{ messages: [{ parts: [{ text: "Refund order 81" }] }], isLocked: true }]);
+  expect(await chat.observer.query("chat:42")).toMatchObject({ held: false });
+  await ended;
 });
 
 test("a stopped turn keeps the result of a tool that has finished", async () => {

@@ -190,7 +190,7 @@ test("a Nest application serves requests during its shutdown delay, and then rel
 
       @Get()
       async sync() {
-        await locks.acquire("delayed");
+        await using _lease = await locks.acquire("delayed");
         delay.resolve();
         return "Synced";
       }

@@ -112,10 +112,7 @@ test.each([
   expect(await firstRow("invoices")).toMatchObject({ charges });
 });
 
-test.each([
-  { method: "all", comment: "Wrong: the first failure", steps: "start start end end" },
-  { method: "allSettled", comment: "Right: the lock is held", steps: "start end start end" },
-])("after a failure in Promise.$method, two holders' other tasks run as $steps", async ({ comment, steps }) => {
+test("after one task has failed, the others end before the next holder starts", async () => {
   const app = new SimulatedApp();
   const failure = new Error("invalid batch");
   const log: string[] = [];
@@ -126,9 +123,9 @@ test.each([
     log.push(signal.aborted ? "aborted" : "end");
   }
 
-  app.start(2, sampleBody(PAGE, comment), () => ({ batches: ["invalid", "slow"], importBatch }));
+  app.start(2, sampleBody(PAGE, "Promise.allSettled("), () => ({ batches: ["invalid", "slow"], importBatch }));
   await app.clock.advance(20_000);
-  expect(log.join(" ")).toBe(steps);
+  expect(log.join(" ")).toBe("start end start end");
   expect(app.states).toEqual([failure, failure]);
 });
 
