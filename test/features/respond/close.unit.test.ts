@@ -3,6 +3,7 @@ import { expect, test, vi } from "vitest";
 import type { Lease } from "../../../src/index.ts";
 import { respond } from "../../../src/respond.ts";
 import { outcome } from "../../support/outcome.ts";
+import { sleep } from "../../support/virtual/faults-and-timing.ts";
 import { lockKeys, virtualLocks } from "../../support/virtual/locks.ts";
 
 /** Starts a response whose body the test ends. */
@@ -71,4 +72,18 @@ test("an earlier disconnect does not shorten that time", async () => {
 
   await clock.runUntilSettled(closed);
   expect(lockKeys(store)).toEqual(["lock:chat"]);
+});
+
+test.each<[string, () => BodyInit, string[]]>([
+  ["a complete body releases the lock", () => "done", []],
+  ["an open body leaves the lock to expire", () => new ReadableStream(), ["lock:chat"]],
+])("if the callback returns after close has given up, %s", async (_, createBody, heldLocks) => {
+  const { clock, locks, store } = virtualLocks();
+  const responding = outcome(respond(locks, "chat", () => sleep(clock, 7000).then(() => new Response(createBody()))));
+  await clock.advance(0);
+
+  await clock.runUntilSettled(locks.close());
+
+  expect(await clock.runUntilSettled(responding)).toMatchObject({ error: { code: "LOST", reason: "closed" } });
+  expect([lockKeys(store), clock.pending.count]).toEqual([heldLocks, 0]);
 });
