@@ -36,24 +36,31 @@ export function abortFailedWork(hold: LeaseState, thrown: unknown): void {
   hold.abort(new DOMException(message, "AbortError"));
 }
 
+/** A callback that has released its lock or handed it over does not expect `request` to protect what follows. */
+function wasEndedByCallback(hold: LeaseState): boolean {
+  return hold.left() === 0 && !lossOf(hold.signal());
+}
+
 /** An async callback may have finished its work before it returns such a value, so only a direct one is refused. */
-function rejectLazyWork({ keys }: LeaseState, returned: unknown): void {
+function rejectLazyWork(hold: LeaseState, returned: unknown): void {
   const kind = lazyKindOf(returned);
   if (!kind) return;
+  if (wasEndedByCallback(hold)) return;
 
   throw new LockOptionsError(
     `The callback returned ${kind}, whose work would only run after the lock is released. Finish the work in an async callback, or stream it with respond() from "holdfast/respond".`,
-    { lockName: keys.name },
+    { lockName: hold.keys.name },
   );
 }
 
-function rejectEventStream({ keys }: LeaseState, result: unknown): void {
+function rejectEventStream(hold: LeaseState, result: unknown): void {
   if (!isEventStream(result)) return;
+  if (wasEndedByCallback(hold)) return;
 
   // Nobody else can end this stream.
   withErrorsIgnored(() => result.body?.cancel())();
   throw new LockOptionsError(
     'The callback returned an event stream, which would continue after the lock is released. Use respond() from "holdfast/respond", or return { response } if the stream needs no lock.',
-    { lockName: keys.name },
+    { lockName: hold.keys.name },
   );
 }

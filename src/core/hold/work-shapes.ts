@@ -4,10 +4,15 @@
 /** Where HTTP clients and frameworks put a response on their errors. */
 const RESPONSE_PROPERTIES = ["response", "res", "cause"];
 
-/** Strict proxies throw when an unknown property is read, so this asks first. */
+/** Strict proxies throw when an unknown property is read, so this asks first. A getter must not fail finished work. */
 function readIfPresent(value: unknown, name: PropertyKey): unknown {
   if (typeof value !== "object" || value === null) return undefined;
-  return name in value ? (value as Record<PropertyKey, unknown>)[name] : undefined;
+
+  try {
+    return name in value ? (value as Record<PropertyKey, unknown>)[name] : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 function hasMethod(value: unknown, name: PropertyKey): boolean {
@@ -31,8 +36,8 @@ function isResponse(value: unknown): value is Response {
   return hasMethod(value, "arrayBuffer") && typeof readIfPresent(value, "status") === "number";
 }
 
-function hasUnreadBody({ body, bodyUsed }: Response): boolean {
-  return !!body && !bodyUsed;
+function hasUnreadBody(response: Response): boolean {
+  return !!readIfPresent(response, "body") && !readIfPresent(response, "bodyUsed");
 }
 
 export function isEventStream(value: unknown): value is Response {
@@ -46,13 +51,6 @@ export function isEventStream(value: unknown): value is Response {
 
 /** Never throws, because that would prevent the release. */
 export function carriesUnreadResponse(thrown: unknown): boolean {
-  const readers = [() => thrown, ...RESPONSE_PROPERTIES.map((name) => () => readIfPresent(thrown, name))];
-  return readers.some((read) => {
-    try {
-      const value = read();
-      return isResponse(value) && hasUnreadBody(value);
-    } catch {
-      return false;
-    }
-  });
+  const candidates = [thrown, ...RESPONSE_PROPERTIES.map((name) => readIfPresent(thrown, name))];
+  return candidates.some((value) => isResponse(value) && hasUnreadBody(value));
 }

@@ -163,6 +163,32 @@ describe("work that would run after the release", () => {
     expect([signal.aborted, cancel.mock.calls.length]).toEqual([true, 1]);
   });
 
+  test.each(["release", "handOver"] as const)("is accepted after the callback's own %s()", async (end) => {
+    const { locks } = virtualLocks();
+    const requestAndEnd = <T>(name: string, work: () => T) =>
+      locks.request(name, (lease) => {
+        void lease[end]();
+        return work();
+      });
+
+    expect(await (await requestAndEnd("x", createEventStream)).text()).toBe("data: 1\n\n");
+    expect([...(await requestAndEnd("y", listRows))]).toEqual([1]);
+  });
+
+  test("is still stopped if the lock was lost", async () => {
+    const { locks } = virtualLocks();
+    const cancel = vi.fn();
+
+    const call = locks.request("x", async (lease) => {
+      await locks.forceRelease("x");
+      await lease.verify();
+      return createEventStream(new ReadableStream({ cancel }));
+    });
+    await rejection(call);
+
+    expect(cancel).toHaveBeenCalledOnce();
+  });
+
   test("is accepted by respond and Web Locks", async () => {
     const { clock, locks } = virtualLocks();
     const manager = lockManager(locks);
@@ -183,6 +209,8 @@ test.each<[string, () => unknown]>([
   ["an Observable that can be awaited", () => ({ ...createObservable(), then: (resolve: () => void) => resolve() })],
   ["an iterator", () => [1].values()],
   ["a strict proxy", createStrictProxy],
+  ["a proxy that cannot be inspected", () => new Proxy({}, { has: rejectRead })],
+  ["a getter that throws", () => Object.defineProperty({}, "next", { get: rejectRead })],
   ["another Response", () => Response.json({})],
   ["a wrapped event stream", () => ({ response: createEventStream() })],
   ["an event stream without a body", () => createEventStream(null)],
