@@ -48,6 +48,7 @@ async function countCall({ server, address }: RemoteRest, scenario: Scenario, { 
       });
     await Promise.all([locks.close(), ...releases]);
   });
+  await Promise.all(held.map((lease) => lease.release()));
   await rival.close();
   return billed - releases.length;
 }
