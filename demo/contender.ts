@@ -60,7 +60,9 @@ export async function contend(part: Part): Promise<void> {
 async function job(lease: Lease, part: Part, tell: (what: Happening) => void): Promise<void> {
   const { pace, resource, owner, sleep } = part;
   const { fence, signal } = lease;
-  signal.addEventListener("abort", () => tell({ type: "lost", reason: signal.reason.reason }));
+  signal.addEventListener("abort", () => {
+    if (isLockError(signal.reason, "LOST")) tell({ type: "lost", reason: signal.reason.reason });
+  });
 
   for (let step = 1; step <= pace.steps; step++) {
     await sleep(pace.step);
