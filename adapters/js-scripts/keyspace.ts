@@ -1,5 +1,13 @@
 import { SortedSet } from "./sorted-set.ts";
 
+/** The last receipts of each lock, in the format of formats.ts. */
+export interface ReceiptLists {
+  /** Returns "" if the lock has none. */
+  get(lock: string): string;
+  /** Keeps the list for at least `RECEIPT_TTL`, whatever happens to the lock. */
+  set(lock: string, list: string): void;
+}
+
 /** The keys that the scripts work on: the few Redis commands that the protocol needs, with Redis semantics. */
 export interface Keyspace {
   /** Microseconds since 1970. Calls within one millisecond return increasing values, which fencing tokens rely on. */
@@ -27,6 +35,8 @@ export interface Keyspace {
    * each other process in the queue. A heartbeat that arrives within that extra time writes nothing.
    */
   readonly queueSlack?: number;
+  /** For keyspaces in which a key for each receipt would cost too much. */
+  readonly receiptLists?: ReceiptLists;
   /**
    * For keyspaces that can keep a sorted set as an object, which scripts then change in place. Other keyspaces keep it
    * as JSON, so every script takes time in proportion to its size.

@@ -4,7 +4,7 @@ import { ownerOf } from "../../src/protocol/token.ts";
 import type { Keyspace } from "./keyspace.ts";
 
 /** The lock key, the record key and any other keys that the script uses. */
-export type PortKeys = [lock: string, record: string, more?: string, fourth?: string];
+export type PortKeys = [lock: string, record: string, ...more: string[]];
 
 export type PortReply<Outcome extends string> = [
   outcome: Outcome,

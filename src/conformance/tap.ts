@@ -55,23 +55,18 @@ export function createTap(inner: Transport, intercept: Interceptor = passThrough
   const requests: Request[] = [];
   const keys = new Set<string>();
 
-  async function send(touched: string[], request: Request, onCopy?: () => void): Promise<unknown> {
+  async function send(touched: string[], request: Request): Promise<unknown> {
     for (const key of touched) keys.add(key);
     requests.push(request);
-
-    // A test may deliver an intercepted request at any later time, so its reply is never that of the only copy.
-    if (tapped.intercept !== passThrough) for (let copy = 0; copy < 2; copy++) onCopy?.();
     return tapped.intercept(request, requests.length);
   }
 
   const transport: Transport = {
     set: (key, value, options) => send([key], async () => inner.set(key, value, options)),
-    eval: (script, named, args, _timeout, onCopy) =>
-      send(named, async () => inner.eval(script, named, args, undefined, onCopy), onCopy),
+    eval: (script, named, args) => send(named, async () => inner.eval(script, named, args)),
   };
   if (inner.deleteIf) {
-    transport.deleteIf = (key, value, _timeout, onCopy) =>
-      send([key], async () => inner.deleteIf?.(key, value, undefined, onCopy), onCopy);
+    transport.deleteIf = (key, value) => send([key], async () => inner.deleteIf?.(key, value));
   }
   if (inner.server) transport.server = inner.server;
   if (inner.advice) transport.advice = inner.advice;

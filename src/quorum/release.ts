@@ -1,8 +1,9 @@
+import { judgeRelease, type ReleaseReply } from "../backend/receipt.ts";
 import type { ReleaseOutcome, ReleaseRequest, SendRequest } from "../backend/store.ts";
 import { limitsLeavingTimeFor } from "./force.ts";
 import type { OpenQuorum, VoteRule } from "./open-quorum.ts";
 import type { Server } from "./server.ts";
-import { countFailures, repliesWith, type Vote } from "./votes.ts";
+import { countFailures, type Vote } from "./votes.ts";
 
 const hasFailed = ({ failure }: Vote): boolean => failure !== undefined;
 
@@ -23,26 +24,24 @@ export async function release(quorum: OpenQuorum, request: ReleaseRequest, send:
 }
 
 function createJudge(
-  { servers, majority }: OpenQuorum,
-  { copies }: ReleaseRequest,
+  { servers, majority, context }: OpenQuorum,
+  { receipt }: ReleaseRequest,
 ): VoteRule<{ outcome: ReleaseOutcome }> {
-  /** Whether the server lacked the lock before any copy of the release reached it. */
-  function lackedLock(server: Server, { answer }: Vote = {}): boolean {
-    if (!answer || answer.outcome === "freed") return false;
-    return copies?.on(server).freedNothing ?? false;
-  }
-
   return (seen, outstanding) => {
-    const freed = repliesWith(seen, "freed").length;
+    const outcomes = seen.map(({ answer }) => answer && judgeRelease(context.clock, answer as ReleaseReply, receipt));
+    const count = (...wanted: ReleaseOutcome[]) => outcomes.filter((each) => each && wanted.includes(each)).length;
+
+    const freed = count("freed");
     if (freed >= majority) return { outcome: "freed" };
     if (freed + outstanding >= majority) return undefined;
 
-    const isLossCertain = servers.filter((server, index) => !lackedLock(server, seen[index])).length < majority;
-    const freedOrGone = freed + repliesWith(seen, "gone").length;
+    // These servers lacked the lock before any copy of the release reached them.
+    const isLossCertain = servers.length - count("missing", "forced", "unrecorded") < majority;
+    const freedOrGone = count("freed", "gone", "missing");
     if (freedOrGone >= majority) return { outcome: isLossCertain ? "missing" : "gone" };
 
     const mayStillBeGone = freedOrGone + outstanding + countFailures(seen) >= majority;
     if (mayStillBeGone && !isLossCertain) return undefined;
-    return { outcome: repliesWith(seen, "forced").length ? "forced" : "unrecorded" };
+    return { outcome: count("forced") > 0 ? "forced" : "unrecorded" };
   };
 }

@@ -1,15 +1,16 @@
-// A release that finds no lock reports a loss, unless another copy of it may have freed the lock.
-import { describe, expect, test } from "vitest";
-import { memory } from "../../../adapters/memory.ts";
+// A release that finds no lock reports a loss, unless it finds its receipt or may have missed it.
+import { describe, expect, test, vi } from "vitest";
+import { type MemoryEntry, type MemoryTransport, memory } from "../../../adapters/memory.ts";
 import { type AcquireOptions, createLocks, type Lease, type Locks, type Transport } from "../../../src/index.ts";
+import { RECORD_PREFIX } from "../../../src/protocol/keys.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { virtualClock } from "../../../src/testing.ts";
 import { rejection } from "../../support/outcome.ts";
 import { CALLBACK_CALLS } from "../../support/virtual/callbacks.ts";
 import { sleep } from "../../support/virtual/faults-and-timing.ts";
-import { virtualLocks } from "../../support/virtual/locks.ts";
-import { LOST_REPLY, type Treatment, wire } from "../../support/virtual/wire.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual/locks.ts";
+import { type Call, LOST_REPLY, type Treatment, wire } from "../../support/virtual/wire.ts";
 
 const LOADING = new Error("LOADING Redis is loading the dataset in memory");
 const RESET = new Error("read ECONNRESET");
@@ -60,78 +61,182 @@ test("a release that notices an expiry is sent once, although the abort listener
   expect(network.sent("release")).toBe(1);
 });
 
-describe("after a first request", () => {
-  async function releaseAfter(first: Treatment, { isEvicted }: { isEvicted: boolean }): Promise<boolean> {
+const KINDS: AcquireOptions[] = [
+  {},
+  { fence: false },
+  { fair: true },
+  { limit: 2 },
+  { ttl: "5m" },
+  { ttl: "5m", fair: true, fence: false },
+  { minHold: "1s" },
+];
+
+describe.each<[string, Treatment]>([
+  ["whose response is lost", LOST_REPLY],
+  ["whose connection is reset", { throws: RESET }],
+  ["whose response is malformed", { replacementReply: "<html>" }],
+  ["that is executed twice", { twice: true }],
+  ["that is resent and then refused", { twice: true, throws: LOADING }],
+])("after a first request %s", (_, first) => {
+  async function release(options: AcquireOptions, { isEvicted }: { isEvicted: boolean }): Promise<boolean> {
     const { clock, locks, rival, network } = virtualLocks();
-    const lease = await locks.acquire("x");
+    const lease = await locks.acquire("x", options);
     if (isEvicted) await evict(rival, lease);
 
     network.treat = ({ nth }) => (nth === 1 ? first : undefined);
     return clock.runUntilSettled(lease.release());
   }
 
-  test.each<[string, Treatment]>([
-    ["whose response is lost", LOST_REPLY],
-    ["whose connection is reset", { throws: RESET }],
-    ["whose response is malformed", { replacementReply: "<html>" }],
-    ["that is executed twice", { twice: true }],
-    ["that is resent and then refused", { twice: true, throws: LOADING }],
-  ])("%s, a release that freed the lock succeeds", async (_, first) => {
-    expect(await releaseAfter(first, { isEvicted: false })).toBe(true);
+  test.each(KINDS)("a release that freed the lock succeeds: %j", async (options) => {
+    expect(await release(options, { isEvicted: false })).toBe(true);
   });
 
-  test("that is refused, a release still reports the loss", async () => {
-    expect(await releaseAfter({ refuses: LOADING }, { isEvicted: true })).toBe(false);
+  test.each(KINDS)("a release that did not reports the loss: %j", async (options) => {
+    expect(await release(options, { isEvicted: true })).toBe(false);
   });
 });
 
-describe("an adapter", () => {
-  async function releaseEvicted(override: (store: Transport) => Partial<Transport>): Promise<boolean> {
-    const clock = virtualClock();
-    const store = memory({ clock, wakeups: false });
-    const lease = await createLocks({ ...store, ...override(store) }, { clock, onEvent() {} }).acquire("x");
-    await evict(createLocks(store, { clock }), lease);
+test("a repeated release succeeds if it has handed the lock to a waiter", async () => {
+  const { clock, locks, rival, network } = virtualLocks({ fair: true });
+  const lease = await locks.acquire("x");
+  const waiter = rival.acquire("x", { fair: true });
+  await clock.advance(10);
+
+  network.treat = () => ({ twice: true });
+
+  expect(await lease.release()).toBe(true);
+  expect((await clock.runUntilSettled(waiter)).held).toBe(true);
+});
+
+test("of two leases that were restored from one token, only the first release succeeds", async () => {
+  const { locks } = virtualLocks();
+  const serialized = (await locks.acquire("x")).handOver();
+  const [first, second] = [locks.restore(serialized), locks.restore(serialized)];
+  await Promise.all([first.verify(), second.verify()]);
+
+  expect([await first.release(), await second.release()]).toEqual([true, false]);
+});
+
+describe("a receipt", () => {
+  function listReceipts(store: MemoryTransport): MemoryEntry[] {
+    return store.entries().filter(({ key }) => key.startsWith(`${RECORD_PREFIX}lock:x#`));
+  }
+
+  test.each([
+    { options: { ttl: "20s" }, lasts: 19_000 },
+    { options: { ttl: "20s", fair: true }, lasts: 19_000 },
+    { options: { ttl: "1h" }, lasts: 30_000 },
+    { options: { ttl: "20s", limit: 2 }, lasts: 30_000 },
+    { options: { ttl: "20s", minHold: "5s" }, lasts: 30_000 },
+  ])("lasts $lasts ms after a second with $options", async ({ options, lasts }) => {
+    const { clock, locks, store } = virtualLocks();
+
+    await clock.runUntilSettled(locks.request("x", options, () => sleep(clock, 1000)));
+
+    expect(listReceipts(store)).toMatchObject([{ pttl: lasts }]);
+  });
+
+  test("of a restored lease that does not know its TTL lasts 30 seconds", async () => {
+    const { locks, store } = virtualLocks();
+
+    await locks.restore((await locks.acquire("x", { ttl: "1h" })).handOver()).release();
+
+    expect(listReceipts(store)).toMatchObject([{ pttl: 30_000 }]);
+  });
+
+  test("is not left by a cleanup or a forced release", async () => {
+    const { clock, locks, rival, network, store } = virtualLocks({ onEvent() {} });
+    network.treat = ({ command }) => (command === "acquire" ? LOST_REPLY : undefined);
+    await clock.runUntilSettled(rejection(locks.tryAcquire("x")));
+    await clock.advance(0);
+
+    await rival.acquire("x");
+    await rival.forceRelease("x");
+
+    expect([lockKeys(store), listReceipts(store)]).toEqual([[], []]);
+  });
+});
+
+describe.each(KINDS.slice(0, 4))("a release whose response takes long, with %j", (kind) => {
+  async function release(delay: number, { isEvicted }: { isEvicted: boolean }): Promise<boolean> {
+    const { clock, locks, rival, network } = virtualLocks({ ...kind, ttl: "10m", commandTimeout: "3m" });
+    const lease = await locks.acquire("x");
+    if (isEvicted) await evict(rival, lease);
+
+    network.treat = ({ nth }) => (nth === 1 ? { throws: RESET, responseDelay: delay } : undefined);
     return clock.runUntilSettled(lease.release());
   }
 
-  const answerDeleteIf = (copies: number, answer: () => Promise<unknown>) => (): Partial<Transport> => ({
-    deleteIf(_key, _value, _timeout, onCopy) {
-      for (let copy = 0; copy < copies; copy++) onCopy?.();
-      return answer();
-    },
+  test("reports a loss for up to 15 seconds", async () => {
+    expect(await release(14_000, { isEvicted: true })).toBe(false);
+    expect(await release(15_000, { isEvicted: true })).toBe(true);
   });
 
-  test("that cannot count never reports a loss", async () => {
-    expect(await releaseEvicted((store) => ({ eval: (script, keys, args) => store.eval(script, keys, args) }))).toBe(
-      true,
-    );
+  test("reports no false loss once its receipt has expired", async () => {
+    expect(await release(120_000, { isEvicted: false })).toBe(true);
   });
+});
 
-  test("that never sent its first request reports the loss", async () => {
-    let calls = 0;
-    const failSecondCall = (store: Transport): Partial<Transport> => ({
-      eval: (...args) => (++calls === 2 ? Promise.reject(RESET) : store.eval(...args)),
+describe("if the backend refuses the receipt's key", () => {
+  const hasReceipt = ({ keys }: Call) => keys.some((key) => key.includes("#"));
+
+  describe.each([
+    "NOPERM No permissions to access a key",
+    "TRYAGAIN Multiple keys request during rehashing of slot",
+    "CROSSSLOT Keys in request don't hash to the same slot",
+    "ERR keys of a script must be on one node",
+  ])("with %s", (message) => {
+    test.each(KINDS.slice(0, 4))("the release goes without one, and may be repeated: %j", async (options) => {
+      const { locks, network, store } = virtualLocks();
+      const lease = await locks.acquire("x", options);
+      network.treat = (call) => (hasReceipt(call) ? { refuses: new Error(message) } : { twice: true });
+
+      expect(await lease.release()).toBe(true);
+      expect(lockKeys(store)).toEqual([]);
     });
-
-    expect(await releaseEvicted(failSecondCall)).toBe(false);
   });
 
-  test.each([
-    { copies: 1, answer: 0, isReported: true },
-    { copies: 1, answer: LOADING, isReported: true },
-    { copies: 1, answer: RESET, isReported: false },
-    { copies: 1, answer: null, isReported: false },
-    { copies: 2, answer: 0, isReported: false },
-    { copies: 0, answer: 0, isReported: false },
-    { copies: 0, answer: RESET, isReported: false },
-  ])(
-    "with $copies copies of deleteIf and the answer $answer reports it: $isReported",
-    async ({ copies, answer, isReported }) => {
-      const settle = () => (answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer));
+  test("a retry does not take the missing receipt for a loss", async () => {
+    const { clock, locks, network } = virtualLocks();
+    const lease = await locks.acquire("x");
+    const treatments = [{ refuses: new Error("TRYAGAIN") }, { throws: RESET }];
+    network.treat = () => treatments.shift();
 
-      expect(await releaseEvicted(answerDeleteIf(copies, settle))).toBe(!isReported);
-    },
-  );
+    expect(await clock.runUntilSettled(lease.release())).toBe(true);
+  });
+
+  test("the release uses deleteIf, which it otherwise does not", async () => {
+    const { clock, network } = virtualLocks();
+    const deleteIf = vi.fn(async () => 1);
+    const locks = createLocks({ ...network, deleteIf }, { clock });
+    await locks.request("x", () => {});
+    expect(deleteIf).not.toHaveBeenCalled();
+
+    const lease = await locks.acquire("x");
+    network.treat = () => ({ refuses: new Error("NOPERM No permissions to access a key") });
+
+    expect(await lease.release()).toBe(true);
+    expect(deleteIf).toHaveBeenCalledOnce();
+  });
+
+  test("a single-flight result is still stored", async () => {
+    const { locks, rival, network } = virtualLocks();
+    network.treat = (call) => (hasReceipt(call) ? { refuses: new Error("NOPERM no access") } : undefined);
+
+    await singleFlight(locks, "x", { keep: "1m" }, () => "first");
+
+    expect(await singleFlight(rival, "x", { keep: "1m" }, () => "second")).toBe("first");
+  });
+});
+
+test("a release reports a loss although an ACL forbids the wait queue", async () => {
+  const { locks, rival, network } = virtualLocks();
+  const lease = await locks.acquire("x", { fair: true });
+  await evict(rival, lease);
+  network.treat = ({ command }) =>
+    command === "queue-release" ? { refuses: new Error("NOPERM no access") } : undefined;
+
+  expect(await lease.release()).toBe(false);
 });
 
 describe("on a quorum of three", () => {
@@ -154,6 +259,10 @@ describe("on a quorum of three", () => {
   test("two are a loss, even if the third is down", async () => {
     expect(await releaseWithout([0, 1])).toBe(false);
     expect(await releaseWithout([0, 1], [{}, {}, { refuses: RESET }])).toBe(false);
+  });
+
+  test("two are a loss, even if every server gets two copies", async () => {
+    expect(await releaseWithout([0, 1], [{ twice: true }, { twice: true }, { twice: true }])).toBe(false);
   });
 
   test("a server that got two copies does not count against the lock", async () => {

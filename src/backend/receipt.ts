@@ -1,0 +1,69 @@
+// Decides whether a release that found no lock proves a loss. See "Release" in docs/internals/protocol.md.
+import type { Clock } from "../api/clock.ts";
+import type { ReceiptMode } from "../protocol/receipts.ts";
+import { classify } from "./failures.ts";
+import { isSlotMoving, isUnrecognized, lacksPermission } from "./redis-errors.ts";
+import { elapsedSince, type Instant, type Reply } from "./reply.ts";
+import type { ReleaseOutcome } from "./store.ts";
+
+/** The receipt that one release leaves if it frees its lock. All copies of that release share it. */
+export interface Receipt {
+  readonly key: string;
+  readonly mode: ReceiptMode;
+  /** When the release began. No copy can have been executed earlier. */
+  readonly began: Instant;
+  /** The backends that may have refused the receipt. A copy without one may then have freed the lock there. */
+  refusedBy?: Set<object>;
+}
+
+/** A script's response. Only the client can tell that a lock is `missing`. */
+export type ReleaseReply = Reply<Exclude<ReleaseOutcome, "missing">>;
+
+/** Sends a release with its receipt, and again without it if the backend may have refused that key. */
+export function sendWithReceipt<T>(
+  backend: object,
+  receipt: Receipt | undefined,
+  release: (receipt: Receipt | undefined) => Promise<T>,
+): Promise<T> {
+  if (!receipt || receipt.refusedBy?.has(backend)) return release(undefined);
+
+  return release(receipt).catch((thrown) => {
+    if (!mayConcernReceipt(thrown)) throw thrown;
+    return sendWithoutReceipt(backend, receipt, () => release(undefined));
+  });
+}
+
+async function sendWithoutReceipt<T>(backend: object, receipt: Receipt, release: () => Promise<T>): Promise<T> {
+  receipt.refusedBy ??= new Set();
+  receipt.refusedBy.add(backend);
+  try {
+    return await release();
+  } catch (thrown) {
+    // An ACL forbids something else, such as the wait queue, and so nothing was freed. Another script may leave the receipt.
+    if (lacksPermission(thrown)) receipt.refusedBy.delete(backend);
+    throw thrown;
+  }
+}
+
+/** An ACL, a moving slot and a proxy can each refuse the receipt's key, and a proxy does so in its own words. */
+function mayConcernReceipt(thrown: unknown): boolean {
+  const failure = classify(thrown);
+  if (failure.controlFlow) return false;
+  return !failure.retryable || isSlotMoving(thrown) || isUnrecognized(failure);
+}
+
+/** Tells a lock that was lost from one that an earlier copy of the release may have freed. */
+export function judgeRelease(
+  clock: Clock,
+  { outcome, left }: ReleaseReply,
+  receipt: Receipt | undefined,
+): ReleaseOutcome {
+  if (outcome !== "gone" && outcome !== "unrecorded") return outcome;
+  // The backend has not looked for a receipt.
+  if (!receipt || left < 0) return outcome;
+
+  // `left` is how far back the receipts reach. Half of that allows for the backend's clock, and for a late write.
+  const wouldHaveReceipt = elapsedSince(clock, receipt.began) < left / 2;
+  if (!wouldHaveReceipt) return "gone";
+  return outcome === "gone" ? "missing" : outcome;
+}
