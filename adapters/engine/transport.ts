@@ -21,8 +21,8 @@ export function createRowTransport(
     connection: capacity.isBinding ? undefined : "pool",
     sharesProcess: !!capacity.sharesProcess,
     set: (key, value, { px }, timeout) => scheduler.run(key, stepOfSetCommand(key, value, px), timeout),
-    async eval(script, keys, args, timeout, onCopy) {
-      if (script !== SCAN) return scheduler.run(keys[0] as string, createStep(script, keys, args), timeout, onCopy);
+    async eval(script, keys, args, timeout) {
+      if (script !== SCAN) return scheduler.run(keys[0] as string, createStep(script, keys, args), timeout);
       const locks = await store.list(prefixOf(readArguments("scan", args).pattern));
       return ["0", ...locks].map((text) => `=${text}`);
     },

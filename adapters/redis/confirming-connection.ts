@@ -1,4 +1,3 @@
-import type { OnCopy } from "../support/copies.ts";
 import { unrefTimer, withTimeLimit } from "../support/timers.ts";
 import { clientClosedError } from "./errors.ts";
 import { type Tally, waitForAllReplicas } from "./replica-count.ts";
@@ -34,7 +33,6 @@ interface Request {
   args: string[];
   replicas: Replicas;
   needsConfirmation(reply: unknown): boolean;
-  onCopy: OnCopy | undefined;
   resolve(reply: unknown): void;
   reject(error: unknown): void;
 }
@@ -67,10 +65,10 @@ export class ConfirmingConnection {
   send(
     args: string[],
     replicas: Replicas,
-    { needsConfirmation = () => replicas !== 0, onCopy }: Partial<Pick<Request, "needsConfirmation" | "onCopy">> = {},
+    needsConfirmation: Request["needsConfirmation"] = () => replicas !== 0,
   ): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      this.#requests.push({ args, replicas, needsConfirmation, onCopy, resolve, reject });
+      this.#requests.push({ args, replicas, needsConfirmation, resolve, reject });
       if (!this.#isSending) void this.#drain();
     });
   }
@@ -98,7 +96,6 @@ export class ConfirmingConnection {
 
   /** Settles the requests, and resolves to whether the connection can be used again. */
   async #sendBatch(connection: DedicatedConnection, batch: Request[]): Promise<boolean> {
-    for (const { onCopy } of batch) onCopy?.();
     const replies = batch.map(({ args }) => connection.send(args));
     const tally = this.#confirm(connection.send, batch);
 

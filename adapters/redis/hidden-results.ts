@@ -17,8 +17,8 @@ const PLACEHOLDER = { value: () => "?" };
 export function withHiddenResults(transport: Transport): Transport {
   return {
     ...transport,
-    eval: (script, keys, args, timeout, onCopy) =>
-      transport.eval(script, keys, storesResult(script) ? hideResult(args) : args, timeout, onCopy),
+    eval: (script, keys, args, timeout) =>
+      transport.eval(script, keys, storesResult(script) ? hideResult(args) : args, timeout),
   };
 }
 

@@ -1,26 +1,8 @@
 import type { Transport } from "../../src/api/transport.ts";
-import { Copies, type OnCopy } from "../support/copies.ts";
-import {
-  isReleaseScript,
-  OpenRequests,
-  overtakenByReleaseError,
-  preventResendIfOvertaken,
-  type TokenRequests,
-} from "../support/open-requests.ts";
+import { createCommandTransport, encodeScript, type SendCommand, type Senders } from "../support/command.ts";
+import { overtakenByReleaseError, preventResendIfOvertaken } from "../support/open-requests.ts";
 import { findHash, hashInBackground, isNoScriptError } from "../support/script-hashes.ts";
 import { clusterNotReadyError, translateClientError } from "./errors.ts";
-
-/**
- * Sends one command. `key` is the command's first key, for clients that route by key. A function that delays the command
- * must not send it once `requests` have been overtaken. One that cannot count its copies ignores `onCopy`.
- */
-export type SendCommand = (
-  args: string[],
-  key: string | undefined,
-  timeout?: number,
-  requests?: TokenRequests,
-  onCopy?: OnCopy,
-) => Promise<unknown>;
 
 /**
  * The scripts whose source each client has sent. An application may create a transport for every request.
@@ -30,16 +12,13 @@ export type SendCommand = (
  */
 const SENT_SCRIPTS = /* @__PURE__ */ new WeakMap<object, Set<string>>();
 
-/**
- * Builds a transport from a function that sends commands through `client`. It sends a script's source with EVAL at
- * first, and then uses EVALSHA for as long as the server has it. Pass `openRequests` if a token's release can take
- * another path than its other requests.
- */
-export function createRedisTransport(
-  client: object,
-  send: SendCommand,
-  openRequests: OpenRequests = new OpenRequests(),
-): Transport {
+/** Builds a transport from a function that sends commands through `client`. */
+export function createRedisTransport(client: object, send: SendCommand): Transport {
+  return createCommandTransport(createRedisSenders(client, send));
+}
+
+/** They send a script's source with EVAL at first, and then use EVALSHA for as long as the server has it. */
+export function createRedisSenders(client: object, send: SendCommand): Senders {
   const sentScripts = SENT_SCRIPTS.get(client) ?? new Set();
   SENT_SCRIPTS.set(client, sentScripts);
 
@@ -50,42 +29,30 @@ export function createRedisTransport(
   }
 
   return {
-    async set(key, token, { px }, timeout) {
-      const requests = openRequests.begin(token);
+    async sendCommand(command) {
       try {
-        return await send(["SET", key, token, "NX", "PX", String(px)], key, timeout, requests);
+        return await send(command);
       } catch (error) {
-        throw preventResendIfOvertaken(translateClientError(error), requests);
-      } finally {
-        openRequests.end(requests);
+        throw preventResendIfOvertaken(translateClientError(error), command.requests);
       }
     },
 
-    async eval(script, keys, args, timeout, onCopy) {
-      const token = args[0] ?? "";
-      let requests: TokenRequests | undefined;
-      if (isReleaseScript(script)) openRequests.onRelease(token);
-      else requests = openRequests.begin(token);
-
-      const rest = [String(keys.length), ...keys, ...args];
-      const copies = onCopy && new Copies(onCopy);
+    async sendScript(command) {
+      const { source, requests } = command;
       try {
-        const sha = sentScripts.has(script) && findHash(script);
+        const hash = sentScripts.has(source) && findHash(source);
         try {
-          if (sha) return await send(["EVALSHA", sha, ...rest], keys[0], timeout, requests, copies?.onCopy);
+          if (hash) return await send(encodeScript(command, hash));
         } catch (error) {
           if (!isNoScriptError(error)) throw error;
-          sentScripts.delete(script);
-          copies?.onRefusal();
+          sentScripts.delete(source);
         }
 
         if (requests?.isOvertaken) throw overtakenByReleaseError();
-        onSourceSent(script);
-        return await send(["EVAL", script, ...rest], keys[0], timeout, requests, copies?.onCopy);
+        onSourceSent(source);
+        return await send(encodeScript(command));
       } catch (error) {
         throw preventResendIfOvertaken(translateClientError(error), requests);
-      } finally {
-        if (requests) openRequests.end(requests);
       }
     },
   };

@@ -5,7 +5,6 @@ import { DELETE_IF } from "../../src/protocol/delete-if.ts";
 export function withDeleteIf(transport: Transport): Transport {
   return {
     ...transport,
-    deleteIf: async (key, value, timeout, onCopy) =>
-      Number(await transport.eval(DELETE_IF, [key], [value], timeout, onCopy)),
+    deleteIf: async (key, value, timeout) => Number(await transport.eval(DELETE_IF, [key], [value], timeout)),
   };
 }

@@ -5,9 +5,8 @@ import { AdapterError } from "../../src/backend/adapter-error.ts";
 import { nonce } from "../support/cache-busting.ts";
 import { withDeleteIf } from "../support/delete-if.ts";
 import { withResend } from "../support/resend.ts";
-import { withCopyCount } from "./client-copies.ts";
 import { isConnectionError } from "./connection-errors.ts";
-import { withKeyLocking } from "./key-locking.ts";
+import { type Evaluate, withKeyLocking } from "./key-locking.ts";
 import { ECHO_NONCE, SET_IF_ABSENT } from "./scripts.ts";
 
 /** The members of an `@upstash/redis` client that the adapter uses. */
@@ -30,10 +29,9 @@ export function looksLikeClient(argument: object): argument is UpstashClient {
 export function createClientTransport(client: UpstashClient): Transport {
   checkClient(client);
 
-  // The client would pass a timeout on to Redis as another argument.
-  const send: Transport["eval"] = (script, keys, args) =>
-    client.eval(script, keys, args).then(undefined, (error) => explainPipelineError(error, args));
-  const evaluate = withNonce(withKeyLocking(withCopyCount(client, send)));
+  const send: Evaluate = ({ source, keys, args }) =>
+    client.eval(source, keys, args).then(undefined, (error) => explainPipelineError(error, args));
+  const evaluate = withNonce(withKeyLocking(send));
 
   // The client tries to parse each string of a response as JSON, which is slow when it fails. `deleteIf` returns a number.
   const transport = withDeleteIf({
@@ -60,11 +58,12 @@ function checkClient(client: UpstashClient): void {
  * Gives each script a unique argument, and requires it back. The client takes no headers per request, so nothing else
  * keeps a framework's cache from responding. Before version 1.41.1, it can also shift the responses of a batch.
  */
-function withNonce(evaluate: Transport["eval"]): Transport["eval"] {
-  return async (script, keys, args, ...rest) => {
+function withNonce(evaluate: Evaluate): Transport["eval"] {
+  return async (script, keys, args) => {
     // The client parses strings as JSON, so a nonce that consists of digits would come back as a number.
     const expected = `nonce-${nonce()}`;
-    const response = await evaluate(ECHO_NONCE.before + script + ECHO_NONCE.after, keys, [...args, expected], ...rest);
+    const source = ECHO_NONCE.before + script + ECHO_NONCE.after;
+    const response = await evaluate({ source, keys, args: [...args, expected] });
 
     const [echoed, isArray, ...items] = Array.isArray(response) ? response : [];
     // Lua ends an array at its first nil.

@@ -2,12 +2,14 @@
 
 import type { Failure } from "../../src/backend/failures.ts";
 import { classifyRedis } from "../../src/backend/redis-errors.ts";
+import { hasReplyFields, isStringList } from "../../src/backend/reply.ts";
+import { RELEASE, SCAN } from "../../src/protocol/lock-scripts.ts";
 import { SHARED_QUERY } from "../../src/protocol/shared-scripts.ts";
 import { isShortGrant } from "../../src/protocol/short-replies.ts";
+import { readArguments } from "../../src/protocol/signatures.ts";
+import { encodeScript, type ScriptCommand, type SendCommand, type SendScript } from "../support/command.ts";
 import { findHash, hashInBackground, isNoScriptError } from "../support/script-hashes.ts";
 import { inDoubtError } from "./in-doubt.ts";
-import type { Evaluate } from "./key-locking.ts";
-import type { SendCommand } from "./pipeline.ts";
 
 /** With less time than this left, in milliseconds, a command may not get to send a second request. */
 const MIN_TIME_FOR_HASH = 1000;
@@ -60,34 +62,39 @@ function findServerScripts(databaseId: string): ServerScripts {
 }
 
 /** Returns a function that runs a script with EVALSHA once this database has run its source. */
-export function createScriptSender(databaseId: string, send: SendCommand): Evaluate {
+export function createScriptSender(databaseId: string, send: SendCommand): SendScript {
   const server = findServerScripts(databaseId);
 
-  return async (script, keys, args, timeout, onCopy, requests) => {
-    const sendAs = (name: string, scriptOrHash: string) =>
-      send([name, scriptOrHash, `${keys.length}`, ...keys, ...args], { timeout, onCopy, requests });
+  return async (command) => {
+    if (needsSource(command)) return await send(encodeScript(command));
 
-    // A release's caller may be gone before a second request, and a repeat after a 502 would be another copy.
-    const isRelease = !requests;
-    if (isRelease) return await sendAs("EVAL", script);
-
+    const { source, timeout } = command;
     async function sendSource(): Promise<unknown> {
-      hashInBackground(script);
-      const reply = await sendAs("EVAL", script);
-      if (isLockReply(reply, script)) server.onSourceRun(script);
+      hashInBackground(source);
+      const reply = await send(encodeScript(command));
+      if (isLockReply(reply, command)) server.onSourceRun(source);
       return reply;
     }
 
     const hasTimeToRepeat = timeout === undefined || timeout >= MIN_TIME_FOR_HASH;
-    const hash = hasTimeToRepeat && server.findHash(script);
-    return await (hash ? tryHash(server, script, () => sendAs("EVALSHA", hash), sendSource) : sendSource());
+    const hash = hasTimeToRepeat && server.findHash(source);
+    return await (hash ? tryHash(server, command, () => send(encodeScript(command, hash)), sendSource) : sendSource());
   };
+}
+
+/**
+ * A release's caller may be gone before a second request. Only a lease's plain release takes that risk, because every
+ * uncontended lock sends it, and its caller waits for it.
+ */
+function needsSource({ kind, script, args }: ScriptCommand): boolean {
+  if (kind !== "release") return false;
+  return script !== RELEASE || !readArguments("release", args).receiptMode;
 }
 
 /** Sends the hash, and then the source if that may help. A proxy may refuse a hash in any words. */
 async function tryHash(
   server: ServerScripts,
-  script: string,
+  command: ScriptCommand,
   sendHash: () => Promise<unknown>,
   sendSource: () => Promise<unknown>,
 ): Promise<unknown> {
@@ -98,7 +105,7 @@ async function tryHash(
 
   try {
     const reply = await sendHash();
-    if (isLockReply(reply, script)) {
+    if (isLockReply(reply, command)) {
       server.setSupport("working");
       return reply;
     }
@@ -139,13 +146,8 @@ function deservesAnotherChance(support: HashSupport, error: unknown, { retryable
   return support === "working" && retryable;
 }
 
-/**
- * Whether one of our scripts can return this: an outcome and its fields, a list of strings that start with "=", or a
- * fencing token. An application's mock may respond to every hash as if it were a rate limiter's.
- */
-function isLockReply(reply: unknown, script: string): boolean {
-  if (typeof reply === "number") return isShortGrant(reply);
-  if (!Array.isArray(reply)) return false;
-  if (reply.length === 0) return script.endsWith(SHARED_QUERY);
-  return typeof reply[0] === "string" && /^[a-z=]/.test(reply[0]);
+/** Whether the script can return this. An application's mock may respond to every hash as if it were a rate limiter's. */
+function isLockReply(reply: unknown, { script }: ScriptCommand): boolean {
+  if (script === SHARED_QUERY || script === SCAN) return isStringList(reply);
+  return typeof reply === "number" ? isShortGrant(reply) : hasReplyFields(reply);
 }

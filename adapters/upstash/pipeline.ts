@@ -1,26 +1,13 @@
 // Sends the commands that start together in one request. See "Pipelines over REST" in docs/internals/protocol.md.
 
-import { Copies, type OnCopy } from "../support/copies.ts";
-import { overtakenByReleaseError, type TokenRequests } from "../support/open-requests.ts";
+import type { Command, SendCommand } from "../support/command.ts";
+import { overtakenByReleaseError } from "../support/open-requests.ts";
 import { Resender } from "../support/resend.ts";
 import { isConnectionError } from "./connection-errors.ts";
 import { inDoubtError } from "./in-doubt.ts";
 import type { RestApi, RestResponse } from "./rest.ts";
 
-export interface CommandOptions {
-  /** How long the caller waits, in milliseconds. */
-  timeout?: number | undefined;
-  onCopy?: OnCopy | undefined;
-  /** The open requests of the command's token. Every command has them, except a release. */
-  requests?: TokenRequests | undefined;
-}
-
-export type SendCommand = (words: string[], options: CommandOptions) => Promise<unknown>;
-
-interface QueuedCommand {
-  readonly words: string[];
-  readonly copies: Copies | undefined;
-  readonly requests: TokenRequests | undefined;
+interface QueuedCommand extends Command {
   /** Aborts when the command has timed out. */
   readonly signal: AbortSignal;
   resolve(result: unknown): void;
@@ -71,13 +58,14 @@ export function createPipeliningSender(api: RestApi): SendCommand {
     }
   }
 
-  return (words, { timeout, onCopy, requests }) => {
+  return (command) => {
+    const { words, timeout, requests } = command;
     if (requests?.isOvertaken) return Promise.reject(overtakenByReleaseError());
-    if (!canPipeline()) return api.withTimeout(timeout, (signal) => api.sendCommand(words, { signal, onCopy }));
+    if (!canPipeline()) return api.withTimeout(timeout, (signal) => api.sendCommand(words, signal));
 
     const enqueue = (signal: AbortSignal) =>
       new Promise((resolve, reject) => {
-        queue.push({ words, copies: onCopy && new Copies(onCopy), requests, signal, resolve, reject });
+        queue.push({ ...command, signal, resolve, reject });
 
         // A timer would let a Worker's other requests join, whose commands never settle once the sender has ended. Every
         // command schedules a flush, because a runtime may drop the microtasks of a request that it terminates. Fake
@@ -104,16 +92,8 @@ function hasLargeResult({ words }: QueuedCommand): boolean {
   return new TextEncoder().encode(result).length > MAX_RESULT_BYTES;
 }
 
-function sendAlone(api: RestApi, { words, copies, signal }: QueuedCommand): Promise<unknown> {
-  return api.sendCommand(words, { signal, onCopy: copies?.onCopy });
-}
-
-/** A copy of the pipeline is a copy of each release in it. */
-function combineOnCopy(batch: QueuedCommand[]): OnCopy | undefined {
-  if (!batch.some(({ copies }) => copies)) return undefined;
-  return () => {
-    for (const { copies } of batch) copies?.onCopy();
-  };
+function sendAlone(api: RestApi, { words, signal }: QueuedCommand): Promise<unknown> {
+  return api.sendCommand(words, signal);
 }
 
 /** One batch of commands, from its first request until each of them has settled or is sent alone. */
@@ -153,8 +133,7 @@ class Pipeline {
     if (batch.length === 0) return;
 
     const commands = batch.map(({ words }) => words);
-    const options = { signal: this.#controller.signal, onCopy: combineOnCopy(batch) };
-    const response = await this.#api.postPipeline(commands, options).catch((error) => {
+    const response = await this.#api.postPipeline(commands, this.#controller.signal).catch((error) => {
       this.#mayHaveRun = true;
       this.#leaveOutOvertaken();
       throw error;
@@ -167,8 +146,6 @@ class Pipeline {
       this.#mayHaveRun = true;
       this.#sendOneByOne();
     } else if (REFUSED_UNEXECUTED.includes(status)) {
-      // Otherwise every release through such a proxy would have two copies, which hides every loss.
-      for (const { copies } of batch) copies?.onRefusal();
       this.#sendOneByOne();
     } else {
       this.#settle(batch, response);
@@ -210,8 +187,8 @@ class Pipeline {
   }
 
   #fail(command: QueuedCommand, error: unknown): void {
-    // A release has its copies to show the doubt, and needs to see a refusal in order to drop its result.
-    const isRelease = !command.requests;
+    // A release gets no cleanup, and needs to see a refusal in order to drop its result.
+    const isRelease = command.kind === "release";
     command.reject(this.#mayHaveRun && !isRelease ? inDoubtError(error) : error);
   }
 }

@@ -83,7 +83,7 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
       ["EXISTS", key],
     ];
     const api = new RestApi(database);
-    const { status, body } = await api.withTimeout(undefined, (signal) => api.postPipeline(commands, { signal }));
+    const { status, body } = await api.withTimeout(undefined, (signal) => api.postPipeline(commands, signal));
 
     const [first, second, third] = body as { result?: unknown; error?: string }[];
     assert.deepEqual([status, first?.result, third?.result], [200, "value", 1]);

@@ -1,10 +1,10 @@
 // Keeps the locks in the client's database. It never chooses one, which would also move the application's own commands.
 
-import type { OnCopy } from "../../support/copies.ts";
+import type { Command } from "../../support/command.ts";
 import { permanentError, setupError } from "../../support/errors.ts";
-import { overtakenByReleaseError, type TokenRequests } from "../../support/open-requests.ts";
+import { overtakenByReleaseError } from "../../support/open-requests.ts";
+import { showsMissingLock } from "../missing-lock.ts";
 import { type ConnectionState, connectionOptionsOf, type IoredisClient, isCluster } from "./client.ts";
-import { countCopies } from "./copies.ts";
 
 /** Why Redis refused a socket's SELECT. All copies of holdfast read it, because only one watches the client. */
 const REFUSED: unique symbol = /* @__PURE__ */ Symbol.for("holdfast.refusedSelect");
@@ -122,26 +122,27 @@ function denialOf(client: IoredisClient): string | undefined {
 }
 
 /** Sends a command, and rejects if the client sent it behind a SELECT that was then refused. */
-export function callInDatabase(
-  client: IoredisClient & ConnectionState,
-  command: [string],
-  requests?: TokenRequests,
-  onCopy?: OnCopy,
-): Promise<unknown> {
+export function callInDatabase(client: IoredisClient & ConnectionState, command: Command): Promise<unknown> {
+  const isRelease = command.kind === "release";
   // A release is still sent, because it removes what its token has acquired in the wrong database.
-  const denial = requests && client.status === "ready" && denialOf(client);
+  const denial = !isRelease && client.status === "ready" && denialOf(client);
   if (denial) return Promise.reject(setupError(denial, DENIED_HINT));
 
-  if (hasForgottenSelect(client)) return callAfterReconnect(client, command, requests, onCopy);
-  // A release has no `requests`. It cannot admit a second holder, and has to stay ahead of a `quit()`.
-  if (requests && mayForgetSelect(client)) return callAfterReconnect(client, command, requests, onCopy);
-  // It may run in the URL's database instead, where a missing lock proves nothing.
-  if (onCopy && mayForgetSelect(client)) onCopy();
+  if (hasForgottenSelect(client)) return callAfterReconnect(client, command);
+  if (!mayForgetSelect(client)) return callNow(client, command);
+  if (!isRelease) return callAfterReconnect(client, command);
 
-  const reply = countCopies(client, onCopy, () => client.call(...command));
+  // A release has to stay ahead of a `quit()`, so it may run in the URL's database first.
+  return callNow(client, command).then((reply) =>
+    showsMissingLock(reply) ? callAfterReconnect(client, command) : reply,
+  );
+}
+
+function callNow(client: IoredisClient & ConnectionState, command: Command): Promise<unknown> {
+  const reply = client.call(...(command.words as [string]));
   const needsSelect = client.condition?.select || connectionOptionsOf(client).db;
   if (!needsSelect) return reply;
-  return checkSelect(client as Client, reply, () => callUnlessOvertaken(client, command, requests, onCopy));
+  return checkSelect(client as Client, reply, () => callUnlessOvertaken(client, command));
 }
 
 /** Responses arrive in order, so the outcome of every SELECT before this command is known by the time it has one. */
@@ -159,16 +160,11 @@ async function checkSelect(client: Client, reply: Promise<unknown>, repeat: () =
   return timeouts.some((timeout) => timeout && timeout !== earlierTimeout) ? repeat() : result;
 }
 
-function callUnlessOvertaken(
-  client: IoredisClient,
-  command: [string],
-  requests?: TokenRequests,
-  onCopy?: OnCopy,
-): Promise<unknown> {
-  if (requests?.isOvertaken) return Promise.reject(overtakenByReleaseError());
+function callUnlessOvertaken(client: IoredisClient, command: Command): Promise<unknown> {
+  if (command.requests?.isOvertaken) return Promise.reject(overtakenByReleaseError());
 
-  const reply = countCopies(client, onCopy, () => client.call(...command));
-  return checkSelect(client as Client, reply, () => callUnlessOvertaken(client, command, requests, onCopy));
+  const reply = client.call(...(command.words as [string]));
+  return checkSelect(client as Client, reply, () => callUnlessOvertaken(client, command));
 }
 
 /** Until a reconnection is complete, ioredis 5 and 6.0 forget a `select()`, and queue commands for the URL's database. */
@@ -185,13 +181,8 @@ function mayForgetSelect(client: IoredisClient & ConnectionState): boolean {
   });
 }
 
-async function callAfterReconnect(
-  client: IoredisClient,
-  command: [string],
-  requests?: TokenRequests,
-  onCopy?: OnCopy,
-): Promise<unknown> {
+async function callAfterReconnect(client: IoredisClient, command: Command): Promise<unknown> {
   // This waits in the client's queue, and fails whenever the command would. PING would need another ACL permission.
   await client.call("eval", "return 1", "0");
-  return callUnlessOvertaken(client, command, requests, onCopy);
+  return callUnlessOvertaken(client, command);
 }

@@ -57,9 +57,9 @@ async function findPrimary(cluster: Cluster, { address, slot }: Shard): Promise<
 function createShardTransport(cluster: Cluster, shard: Shard): Transport {
   let scannedNode: IoredisClient | undefined;
 
-  return createRedisTransport(cluster, async (args) => {
+  return createRedisTransport(cluster, async ({ words }) => {
     const node = scannedNode ?? (await findPrimary(cluster, shard));
-    const reply = await node.call(...(args as [string]));
+    const reply = await node.call(...(words as [string]));
     scannedNode = node;
     return reply;
   });

@@ -1,31 +1,29 @@
 // Sends the commands of the ioredis adapter.
 
 import type { Transport } from "../../../src/api/transport.ts";
+import type { SendCommand } from "../../support/command.ts";
 import { Backlog } from "../backlog.ts";
 import { clientClosedError } from "../errors.ts";
 import { withReplicas } from "../replicas.ts";
-import type { SendCommand } from "../transport.ts";
 import { createWriteBatcher, type HasSocket } from "../write-batcher.ts";
 import { type ConnectionState, connectionOptionsOf, type IoredisClient, isCluster } from "./client.ts";
 import { callOnCluster } from "./cluster.ts";
 import { openDedicatedConnection } from "./connections.ts";
-import { countCopies } from "./copies.ts";
 import { callInDatabase, refusalOf } from "./database.ts";
 
 /** ioredis lowercases every command name to look it up, which is faster if the name is already lowercase. */
 const LOWERCASE_COMMANDS: Record<string, string> = { SET: "set", EVAL: "eval", EVALSHA: "evalsha" };
 
-/** Sends over the client's own connection. adapters/redis/transport.ts builds the commands. */
+/** Sends over the client's own connection. adapters/support/command.ts builds the commands. */
 export function createClientTransport(client: IoredisClient & HasSocket): Transport {
   const batchNextWrite = createWriteBatcher(client);
-  const send: SendCommand = (args, _key, _timeout, requests, onCopy) => {
+  const send: SendCommand = (command) => {
     if (client.status === "end") return Promise.reject(clientClosedError());
 
-    args[0] = LOWERCASE_COMMANDS[args[0] as string] as string;
+    const words = command.words as [string];
+    words[0] = LOWERCASE_COMMANDS[words[0]] ?? words[0];
     batchNextWrite();
-    const command = args as [string];
-    if (isCluster(client)) return countCopies(client, onCopy, () => callOnCluster(client, command));
-    return callInDatabase(client, command, requests, onCopy);
+    return isCluster(client) ? callOnCluster(client, words) : callInDatabase(client, command);
   };
   return backlogOf(client).transport(send);
 }
@@ -38,7 +36,7 @@ export function createConfirmingTransport(
   return withReplicas(createClientTransport(client), replicas, {
     client,
     isClosed: () => client.status === "end",
-    send: (args) => callInDatabase(client, args as [string]),
+    send: (words) => callInDatabase(client, { kind: "read", words }),
     configuredDatabase: connectionOptionsOf(client).db,
     getRecordedDatabase: () => client.condition?.select,
     connect: (onEnded) => openDedicatedConnection(client, onEnded),

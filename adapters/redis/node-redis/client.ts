@@ -1,6 +1,5 @@
 // What the node-redis adapter knows about the application's client.
 
-import { hasOriginalMethod } from "../../support/copies.ts";
 import { KEY_PREFIX_UNSUPPORTED, wrongClientAdvice } from "../errors.ts";
 
 /** The members of a node-redis client or pool that the adapter uses. */
@@ -72,17 +71,6 @@ export function hasSingleConnection(client: AnyNodeRedisClient): boolean {
 export function countConnections(client: AnyNodeRedisClient): number | undefined {
   if (hasSingleConnection(client)) return 1;
   return "totalClients" in client ? DEFAULT_POOL_SIZE : undefined;
-}
-
-/** Only a Sentinel client resends a command that may have been executed, which its private `_execute` reveals. */
-export function canCountCopies(client: AnyNodeRedisClient): boolean {
-  if (!hasOriginalMethod(client, "sendCommand") || !hasOriginalMethod(client, "EVAL")) return false;
-  return !isSentinel(client) || revealsPrimary(client);
-}
-
-/** Through `_self`, a derived object reaches the client's private fields. An application's wrapper lacks that. */
-export function revealsPrimary(sentinel: NodeRedisSentinel): boolean {
-  return "_execute" in sentinel && "_self" in sentinel;
 }
 
 /** The members that tell a usable client from the other values that applications pass. */

@@ -2,11 +2,12 @@
 
 import type { Transport } from "../../../src/api/transport.ts";
 import { AdapterError } from "../../../src/backend/adapter-error.ts";
+import type { SendCommand } from "../../support/command.ts";
 import { Backlog } from "../backlog.ts";
 import { clientClosedError, translateRedirection } from "../errors.ts";
 import { withReplicas } from "../replicas.ts";
 import { routingKey } from "../slot.ts";
-import { createRedisTransport, primariesOrPlaceholder, type SendCommand } from "../transport.ts";
+import { createRedisTransport, primariesOrPlaceholder } from "../transport.ts";
 import {
   type AnyNodeRedisClient,
   isCluster,
@@ -18,27 +19,19 @@ import {
 import { openDedicatedConnection } from "./connections.ts";
 import { createCheckedSender } from "./handshake.ts";
 
-/** Sends over the client's own connections. adapters/redis/transport.ts builds the commands. */
+/** Sends over the client's own connections. adapters/support/command.ts builds the commands. */
 export function createClientTransport(client: AnyNodeRedisClient): Transport {
   if (isCluster(client)) return createClusterTransport(client);
 
-  const sendChecked = createCheckedSender(client);
-  const send: SendCommand = (args, _key, _timeout, requests, onCopy) =>
-    sendChecked(args, { isRelease: !requests, onCopy });
-  return backlogOf(client).transport(withClosedCheck(client, send));
+  return backlogOf(client).transport(withClosedCheck(client, createCheckedSender(client)));
 }
 
 function createClusterTransport(cluster: NodeRedisCluster): Transport {
-  const send: SendCommand = async (args, key, _timeout, _requests, onCopy) => {
-    // The client only sends a command again after a redirection.
-    onCopy?.();
+  const send: SendCommand = async ({ words, key }) => {
     try {
-      return await cluster.sendCommand(key === undefined ? undefined : routingKey(key), false, args, STRING_REPLIES);
+      return await cluster.sendCommand(key === undefined ? undefined : routingKey(key), false, words, STRING_REPLIES);
     } catch (error) {
       const { name, message } = Object(error);
-      // Any other error may be that of a node's handshake, which would pass for a refusal of the only copy.
-      if (!/^NOSCRIPT/.test(message)) onCopy?.();
-
       // The client throws a `TypeError` while it does not know which node owns the slot.
       throw name === "TypeError" ? new AdapterError(message) : translateRedirection(error);
     }
@@ -51,7 +44,9 @@ function createClusterTransport(cluster: NodeRedisCluster): Transport {
       const transports = cluster.masters.map((node) => {
         // `nodeClient` returns the client or a promise, and always a promise in version 6. It connects on first use.
         const getNodeClient = async () => cluster.nodeClient(node) as Promise<NodeRedisClient>;
-        return createRedisTransport(node, async (args) => (await getNodeClient()).sendCommand(args, STRING_REPLIES));
+        return createRedisTransport(node, async ({ words }) =>
+          (await getNodeClient()).sendCommand(words, STRING_REPLIES),
+        );
       });
       return primariesOrPlaceholder(transports);
     },
@@ -60,7 +55,7 @@ function createClusterTransport(cluster: NodeRedisCluster): Transport {
 
 /** Rejects commands while the client is closed, because some versions would fail with a misleading error. */
 function withClosedCheck(client: { isOpen?: boolean }, send: SendCommand): SendCommand {
-  return (...command) => (client.isOpen === false ? Promise.reject(clientClosedError()) : send(...command));
+  return (command) => (client.isOpen === false ? Promise.reject(clientClosedError()) : send(command));
 }
 
 /** Sends writes over a second connection, on which it waits for the replicas. */
@@ -71,7 +66,7 @@ export function createConfirmingTransport(
   return withReplicas(createClientTransport(client), replicas, {
     client,
     isClosed: () => client.isOpen === false,
-    send: (args) => createCheckedSender(client)(args, { isRelease: false }),
+    send: (words) => createCheckedSender(client)({ kind: "read", words }),
     // node-redis keeps its record of `select()` private.
     configuredDatabase: (client as { options?: { database?: number } }).options?.database,
     connect: (onEnded) => openDedicatedConnection(client, onEnded),

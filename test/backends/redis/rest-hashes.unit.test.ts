@@ -12,6 +12,7 @@ import { upstash } from "../../../adapters/upstash.ts";
 import { classifyRedis } from "../../../src/backend/redis-errors.ts";
 import { NAME_BY_SOURCE } from "../../../src/protocol/all.ts";
 import { ACQUIRE, EXTEND, RELEASE } from "../../../src/protocol/lock-scripts.ts";
+import { QUEUE_RELEASE } from "../../../src/protocol/queue-scripts.ts";
 import { SHARED_QUERY } from "../../../src/protocol/shared-scripts.ts";
 import { SIGNATURES } from "../../../src/protocol/signatures.ts";
 import { outcome, rejection } from "../../support/outcome.ts";
@@ -35,7 +36,7 @@ const run = ({ transport }: RestStub, script = ACQUIRE, timeout = 5000) =>
 const takeNames = ({ requests }: RestStub) =>
   requests.splice(0).flatMap(({ commands }) => commands.map(([name]) => name));
 
-/** Runs the script's source, and waits until its hash is available. The adapter does not hash a release. */
+/** Runs the script's source, and waits until its hash is available. The adapter does not hash most releases. */
 async function load(stub: RestStub, script = ACQUIRE): Promise<void> {
   await run(stub, script);
   const source = `${stub.requests.splice(0)[0]?.commands[0]?.[1]}`;
@@ -87,7 +88,21 @@ describe("when a hash is sent", () => {
       expect(takeNames(stub)).toEqual(["EVAL", "EVAL"]);
     }));
 
-  test("a release always carries its source", () =>
+  test("only the plain release goes by its hash if it has a receipt", () =>
+    withRestStub(async (stub) => {
+      const releases = [
+        [RELEASE, ["token", "0", "", "rename"]],
+        [QUEUE_RELEASE, ["token", "0", "", "rename", "", "", "rename"]],
+      ] as const;
+      for (const [script, args] of releases) {
+        await load(stub, script);
+        for (let turn = 0; turn < 2; turn++) await stub.transport.eval(script, ["key"], [...args]);
+
+        expect(takeNames(stub)).toEqual(["EVAL", script === RELEASE ? "EVALSHA" : "EVAL"]);
+      }
+    }));
+
+  test("a release without a receipt carries its source", () =>
     withRestStub(async (stub) => {
       const releases = [...NAME_BY_SOURCE].filter(([, name]) => SIGNATURES[name].kind === "release");
       for (const [script] of releases) await load(stub, script);

@@ -20,7 +20,6 @@ import { faulty } from "../../../src/testing.ts";
 import { latch } from "../../support/network/fault-plan.ts";
 import { rejection } from "../../support/outcome.ts";
 import { withOwnFakeTimers } from "../../support/own-timers.ts";
-import { countCopies } from "../../support/redis/copies.ts";
 import { busyReply, errorResponse, hang, type RestStub, withRestStub } from "../../support/upstash/stub.ts";
 
 const TOO_LARGE = "ERR max request size exceeded";
@@ -32,11 +31,8 @@ const acquireBoth = (transport: Transport) => [acquire(transport, "a"), acquire(
 const sizesOf = ({ requests }: RestStub) => requests.map(({ commands }) => commands.length);
 const failuresOf = async (calls: Promise<unknown>[]) => (await Promise.all(calls.map(rejection))).map(classifyRedis);
 
-function countCopiesOfTwoReleases(transport: Transport): Promise<number[]> {
-  return Promise.all([
-    countCopies((onCopy) => transport.eval(RELEASE, ["a"], ["token-a"], 5000, onCopy)),
-    countCopies((onCopy) => transport.deleteIf?.("b", "token-b", 5000, onCopy)),
-  ]);
+function releaseBoth(transport: Transport): Promise<unknown[]> {
+  return Promise.all([transport.eval(RELEASE, ["a"], ["token-a"]), transport.deleteIf?.("b", "token-b")]);
 }
 
 describe("what shares a request", () => {
@@ -97,17 +93,6 @@ describe("what shares a request", () => {
       expect(sizesOf(stub)).toEqual(sizes);
     }),
   );
-
-  test("in Deno, a pipeline with a release is a Blob, which is not resent", () =>
-    withRestStub(async ({ transport, requests }) => {
-      vi.stubGlobal("Deno", {});
-      const sent = Promise.all([acquire(transport, "c"), countCopiesOfTwoReleases(transport)]);
-      await undefined;
-      vi.unstubAllGlobals();
-
-      expect((await sent)[1]).toEqual([1, 1]);
-      expect(requests).toMatchObject([{ init: { body: expect.any(Blob) } }]);
-    }));
 });
 
 describe("each command has its own outcome", () => {
@@ -165,13 +150,12 @@ describe("each command has its own outcome", () => {
       }),
   );
 
-  test("a pipeline whose connection drops is resent as one, and each release counts both copies", () =>
+  test("a pipeline whose connection drops is resent as one", () =>
     withRestStub(async (stub) => {
       stub.respond = () => (stub.requests.length === 1 ? Promise.reject(new TypeError("fetch failed")) : undefined);
-      const release = (key: string) =>
-        countCopies((onCopy) => stub.transport.eval(RELEASE, [key], [key], 5000, onCopy));
 
-      expect(await Promise.all(["a", "b"].map(release))).toEqual([2, 2]);
+      await releaseBoth(stub.transport);
+
       expect(sizesOf(stub)).toEqual([2, 2]);
     }));
 });
@@ -256,14 +240,6 @@ describe("a refused pipeline", () => {
 
       expect(await failuresOf(acquireBoth(stub.transport))).toMatchObject([failure, failure]);
       expect(sizesOf(stub)).toEqual([2]);
-    }),
-  );
-
-  test.for(REFUSALS)("after $status, it is a copy of each release: $mayHaveRun", ({ status, mayHaveRun }) =>
-    withRestStub(async (stub) => {
-      stub.respond = ({ isPipeline }) => (isPipeline ? errorResponse(status, TOO_LARGE) : undefined);
-
-      expect(await countCopiesOfTwoReleases(stub.transport)).toEqual(mayHaveRun ? [2, 2] : [1, 1]);
     }),
   );
 

@@ -31,7 +31,7 @@ export function hang({ init: { signal } }: StubRequest): Promise<never> {
   return new Promise((_, reject) => signal?.addEventListener("abort", () => reject(signal.reason)));
 }
 
-/** Replaces the global `fetch`, because the adapter does not count the copies that a custom one sends. */
+/** Replaces the global `fetch` while `work` runs. */
 export function withRestStub(work: (stub: RestStub) => Promise<void>): Promise<void> {
   const url = `https://${crypto.randomUUID()}.invalid`;
   const stub: RestStub = { url, transport: upstash({ url, token: "token" }), requests: [], respond: () => undefined };
