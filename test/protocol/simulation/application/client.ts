@@ -110,14 +110,13 @@ export class Client {
 
   #transport(store: number): Transport {
     const { network, witness } = this.#world;
-    const send = (args: readonly string[], onCopy?: () => void) => network.send(this, store, args, onCopy);
+    const send = (args: readonly string[]) => network.send(this, store, args);
     const plain: Transport = {
       set: (key, value, { px }) => send(["SET", key, value, "NX", "PX", String(px)]),
-      eval: (script, keys, args, _, onCopy) => send(["EVAL", script, String(keys.length), ...keys, ...args], onCopy),
+      eval: (script, keys, args) => send(["EVAL", script, String(keys.length), ...keys, ...args]),
     };
-    const deleteIf: Transport["deleteIf"] = (key, value, _, onCopy) => send(["DELEX", key, "IFEQ", value], onCopy);
+    const deleteIf: Transport["deleteIf"] = (key, value) => send(["DELEX", key, "IFEQ", value]);
     const { wire, listens, shares, connection, pipelines } = this.plan;
-    // `command` cannot count its copies.
     const port = wire === "hashed" ? command(send) : wire === "deletes" ? { ...plain, deleteIf } : plain;
     const { channels } = this.#world;
     return {
@@ -130,10 +129,10 @@ export class Client {
         witness.requests.asked(this, store, [value], key);
         return witness.requests.watch(port.set(key, value, options), value, key);
       },
-      eval: (script, keys, args, _, onCopy) => {
+      eval: (script, keys, args) => {
         const [lock = ""] = keys;
         witness.requests.asked(this, store, args, lock, script);
-        return witness.requests.watch(port.eval(script, keys, args, undefined, onCopy), args[0] ?? "", lock, script);
+        return witness.requests.watch(port.eval(script, keys, args), args[0] ?? "", lock, script);
       },
     };
   }

@@ -1,6 +1,6 @@
 import type { LostReason } from "../../../../src/index.ts";
 import type { Holding } from "../checks/facts.ts";
-import { isTaken } from "../checks/holdings.ts";
+import { endWork, isTaken } from "../checks/holdings.ts";
 import type { Witness } from "../checks/witness.ts";
 import type { Resource } from "../world/resource.ts";
 import type { World } from "../world/world.ts";
@@ -96,7 +96,7 @@ export class Session {
     const { lease, token } = holding;
     const limit = this.releaseLimit();
     const ours = holding.ended === undefined;
-    holding.ended ??= "released";
+    endWork(holding);
     if (how === "dispose")
       return call(world, client, `dispose ${token.label}`, limit, () => lease[Symbol.asyncDispose]());
     await call(world, client, `release ${token.label}`, limit, async () => {

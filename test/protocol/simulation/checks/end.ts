@@ -26,9 +26,10 @@ export function checkEnd(world: World): void {
     // A lock may be reserved for a waiter that crashed, and the queue itself outlives that reservation.
     timeline.now += 11_000;
     left(world, /^(fence|queue|shared)\./);
-    timeline.now += 60_000;
   }
-  left(world, /^fence\./);
+  // A receipt's key is the record's, followed by a "#".
+  timeline.now += 60_000;
+  left(world, /^fence\.[^#]*$/);
 }
 
 function left({ servers, witness }: World, known: RegExp): void {

@@ -109,6 +109,8 @@ export interface Holding {
   renewsUntil: number;
   /** Set when the application gave up the lease or was told that it was lost. */
   ended: "released" | "handed over" | "lost" | undefined;
+  /** Whether the application began its release before the deadline. */
+  workEndedInTime: boolean;
   /** Whether `close` has aborted its signal. The application may use the lease for as long as it is held. */
   isStopped: boolean;
   /** Whether `held` has been observed as true, and later as false. */

@@ -38,6 +38,7 @@ export function hold(witness: Witness, client: Client, lease: Lease, terms: Term
     tripOfOriginal: witness.waits.find(lease.token, token.lock)?.pacing.tripOfOriginal ?? 0,
     renewsUntil: now + renewsFor * 0.99,
     ended: undefined,
+    workEndedInTime: false,
     isStopped: false,
     wasHeld: false,
     wasOver: false,
@@ -54,6 +55,13 @@ export function hold(witness: Witness, client: Client, lease: Lease, terms: Term
   const held = [...holdings].filter((each) => each.client === client && !each.ended).length;
   if (held > 64) witness.count("lease: more than 64 of one client at once");
   return holding;
+}
+
+/** Call this just before the lease's release begins. */
+export function endWork(holding: Holding): void {
+  holding.ended ??= "released";
+  // `expiresAt` is rounded to milliseconds.
+  holding.workEndedInTime = holding.lease.expiresAt + 1 > holding.client.clock.now();
 }
 
 /** Tracks the other locks of a multi-key lease. They inherit all but the token from `first`, so they end with it. */

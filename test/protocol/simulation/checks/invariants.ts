@@ -62,7 +62,7 @@ export const INVARIANTS = {
     text: "a leader's lease ends, and its signal fires, an eighth of the TTL before the lock expires",
   },
   noFalseLoss: { number: 19, always: true, text: "a release that freed its lock never reports a loss" },
-  noHiddenLoss: { number: 20, always: true, text: "a release without a copy in doubt never hides a loss" },
+  noHiddenLoss: { number: 20, always: true, text: "a timely release with a receipt never hides a loss" },
 } as const;
 
 export type InvariantName = keyof typeof INVARIANTS;

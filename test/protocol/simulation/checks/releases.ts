@@ -2,23 +2,30 @@
 import type { LockEvent } from "../../../../src/index.ts";
 import type { Client } from "../application/client.ts";
 import type { Answer, Execution, Message } from "../world/network.ts";
+import type { Server } from "../world/server.ts";
+import type { Holding } from "./facts.ts";
+import { namesOf } from "./holdings.ts";
 import type { Witness } from "./witness.ts";
 
 const RELEASES = ["release", "delete-if", "queue-release", "shared-release", "quorum-release"];
 const NO_LOCK: unknown[] = [0, "gone", "forced", "unrecorded"];
-/** Redis sends these before it has executed anything. */
-const REFUSAL = /^(LOADING|READONLY|OOM|HTTP 403)/;
 
-/** One command of a release. It is in doubt until its only copy has shown that it freed nothing. */
+/** A release that takes this many milliseconds may have outlived its receipt. */
+const LATE_RELEASE = 15_000;
+
+/** One command of a release, which may be executed several times. */
 interface Command {
   message: Message;
-  state: "in doubt" | "refused" | "found no lock";
-  hasFreed: boolean;
-  /** Whether the server had lost its record of the token, which is reported as a loss however many copies there were. */
-  wasForgotten: boolean;
+  /** What its sender has been told. */
+  response: "none" | "error" | "no lock" | "other";
+  /** Set once it has freed the lock. The count is from `countUpsets`. */
+  freed?: { upsets: number };
 }
 
 const outcomeOf = (reply: unknown): unknown => (Array.isArray(reply) ? reply[0] : reply);
+
+/** Counts the events after which a server may lack a receipt that should still be there. */
+const countUpsets = ({ losses, jumps }: Server): number => losses + jumps;
 
 export class Releases {
   readonly #witness: Witness;
@@ -29,62 +36,91 @@ export class Releases {
   }
 
   sent(message: Message): void {
-    if (!RELEASES.includes(message.kind)) return;
-    this.#commands.set(message, { message, state: "in doubt", hasFreed: false, wasForgotten: false });
+    if (RELEASES.includes(message.kind)) this.#commands.set(message, { message, response: "none" });
   }
 
-  executed({ message, reply }: Execution): void {
+  executed({ message, server, reply, hadReceipt }: Execution): void {
     const command = this.#commands.get(message);
     if (!command) return;
 
-    command.hasFreed ||= !NO_LOCK.includes(outcomeOf(reply));
-    command.wasForgotten ||= outcomeOf(reply) === "unrecorded";
+    if (hadReceipt) this.#witness.count("receipt: recognized a copy");
+    if (!NO_LOCK.includes(outcomeOf(reply))) command.freed ??= { upsets: countUpsets(server) };
   }
 
   answered(message: Message, answer: Answer): void {
     const command = this.#commands.get(message);
-    if (!command || message.reportedCopies !== 1) return;
+    if (!command) return;
 
-    if ("error" in answer && REFUSAL.test(answer.error.message)) command.state = "refused";
-    if ("value" in answer && NO_LOCK.includes(outcomeOf(answer.value))) command.state = "found no lock";
+    if ("error" in answer) command.response = "error";
+    else command.response = NO_LOCK.includes(outcomeOf(answer.value)) ? "no lock" : "other";
   }
 
   /** Call this before the event has ended its holding. */
   received(client: Client, { type, name, owner, reason }: LockEvent): void {
-    for (const { client: holder, token, ended, lease } of this.#witness.holdings) {
+    for (const holding of this.#witness.holdings) {
+      const { token } = holding;
       // Two leases with one token have a release each.
-      if (holder !== client || token.label !== owner || token.lock !== `lock:${name}` || token.shared) continue;
-      if (ended !== "released") continue;
+      if (holding.client !== client || token.label !== owner || token.lock !== `lock:${name}` || token.shared) continue;
+      if (holding.ended !== "released") continue;
 
-      const byServer = this.#listByServer(client, token.id);
-      if (type === "lost" && reason === "deleted") this.#checkLoss(token.label, byServer);
-      // The lock may have expired after the work had ended in time.
-      if (type === "released" && lease.expiresAt > client.clock.now()) this.#checkSuccess(token.label, byServer);
+      if (type === "lost" && reason === "deleted") this.#checkLoss(holding);
+      if (type === "released") this.#checkSuccess(holding);
     }
   }
 
-  #listByServer(client: Client, id: string): Command[][] {
+  #listByServer({ client, token }: Holding): Command[][] {
     const own = [...this.#commands.values()].filter(
-      ({ message }) => message.client === client && message.token.startsWith(id),
+      ({ message }) => message.client === client && message.token.startsWith(token.id),
     );
     return this.#witness.world.servers.map((_, store) => own.filter(({ message }) => message.store === store));
   }
 
-  #checkLoss(label: string, byServer: Command[][]): void {
-    const isKnownAsFreed = (commands: Command[]) =>
-      commands.some(({ hasFreed }) => hasFreed) && !commands.some(({ wasForgotten }) => wasForgotten);
+  #checkLoss(holding: Holding): void {
+    const { servers, majority, broken } = this.#witness.world;
+    // To a clock that falls behind, the lease outlasts a receipt that has the lock's TTL.
+    if (broken.includes("drift") || broken.includes("unseen-pause")) return;
 
-    if (byServer.filter(isKnownAsFreed).length >= this.#witness.world.majority) {
+    const knowsOfRelease = (commands: Command[], store: number) =>
+      commands.some(({ freed }) => freed) &&
+      commands.every(({ freed }) => !freed || freed.upsets === countUpsets(servers[store] as Server));
+
+    if (this.#listByServer(holding).filter(knowsOfRelease).length >= majority) {
+      const { label } = holding.token;
       this.#witness.fail("noFalseLoss", `the release of ${label} has freed its lock, but reports it as deleted`);
+    } else {
+      this.#witness.count("receipt: its absence showed a loss");
     }
   }
 
-  #checkSuccess(label: string, byServer: Command[][]): void {
-    const showsLoss = (commands: Command[]) =>
-      commands.some(({ state }) => state === "found no lock") && !commands.some(({ state }) => state === "in doubt");
+  #checkSuccess(holding: Holding): void {
+    if (hasExpiredAfterWork(holding)) return;
 
-    if (byServer.length - byServer.filter(showsLoss).length < this.#witness.world.majority) {
-      this.#witness.fail("noHiddenLoss", `no copy of the release of ${label} found its lock, but it reports success`);
-    }
+    const byServer = this.#listByServer(holding);
+    const mayHaveHeld = byServer.filter((commands) => !this.#showsLoss(commands));
+    if (mayHaveHeld.length >= this.#witness.world.majority) return;
+
+    const { label } = holding.token;
+    this.#witness.fail("noHiddenLoss", `no copy of the release of ${label} found its lock, but it reports success`);
   }
+
+  /** Whether the client must know that this server lacked the lock. */
+  #showsLoss(commands: Command[]): boolean {
+    const { timeline, servers } = this.#witness.world;
+    const [first] = commands;
+    if (!first || commands.some(({ freed }) => freed)) return false;
+    if (timeline.now - first.message.sentAt >= LATE_RELEASE) return false;
+
+    const hasFailed = commands.some(({ response }) => response === "error");
+    if (hasFailed && commands.some(({ message }) => !message.receipt)) return false;
+
+    // A quorum only judges its latest attempt, and does not wait for every server.
+    return servers.length === 1 || commands.at(-1)?.response === "no lock";
+  }
+}
+
+function hasExpiredAfterWork({ lease, client, workEndedInTime }: Holding): boolean {
+  if (lease.expiresAt > client.clock.now()) return false;
+
+  // `close` may have begun the release earlier, and a multi-key lease only shows the first of its deadlines.
+  return workEndedInTime || client.closed || namesOf(lease).length > 1;
 }

@@ -5,6 +5,7 @@ import {
   MESSAGE_FAULTS,
   QUEUE_FAULTS,
   QUORUM_ALLOWED,
+  RECEIPT_FAULTS,
   SLOW_FAULTS,
   WAITING_ALLOWED,
   WAKE_FAULTS,
@@ -112,7 +113,8 @@ const OF_A_COMPANY = names(`
 const OF_ANY = names(`
   force: granted | granted, replayed | busy | gone
   scan: =0
-  server: NOSCRIPT
+  server: NOSCRIPT | ERR
+  receipt: recognized a copy | its absence showed a loss
   message: executed again | executed after its sender gave up | overtaken by a later one
   event: waiting | acquired | renewed | released | lost
   event: failed during acquire | failed during renew | failed during release | failed during clean-up
@@ -162,6 +164,7 @@ const FAULTS = [
   ...ALLOWED,
   ...BREAKING,
   ...SLOW_FAULTS,
+  ...RECEIPT_FAULTS,
   "late timers",
   "clocks apart",
   "clock that does not advance",

@@ -10,8 +10,10 @@ export interface Meaning {
   /** The arguments after the token. */
   more: string[];
   keys: string[];
-  /** The third key, if there is one: the wait queue. */
+  /** The third key, if there is one: the wait queue or a receipt. */
   third?: string | undefined;
+  /** The key of the receipt, if this is a release that leaves one. */
+  receipt?: string | undefined;
 }
 
 /** What each script does when it is called without a TTL. */
@@ -36,5 +38,6 @@ export function meaningOf([name, first = "", second = "", ...rest]: readonly str
   const keys = rest.slice(0, count);
   const [lock = "", record = "", third] = keys;
   const [token = "", ...more] = rest.slice(count);
-  return { kind: (!more[0] && WITHOUT_TTL[kind]) || kind, lock, record, token, more, keys, third };
+  const receipt = keys.find((key) => key.startsWith(`${record}#`));
+  return { kind: (!more[0] && WITHOUT_TTL[kind]) || kind, lock, record, token, more, keys, third, receipt };
 }

@@ -108,6 +108,10 @@ function befall(world: World, { kind, whom, ms, by, store = 0 }: Mishap): boolea
       if (!server) return false;
       world.network.slowDown({ kind, store: whom, until: world.timeline.now + ms, by });
       return true;
+    case "refuse-receipts":
+      if (!server) return false;
+      server.receiptRefusal = by < 0 ? "NOPERM No permissions to access a key" : "ERR keys must be on one shard";
+      return true;
     case "no-permission":
       if (client) client.lacksRights = true;
       return !!client;

@@ -7,7 +7,7 @@ import { labelOf, meaningOf } from "./command.ts";
 import { type Pipeline, Pipelines } from "./pipelines.ts";
 import type { Random } from "./random.ts";
 import { randomOf } from "./random.ts";
-import { refusalOf } from "./refusals.ts";
+import { hasReceipt, refusalOf } from "./refusals.ts";
 import type { Entry, Server } from "./server.ts";
 import type { World } from "./world.ts";
 
@@ -24,8 +24,6 @@ export interface Message extends Meaning {
   executions: number;
   /** Whether the sender was told that it was not executed, even though it may have been. */
   denied: boolean;
-  /** How many copies its adapter has reported, or 0 if it does not count them. */
-  reportedCopies: number;
 }
 
 /** One execution of a command, with the server's state before and after. */
@@ -35,6 +33,8 @@ export interface Execution {
   before: Entry | undefined;
   after: Entry | undefined;
   recordBefore: string | undefined;
+  /** Whether the receipt of this release was already there. */
+  hadReceipt: boolean;
   companyBefore: Company;
   companyAfter: Company;
   reply: unknown;
@@ -89,7 +89,7 @@ export class Network {
     this.#faults = new Map(faults.map((fault) => [`${fault.client} ${fault.store} ${fault.message}`, fault]));
   }
 
-  send(client: Client, store: number, command: readonly string[], onCopy?: () => void): Promise<unknown> {
+  send(client: Client, store: number, command: readonly string[]): Promise<unknown> {
     const { timeline, history, plan, witness } = this.#world;
     const number = client.countMessage(store);
     const pipeline = client.plan.pipelines ? this.#pipelines.join(client, store) : undefined;
@@ -101,19 +101,7 @@ export class Network {
     const line = plan.servers.length > 1 ? `s${store}#${number}` : `#${number}`;
     const meaning = meaningOf(command);
     const askedAt = witness.requests.commandAskedAt(meaning) ?? sentAt;
-    const reportedCopies = onCopy ? reportCopies(fault, onCopy) : 0;
-    const message = {
-      ...meaning,
-      client,
-      store,
-      number,
-      command,
-      sentAt,
-      askedAt,
-      executions: 0,
-      denied: false,
-      reportedCopies,
-    };
+    const message = { ...meaning, client, store, number, command, sentAt, askedAt, executions: 0, denied: false };
     witness.sent(message);
     const delay = this.#delayOf(message, "slow-requests") + this.#delayOf(message, "slow-replies");
     if (fault) witness.count(`fault: ${fault.kind}`);
@@ -277,6 +265,7 @@ export class Network {
     const clock = server.clock();
     const before = server.peek(lock);
     const recordBefore = server.peek(record)?.value;
+    const hadReceipt = hasReceipt(message, server);
     const companyBefore = companyOf(server, lock);
     message.executions++;
     let reply: unknown;
@@ -287,16 +276,20 @@ export class Network {
       return { error: thrown as Error };
     }
     const [after, companyAfter] = [server.peek(lock), companyOf(server, lock)];
-    witness.executed({ message, server, before, after, recordBefore, companyBefore, companyAfter, reply, clock });
+    witness.executed({
+      message,
+      server,
+      before,
+      after,
+      recordBefore,
+      hadReceipt,
+      companyBefore,
+      companyAfter,
+      reply,
+      clock,
+    });
     return { value: reply };
   }
-}
-
-/** Reports the copies that the network makes of a message, and returns their number. */
-function reportCopies(fault: MessageFault | undefined, onCopy: () => void): number {
-  const copies = ["duplicate", "late-copy", "resent-refused"].includes(fault?.kind ?? "") ? 2 : 1;
-  for (let copy = 0; copy < copies; copy++) onCopy();
-  return copies;
 }
 
 export function describe({ kind, token, lock, more }: Meaning): string {

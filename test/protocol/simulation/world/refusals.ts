@@ -1,11 +1,16 @@
 import type { Message } from "./network.ts";
 import type { Server } from "./server.ts";
 
+export function hasReceipt({ receipt }: Message, server: Server): boolean {
+  return receipt !== undefined && server.peek(receipt) !== undefined;
+}
+
 /**
  * Whether the script's first write may need memory. A full Redis rejects such a script, but allows every write that
  * follows one that needs none. Renewals, most releases and scripts that start with the wait queue need none.
  */
-function needsMemory({ kind, token, lock, more }: Message, server: Server): boolean {
+function needsMemory(message: Message, server: Server): boolean {
+  const { kind, token, lock, more, receipt } = message;
   const held = server.peek(lock)?.value;
   const [, , , , waited, fair] = more;
   const newcomer = held === undefined && (kind === "acquire" || !(waited || fair));
@@ -17,7 +22,7 @@ function needsMemory({ kind, token, lock, more }: Message, server: Server): bool
     case "set":
       return held === undefined;
     case "release":
-      return held === token ? more[0] !== "0" : true;
+      return held === token ? more[0] !== "0" && !receipt : !hasReceipt(message, server);
     case "join":
       return held === token;
     case "force":
@@ -34,6 +39,7 @@ export function refusalOf(message: Message, server: Server): Error | undefined {
     client.lacksRights = false;
     return new Error("NOPERM No permissions to access a key");
   }
+  if (message.receipt && server.receiptRefusal) return new Error(server.receiptRefusal);
   // Some keys of the slot may already have migrated to the other node.
   if (server.moves && keys.length > 1 && keys.some((key) => server.peek(key) === undefined))
     return new Error("TRYAGAIN Multiple keys request during rehashing of slot");

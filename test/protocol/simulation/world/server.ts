@@ -26,6 +26,8 @@ export class Server {
   refusesUntil = 0;
   fullUntil = 0;
   movesUntil = 0;
+  /** The error with which it responds to every script that has a receipt's key. */
+  receiptRefusal: string | undefined;
   /** The number of restarts and failovers. Each loses the replies in flight. */
   lives = 0;
   /** How often it lost data. */
