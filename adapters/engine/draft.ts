@@ -1,6 +1,7 @@
+import { RECEIPT_TTL } from "../../src/protocol/formats.ts";
 import { QUEUE_PREFIX, RECORD_PREFIX } from "../../src/protocol/keys.ts";
 import { sharedFenceOf, withoutMarker } from "../../src/protocol/token.ts";
-import type { Keyspace } from "../js-scripts/keyspace.ts";
+import type { Keyspace, ReceiptLists } from "../js-scripts/keyspace.ts";
 import { readRecord } from "../js-scripts/record.ts";
 import { SortedSet } from "../js-scripts/sorted-set.ts";
 import { type Change, type Entry, HOUR, type Row, type State } from "./row.ts";
@@ -10,6 +11,9 @@ export type BoundScript = (store: Keyspace) => unknown;
 
 /** The prefix of the lock's own entry. */
 export const LOCK_ENTRY_PREFIX = "";
+
+/** The prefix of the entry that lists the lock's last receipts. */
+export const RECEIPTS_PREFIX = "receipts:";
 
 /** An entry that has not expired. */
 interface LiveEntry {
@@ -25,10 +29,15 @@ const holderOf = (value = ""): string => (sharedFenceOf(value) ? "" : withoutMar
 export class Draft implements Keyspace {
   /** Limits the heartbeats of a queue to about ten writes a second, however long it is. */
   readonly queueSlack = 100;
+  readonly receiptLists: ReceiptLists = {
+    get: () => this.#liveEntry(RECEIPTS_PREFIX)?.value ?? "",
+    set: (_lock, list) => this.#setReceipts(list),
+  };
   /** The database's time, in milliseconds since 1970. */
   readonly now: number;
   readonly #lock: string;
   readonly #row: Row;
+  readonly #latestNow: number;
   #time: number;
   #fence: number;
   #entries: Map<string, Entry>;
@@ -40,11 +49,13 @@ export class Draft implements Keyspace {
   /** The sorted sets in use by key, each with a TTL once it has to be stored. A batch of steps parses each one once. */
   readonly #sortedSets = new Map<string, { value: SortedSet; px?: number }>();
 
-  constructor(lock: string, row: Row) {
+  /** If the row's time is old, `latestNow` is the latest that the database's time can be, in milliseconds. */
+  constructor(lock: string, row: Row, latestNow?: number) {
     this.#lock = lock;
     this.#row = row;
     this.#time = row.time;
     this.now = Math.floor(row.time / 1000);
+    this.#latestNow = latestNow ?? this.now;
     this.#fence = row.fence;
     this.#entries = new Map(Object.entries(row.state));
 
@@ -146,6 +157,14 @@ export class Draft implements Keyspace {
 
     const [value, expires] = entry;
     return this.now <= expires ? { value, expires } : undefined;
+  }
+
+  /** A receipt needs no durable write, because a crash that loses it also undoes its release. */
+  #setReceipts(list: string): void {
+    this.#entries.delete(RECEIPTS_PREFIX);
+    // PostgreSQL's fast path expects this entry first. Every version keeps the order of the entries that it finds.
+    this.#entries = new Map([[RECEIPTS_PREFIX, [list, this.#latestNow + RECEIPT_TTL]], ...this.#entries]);
+    this.#kind ??= "lazy";
   }
 
   /** Every key of a lock ends with the lock's own key. A script may be called without a key that its port reads. */
