@@ -1,11 +1,19 @@
-import { type Keyspace, nextTime } from "../js-scripts/keyspace.ts";
+import { RECEIPT_TTL } from "../../src/protocol/formats.ts";
+import { type Keyspace, nextTime, type ReceiptLists } from "../js-scripts/keyspace.ts";
 import type { ObjectState, Socket } from "./platform.ts";
 
 /**
  * The stored format of a key. Later versions must be able to read it, so test/protocol/compat has an example of each
  * kind.
  */
-type Entry = [value: string, expires: number];
+type Entry = [value: string, expires: number, receipts?: Receipts];
+
+/** A lock's receipts are part of its own entry, because another key would be another billed row. */
+interface Receipts {
+  list: string;
+  /** An older version may have freed the lock without a receipt until this time, in milliseconds since 1970. */
+  since: number;
+}
 
 /** A wrapper of the class, such as Sentry's, can keep its own values in the same storage. */
 function isEntry(stored: unknown): stored is Entry {
@@ -18,17 +26,32 @@ function isEntry(stored: unknown): stored is Entry {
  */
 const EMPTY_OBJECT_TTL = 300_000;
 
+/**
+ * A freed lock's entry stays for its receipts, as if it had expired this many milliseconds earlier. Every version then
+ * finds the lock free, even on a clock that is behind, and keeps the object until the receipts are no longer needed.
+ */
+const FREED_ENTRY_AGE = EMPTY_OBJECT_TTL - RECEIPT_TTL;
+
 const SOCKET_OPEN = 1;
 
 /**
  * A store backed by a Durable Object. An expired key stays in storage until it is overwritten or the object is cleared.
  */
 export class ObjectStore implements Keyspace {
+  readonly receiptLists: ReceiptLists = {
+    get: (lock) => this.#receiptsOf(lock)?.list ?? "",
+    set: (lock, list) => void this.#unsavedReceipts.set(lock, { list, since: this.#receiptsKeptSince(lock) }),
+    keptSince: (lock) => this.#receiptsKeptSince(lock),
+  };
   readonly #state: ObjectState;
   /**
    * The messages published in the current transaction. They are buffered because a failed transaction must send none.
    */
   #messages: [socket: Socket, message: string][] = [];
+  /** The new receipts of the current transaction, which wait for its write to the lock so that it is billed once. */
+  readonly #unsavedReceipts = new Map<string, Receipts>();
+  /** Until when an older version may have run this object, or 0 if the object was empty when this instance started. */
+  #inheritedAt = 0;
   #lastTime = 0;
   /** When the next alarm fires. */
   #alarm = 0;
@@ -38,6 +61,8 @@ export class ObjectStore implements Keyspace {
     this.#state = state;
     void state.blockConcurrencyWhile(async () => {
       this.#alarm = (await state.storage.getAlarm()) ?? 0;
+      // Only an empty object has no alarm. Its keys would not tell, because an older version's release may leave none.
+      if (this.#alarm) this.#inheritedAt = Date.now();
     });
   }
 
@@ -48,7 +73,11 @@ export class ObjectStore implements Keyspace {
     const alarm = this.#alarm;
 
     try {
-      const result = this.#state.storage.transactionSync(run);
+      const result = this.#state.storage.transactionSync(() => {
+        const returned = run();
+        this.#saveReceipts();
+        return returned;
+      });
       for (const [socket, message] of this.#messages) {
         try {
           socket.send(message);
@@ -62,6 +91,7 @@ export class ObjectStore implements Keyspace {
       throw error;
     } finally {
       this.#transactionStartedAt = undefined;
+      this.#unsavedReceipts.clear();
     }
   }
 
@@ -75,9 +105,38 @@ export class ObjectStore implements Keyspace {
     return this.#lastTime;
   }
 
-  #liveEntry(key: string): Entry | undefined {
+  #storedEntry(key: string): Entry | undefined {
     const entry = this.#state.storage.kv.get(key);
-    return isEntry(entry) && this.#now() <= entry[1] ? entry : undefined;
+    return isEntry(entry) ? entry : undefined;
+  }
+
+  #liveEntry(key: string): Entry | undefined {
+    const entry = this.#storedEntry(key);
+    return entry && this.#now() <= entry[1] ? entry : undefined;
+  }
+
+  #putEntry(key: string, value: string, expires: number): void {
+    const receipts = this.#receiptsOf(key);
+    this.#state.storage.kv.put(key, receipts ? [value, expires, receipts] : [value, expires]);
+    this.#unsavedReceipts.delete(key);
+  }
+
+  #receiptsOf(key: string): Receipts | undefined {
+    return this.#unsavedReceipts.get(key) ?? this.#storedEntry(key)?.[2];
+  }
+
+  /** An older version drops the receipts whenever it writes or deletes the lock's entry. */
+  #receiptsKeptSince(lock: string): number {
+    return this.#receiptsOf(lock)?.since ?? this.#inheritedAt;
+  }
+
+  /** Saves the receipts of a release that has not written its lock's entry. */
+  #saveReceipts(): void {
+    for (const lock of this.#unsavedReceipts.keys()) {
+      const entry = this.#liveEntry(lock);
+      if (entry) this.#putEntry(lock, entry[0], entry[1]);
+      else this.delete(lock);
+    }
   }
 
   get(key: string): string | undefined {
@@ -86,12 +145,13 @@ export class ObjectStore implements Keyspace {
 
   set(key: string, value: string, px: number): void {
     const now = this.#now();
-    this.#state.storage.kv.put(key, [value, now + px]);
+    this.#putEntry(key, value, now + px);
     this.setAlarmBy(now + px + EMPTY_OBJECT_TTL, Infinity);
   }
 
   delete(key: string): void {
-    this.#state.storage.kv.delete(key);
+    if (this.#receiptsOf(key)) this.#putEntry(key, "", this.#now() - FREED_ENTRY_AGE);
+    else this.#state.storage.kv.delete(key);
   }
 
   pttl(key: string): number {

@@ -1,16 +1,33 @@
 import { onTestFinished, vi } from "vitest";
-import { NamedObject } from "../../../adapters/durable-object/object.ts";
+import type { NamedObject } from "../../../adapters/durable-object/object.ts";
 import type { ObjectState, Socket } from "../../../adapters/durable-object/platform.ts";
-import { type DurableObjectOptions, durableObject, type LocksResponse } from "../../../adapters/durable-object.ts";
-import { createLocks, type Locks, type Timer } from "../../../src/index.ts";
+import {
+  type DurableObjectOptions,
+  durableObject,
+  LocksObject,
+  type LocksResponse,
+} from "../../../adapters/durable-object.ts";
+import { createLocks, type Locks, type Timer, type Transport } from "../../../src/index.ts";
 import { type VirtualClock, virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { sleep } from "../../support/virtual/faults-and-timing.ts";
+
+/** One version's object and adapter. */
+interface Build {
+  LocksObject: typeof LocksObject;
+  durableObject: typeof durableObject;
+}
+
+const THIS_BUILD: Build = { LocksObject, durableObject };
 
 /** The real adapter and the real object of one lock, on a simulated platform where a round trip takes 2 ms. */
 export interface VirtualObject {
   clock: VirtualClock;
   /** One invocation of a Worker. `sent` lists the operations that it has sent to the object. */
   invocation(options?: DurableObjectOptions): { locks: Locks; sent: string[] };
+  /** The transport of such an invocation. */
+  connect(options?: DurableObjectOptions, build?: Build): { transport: Transport; sent: string[] };
+  /** Restarts the object on the same storage. */
+  deploy(build: Build): Promise<void>;
   /** The object's next transactions throw these errors. */
   storageErrors: Error[];
   /** The object's storage. */
@@ -18,7 +35,7 @@ export interface VirtualObject {
   hasAlarm(): boolean;
 }
 
-export function virtualObject(): VirtualObject {
+export function virtualObject(firstBuild: Build = THIS_BUILD): VirtualObject {
   const clock = virtualClock();
   // The object reads the platform's clock.
   const now = vi.spyOn(Date, "now").mockImplementation(() => clock.now());
@@ -27,10 +44,11 @@ export function virtualObject(): VirtualObject {
   const entries = new Map<string, unknown>();
   const channels = new Map<Socket, string>();
   const storageErrors: Error[] = [];
-  let alarm: Timer | undefined;
+  let alarm: { at: number; timer: Timer } | undefined;
+  let starting: Promise<unknown> | undefined;
 
   function cancelAlarm(): void {
-    alarm?.cancel();
+    alarm?.timer.cancel();
     alarm = undefined;
   }
 
@@ -39,7 +57,7 @@ export function virtualObject(): VirtualObject {
     void object.alarm();
   }
 
-  const object: NamedObject = new NamedObject({
+  const state: ObjectState = {
     storage: {
       kv: {
         get: (key) => entries.get(key),
@@ -52,18 +70,30 @@ export function virtualObject(): VirtualObject {
         if (error) throw error;
         return run();
       },
-      getAlarm: async () => null,
+      getAlarm: async () => alarm?.at ?? null,
       async setAlarm(at) {
         cancelAlarm();
-        alarm = clock.timer(at - clock.now(), fireAlarm);
+        alarm = { at, timer: clock.timer(at - clock.now(), fireAlarm) };
       },
       deleteAlarm: async () => cancelAlarm(),
       deleteAll: async () => entries.clear(),
     },
-    blockConcurrencyWhile: (run) => run(),
+    blockConcurrencyWhile: (run) => {
+      const started = run();
+      starting = started;
+      return started;
+    },
     acceptWebSocket() {},
     getWebSockets: (tag) => [...channels].filter(([, channel]) => channel === tag).map(([socket]) => socket),
-  } satisfies ObjectState);
+  };
+
+  const startObject = (build: Build) => new build.LocksObject(state) as NamedObject;
+  let object = startObject(firstBuild);
+
+  async function deploy(build: Build): Promise<void> {
+    object = startObject(build);
+    await starting;
+  }
 
   /** Replaces the object's own route, because Node.js has no `WebSocketPair`. One socket serves as both ends. */
   function listen(channel: string): LocksResponse {
@@ -79,7 +109,7 @@ export function virtualObject(): VirtualObject {
     return { status: 101, json: async () => null, webSocket: socket };
   }
 
-  function invocation(options?: DurableObjectOptions) {
+  function connect(options?: DurableObjectOptions, build: Build = THIS_BUILD) {
     const sent: string[] = [];
     async function fetch(url: string, { body = "" }: { body?: string } = {}): Promise<LocksResponse> {
       const { pathname, searchParams } = new URL(url);
@@ -93,9 +123,13 @@ export function virtualObject(): VirtualObject {
       await sleep(clock, 1);
       return response as LocksResponse;
     }
-    const transport = durableObject({ idFromName: () => ({}), get: () => ({ fetch }) }, options);
+    return { sent, transport: build.durableObject({ idFromName: () => ({}), get: () => ({ fetch }) }, options) };
+  }
+
+  function invocation(options?: DurableObjectOptions) {
+    const { sent, transport } = connect(options);
     return { sent, locks: createLocks(transport, { clock, wait: "1m" }) };
   }
 
-  return { clock, invocation, storageErrors, entries, hasAlarm: () => alarm !== undefined };
+  return { clock, invocation, connect, deploy, storageErrors, entries, hasAlarm: () => alarm !== undefined };
 }

@@ -1,6 +1,8 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { Locks } from "../../../src/index.ts";
-import { PAIRS, type Version } from "./versions.ts";
+import { createDoublingVersion, expectTurnsWithoutLoss, SHARED_WORKLOADS } from "./doubled-releases.ts";
+import { PAIRS, released, type Version } from "./versions.ts";
 
 /** Runs the release and this version side by side. `createLocksOf` must connect both to one backend. */
 export function testRollingDeploy(backend: string, createLocksOf: (version: Version) => Locks): void {
@@ -9,6 +11,28 @@ export function testRollingDeploy(backend: string, createLocksOf: (version: Vers
     onTestFinished(() => locks.close());
     return locks.withOptions({ ttl: "1m", wait: "5m", commandTimeout: "30s" });
   }
+
+  describe(`on ${backend}, with each release of this version doubled`, () => {
+    test.for(SHARED_WORKLOADS)("both versions take turns without a loss: %j", async (options) => {
+      const pause = () => sleep(10);
+      const both = [openLocks(createDoublingVersion(pause)), openLocks(released)];
+      const name = `${backend}, doubled, ${crypto.randomUUID()}`;
+
+      await expectTurnsWithoutLoss(both, { name, options, work: pause });
+    });
+
+    test("the receipt outlasts the holders of the release", async () => {
+      const name = `${backend}, receipt`;
+      const theirs = openLocks(released);
+      let turns: Promise<unknown> | undefined;
+      // A quorum calls this for each server.
+      const between = () => (turns ??= theirs.request(name, (lease) => lease.extend("2m")));
+
+      const lease = await openLocks(createDoublingVersion(between)).acquire(name);
+
+      expect(await lease.release()).toBe(true);
+    });
+  });
 
   describe.each(PAIRS)(`on ${backend}, $holder and then $other`, ({ holder, ...versions }) => {
     const openBoth = () => [openLocks(versions.ours), openLocks(versions.theirs)] as const;

@@ -1,4 +1,5 @@
 import { database } from "../../../adapters/database.ts";
+import { durableObject, LocksObject } from "../../../adapters/durable-object.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { mongodb } from "../../../adapters/mongodb.ts";
@@ -12,7 +13,18 @@ import * as f29e504b from "./released/f29e504b.js";
 export type Version = typeof f29e504b;
 
 export const released: Version = f29e504b;
-export const today: Version = { createLocks, database, ioredis, memory, mongodb, quorum, singleFlight, upstash };
+export const today: Version = {
+  createLocks,
+  database,
+  durableObject,
+  LocksObject,
+  ioredis,
+  memory,
+  mongodb,
+  quorum,
+  singleFlight,
+  upstash,
+};
 export const VERSIONS: Record<string, Version> = { released, today };
 
 /** Each version, once as the holder and once as the contender. */

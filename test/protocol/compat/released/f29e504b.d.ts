@@ -1,5 +1,6 @@
 // The tests only use what both versions have, so the current types describe the bundle.
 export { database } from "../../../../adapters/database.ts";
+export { durableObject, LocksObject } from "../../../../adapters/durable-object.ts";
 export { ioredis } from "../../../../adapters/ioredis.ts";
 export { memory } from "../../../../adapters/memory.ts";
 export { mongodb } from "../../../../adapters/mongodb.ts";
