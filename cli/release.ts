@@ -7,8 +7,7 @@ import { INTERRUPTED_TIMEOUT, listenForInterrupt } from "./signals.ts";
  * undefined if Redis did not respond. Waits up to `timeout` milliseconds, or only briefly after a termination signal.
  */
 export async function tryRelease(lease: Lease, timeout: number): Promise<boolean | undefined> {
-  // Verify first, because a release cannot tell whether the key was deleted externally or by an earlier copy of the
-  // same request.
+  // Verify first, because a release cannot detect a deleted lock if the backend refuses its receipt.
   const verifyAndRelease = () =>
     lease
       .verify()

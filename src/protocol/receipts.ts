@@ -26,6 +26,10 @@ export function receiptKeyOf({ lock, record }: Keys, id: string): string {
   return record + label + findCrcEnding(crc16(label, lockCrc), lockCrc);
 }
 
+export function isReceiptKey(key: string, lock: string): boolean {
+  return key.startsWith(RECORD_PREFIX + lock + SEPARATOR);
+}
+
 /** The reverse of `receiptKeyOf`. */
 export function receiptIdIn(receiptKey: string, lock: string): string {
   const start = RECORD_PREFIX.length + lock.length + SEPARATOR.length;
