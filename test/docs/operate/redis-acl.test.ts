@@ -134,6 +134,8 @@ const LOST: Record<string, string[]> = {
 
 test.each(permissions)("without %s, an error names the missing permission or waiters poll", async (permission) => {
   const failed = await failures(RULES.filter((each) => each !== permission));
+  // A release then writes its receipt instead.
+  if (permission === "+rename") return expect(failed).toEqual({});
   if (isMessage(permission)) {
     const polls = `waiters fall back to polling. Grant this user the ACL permissions +publish +subscribe +unsubscribe &holdfast:*.`;
     for (const message of Object.values(failed)) expect(message).toContain(polls);
