@@ -123,14 +123,14 @@ function denialOf(client: IoredisClient): string | undefined {
 
 /** Sends a command, and rejects if the client sent it behind a SELECT that was then refused. */
 export function callInDatabase(client: IoredisClient & ConnectionState, command: Command): Promise<unknown> {
-  const isRelease = command.kind === "release";
-  // A release is still sent, because it removes what its token has acquired in the wrong database.
-  const denial = !isRelease && client.status === "ready" && denialOf(client);
+  const { kind } = command;
+  // A release is still sent, because it removes what its token has acquired in the wrong database. A read is harmless.
+  const denial = kind === "request" && client.status === "ready" && denialOf(client);
   if (denial) return Promise.reject(setupError(denial, DENIED_HINT));
 
   if (hasForgottenSelect(client)) return callAfterReconnect(client, command);
   if (!mayForgetSelect(client)) return callNow(client, command);
-  if (!isRelease) return callAfterReconnect(client, command);
+  if (kind !== "release") return callAfterReconnect(client, command);
 
   // A release has to stay ahead of a `quit()`, so it may run in the URL's database first.
   return callNow(client, command).then((reply) =>
