@@ -58,12 +58,12 @@ export function judgeRelease(
   { outcome, left }: ReleaseReply,
   receipt: Receipt | undefined,
 ): ReleaseOutcome {
-  if (outcome !== "gone" && outcome !== "unrecorded") return outcome;
   // The backend has not looked for a receipt.
   if (!receipt || left < 0) return outcome;
 
   // `left` is how far back the receipts reach. Half of that allows for the backend's clock, and for a late write.
   const wouldHaveReceipt = elapsedSince(clock, receipt.began) < left / 2;
-  if (!wouldHaveReceipt) return "gone";
-  return outcome === "gone" ? "missing" : outcome;
+  if (outcome === "gone") return wouldHaveReceipt ? "missing" : "gone";
+  if (outcome === "unrecorded") return wouldHaveReceipt ? "unrecorded" : "gone";
+  return outcome;
 }

@@ -15,6 +15,8 @@ export interface Check {
   run(): Promise<void>;
 }
 
+const REPLICA_ROUNDS = 20;
+
 /** Each script gets a key that does not exist. */
 const SCRIPTS = [
   { name: "a script's empty table arrives as []", script: "return {}", expected: [] },
@@ -75,6 +77,30 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
     );
   }
 
+  /** A read replica may lack a write that the primary has just confirmed. */
+  async function hashOnPrimary(): Promise<void> {
+    // A script without a write is the likeliest to be sent to a replica.
+    const script = "#!lua flags=allow-key-locking\nreturn redis.call('GET', KEYS[1])";
+    const hash = createHash("sha1").update(script).digest("hex");
+    await send(["EVAL", script, "1", key]);
+
+    for (let round = 0; round < REPLICA_ROUNDS; round++) {
+      await send(["SET", key, `round ${round}`, "PX", "60000"]);
+      assert.equal(await send(["EVALSHA", hash, "1", key]), `round ${round}`, "the script read an older value");
+    }
+  }
+
+  async function rename(): Promise<void> {
+    const renamed = `${key}#renamed`;
+    const script = "#!lua flags=allow-key-locking\nredis.call('RENAME', KEYS[1], KEYS[2])";
+    await setKey();
+
+    await send(["EVAL", script, "2", key, renamed]);
+
+    assert.deepEqual([await send(["GET", key]), await send(["GET", renamed])], [null, "value"]);
+    assert.ok(Number(await send(["PTTL", renamed])) > 0, "the key has lost its TTL");
+  }
+
   async function pipeline(): Promise<void> {
     await setKey();
     const commands = [
@@ -130,6 +156,8 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
   return [
     { name: "scripts accept the key-locking flag", run: keyLocking },
     { name: "a script keeps that flag with its hash", run: keyLockingByHash },
+    { name: "a script that runs by its hash reads the latest write", run: hashOnPrimary },
+    { name: "a key-locked script can RENAME a key, which keeps its TTL", run: rename },
     { name: "each command of a pipeline has its own result or error", run: pipeline },
     { name: "DELEX compares and deletes", run: compareAndDelete },
     { name: "a key-locked script can PUBLISH", run: publish },

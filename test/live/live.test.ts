@@ -14,7 +14,7 @@ test("it states its cost, tests each client and each assumption, and removes onl
 
   expect(output).toMatch(/will bill roughly \d+ commands[\s\S]*^ok /m);
   for (const client of ["fetch", "subscribe", "@upstash/redis"]) expect(output).toContain(`ok   ${client}, ${FEW}`);
-  expect(output.split("Assumptions")[1]?.match(/^ok /gm)).toHaveLength(15);
+  expect(output.split("Assumptions")[1]?.match(/^ok /gm)).toHaveLength(17);
   expect(code).toBe(0);
   expect(await redis.send("DBSIZE")).toBe(1);
   expect(await redis.send("EXISTS", "lock:application")).toBe(1);
@@ -27,6 +27,8 @@ test("it reports the assumptions that are false, although the suite passes with 
   expect(output.match(/(?<=^FAIL ).*/gm)).toEqual([
     "scripts accept the key-locking flag",
     "a script keeps that flag with its hash",
+    "a script that runs by its hash reads the latest write",
+    "a key-locked script can RENAME a key, which keeps its TTL",
     "DELEX compares and deletes",
     "a key-locked script can PUBLISH",
   ]);
@@ -50,6 +52,18 @@ test("it reports a key-locked script that cannot PUBLISH, and a rejected SCAN sc
   expect(output.match(/(?<=^FAIL ).*/gm)).toEqual([
     "a key-locked script can PUBLISH",
     "the SCAN script runs without keys",
+  ]);
+});
+
+test("it reports a database without RENAME, and a hash that reads an older value", async () => {
+  const emulator = await startEmulator();
+  await emulator.redis.send("ACL", "SETUSER", "default", "-rename");
+  const variables = await startGateway(emulator, { rewrite: (body) => body.replace("round 7", "round 6") });
+  const { output } = await runLive(variables, "no such test");
+
+  expect(output.match(/(?<=^FAIL ).*/gm)).toEqual([
+    "a script that runs by its hash reads the latest write",
+    "a key-locked script can RENAME a key, which keeps its TTL",
   ]);
 });
 
@@ -101,7 +115,7 @@ test("if it cannot remove its keys, it names them and still prints its totals", 
   rest.faults.next("quota", { when: ([name]) => name === "SCAN" });
   const { code, output } = await runLive(variables, "no such test");
 
-  expect(output).toMatch(/max requests limit exceeded.*\*holdfast-test-\w+:\*.*\n15 passed, 1 failed\n$/);
+  expect(output).toMatch(/max requests limit exceeded.*\*holdfast-test-\w+:\*.*\n17 passed, 1 failed\n$/);
   expect(code).toBe(1);
 });
 

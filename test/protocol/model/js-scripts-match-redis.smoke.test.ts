@@ -1,6 +1,6 @@
 import { afterAll, test } from "vitest";
 import { fuzz } from "../../support/random/fuzz.ts";
-import { REPEATED_TAKEOVERS } from "./commands.ts";
+import { REPEATED_RELEASES, REPEATED_TAKEOVERS } from "./commands.ts";
 import { close, compare, inMemory, OF_AN_OBJECT, OF_MEMORY } from "./compare.ts";
 
 afterAll(close);
@@ -13,6 +13,12 @@ test.each(OF_MEMORY)("random runs %s", SLOW, (_, runPorts, runs) => fuzz(500, ru
 // Fewer runs, because a Durable Object executes the same ports as the memory adapter and only its storage differs.
 test.each(OF_AN_OBJECT)("random runs %s", SLOW, (_, runPorts, runs) =>
   fuzz(100, runs, (run) => compare(runPorts, run)),
+);
+
+test.each(Object.entries(REPEATED_RELEASES))(
+  "a repeated release gives the same results in memory and in Redis if it %s",
+  SLOW,
+  (_, steps) => compare(inMemory, steps),
 );
 
 test.each(Object.entries(REPEATED_TAKEOVERS))(

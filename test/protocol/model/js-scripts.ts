@@ -1,8 +1,20 @@
 import type { MemoryEntry } from "../../../adapters/memory.ts";
 import type { Transport } from "../../../src/index.ts";
 import { SCRIPTS } from "../../../src/protocol/all.ts";
+import { receiptKeyOf } from "../../../src/protocol/receipts.ts";
 import { SHORT_RELEASE } from "../../../src/protocol/short-replies.ts";
-import { BEYOND, COUNTER, CURRENT, ITS_ID, ITS_WAIT, type Step, TOKENS } from "./commands.ts";
+import { type ScriptName, SIGNATURES } from "../../../src/protocol/signatures.ts";
+import {
+  BEYOND,
+  COUNTER,
+  CURRENT,
+  ITS_ID,
+  ITS_WAIT,
+  RECEIPT_IDS,
+  type Step,
+  type StepReceipt,
+  TOKENS,
+} from "./commands.ts";
 
 /** The reply and the keys after a step, normalized so that the two sides can be compared. */
 export interface State {
@@ -28,18 +40,29 @@ export const recordOf = (key: string): string => `fence.7t5:${key}`;
 const resultOf = (key: string) => `result.qdb:${key}`;
 const queueOf = (key: string) => `queue.b0v5:${key}`;
 const holdersOf = (key: string) => `shared.nla:${key}`;
+const receiptOf = (key: string, id: string) => receiptKeyOf({ name: key, lock: key, record: recordOf(key) }, id);
+export const isReceipt = (key: string): boolean => RECEIPT_IDS.some((id) => key.includes(`#${id}`));
 export const isSet = (key: string): boolean => /^(queue|shared)\./.test(key);
 
 /** Every key that belongs to a lock. */
 export const allOf = (keys: readonly string[]): string[] =>
-  keys.flatMap((key) => [key, recordOf(key), resultOf(key), queueOf(key), holdersOf(key)]);
+  keys.flatMap((key) => [
+    key,
+    recordOf(key),
+    resultOf(key),
+    queueOf(key),
+    holdersOf(key),
+    ...RECEIPT_IDS.map((id) => receiptOf(key, id)),
+  ]);
 
 /** The keys that a script receives. */
-export function keysOf(script: string, key: string): string[] {
+export function keysOf(script: string, key: string, receipt?: StepReceipt): string[] {
+  const receipts = receipt ? [receiptOf(key, receipt.id)] : [];
   if (script === "shared-extend") return [key, holdersOf(key)];
-  if (script === "result-queue-release") return [key, recordOf(key), queueOf(key), resultOf(key)];
-  if (script.startsWith("shared-")) return [key, recordOf(key), queueOf(key), holdersOf(key)];
-  return [key, recordOf(key), /^(queue-|query)/.test(script) ? queueOf(key) : resultOf(key)];
+  if (script === "result-queue-release") return [key, recordOf(key), queueOf(key), ...receipts, resultOf(key)];
+  if (script.startsWith("shared-")) return [key, recordOf(key), queueOf(key), holdersOf(key), ...receipts];
+  if (/^(queue-|query)/.test(script)) return [key, recordOf(key), queueOf(key), ...receipts];
+  return [key, recordOf(key), ...receipts, resultOf(key)];
 }
 
 export type Member = [member: string, score: number];
@@ -66,6 +89,16 @@ export function describeMembers(members: Member[], now: number): string {
 export const keyOf = ({ what }: Step & { do: "set" | "delete" }, key: string): string =>
   ({ lock: key, record: recordOf(key), result: resultOf(key), holders: holdersOf(key) })[what];
 
+/** Adds a release's last argument, and leaves the missing ones before it empty. A result and its TTL follow. */
+export function withReceiptMode(script: ScriptName, args: string[], receipt?: StepReceipt): string[] {
+  const names: readonly string[] = SIGNATURES[script].args;
+  if (names.at(-1) !== "receiptMode") return args;
+
+  const own = script.startsWith("result-") ? args.slice(0, -2) : args;
+  const padded = names.slice(0, -1).map((_, index) => own[index] ?? "");
+  return [...padded, receipt?.mode ?? "", ...args.slice(own.length)];
+}
+
 export function argsOf(step: Step & { do: "eval" }, current: string, record: string): string[] {
   const counter = Number.parseInt(record, 10) || 1;
   const now: Record<string, string> = { [CURRENT]: current, [COUNTER]: `${counter}`, [BEYOND]: `${counter + 5}` };
@@ -73,7 +106,7 @@ export function argsOf(step: Step & { do: "eval" }, current: string, record: str
   now[ITS_ID] = token.slice(0, 23);
   now[ITS_WAIT] =
     `${1e7 * (1 + 3 * TOKENS.indexOf(token) + [ITS_ID, "holdfast:one", "holdfast:two"].indexOf(`${rest[2]}`))}`;
-  return [token, ...rest.map((arg) => now[arg] ?? arg)];
+  return withReceiptMode(step.script, [token, ...rest.map((arg) => now[arg] ?? arg)], step.receipt);
 }
 
 /** Expands the numeric short replies of the queue scripts, which the two sides do not use in the same cases. */
@@ -103,14 +136,14 @@ export async function runPorts(backend: Ports, { steps, keys, times }: Run): Pro
         const gone = keyOf(step, key);
         const value = stored(gone);
         // The ports have no DEL, but releasing the current value has the same effect.
-        if (value !== undefined) await backend.eval(SCRIPTS.release, [gone, "none"], [value, "0", ""]);
+        if (value !== undefined) await backend.eval(SCRIPTS.release, [gone, "none"], [value, "0", "", ""]);
         return value === undefined ? 0 : 1;
       }
       case "eval":
         return backend
           .eval(
             SCRIPTS[step.script],
-            keysOf(step.script, key),
+            keysOf(step.script, key, step.receipt),
             argsOf(step, stored(key) ?? "", stored(recordOf(key)) ?? ""),
           )
           .catch(() => "error");

@@ -5,9 +5,9 @@ import { SCRIPTS } from "../../../src/protocol/all.ts";
 import type { ScriptName } from "../../../src/protocol/signatures.ts";
 import { fuzz } from "../../support/random/fuzz.ts";
 import { type RespClient, RespError, respClient } from "../../support/redis/resp.ts";
-import { TOKENS } from "./commands.ts";
+import { RECEIPT_IDS, TOKENS } from "./commands.ts";
 import { compare, OF_MEMORY } from "./compare.ts";
-import { allOf, keysOf } from "./js-scripts.ts";
+import { allOf, keysOf, withReceiptMode } from "./js-scripts.ts";
 
 /** Each field is a Lua expression. */
 interface Bridge {
@@ -126,13 +126,19 @@ describe.each(Object.entries(BRIDGES))("if %s", (_, bridge) => {
 
     async function run(script: ScriptName, ...args: string[]): Promise<string[]> {
       const keys = keysOf(script, key);
-      const reply = await client.send("EVAL", SCRIPTS[script], `${keys.length}`, ...keys, ...args);
+      const reply = await client.send(
+        "EVAL",
+        SCRIPTS[script],
+        `${keys.length}`,
+        ...keys,
+        ...withReceiptMode(script, args),
+      );
       if (reply instanceof RespError) throw reply;
       return [reply].flat().map(String);
     }
 
     const hold = () => redis.send("SET", key, TOKEN, "PX", TTL);
-    return { key, result, run, hold };
+    return { key, result, client, run, hold };
   }
 
   test("a late duplicate of an acquire request leaves a released lock free", async () => {
@@ -171,6 +177,20 @@ describe.each(Object.entries(BRIDGES))("if %s", (_, bridge) => {
     expect(await run("release", TOKEN, TTL, RECORD_TTL)).toContain("freed");
     expect(`${await redis.send("GET", key)}`).toBe(`.${TOKEN}`);
   });
+
+  test.for(["rename", "write"] as const)(
+    "a release in mode %s leaves its receipt without memory or RENAME",
+    async (mode) => {
+      const { key, client, hold } = lockFixture(`name == 'RENAME' or (${OUT_OF_MEMORY})`);
+      const keys = keysOf("release", key, { id: RECEIPT_IDS[0] as string, mode });
+      const release = () => client.send("EVAL", SCRIPTS.release, `${keys.length}`, ...keys, TOKEN, "0", "", mode);
+      await hold();
+
+      expect(`${await release()}`).toMatch(/^freed/);
+      expect(await redis.send("EXISTS", key)).toBe(0);
+      expect(`${await release()}`).toMatch(/^freed/);
+    },
+  );
 
   test("a rejected result is reported, and the previous one is deleted", async () => {
     const { result, run, hold } = lockFixture(OUT_OF_MEMORY);

@@ -16,7 +16,8 @@ test("fail, hang and loseReply behave the same with a real Redis as with memory(
     const prefix = `${inject("redisPrefix")}faulty:`;
     const locks = createLocks(network, { prefix });
     const lease = await locks.acquire("x");
-    network.next("fail", { on: "release", error: REFUSED });
+    // A refused release is sent again without its receipt.
+    for (let copy = 0; copy < 2; copy++) network.next("fail", { on: "release", error: REFUSED });
     expect(await rejection(lease.extend("1m").then(() => lease.release()))).toMatchObject(OUTAGE);
     expect(await redis.exists(`${prefix}x`)).toBe(1);
     await locks.forceRelease("x");

@@ -86,7 +86,8 @@ export class Run {
     await Promise.all(this.#opened.splice(0).map((locks) => locks.close()));
 
     const lockKeys = ["a", "b"].flatMap((name) => ["", ...SUFFIXES].map((suffix) => this.prefix + name + suffix));
-    const keys = lockKeys.flatMap((key) => ["", ...AUXILIARY_PREFIXES].map((auxiliary) => auxiliary + key));
+    const knownKeys = lockKeys.flatMap((key) => ["", ...AUXILIARY_PREFIXES].map((auxiliary) => auxiliary + key));
+    const keys = [...new Set([...knownKeys, ...this.server.scriptKeys])];
     const ttls = await Promise.all(keys.map((key) => this.redis.pttl(key)));
     await this.redis.del(`${this.prefix}counter`, ...keys);
     return keys.filter((_, index) => ttls[index] === -1);

@@ -106,7 +106,7 @@ async function keepForMinHold(run: Run, options: LocksOptions): Promise<void> {
 /** A single attempt is not repeated, so only its cleanup follows a stop. */
 async function tryOnce(run: Run, options: LocksOptions): Promise<void> {
   const { value: lease } = await outcome(run.locks(options).tryAcquire("a"));
-  await lease?.release();
+  if (lease) expect(await lease.release()).toBe(true);
   await run.expectFree(lease?.fence ?? 0);
 }
 
@@ -137,6 +137,8 @@ export async function arriveAfterCleanup(run: Run): Promise<void> {
 export const SCENARIOS: Record<string, Scenario> = {
   "an exclusive lock": (run) => extendAndRelease(run, {}),
   "a lock without a fencing token": (run) => extendAndRelease(run, { fence: false }),
+  "a lock that becomes its own receipt": (run) => tryOnce(run, { ttl: "30s" }),
+  "a fair lock that becomes its own receipt": (run) => tryOnce(run, { ttl: "30s", fair: true }),
   "a shared lock": (run) => extendAndRelease(run, SHARED),
   "a single attempt": (run) => tryOnce(run, {}),
   "a single attempt at a shared lock": (run) => tryOnce(run, SHARED),
@@ -168,6 +170,27 @@ export const SCENARIOS: Record<string, Scenario> = {
     });
 
     expect(await run.locks().query("a")).toMatchObject({ kept: true });
+  },
+
+  async "a release while Redis is out of memory"(run) {
+    const lease = await run.locks().acquire("a");
+
+    run.server.isOutOfMemory = true;
+    expect(await lease.release()).toBe(true);
+    run.server.isOutOfMemory = false;
+
+    await run.expectFree(lease.fence);
+  },
+
+  async "the release of an evicted lock while Redis is out of memory"(run) {
+    const lease = await run.locks().acquire("a");
+    await run.redis.del(`${run.prefix}a`, `${RECORD_PREFIX}${run.prefix}a`);
+
+    run.server.isOutOfMemory = true;
+    await lease.release();
+    run.server.isOutOfMemory = false;
+
+    await run.expectFree(lease.fence);
   },
 
   async "a result that Redis rejects"(run) {

@@ -5,7 +5,7 @@ import type { Transport } from "../../../../src/index.ts";
 import { NAME_BY_SOURCE, SCRIPTS } from "../../../../src/protocol/all.ts";
 
 const STOPPED = "execution timed out";
-const WRITE = /'(SET|DEL|PEXPIRE|ZADD|ZREM|ZREMRANGEBYSCORE|PUBLISH)'/;
+const WRITE = /'(SET|DEL|RENAME|PEXPIRE|ZADD|ZREM|ZREMRANGEBYSCORE|PUBLISH)'/;
 
 /** Splits a script into lines. A line's `context` includes the previous line, because some lines have the same text. */
 function linesOf(script: string): { text: string; context: string }[] {
@@ -38,6 +38,8 @@ type Response = [status: number, body: object];
 
 export class StoppingUpstash {
   readonly stops: Stop[] = [];
+  /** Every key that a script has received, which includes the receipts. */
+  readonly scriptKeys: Set<string> = new Set();
   /** Runs after each stop, before the client learns of it. */
   onStop: (() => Promise<unknown>) | undefined;
   /** One of `WRITING_LINES`, if only its writes count toward a stop. */
@@ -103,6 +105,7 @@ export class StoppingUpstash {
     const [flagged = "", keyCount = "", ...rest] = args;
     const script = flagged.replace(/^#!.*/, "");
     const keysAndArgs = rest.map((word, index) => (index < Number(keyCount) ? word + suffix : word));
+    for (const key of keysAndArgs.slice(0, Number(keyCount))) this.scriptKeys.add(key);
     const stoppable = this.#prelude() + NUMBERED_SCRIPTS.get(script);
     try {
       return [200, { result: await this.#redis.eval(stoppable, keyCount, ...keysAndArgs) }];
