@@ -61,12 +61,17 @@ async function bytes(...steps: ((name: string) => Promise<unknown>)[]): Promise<
   return Math.round(((await memory()) - before) / 1024);
 }
 const cycle = (name: string) => fenced.request(name, nothing);
+/** Receipts expire within 30 seconds, so they are measured apart. */
+async function deleteReceipts(name: string): Promise<void> {
+  const receipts = (await redis.send("KEYS", `*${name}#*`)) as Buffer[];
+  await redis.send("DEL", ...receipts.map(String));
+}
 console.log("\n| | bytes |\n|---|---|");
 console.log(`| held, with a fence | ${await bytes((name) => fenced.acquire(name))} |`);
 console.log(`| held, \`fence: false\` | ${await bytes((name) => unfenced.acquire(name))} |`);
-console.log(`| released, after one grant with a fence | ${await bytes(cycle)} |`);
-console.log(`| released, after nine | ${await bytes(...Array<typeof cycle>(9).fill(cycle))} |`);
-console.log(`| released, \`fence: false\` | ${await bytes((name) => unfenced.request(name, nothing))} |`);
+console.log(`| released, after one grant with a fence | ${await bytes(cycle, deleteReceipts)} |`);
+console.log(`| released, after nine | ${await bytes(...Array<typeof cycle>(9).fill(cycle), deleteReceipts)} |`);
+console.log(`| a receipt | ${await bytes((name) => unfenced.request(name, nothing))} |`);
 
 close();
 redis.close();

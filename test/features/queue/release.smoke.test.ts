@@ -26,7 +26,7 @@ async function waiting() {
     expireEntry: (letter: string) => redis.zincrby(queue, -11_001, address(letter)),
     /** Returns the lock's new value and the IDs of the waiters that were notified. */
     async release(letter: string, keepFor = 0) {
-      await run(QUEUE_RELEASE, letter, keepFor);
+      await run(QUEUE_RELEASE, letter, keepFor, "", "", "");
       // The response to PING arrives after any pending messages.
       await subscriber.ping();
       return { value: await redis.get(lock), woken: messages.map((message) => message.split(" ")[0]) };

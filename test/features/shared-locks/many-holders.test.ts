@@ -45,7 +45,7 @@ test("one more shared holder costs the same with 10 or 10,000 other holders", as
         await acquire(others, "*"),
         await acquire(others + 1, `${others}`),
         await run(SHARED_EXTEND, token(others, "*"), "70000"),
-        await run(SHARED_RELEASE, token(others, "*"), "0", "90000", ""),
+        await run(SHARED_RELEASE, token(others, "*"), "0", "90000", "", "", ""),
       ]);
     } finally {
       await client.send("DEL", ...keys);

@@ -50,7 +50,7 @@ function name() {
     },
     release: async (who: string, keep = 0) => {
       const [script, count] = who.length > 1 ? ([SHARED_RELEASE, 4] as const) : ([QUEUE_RELEASE, 3] as const);
-      return (await run(script, count, token(who), `${keep}`, RECORD_TTL, token(who).slice(0, 23)))[0];
+      return (await run(script, count, token(who), `${keep}`, RECORD_TTL, token(who).slice(0, 23), "", "", ""))[0];
     },
     pass: (ms: number) => run(PASS, 4, `${ms}`),
     value: async () => String(await client.send("GET", lock)),
@@ -209,7 +209,7 @@ test("the queue is deleted with its last entry, even if the process's address ha
   const who = "holdfast:one";
   await run(QUEUE_ACQUIRE, 3, token("a"), "60000", RECORD_TTL, who, "3000", "", "");
   expect(await client.send("EXISTS", `queue.b0v5:${lock}`)).toBe(1);
-  await run(QUEUE_RELEASE, 3, token("a"), "0", RECORD_TTL, who);
+  await run(QUEUE_RELEASE, 3, token("a"), "0", RECORD_TTL, who, "", "", "");
   expect(await client.send("EXISTS", `queue.b0v5:${lock}`)).toBe(0);
 });
 
@@ -219,7 +219,7 @@ test("the response to a release grants the lock to the first waiter if it is in 
   await outcome("W");
   for (const each of ["a", "b"]) await run(QUEUE_ACQUIRE, 3, token(each), "60000", RECORD_TTL, who, "3000", "", "");
   const release = (from: string, to: string) =>
-    run(QUEUE_RELEASE, 3, token(from), "0", RECORD_TTL, who, token(to), "30000");
+    run(QUEUE_RELEASE, 3, token(from), "0", RECORD_TTL, who, token(to), "30000", "");
   // Waiter a is ahead of b.
   expect(await release("W", "b")).toEqual(["freed"]);
   expect(await value()).toBe(`?${token("a")}`);

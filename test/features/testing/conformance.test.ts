@@ -184,9 +184,22 @@ const WRONG: readonly (readonly [what: string, wrong: Wrong, caughtBy: string, m
   ],
   [
     "reports a deletion without deleting",
-    () => ({ deleteIf: async () => 1 }),
-    "release: a released lock is free",
-    /query\(\) did not report a released lock as free/,
+    (inner) => ({
+      deleteIf: async (key, value) => Number(inner.entries().some((each) => each.key === key && each.value === value)),
+    }),
+    "port: deleteIf, if implemented, deletes the key only if the value matches",
+    /deleteIf\(\) returned 1: the lock "a" should be free/,
+  ],
+  [
+    "hides the reach of the receipts",
+    (inner) => ({
+      async eval(...request) {
+        const reply = await inner.eval(...request);
+        return Array.isArray(reply) && reply[0] === "gone" ? ["gone", -1, "", "="] : reply;
+      },
+    }),
+    "release: a repeated release reports that its key was deleted, with fencing",
+    /request\(\) whose key was deleted/,
   ],
   [
     "caches replies",

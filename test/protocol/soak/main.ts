@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { createLocks, isLockError, type Locks } from "../../../src/index.ts";
+import { RECEIPT_TTL } from "../../../src/protocol/formats.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { seededRandom } from "../../support/random/random.ts";
 import { CLIENTS, REST_CLIENTS } from "../../support/redis/clients.ts";
@@ -16,6 +17,8 @@ import { type RestServer, startRestServer } from "../../support/upstash/server.t
 
 const WAITERS = 100;
 const LOCKS = 12;
+/** What PTTL returns for a key without a TTL. */
+const NO_EXPIRY = -1;
 
 /** The growth that is tolerated as noise: a fraction of the earlier value plus a fixed amount. */
 const NOISE = {
@@ -52,8 +55,16 @@ async function use(redis: RespClient, rest: RestServer): Promise<Record<keyof ty
   return {
     "heap after collection": process.memoryUsage().heapUsed,
     "timers and sockets": process.getActiveResourcesInfo().length,
-    "keys in Redis": Number(await redis.send("DBSIZE")),
+    "keys in Redis": await countKeys(redis),
   };
+}
+
+/** Leaves out the receipts that will expire, because their number follows the rate of releases. */
+async function countKeys(redis: RespClient): Promise<number> {
+  const keys = ((await redis.send("KEYS", "*")) as Buffer[]).map(String);
+  const receipts = keys.filter((key) => key.includes("#"));
+  const ttls = (await redis.sendAll(receipts.map((key) => ["PTTL", key]))).map(Number);
+  return keys.length - ttls.filter((ttl) => ttl !== NO_EXPIRY && ttl <= RECEIPT_TTL).length;
 }
 
 /** Lists the lock keys, which must not outlive their callers. */
