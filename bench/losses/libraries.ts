@@ -4,6 +4,7 @@ import type * as holdfast from "../../src/index.ts";
 import { openIoredis } from "../contenders/clients.ts";
 import type { Address } from "../contenders/contender.ts";
 import { built } from "../support/built.ts";
+import { fetchWithRetries, startRetryingGateway } from "./retries.ts";
 
 /** holdfast's default. Every job ends long before its first renewal. */
 const TTL = 30_000;
@@ -52,6 +53,15 @@ export const OURS: Record<string, Library> = {
   async "holdfast, @upstash/redis"(address, stack) {
     const { upstash } = await built<typeof upstashAdapter>("upstash");
     return openHoldfast(upstash(await connectRest(address)), stack);
+  },
+  async "holdfast, custom fetch"({ url, token }, stack) {
+    const { upstash } = await built<typeof upstashAdapter>("upstash");
+    return openHoldfast(upstash({ url, token, fetch: fetchWithRetries }), stack);
+  },
+  async "holdfast, retrying gateway"({ url, token }, stack) {
+    const { upstash } = await built<typeof upstashAdapter>("upstash");
+    const gateway = stack.adopt(await startRetryingGateway(url), (server) => server.close());
+    return openHoldfast(upstash({ url: gateway.url, token }), stack);
   },
 };
 

@@ -51,15 +51,34 @@ async function overfillCache(url: string): Promise<void> {
   }
 }
 
+async function resetAtRandom(links: TcpProxy[]): Promise<void> {
+  for (const link of links) link.delay(2);
+  for (let resets = 0; resets < RESETS_PER_ROUND; resets++) {
+    // A fixed interval could coincide with a client's delay before it retries.
+    await sleep((2 * Math.random() * RELEASE_PERIOD) / RESETS_PER_ROUND);
+    for (const link of links) link.reset();
+  }
+}
+
+async function startEvictingRedis(stack: AsyncDisposableStack): Promise<Stage> {
+  const { port, url, stop } = await startRedis({ args: ["--maxmemory-policy", "volatile-random"] });
+  stack.defer(stop);
+  return { port, beforeRivals: () => overfillCache(url) };
+}
+
 export const SCENARIOS: Scenario[] = [
   {
     title: "Lost locks under eviction",
     note: "A cache outgrows maxmemory, and volatile-random evicts about half of the keys.",
     rounds: 20,
+    start: startEvictingRedis,
+  },
+  {
+    title: "Lost locks while connections reset",
+    note: `After such an eviction, every connection is reset ${RESETS_PER_ROUND} times at random as the jobs end.`,
+    rounds: 20,
     async start(stack) {
-      const { port, url, stop } = await startRedis({ args: ["--maxmemory-policy", "volatile-random"] });
-      stack.defer(stop);
-      return { port, beforeRivals: () => overfillCache(url) };
+      return { ...(await startEvictingRedis(stack)), duringReleases: resetAtRandom };
     },
   },
   {
@@ -89,17 +108,7 @@ export const SCENARIOS: Scenario[] = [
     async start(stack) {
       const { port, stop } = await startRedis();
       stack.defer(stop);
-      return {
-        port,
-        async duringReleases(links) {
-          for (const link of links) link.delay(2);
-          for (let resets = 0; resets < RESETS_PER_ROUND; resets++) {
-            // A fixed interval could coincide with a client's delay before it retries.
-            await sleep((2 * Math.random() * RELEASE_PERIOD) / RESETS_PER_ROUND);
-            for (const link of links) link.reset();
-          }
-        },
-      };
+      return { port, duringReleases: resetAtRandom };
     },
   },
 ];

@@ -50,7 +50,7 @@ class Job {
   /** Half of the rivals have left by the time of the release, and the others still hold the lock. */
   async end(): Promise<void> {
     const isRivalFirst = Math.random() < 0.5;
-    if (isRivalFirst) await this.#releaseRival?.();
+    if (isRivalFirst) await this.#endRival();
 
     await sleep(Math.random() * RELEASE_PERIOD);
     try {
@@ -59,7 +59,12 @@ class Job {
       this.outcome = "failed";
     }
 
-    if (!isRivalFirst) await this.#releaseRival?.();
+    if (!isRivalFirst) await this.#endRival();
+  }
+
+  /** A reset can fail the rival's release too, which is not what is measured. */
+  async #endRival(): Promise<void> {
+    await this.#releaseRival?.().catch(() => {});
   }
 }
 
