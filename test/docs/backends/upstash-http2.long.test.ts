@@ -22,7 +22,7 @@ const RUNTIMES = [
   {
     name: "Node.js 26",
     command: [nodeBinary("26"), "--input-type=module", "--eval"],
-    remedy: `import { Agent, setGlobalDispatcher } from "undici"; ${sampleBody("locks.ts", "allowH2")}`,
+    remedy: `import { Agent, fetch } from "undici"; ${sampleBody("locks.ts", "allowH2")}`,
   },
   { name: "Deno", command: [DENO, "eval", "--no-config"], remedy: sampleBody("locks.ts", "createHttpClient") },
 ];

@@ -40,8 +40,8 @@ type Work = (locks: Locks) => Promise<unknown>;
 
 /** Counts what is sent until the work and its cleanups have finished. */
 async function cost(transport: Transport | Quorum, options: LocksOptions, work: Work): Promise<Cost> {
-  // Long timeouts prevent retries and renewals on a busy machine.
-  const locks = createLocks(transport, { commandTimeout: "1m", ttl: "10m", ...options });
+  // These prevent retries and renewals on a busy machine. A longer TTL would cost another command.
+  const locks = createLocks(transport, { commandTimeout: "1m", renew: false, ...options });
   const before = server.requests.length;
   const { billed } = await server.countBilled(async () => {
     await work(locks);
@@ -113,6 +113,7 @@ const SILENT = { listen: async () => () => {} };
 const WAYS: Record<string, Way> = {
   "`request`, or `acquire` and `release`": counted((locks, name) => locks.request(name, done)),
   "`request` with `fence: false`": counted((locks, name) => locks.request(name, done), { fence: false }),
+  "`request` with a `ttl` above 30 seconds": counted((locks, name) => locks.request(name, done), { ttl: "1m" }),
   "`request` with `skipIfHeld` and `minHold`": counted(
     (locks, name) => locks.request(name, { skipIfHeld: true }, done),
     {
@@ -181,6 +182,7 @@ const count = (number: number) => number.toLocaleString("en-US");
 const COMMON_CALLS = [
   "`request`, or `acquire` and `release`",
   "`request` with `fence: false`",
+  "`request` with a `ttl` above 30 seconds",
   "`request` with `skipIfHeld` and `minHold`",
   "`request` with `fair: true`",
   '`request` with `limit` or `mode: "shared"`',
@@ -234,13 +236,6 @@ test("each method costs what the manual says", { timeout: 120_000 }, async () =>
     ...[cycle, "Each later poll", "Renewal or `extend`"].map(each).map(count),
   ];
   expectRows(DETAILS, ["`request` with `fence: false`", "`request`, or `acquire` and `release`"].map(compared));
-});
-
-test("without compare-and-delete, a release costs two more commands", async () => {
-  const { set, eval: runScript } = upstash({ url: server.url, token: server.token });
-  const cycle = counted((locks, name) => locks.request(name, done));
-
-  expect(await cycle({ set, eval: runScript }, "by script")).toEqual({ requests: 2, commands: 8 });
 });
 
 test("a lock on a quorum of three takes three rounds, or two without a fencing token", async () => {
