@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { ObjectStore } from "../../../adapters/durable-object/store.ts";
 import type { AcquireOptions } from "../../../src/index.ts";
 import { released, today } from "../../protocol/compat/versions.ts";
 import { withDoubledReleases } from "../../support/stores/doubled-releases.ts";
@@ -46,6 +47,20 @@ test("the copy of a permit that leaves before a later holder is recognized", asy
   await object.clock.runUntilSettled(object.invocation().locks.acquire("x", { limit: 2, ttl: "10m" }));
 
   expect(await release()).toEqual({ wasHeld: true, outcome: "freed" });
+});
+
+test("a receipt is saved although its step does not write the lock", () => {
+  const { state } = virtualObject();
+  const store = new ObjectStore(state);
+  store.transaction(() => store.set("lock:x", "holder", 1000));
+
+  store.transaction(() => store.receiptLists.set("lock:x", "receipt"));
+
+  expect([store.receiptLists.get("lock:x"), store.get("lock:x"), store.pttl("lock:x")]).toEqual([
+    "receipt",
+    "holder",
+    1000,
+  ]);
 });
 
 test("a copy is recognized after a restart", async () => {

@@ -32,6 +32,8 @@ export interface VirtualObject {
   storageErrors: Error[];
   /** The object's storage. */
   entries: Map<string, unknown>;
+  /** What the platform passes to the object. */
+  state: ObjectState;
   hasAlarm(): boolean;
 }
 
@@ -131,5 +133,5 @@ export function virtualObject(firstBuild: Build = THIS_BUILD): VirtualObject {
     return { sent, locks: createLocks(transport, { clock, wait: "1m" }) };
   }
 
-  return { clock, invocation, connect, deploy, storageErrors, entries, hasAlarm: () => alarm !== undefined };
+  return { clock, invocation, connect, deploy, storageErrors, entries, state, hasAlarm: () => alarm !== undefined };
 }

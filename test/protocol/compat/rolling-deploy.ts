@@ -1,11 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { Locks } from "../../../src/index.ts";
+import type { AcquireOptions, Locks } from "../../../src/index.ts";
 import { createDoublingVersion, expectTurnsWithoutLoss, SHARED_WORKLOADS } from "./doubled-releases.ts";
 import { PAIRS, released, type Version } from "./versions.ts";
 
 /** Runs the release and this version side by side. `createLocksOf` must connect both to one backend. */
-export function testRollingDeploy(backend: string, createLocksOf: (version: Version) => Locks): void {
+export function testRollingDeploy(
+  backend: string,
+  createLocksOf: (version: Version) => Locks,
+  workloads: AcquireOptions[] = SHARED_WORKLOADS,
+): void {
   function openLocks(version: Version): Locks {
     const locks = createLocksOf(version);
     onTestFinished(() => locks.close());
@@ -13,7 +17,7 @@ export function testRollingDeploy(backend: string, createLocksOf: (version: Vers
   }
 
   describe(`on ${backend}, with each release of this version doubled`, () => {
-    test.for(SHARED_WORKLOADS)("both versions take turns without a loss: %j", async (options) => {
+    test.for(workloads)("both versions take turns without a loss: %j", async (options) => {
       const pause = () => sleep(10);
       const both = [openLocks(createDoublingVersion(pause)), openLocks(released)];
       const name = `${backend}, doubled, ${crypto.randomUUID()}`;

@@ -1,7 +1,17 @@
 import { expect } from "vitest";
-import type { Lease, Locks } from "../../../src/index.ts";
+import type { Lease, Locks, Transport } from "../../../src/index.ts";
+import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
+import type { RecordedRelease } from "./record.ts";
 import { listLockNames } from "./store.ts";
+
+/** Checks that a sample still has the receipt of its release. */
+export async function expectRecordedReceipt(
+  transport: Transport,
+  { script, keys, args }: RecordedRelease,
+): Promise<void> {
+  expect(await transport.eval(SCRIPTS[script], keys, args)).toContain("freed");
+}
 
 /** Checks that the locks of a sample from `record.ts` still mean the same. `held` is the lease that it handed over. */
 export async function expectRecorded(locks: Locks, held: ReturnType<Lease["handOver"]>): Promise<void> {

@@ -1,5 +1,6 @@
 import { createLocks, type Transport } from "../../../../src/index.ts";
 import { singleFlight } from "../../../../src/single-flight.ts";
+import { withDoubledReleases } from "../../../support/stores/doubled-releases.ts";
 
 /** Exercises every operation of a Durable Object, in each state that it can be in. */
 export async function scenario(transport: Transport): Promise<void> {
@@ -47,4 +48,7 @@ export async function scenario(transport: Transport): Promise<void> {
     await singleFlight(each, "flight", { keep: "1m" }, () => "another");
     await singleFlight(each, "flight", { keep: "1m", fresh: true }, () => "a later result");
   }
+
+  const doubling = createLocks(withDoubledReleases(transport), { ...options, prefix: "c:" });
+  for (const kind of [{}, { fence: false }, { limit: 2 }]) await doubling.request("doubled", kind, () => {});
 }
