@@ -106,5 +106,5 @@ test("a later request sends a script's hash, although it has a new adapter", asy
 
   for (const name of ["a", "b"]) await (await miniflare.dispatchFetch(`http://worker/${name}`)).text();
 
-  expect(rest.requests.map(({ sent }) => sent[0]?.[0])).toEqual(["EVAL", "DELEX", "EVALSHA", "DELEX"]);
+  expect(rest.requests.map(({ sent }) => sent[0]?.[0])).toEqual(["EVAL", "EVAL", "EVALSHA", "EVALSHA"]);
 });

@@ -32,7 +32,7 @@ async function countRequests(seed: number): Promise<{ untilResolved: number; tot
   return { untilResolved, total: sent };
 }
 
-test("a release during an outage sends 12 to 20 requests before its call resolves, and at most 48", {
+test("a release during an outage sends 6 to 10 requests before its call resolves, and at most 24", {
   timeout: 120_000,
 }, async () => {
   const runs = [];
@@ -41,5 +41,5 @@ test("a release during an outage sends 12 to 20 requests before its call resolve
   const untilResolved = runs.map((run) => run.untilResolved);
   const figures = [Math.min(...untilResolved), Math.max(...untilResolved), Math.max(...runs.map((run) => run.total))];
 
-  expect(figures).toEqual([12, 20, 48]);
+  expect(figures).toEqual([6, 10, 24]);
 });
