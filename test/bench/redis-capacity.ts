@@ -60,17 +60,18 @@ async function bytes(...steps: ((name: string) => Promise<unknown>)[]): Promise<
       await Promise.all(Array.from({ length: AT_ONCE }, (_, index) => step(`invoice:${100_000 + done + index}`)));
   return Math.round(((await memory()) - before) / 1024);
 }
-const cycle = (name: string) => fenced.request(name, nothing);
-/** Receipts expire within 30 seconds, so they are measured apart. */
-async function deleteReceipts(name: string): Promise<void> {
+
+/** Deletes its receipt, which would expire within 30 seconds, and is measured apart. */
+async function cycle(name: string): Promise<void> {
+  await fenced.request(name, nothing);
   const receipts = (await redis.send("KEYS", `*${name}#*`)) as Buffer[];
   await redis.send("DEL", ...receipts.map(String));
 }
 console.log("\n| | bytes |\n|---|---|");
 console.log(`| held, with a fence | ${await bytes((name) => fenced.acquire(name))} |`);
 console.log(`| held, \`fence: false\` | ${await bytes((name) => unfenced.acquire(name))} |`);
-console.log(`| released, after one grant with a fence | ${await bytes(cycle, deleteReceipts)} |`);
-console.log(`| released, after nine | ${await bytes(...Array<typeof cycle>(9).fill(cycle), deleteReceipts)} |`);
+console.log(`| released, after one grant with a fence | ${await bytes(cycle)} |`);
+console.log(`| released, after nine | ${await bytes(...Array<typeof cycle>(9).fill(cycle))} |`);
 console.log(`| a receipt | ${await bytes((name) => unfenced.request(name, nothing))} |`);
 
 close();
