@@ -2,6 +2,7 @@ import { NAME_BY_SOURCE } from "../../src/protocol/all.ts";
 import { type Arguments, readArguments, type ScriptName, splitResult } from "../../src/protocol/signatures.ts";
 import { flightAcquire, flightQuery, flightStore } from "./flight-scripts.ts";
 import type { Keyspace } from "./keyspace.ts";
+import { listAcquire } from "./list-scripts.ts";
 import { acquire, extend, force, join, query, release, scan } from "./lock-scripts.ts";
 import type { Port, PortKeys, ScriptPort } from "./port.ts";
 import { queueAcquire, queueRelease } from "./queue-scripts.ts";
@@ -35,6 +36,7 @@ export const PORTS: Readonly<Record<ScriptName, ScriptPort>> = {
   query: withNamedArguments("query", query),
   scan: withNamedArguments("scan", scan),
   join: withNamedArguments("join", join),
+  "list-acquire": withNamedArguments("list-acquire", listAcquire),
   "queue-acquire": withNamedArguments("queue-acquire", queueAcquire),
   "queue-release": withNamedArguments("queue-release", queueRelease),
   "shared-acquire": withNamedArguments("shared-acquire", sharedAcquire),

@@ -99,10 +99,20 @@ export function readRecord(text = ""): LockRecord {
  * server's time in microseconds.
  */
 export function recordGrant(data: Keyspace, key: string, record: LockRecord, token: string, recordTtl: string): string {
+  return recordGrants(data, [{ recordKey: key, record, token }], recordTtl);
+}
+
+/** Like `recordGrant`, for several locks that get one fencing token. */
+export function recordGrants(
+  data: Keyspace,
+  grants: readonly { recordKey: string; record: LockRecord; token: string }[],
+  recordTtl: string,
+): string {
   const now = data.time();
-  const fence = Math.max(Number(record.lastFence) + 1, now);
+  const fence = grants.reduce((least, { record }) => Math.max(least, Number(record.lastFence) + 1), now);
   if (fence > Number.MAX_SAFE_INTEGER) throw new Error("ERR the last fence of this name is too large");
 
-  data.set(key, record.withGrant(token, fence).text, Math.ceil((fence - now) / 1000) + Number(recordTtl));
+  const ttl = Math.ceil((fence - now) / 1000) + Number(recordTtl);
+  for (const { recordKey, record, token } of grants) data.set(recordKey, record.withGrant(token, fence).text, ttl);
   return String(fence);
 }

@@ -14,7 +14,16 @@ const SENT_SCRIPTS = /* @__PURE__ */ new WeakMap<object, Set<string>>();
 
 /** Builds a transport from a function that sends commands through `client`. */
 export function createRedisTransport(client: object, send: SendCommand): Transport {
-  return createCommandTransport(createRedisSenders(client, send));
+  return createTcpTransport(createRedisSenders(client, send));
+}
+
+export function createTcpTransport(senders: Senders): Transport {
+  return {
+    ...createCommandTransport(senders),
+    // Unlike MGET, this needs no further ACL permission, and every proxy routes it by its key.
+    getMany: (keys, timeout) =>
+      Promise.all(keys.map((key) => senders.sendCommand({ kind: "read", key, timeout, words: ["GET", key] }))),
+  };
 }
 
 /** They send a script's source with EVAL at first, and then use EVALSHA for as long as the server has it. */

@@ -15,6 +15,8 @@ export interface UpstashClient {
   set(key: string, value: string, options: { nx: true; px: number }): Promise<unknown>;
   /** Sends `EVAL script keys.length ...keys ...args`. */
   eval(script: string, keys: string[], args: string[]): Promise<unknown>;
+  /** Sends `MGET ...keys`. Without it, the names of a multi-key lock are acquired one by one. */
+  mget?(...keys: string[]): Promise<unknown>;
 }
 
 const OTHER_CLIENTS_METHODS = ["sendCommand", "customCommand", "send"];
@@ -37,6 +39,8 @@ export function createClientTransport(client: UpstashClient): Transport {
   const transport = withDeleteIf({
     set: async (key, value, { px }) => ((await evaluate(SET_IF_ABSENT, [key], [value, `${px}`])) === 1 ? "OK" : null),
     eval: evaluate,
+    // A cached or shifted response cannot have a new token, so this needs no nonce.
+    ...(client.mget && { getMany: async (keys) => client.mget?.(...keys) }),
     pipelines: (client as { enableAutoPipelining?: unknown }).enableAutoPipelining === true,
   });
   return withResend(transport, { shouldResend: isConnectionError });

@@ -1,14 +1,17 @@
 // Sends the commands that start together in one request. See "Pipelines over REST" in docs/internals/protocol.md.
 
+import { timerSlack } from "../../src/core/deadline.ts";
 import type { Command, SendCommand } from "../support/command.ts";
 import { overtakenByReleaseError } from "../support/open-requests.ts";
 import { Resender } from "../support/resend.ts";
+import { unansweredError, withAbortTimeout } from "../support/timers.ts";
 import { isConnectionError } from "./connection-errors.ts";
 import { inDoubtError } from "./in-doubt.ts";
 import type { RestApi, RestResponse } from "./rest.ts";
 
 interface QueuedCommand extends Command {
-  /** Aborts when the command has timed out. */
+  /** The time after which `signal` aborts, in milliseconds. */
+  readonly limit: number;
   readonly signal: AbortSignal;
   resolve(result: unknown): void;
   reject(error: unknown): void;
@@ -61,18 +64,20 @@ export function createPipeliningSender(api: RestApi): SendCommand {
   return (command) => {
     const { words, timeout, requests } = command;
     if (requests?.isOvertaken) return Promise.reject(overtakenByReleaseError());
-    if (!canPipeline()) return api.withTimeout(timeout, (signal) => api.sendCommand(words, signal));
+
+    const limit = api.chooseLimit(timeout);
+    if (!canPipeline()) return withAbortTimeout(limit, (signal) => api.sendCommand(words, signal));
 
     const enqueue = (signal: AbortSignal) =>
       new Promise((resolve, reject) => {
-        queue.push({ ...command, signal, resolve, reject });
+        queue.push({ ...command, limit, signal, resolve, reject });
 
         // A timer would let a Worker's other requests join, whose commands never settle once the sender has ended. Every
         // command schedules a flush, because a runtime may drop the microtasks of a request that it terminates. Fake
         // timers replace `queueMicrotask`.
         void Promise.resolve().then(flushQueue);
       });
-    return api.withTimeout(timeout, enqueue);
+    return withAbortTimeout(limit, enqueue);
   };
 }
 
@@ -121,10 +126,17 @@ class Pipeline {
     }
   }
 
-  /** Each command times out by itself, and the request is aborted with the last one. */
-  #onTimeout(command: QueuedCommand): void {
-    command.reject(command.signal.reason);
-    this.#waiting.delete(command);
+  /**
+   * Commands with nearly the same limit time out together, or each would be retried in a request of its own. The request is
+   * aborted with the last one.
+   */
+  #onTimeout({ limit }: QueuedCommand): void {
+    for (const command of this.#waiting) {
+      if (command.limit > limit + timerSlack(limit)) continue;
+
+      command.reject(unansweredError(command.limit));
+      this.#waiting.delete(command);
+    }
     if (this.#waiting.size === 0) this.#controller.abort();
   }
 

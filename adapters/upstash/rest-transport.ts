@@ -27,6 +27,7 @@ export function createRestTransport(options: UpstashOptions): Transport {
   const transport: Transport = {
     ...createCommandTransport(senders, openRequests),
     deleteIf: createDeleteIf(send, openRequests),
+    getMany: (keys, timeout) => senders.sendCommand({ kind: "read", timeout, words: ["MGET", ...keys] }),
     // A getter, because Next.js may patch `fetch` after this has run.
     get pipelines() {
       return canPipeline();

@@ -76,8 +76,18 @@ class StepClock implements Clock {
   }
 }
 
-/** Returns the context for one call. It inherits the other members, because `close` changes some of them. */
+/** Returns the context for one call. */
 export function withTimersInStep(context: Context): Context {
-  const clocks = { clock: new StepClock(context.clock), background: new StepClock(context.background) };
-  return Object.assign(Object.create(context), clocks);
+  return {
+    ...context,
+    clock: new StepClock(context.clock),
+    background: new StepClock(context.background),
+    // `close` changes these two.
+    get closing() {
+      return context.closing;
+    },
+    get isClosed() {
+      return context.isClosed;
+    },
+  };
 }

@@ -2,6 +2,7 @@
 // adapter falls back silently, or because only a rare path depends on it.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
+import { withAbortTimeout } from "../../adapters/support/timers.ts";
 import type { UpstashOptions } from "../../adapters/upstash/options.ts";
 import { RestApi } from "../../adapters/upstash/rest.ts";
 import { upstash } from "../../adapters/upstash.ts";
@@ -109,7 +110,9 @@ export function assumptions(database: UpstashOptions, prefix: string): Check[] {
       ["EXISTS", key],
     ];
     const api = new RestApi(database);
-    const { status, body } = await api.withTimeout(undefined, (signal) => api.postPipeline(commands, signal));
+    const { status, body } = await withAbortTimeout(api.chooseLimit(undefined), (signal) =>
+      api.postPipeline(commands, signal),
+    );
 
     const [first, second, third] = body as { result?: unknown; error?: string }[];
     assert.deepEqual([status, first?.result, third?.result], [200, "value", 1]);

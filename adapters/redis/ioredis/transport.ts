@@ -12,7 +12,7 @@ import { openDedicatedConnection } from "./connections.ts";
 import { callInDatabase, refusalOf } from "./database.ts";
 
 /** ioredis lowercases every command name to look it up, which is faster if the name is already lowercase. */
-const LOWERCASE_COMMANDS: Record<string, string> = { SET: "set", EVAL: "eval", EVALSHA: "evalsha" };
+const LOWERCASE_COMMANDS: Record<string, string> = { GET: "get", SET: "set", EVAL: "eval", EVALSHA: "evalsha" };
 
 /** Sends over the client's own connection. adapters/support/command.ts builds the commands. */
 export function createClientTransport(client: IoredisClient & HasSocket): Transport {

@@ -12,7 +12,7 @@ const MAX_SPLIT_VOTES = 4;
 /** The backoff of a single attempt with `maxOutage`. It is steep, because a Worker can only send 50 requests. */
 const OUTAGE_RETRY = { min: 250, max: 30_000, factor: 2, jitter: 0.5 };
 
-/** Only a single-flight call can be served. `undefined` means that `ifAvailable` is set and the lock is held. */
+/** Only a single-flight or multi-key call can be served. `undefined` means that `ifAvailable` is set and the lock is held. */
 type Ending = Granted | Served | undefined;
 
 const isSuccess = (result: AttemptResult): result is Granted | Served =>
@@ -47,7 +47,7 @@ async function waitForLock(acquisition: Acquisition): Promise<Ending> {
       await sleepWhileWaiting(acquisition, result, now);
     }
   } finally {
-    void acquisition.leave();
+    acquisition.leave();
   }
 
   return report.endWithoutGrant();
@@ -90,7 +90,7 @@ async function tryOnce(acquisition: Acquisition): Promise<Ending> {
       await wait.sleep(delay);
     }
   } finally {
-    void acquisition.leave();
+    acquisition.leave();
   }
 
   // The lock counts as held, because its holder may be on a server that did not respond. The event says that it may not be.
@@ -127,7 +127,7 @@ async function tryThroughOutage(acquisition: Acquisition): Promise<Ending> {
   } finally {
     // The rule for `minHold` allows for one `maxOutage`, so the later steps of the call only get the rest.
     if (report.failure) schedule.carryOverOutageCount();
-    void acquisition.leave();
+    acquisition.leave();
   }
 
   // If the holder is our own grant, reporting a held lock would skip work that nobody does.

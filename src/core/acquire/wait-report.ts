@@ -49,8 +49,9 @@ export class WaitReport {
     this.holder = subject.holder;
   }
 
-  onAcquired(): void {
-    this.#emitProgress("acquired");
+  /** One attempt can acquire other locks with its own. */
+  onAcquired(keys: Keys = this.#subject.keys): void {
+    this.#emitProgress("acquired", keys);
   }
 
   /** The backend has responded, so the next failure starts a new outage. */
@@ -61,12 +62,12 @@ export class WaitReport {
     const isFirst = !this.hasWaited;
     this.hasWaited = true;
     this.holder = holder;
-    if (isFirst) this.#emitProgress("waiting");
+    if (isFirst) this.#emitProgress("waiting", holder.keys ?? this.#subject.keys);
   }
 
-  #emitProgress(type: "waiting" | "acquired"): void {
+  #emitProgress(type: "waiting" | "acquired", keys: Keys): void {
     const { emit, clock } = this.#context;
-    const { keys, settings } = this.#subject;
+    const { settings } = this.#subject;
     const { calledAt, requestsSent } = this.#schedule;
     emit({ type, name: keys.name, ms: clock.monotonic() - calledAt, attempts: requestsSent, owner: settings.owner });
   }
@@ -159,6 +160,7 @@ export class WaitReport {
     const { calledAt, requestsSent: attempts } = this.#schedule;
     const isOutOfAttempts = !this.#schedule.maySend(1);
     const outage = { cause: this.#cause, hasRetried: this.#hasRetried };
-    throw timeoutError(this.#context, { ...this.#subject, holder, calledAt, attempts, isOutOfAttempts, outage });
+    const { keys = this.#subject.keys } = holder;
+    throw timeoutError(this.#context, { ...this.#subject, keys, holder, calledAt, attempts, isOutOfAttempts, outage });
   }
 }

@@ -6,6 +6,7 @@ import { ownerOf } from "../../protocol/token.ts";
 import type { Context } from "../context.ts";
 import { retryBriefly } from "../send/retry.ts";
 import type { Settings } from "../settings.ts";
+import { settleAll } from "../settle-all.ts";
 
 /** How many locks `list` queries at a time. */
 const LIST_BATCH = 16;
@@ -41,10 +42,8 @@ export async function* list(context: Context, settings: Settings, prefix: string
 
   const batch: Keys[] = [];
   async function queryBatch(): Promise<LockSnapshot[]> {
-    const queries = batch.splice(0).map((keys) => query(context, settings, keys));
-    // If one fails, the others must not keep retrying after the call has ended.
-    await Promise.allSettled(queries);
-    return (await Promise.all(queries)).filter(({ remaining }) => remaining);
+    const snapshots = await settleAll(batch.splice(0).map((keys) => query(context, settings, keys)));
+    return snapshots.filter(({ remaining }) => remaining);
   }
 
   for await (const key of context.store.scan(prefix, send)) {

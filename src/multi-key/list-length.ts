@@ -1,0 +1,42 @@
+import type { Context } from "../core/context.ts";
+import type { Settings } from "../core/settings.ts";
+import { MAX_LIST_LENGTH } from "../protocol/list-scripts.ts";
+import type { BackendStore } from "../queue/backend-store.ts";
+
+/** How long all calls take their names one by one after a backend has mishandled a list, in milliseconds. */
+const DISTRUST_DURATION = 60_000;
+
+/** How many names one call puts in a script. With 1, it takes them one by one, with the requests of a single name. */
+export class ListLength {
+  current: number;
+  readonly #context: Context;
+  readonly #store: BackendStore;
+  #hasSplit = false;
+
+  constructor(context: Context, { steal }: Settings) {
+    this.#context = context;
+    // `createLocks` rejects multi-key locks on a quorum.
+    this.#store = context.store as BackendStore;
+
+    const { transport, oneByOneUntil } = this.#store;
+    const canProveGrant = typeof transport.getMany === "function" && !transport.nodes;
+    const isTrusted = context.clock.monotonic() >= oneByOneUntil;
+    this.current = canProveGrant && isTrusted && !steal ? MAX_LIST_LENGTH : 1;
+  }
+
+  /** A list of this length has failed. Upstash stops a script that takes too long, so a shorter one gets one chance. */
+  split(failedLength: number): void {
+    if (this.#hasSplit) {
+      this.distrust();
+      return;
+    }
+
+    this.#hasSplit = true;
+    this.current = Math.ceil(failedLength / 2);
+  }
+
+  distrust(): void {
+    this.current = 1;
+    this.#store.oneByOneUntil = this.#context.clock.monotonic() + DISTRUST_DURATION;
+  }
+}

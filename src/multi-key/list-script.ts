@@ -1,0 +1,93 @@
+// One run of LIST_ACQUIRE, and the read that proves its response. See "Multi-key locks" in docs/internals/protocol.md.
+import { classify } from "../backend/failures.ts";
+import { malformedReplyError, type Reply } from "../backend/reply.ts";
+import type { Runner } from "../backend/runner.ts";
+import type { Claim, SendRequest } from "../backend/store.ts";
+import { queueKeysOf } from "../protocol/keys.ts";
+import type { OutcomeOf } from "../protocol/signatures.ts";
+import { idOf } from "../protocol/token.ts";
+
+/** The value of each lock, as its own shard has it. */
+export type LockValues = readonly unknown[];
+
+export type ListReply = Reply<OutcomeOf<"list-acquire">> & {
+  /** The read that was sent alongside the script, which it may have overtaken. It resolves to nothing if it fails. */
+  earlyRead: Promise<LockValues | undefined> | undefined;
+};
+
+/** The requests for a list of locks with one set of tokens. */
+export class ListScript {
+  readonly claims: readonly Claim[];
+  /** Whether the backend has received these tokens, so that a late copy could be granted. */
+  hasReply = false;
+  readonly #runner: Runner;
+  /** How many copies of the script have not shown that they acquired nothing. */
+  #copiesInDoubt = 0;
+  #suspect = 1;
+
+  constructor(runner: Runner, claims: readonly Claim[]) {
+    this.#runner = runner;
+    this.claims = claims;
+  }
+
+  /** Whether any of the tokens may hold its lock. */
+  get mayHoldLocks(): boolean {
+    return this.#copiesInDoubt > 0;
+  }
+
+  /** The script and its read count as one request. */
+  run(send: SendRequest): Promise<ListReply> {
+    return send((timeout) => this.#sendCopy(timeout));
+  }
+
+  async #sendCopy(timeout: number): Promise<ListReply> {
+    const { pipelines, connection } = this.#runner.transport;
+    this.#copiesInDoubt++;
+    const response = this.#sendScript(timeout);
+    const sharesRoundTrip = pipelines === true || connection === "single";
+    const earlyRead = sharesRoundTrip ? this.readLocks(timeout).catch(() => undefined) : undefined;
+
+    const reply = await response.catch((thrown) => {
+      if (classify(thrown).refused) this.#copiesInDoubt--;
+      throw thrown;
+    });
+    this.hasReply = true;
+    this.#recordReply(reply);
+    return { ...reply, earlyRead };
+  }
+
+  #sendScript(timeout: number): Promise<Reply<OutcomeOf<"list-acquire">>> {
+    const [{ token, settings }, ...others] = this.claims as [Claim, ...Claim[]];
+    const { ttl, recordTtl, fair } = settings;
+    const otherIds = others.map((claim) => idOf(claim.token)).join(" ");
+    const keys = this.claims.flatMap((claim) => queueKeysOf(claim.keys));
+
+    const values = { token, ttl, recordTtl, fair, suspect: this.#suspect, otherIds };
+    return this.#runner.script(async (command) => command(timeout), "list-acquire", keys, values);
+  }
+
+  #recordReply({ outcome, fence, position = 0 }: Reply): void {
+    if (outcome === "granted" && !fence) throw malformedReplyError([outcome]);
+    if (outcome !== "busy") return;
+    if (!this.claims[position - 1]) throw malformedReplyError([outcome]);
+
+    this.#copiesInDoubt--;
+    this.#suspect = position;
+  }
+
+  async readLocks(timeout: number): Promise<LockValues> {
+    const values = await this.#runner.getMany(
+      this.claims.map(({ keys }) => keys.lock),
+      timeout,
+    );
+    // The error leaves the values out, because they may be another library's secrets.
+    if (!Array.isArray(values) || values.length !== this.claims.length) throw malformedReplyError("getMany");
+    return values;
+  }
+
+  /** Whether these values bear out the script's response. */
+  confirms({ outcome, position = 0 }: ListReply, values: LockValues): boolean {
+    if (outcome === "busy") return values[position - 1] != null;
+    return this.claims.every(({ token }, index) => values[index] === token);
+  }
+}
