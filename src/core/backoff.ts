@@ -19,7 +19,11 @@ const SHORTEST_DELAY = 5;
  */
 export function backoff(attempt: number, random: number, retry: Backoff): number {
   const mean = Math.min(retry.max, retry.min * retry.factor ** (attempt - 1));
-  return atLeastShortestDelay(Math.min(retry.max, mean * (1 + retry.jitter * (2 * random - 1))));
+  return atLeastShortestDelay(Math.min(retry.max, addJitter(mean, random, retry)));
+}
+
+export function addJitter(mean: number, random: number, { jitter }: Backoff = DEFAULT_RETRY): number {
+  return mean * (1 + jitter * (2 * random - 1));
 }
 
 /** Coerces a delay to a number that is at least the minimum delay. */

@@ -1,6 +1,7 @@
 import { isLockError } from "../api/errors.ts";
 import type { Signal } from "../api/signal.ts";
 import { restoreAbortReason } from "../core/hold/lost-error.ts";
+import { isWorkerd } from "../core/workerd.ts";
 
 /**
  * How clients name the error of an aborted request: `AbortError`, `CanceledError`, `APIUserAbortError`, `ERR_ABORTED`.
@@ -32,8 +33,7 @@ function isReasonOf(signal: Signal, error: unknown): boolean {
   if (error === signal.reason) return true;
 
   // Elsewhere, an error that only resembles the reason is a failure of its own, such as another timeout.
-  const isWorkerd = "WebSocketPair" in globalThis;
-  return isWorkerd && isCopyOfReason(signal, error);
+  return isWorkerd() && isCopyOfReason(signal, error);
 }
 
 /** workerd rejects an aborted `fetch` with a clone of the reason, or with an error that describes it. */

@@ -8,11 +8,10 @@ import { readGrace } from "../core/manage/close.ts";
 import { rejectInheritedOptions } from "../core/options.ts";
 import { withTimeout } from "../core/send/timers.ts";
 import { readObject } from "../core/validation.ts";
+import { isWorkerd } from "../core/workerd.ts";
 import { withLengthOf } from "../core/wrapper-length.ts";
 import { createLocks } from "../create-locks.ts";
 import { type FaultyTransport, faulty } from "./faulty.ts";
-
-declare const navigator: { userAgent?: string } | undefined;
 
 /** How many microtasks to wait for a healthy release, with a wide margin. `memory()` needs no timer to respond. */
 const RESPONSE_MICROTASKS = 100;
@@ -116,11 +115,6 @@ function isTestContext(value: unknown): boolean {
 function copyOptions<Options>(options: Options): Options {
   rejectInheritedOptions(options);
   return readObject(options, "options", Object.keys(Object(options))) as Options;
-}
-
-/** Does not look for `WebSocketPair`, because tests in Node.js stub it. */
-function isWorkerd(): boolean {
-  return typeof navigator !== "undefined" && navigator.userAgent === "Cloudflare-Workers";
 }
 
 async function closeInstance({ backend, locks }: Instance, options?: Parameters<Locks["close"]>[0]): Promise<void> {

@@ -5,6 +5,7 @@ import type { Granted, Served } from "../../backend/store.ts";
 import { atLeastShortestDelay, backoff } from "../backoff.ts";
 import { isRetriedSingleAttempt } from "../settings.ts";
 import { type Acquisition, type AttemptResult, isTokenSpent } from "./acquisition.ts";
+import { NOT_SPREAD } from "./spread.ts";
 
 /** How many attempts a call that does not wait makes in quick succession while a quorum's votes are split. */
 const MAX_SPLIT_VOTES = 4;
@@ -71,7 +72,9 @@ async function sleepWhileWaiting(acquisition: Acquisition, result: AttemptResult
   // Callers that split a quorum's votes would do so again if they retried together.
   const jitter = acquisition.hasReleased() ? 2 * context.clock.random() * schedule.attemptDuration(now) : 0;
   const pause = atLeastShortestDelay(acquisition.chooseDelay());
-  const delay = Math.min(pause + jitter, schedule.untilHolderExpires(now), longestDelay);
+  // A renewing holder's expiry passes again and again, which would use up a Worker's subrequests.
+  const untilExpiry = acquisition.spreadDelay() === NOT_SPREAD ? schedule.untilHolderExpires(now) : Infinity;
+  const delay = Math.min(pause + jitter, untilExpiry, longestDelay);
   if (delay > 0 && !wait.wasWoken) await wait.sleepUntilWoken(delay);
 }
 
