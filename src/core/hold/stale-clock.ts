@@ -1,8 +1,10 @@
 // A deployed Worker's clock stands still during CPU work. The timeout of the next request counts from that stale time, and
 // so can end before the request has even been sent.
-import { type Clock, platformClock } from "../../api/clock.ts";
+import { platformClock } from "../../api/clock.ts";
 import { isLockError } from "../../api/errors.ts";
+import { withTimeout } from "../send/timers.ts";
 import { isWorkerd } from "../workerd.ts";
+import type { LeaseState } from "./lease-state.ts";
 
 declare const scheduler: { wait(ms: number): Promise<void> };
 
@@ -12,43 +14,53 @@ const MIN_JUMP = 100;
 /** The clock never passes a pending timer, so a single step without a jump may only have met one. */
 const STEPS_WITHOUT_JUMP = 2;
 
+/** The time of the last jump, if the clock was not behind. */
+const NEVER = -Infinity;
+
 /**
  * The check of the requests that start together. Two checks would hold back each other's clock. It is only kept for one
  * microtask, because it would never settle for another of the Worker's requests.
  */
-let currentCheck: Promise<boolean> | undefined;
+let currentCheck: Promise<number> | undefined;
 
-/** Sends a lease's request, and once more if it has failed although the clock was behind. */
-export function sendDespiteStaleClock<T>(clock: Clock, send: () => Promise<T>): Promise<T> {
+/** Sends a lease's request, and once more if it has failed because the clock was behind. */
+export function sendDespiteStaleClock<T>({ clock, settings }: LeaseState, send: () => Promise<T>): Promise<T> {
   if (clock !== platformClock || !isWorkerd()) return send();
 
   // This has to start first, because a failure moves the clock too.
-  const wasBehind = startCheck();
+  const jumpedAt = startCheck();
   return send().catch(async (error) => {
     if (!isLockError(error, "BACKEND")) throw error;
-    if (!(await wasBehind)) throw error;
-    return send();
+
+    // The two requests share one timeout, so that an outage takes no longer to report than anywhere else.
+    const timeLeft = (await jumpedAt) + settings.commandTimeout - clock.monotonic();
+    if (timeLeft <= 0) throw error;
+
+    return withTimeout(clock, timeLeft, send()).catch((thrown) => {
+      throw isLockError(thrown) ? thrown : error;
+    });
   });
 }
 
-function startCheck(): Promise<boolean> {
+function startCheck(): Promise<number> {
   if (currentCheck) return currentCheck;
 
-  currentCheck = catchUpClock().catch(() => false);
+  currentCheck = catchUpClock().catch(() => NEVER);
   void Promise.resolve().then(() => (currentCheck = undefined));
   return currentCheck;
 }
 
-/** Lets the clock advance to the real time, and resolves to whether it was behind. */
-async function catchUpClock(): Promise<boolean> {
-  let wasBehind = false;
+/** Lets the clock advance to the real time, and resolves to the time after its last jump. */
+async function catchUpClock(): Promise<number> {
+  let jumpedAt = NEVER;
   for (let quietSteps = 0; quietSteps < STEPS_WITHOUT_JUMP; ) {
     const before = platformClock.monotonic();
     await scheduler.wait(0);
 
-    const hasJumped = platformClock.monotonic() - before > MIN_JUMP;
-    wasBehind ||= hasJumped;
+    const now = platformClock.monotonic();
+    const hasJumped = now - before > MIN_JUMP;
+    if (hasJumped) jumpedAt = now;
     quietSteps = hasJumped ? 0 : quietSteps + 1;
   }
-  return wasBehind;
+  return jumpedAt;
 }
