@@ -1,3 +1,4 @@
+import { poseAsWorkerd } from "../../support/cloudflare/pose-as-workerd.ts";
 import { runProgram } from "./application/tasks.ts";
 import { checkEnd } from "./checks/end.ts";
 import type { Violation } from "./checks/invariants.ts";
@@ -21,6 +22,7 @@ const HORIZON = 600_000;
 /** Runs a plan to completion. The same plan always gives the same history. */
 export async function simulate(plan: Plan, recorded = false): Promise<Outcome> {
   await warmUp();
+  using _workerd = plan.clients.some(({ spreads }) => spreads) ? poseAsWorkerd() : undefined;
   const unhandled: unknown[] = [];
   const noticed = (thrown: unknown) => void unhandled.push(thrown);
   process.on("unhandledRejection", noticed);

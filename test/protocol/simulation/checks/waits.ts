@@ -174,7 +174,7 @@ export class Waits {
     wait.poll = undefined;
     // A polling caller's entry lasts longer, by the amount that its next delay may exceed the heartbeat interval.
     const longer = address === idOf(token) ? Number(placeTtl) - PLACE_TTL : 0;
-    wait.pause = Math.min(HEARTBEAT + longer, RAREST);
+    wait.pause = Math.min(HEARTBEAT + longer, rarestOf(client));
     const truly = client.clock.face.monotonic() - wait.began;
     if (waited ? !wait.hasQueued || Math.abs(Number(waited) - truly) > 1 : wait.knows)
       this.#witness.fail("queueOrder", `${label} reports a wait of "${waited}" ms, after ${truly.toFixed(0)} ms`);
@@ -266,11 +266,11 @@ export class Waits {
     const missesHeartbeat = (from: number, to: number) =>
       exceeds(from, to, pause) && exceeds(this.#heartbeatResumesAt(wait), to, pause);
 
-    if (missesHeartbeat(turnAt, now) || exceeds(turnAt, now, RAREST))
+    if (missesHeartbeat(turnAt, now) || exceeds(turnAt, now, rarestOf(client)))
       witness.failIfKept("handover", `the lock waits for ${label} for ${(now - turnAt).toFixed(0)} ms`);
     if (lapses <= now && missesHeartbeat(0, lapses))
       witness.failIfKept("handover", `the queue entry of ${label} expires although the waiter is alive`);
-    if (exceeds(lostAt, now, RAREST))
+    if (exceeds(lostAt, now, rarestOf(client)))
       witness.fail("queueEntry", `${label} has had no queue entry for ${(now - lostAt).toFixed(0)} ms`);
   }
 
@@ -305,6 +305,9 @@ export class Waits {
     return Math.max(client.unsettledUntil, clock.pausedUntil > 0 ? awake : 0);
   }
 }
+
+/** A Worker that spreads its polls may sleep for longer than other waiters. */
+const rarestOf = ({ plan }: Client): number => (plan.spreads ? plan.retry.max : RAREST);
 
 const isShared = (token: string): boolean => limitOf(token) > 1;
 
