@@ -1,36 +1,48 @@
 // Checks what The Workers runtime says about `acquire` and `request.signal`, in workerd.
 import { setTimeout as sleep } from "node:timers/promises";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { DIRECT_SOCKET, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
-import { sampleBody } from "../../support/docs/samples.ts";
-import { startSample } from "../../support/docs/worker-samples.ts";
+import { expect, onTestFinished, test } from "vitest";
+import { bundleWorker } from "../../support/cloudflare/bundle.ts";
+import { DIRECT_SOCKET, LATEST_DATE, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
+import { root } from "../../support/docs/markdown.ts";
 import { call } from "../../support/network/call.ts";
 
-const CALLS_ACQUIRE_EXAMPLE = `
+/** The work ends once the test has requested `/finish`. */
+const WORKS_UNDER_LEASE = `
+import { waitUntil } from "cloudflare:workers";
 import { createLocks } from "holdfast";
 import { database } from "holdfast/database";
 
-let locks;
-const getLocks = () => locks;
-let heldAfterWaitUntil;
-const waitUntil = (work) => {
-  heldAfterWaitUntil = work.then(() => locks.query("inventory")).then(({ held }) => held);
-};
-
+const state = { isWorking: false, isDisconnected: false, mayFinish: false };
 export default {
-  async fetch(_request, env) {
-    locks = createLocks(database(env.DB));
-    const { status } = await handleInventory();
-    return Response.json({ status, held: await heldAfterWaitUntil });
+  async fetch(request, env) {
+    const locks = createLocks(database(env.DB), { ttl: "1h", waitUntil });
+    if (request.url.endsWith("/finish")) state.mayFinish = true;
+    if (!request.url.endsWith("/work")) return Response.json({ ...state, held: (await locks.query("job")).held });
+
+    request.signal.addEventListener("abort", () => (state.isDisconnected = true));
+    const lease = await locks.acquire("job");
+    state.isWorking = true;
+    while (!state.mayFinish) await scheduler.wait(10);
+    return Response.json(await lease.release());
   },
 };`;
 
-test("the acquire example passes waitUntil a promise that covers the work and the release", async () => {
-  const work = vi.fn(async () => 1);
-  const { fetchText } = await startSample(sampleBody("with-lease.ts") + CALLS_ACQUIRE_EXAMPLE, work);
+test("the work after acquire goes on to its release if the client disconnects", async () => {
+  const code = await bundleWorker({
+    stdin: { contents: WORKS_UNDER_LEASE, resolveDir: root },
+    external: ["cloudflare:*"],
+  });
+  const miniflare = startWorkerd({ ...workerOptionsFor(code, LATEST_DATE), d1Databases: ["DB"], ...DIRECT_SOCKET });
+  onTestFinished(() => miniflare.dispose());
+  const url = await miniflare.unsafeGetDirectURL();
+  const read = (path: string) => call(new URL(path, url), null).answer;
 
-  expect(await fetchText("/")).toBe('200 {"status":200,"held":false}');
-  expect(work).toHaveBeenCalledOnce();
+  const { leave } = call(new URL("/work", url), null);
+  await expect.poll(() => read("/state")).toMatchObject({ isWorking: true });
+  leave();
+  await expect.poll(() => read("/state")).toMatchObject({ isDisconnected: true, held: true });
+
+  await expect.poll(() => read("/finish"), { timeout: 15_000 }).toMatchObject({ held: false });
 });
 
 const WATCHES_SIGNAL = `

@@ -30,7 +30,7 @@ const cells = SETUPS.flatMap((setup) => LIMITS.map((limit) => ({ ...setup, limit
 
 // One at a time, because a Worker that is starved of CPU time sends fewer requests.
 test.for(cells)("$label, limit $limit: the Worker fits the free plan", async (cell, { expect, onTestFinished }) => {
-  const { limit, workerOptions, workerSubscribes = false, servicePolls } = cell;
+  const { limit, workerSubscribes = false, servicePolls } = cell;
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
   const { url, token, requests, close } = await startRestServer({ redisUrl: redis.url });
@@ -41,7 +41,7 @@ test.for(cells)("$label, limit $limit: the Worker fits the free plan", async (ce
     UPSTASH_REDIS_REST_URL: url,
     UPSTASH_REDIS_REST_TOKEN: token,
     SUBSCRIBES: workerSubscribes,
-    OPTIONS: JSON.stringify({ limit, ...WORKER_OPTIONS, ...workerOptions }),
+    OPTIONS: JSON.stringify({ limit, ...WORKER_OPTIONS }),
   };
   const miniflare = startWorkerd({ ...workerOptionsFor(contents), bindings });
   onTestFinished(() => miniflare.dispose());

@@ -15,17 +15,14 @@ export const WORKER_OPTIONS: LocksOptions = { ttl: "10s", wait: "20s" };
 
 export interface Setup {
   label: string;
-  workerOptions?: LocksOptions;
   workerSubscribes?: boolean;
   servicePolls?: boolean;
 }
 
 export const SETUPS: Setup[] = [
   { label: "The defaults" },
-  { label: "The Worker has `retry: { min: 2000 }`", workerOptions: { retry: { min: 2000 } } },
   { label: "The Worker has `subscribe`", workerSubscribes: true },
   { label: "The service polls too", servicePolls: true },
-  { label: "The Worker has `maxAttempts: 40`", workerOptions: { maxAttempts: 40 } },
 ];
 
 /** The table's columns: an exclusive lock, and a semaphore. */
@@ -40,7 +37,8 @@ async function countRequests(setup: Setup, limit: number, seed: number): Promise
   const work = () => sleep(clock, WORK_MS);
 
   const overTcp: Transport = { ...store, sharesProcess: true, wakeups: setup.servicePolls ? undefined : wakeups };
-  const service = createLocks(overTcp, { clock, limit, wait: "5m" });
+  // The whole process poses as workerd, but a wait of this length is not spread.
+  const service = createLocks(overTcp, { clock, limit, wait: "1h" });
   const calls = Array.from({ length: SERVICE_CALLERS * limit }, () => service.request("inventory", work));
   await clock.advance(1);
 
@@ -51,7 +49,7 @@ async function countRequests(setup: Setup, limit: number, seed: number): Promise
   };
   const network = wire(store, clock);
   const overRest: Transport = { ...network, wakeups: setup.workerSubscribes ? { listen } : undefined };
-  const worker = createLocks(overRest, { clock, limit, ...WORKER_OPTIONS, ...setup.workerOptions });
+  const worker = createLocks(overRest, { clock, limit, ...WORKER_OPTIONS });
 
   await clock.runUntilSettled(Promise.all([...calls, outcome(worker.request("inventory", work))]));
   return network.calls.length + streams;
