@@ -68,6 +68,7 @@ export function createTap(inner: Transport, intercept: Interceptor = passThrough
   if (inner.deleteIf) {
     transport.deleteIf = (key, value) => send([key], async () => inner.deleteIf?.(key, value));
   }
+  if (inner.getMany) transport.getMany = (named) => send(named, async () => inner.getMany?.(named));
   if (inner.server) transport.server = inner.server;
   if (inner.advice) transport.advice = inner.advice;
   if (inner.nodes) transport.nodes = () => inner.nodes?.() ?? [];

@@ -127,4 +127,17 @@ export function testTransport(scenario: Scenario): void {
     if ((await deleteIf(lease.token)) === 1) await assertFree("a", "deleteIf() returned 1");
     else await assertTaken("a", "deleteIf() did not return 1");
   });
+
+  scenario("getMany, if implemented, returns the values in order, and null for a missing key", async (fixture) => {
+    const { transport, prefix } = fixture;
+    // The library does not use it on a cluster.
+    if (!transport.getMany || transport.nodes) return;
+
+    const first = await fixture.locks.acquire("a", { owner: 'naïve "1"' });
+    const second = await fixture.locks.acquire("b");
+    const values = await transport.getMany(["b", "missing", "a"].map((name) => prefix + name));
+
+    equal(JSON.stringify(values), JSON.stringify([second.token, null, first.token]), "the reply to getMany()");
+    for (const lease of [first, second]) await lease.release();
+  });
 }
