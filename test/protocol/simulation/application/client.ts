@@ -116,13 +116,14 @@ export class Client {
       eval: (script, keys, args) => send(["EVAL", script, String(keys.length), ...keys, ...args]),
     };
     const deleteIf: Transport["deleteIf"] = (key, value) => send(["DELEX", key, "IFEQ", value]);
-    const { wire, listens, shares, connection, pipelines } = this.plan;
+    const { wire, listens, shares, connection, pipelines, readsMany } = this.plan;
     const port = wire === "hashed" ? command(send) : wire === "deletes" ? { ...plain, deleteIf } : plain;
     const { channels } = this.#world;
     return {
       ...port,
       connection,
       ...(pipelines && { pipelines }),
+      ...(readsMany && { getMany: (keys: string[]) => send(["MGET", ...keys]) }),
       ...(shares && { sharesProcess: true }),
       ...(listens && { wakeups: { listen: (channel, received) => channels.listen(this, channel, received) } }),
       set: (key, value, options) => {

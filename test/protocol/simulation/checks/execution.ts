@@ -24,6 +24,7 @@ export function checkExecution(witness: Witness, execution: Execution): void {
     witness.busy.add(labelOf(token));
   if (kind === "queue-acquire" && Array.isArray(reply) && /^(busy|handed|watch|waiting)$/.test(`${reply[0]}`))
     witness.busy.add(labelOf(token));
+  if (kind === "list-acquire" && Array.isArray(reply) && reply[0] === "busy") witness.busy.add(labelOf(token));
   checkKeys(witness, execution, facts);
   if (kind === "force" && before && after && after.value !== before.value) witness.evict(before.value, "force");
   const gives = ["release", "delete-if", "queue-release"].includes(kind);
@@ -70,8 +71,10 @@ function note(
   if (wrote) witness.entries.set(lock, (witness.entries.get(lock) ?? 0) + Number(wrote));
   const now = witness.entries.get(lock) ?? 0;
   if (wrote && receiver) receiver.recordedAt = now;
+  // A list that is spent may still hold some of its locks.
+  facts.spent ||= outcome === "spent" && kind !== "list-acquire";
   // A multi-key call may lose one lock while it waits for the next.
-  facts.spent ||= outcome === "spent" || ((kind === "extend" || kind === "join") && outcome !== "held");
+  facts.spent ||= (kind === "extend" || kind === "join") && outcome !== "held";
   if (granted) receiver.ranOut = false;
   else
     facts.ranOut ||=

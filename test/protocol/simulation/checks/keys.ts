@@ -9,7 +9,7 @@ import type { Witness } from "./witness.ts";
 const REMEMBERED = 7;
 
 const READING = ["verify", "query", "scan", "quorum-verify", "quorum-raise", "quorum-query"];
-const MAKING = ["acquire", "set", "force", "quorum-acquire", "quorum-repair", "queue-acquire"];
+const MAKING = ["acquire", "list-acquire", "set", "force", "quorum-acquire", "quorum-repair", "queue-acquire"];
 
 /** Invariant 5: checks that a command changed the lock key only as it is allowed to. */
 export function checkKeys(witness: Witness, execution: Execution, { label }: TokenFacts): void {

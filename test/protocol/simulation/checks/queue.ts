@@ -64,7 +64,7 @@ function checkTurn(witness: Witness, execution: Execution, token: string, first:
     if (message.kind === "force" || witness.requests.thieves.has(label)) return;
     // A new caller that is not `fair` may acquire a free lock.
     const [, , , , waited] = message.more;
-    if (before.value === undefined && !waited && !witness.waits.find(token, message.lock)?.fair) return;
+    if (before.value === undefined && !waited && !witness.waits.fairLabels.has(label)) return;
   }
   witness.fail("queueOrder", `${label} is granted before ${labelOf(first.token)}, which was ahead of it in the queue`);
 }

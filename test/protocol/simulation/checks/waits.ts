@@ -78,6 +78,8 @@ export class Waits {
   readonly #all = new Map<string, Wait>();
   readonly #byToken = new Map<string, Wait>();
   readonly open: Set<Wait> = new Set();
+  /** The labels of all calls with `fair`, including those that have ended. */
+  readonly fairLabels: Set<string> = new Set();
 
   constructor(witness: Witness) {
     this.#witness = witness;
@@ -92,10 +94,16 @@ export class Waits {
     return this.#byToken.get(token) ?? this.#all.get(`${labelOf(token)} ${lock}`);
   }
 
-  /** Starts a call, and its wait for its first lock. The wait for any other lock starts with a request for it. */
+  /** Starts a call for one lock. */
   begin(caller: Caller, lock: string): Wait {
-    this.#callers.set(caller.label, caller);
+    this.beginCall(caller);
     return this.#beginWait(caller, lock);
+  }
+
+  /** A multi-key call only starts its wait for a lock with a request for that lock alone. */
+  beginCall(caller: Caller): void {
+    this.#callers.set(caller.label, caller);
+    if (caller.fair) this.fairLabels.add(caller.label);
   }
 
   #beginWait(caller: Caller, lock: string): Wait {
@@ -132,16 +140,6 @@ export class Waits {
   /** A multi-key call has got one of its locks. */
   acquired(label: string, lock: string): void {
     for (const wait of this.#openWaitsOf(label)) if (wait.lock === lock) this.#endWait(wait);
-  }
-
-  /** A multi-key call has found a lock held. It withdraws the later ones, and starts new waits for them afterward. */
-  foundHeld(label: string, lock: string): void {
-    for (const wait of this.#openWaitsOf(label)) if (wait.lock > lock) this.#endWait(wait);
-  }
-
-  /** Whether a request for this lock is part of a batch, because the call still lacks an earlier lock. */
-  isEarly(label: string, lock: string): boolean {
-    return this.#openWaitsOf(label).some((wait) => wait.lock < lock);
   }
 
   #openWaitsOf(label: string): Wait[] {

@@ -25,6 +25,7 @@ export function planClient(setting: Setting): ClientPlan {
   return {
     id,
     wire: random.pick(["plain", "hashed", "deletes"]),
+    readsMany: randomOf(seed, "whether it reads many", id).chance(0.75),
     clock: {
       start: random.between(0, 1e6),
       offset: Math.round(random.between(-1e7, 1e7)),

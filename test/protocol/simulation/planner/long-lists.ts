@@ -2,10 +2,10 @@ import { type Random, randomOf } from "../world/random.ts";
 import { allowSeveralNames } from "./multi-key.ts";
 import type { ClientPlan, Plan, Task } from "./plan.ts";
 
-/** Each client has this many names to itself, which is enough for batches to double several times. */
+/** Each client has this many names to itself. */
 const OWN_NAMES = 17;
 
-/** A client's own names are sorted in between these, so that a busy name can be anywhere in a batch. */
+/** A client's own names are sorted in between these, so that a busy name can be anywhere in a list. */
 const COMMON_NAMES = ["c", "d", "f", "h", "k", "n", "p"];
 
 const ownNamesOf = ({ id }: ClientPlan): string[] =>

@@ -24,7 +24,7 @@ export function planSeveral(plan: Plan): Plan {
 }
 
 export function allowSeveralNames(task: Take): Take {
-  // A multi-key lease cannot be handed over.
+  // The checks only follow a handover of one token.
   const uses = task.uses.filter((use) => use.do !== "handOver");
   // Limit the wait, because with a short TTL and slow replies a caller may never hold all the locks together.
   return { ...task, uses, wait: task.wait ?? 30_000 };

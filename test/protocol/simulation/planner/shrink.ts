@@ -36,6 +36,7 @@ function* smaller(plan: Plan): Generator<Plan> {
     if (client.wire !== "plain") yield change({ wire: "plain" });
     if (client.connection) yield change({ connection: undefined });
     if (client.pipelines) yield change({ pipelines: false });
+    if (client.readsMany) yield change({ readsMany: false });
   }
   yield* without(plan.messages, (messages) => ({ ...plan, messages }));
   yield* without(plan.mishaps, (mishaps) => ({ ...plan, mishaps }));

@@ -38,6 +38,7 @@ function detailOf({ message, before, after, recordBefore = "", reply }: Executio
   switch (`${kind} ${outcome}`) {
     case "acquire granted":
     case "quorum-acquire granted":
+    case "list-acquire granted":
     case "force granted":
       return own ? ", replayed" : more[1] === "" ? ", no fence" : "";
     case "acquire busy":
@@ -95,6 +96,7 @@ const OF_A_LINE = names(`
   queue-acquire: busy, a free lock went to another | handed, a free lock went to another
   queue-release: freed | freed, handed over | freed, handed over unseen | freed, and kept
   queue-release: granted | gone | forced | unrecorded
+  list-acquire: granted | granted, replayed | busy | spent
   join: held | gone
   message: received | no subscriber
   server: NOPERM | OOM | TRYAGAIN

@@ -1,8 +1,10 @@
+import { KEYS_PER_LOCK } from "../../../../src/protocol/list-scripts.ts";
+import { ID_LENGTH } from "../../../../src/protocol/token.ts";
 import { nameOf, type ScriptName } from "../../../support/lua/js-scripts.ts";
 
 /** A parsed Redis command, independent of how it was encoded. */
 export interface Meaning {
-  kind: ScriptName | "set" | "delete-if" | "verify" | "quorum-verify" | "quorum-raise";
+  kind: ScriptName | "set" | "get-many" | "delete-if" | "verify" | "quorum-verify" | "quorum-raise";
   /** The lock key and the record key. Both are empty for a scan. */
   lock: string;
   record: string;
@@ -32,6 +34,10 @@ export function meaningOf([name, first = "", second = "", ...rest]: readonly str
     return { kind: "set", lock: first, record: recordOf(first), token: second, more: [rest[2] ?? ""], keys: [first] };
   if (name === "DELEX")
     return { kind: "delete-if", lock: first, record: recordOf(first), token: rest[0] ?? "", more: [], keys: [first] };
+  if (name === "MGET") {
+    const keys = [first, second, ...rest].filter(Boolean);
+    return { kind: "get-many", lock: first, record: recordOf(first), token: "", more: [], keys };
+  }
   const kind = nameOf(first);
   if (!kind) throw new Error(`an unknown command: ${name}`);
   const count = Number(second);
@@ -40,4 +46,20 @@ export function meaningOf([name, first = "", second = "", ...rest]: readonly str
   const [token = "", ...more] = rest.slice(count);
   const receipt = keys.find((key) => key.startsWith(`${record}#`));
   return { kind: (!more[0] && WITHOUT_TTL[kind]) || kind, lock, record, token, more, keys, third, receipt };
+}
+
+/** Returns the token of each lock, from the arguments of LIST_ACQUIRE. */
+export function listTokens([token = "", , , , , otherIds = ""]: readonly string[]): string[] {
+  const ids = otherIds.split(" ").filter(Boolean);
+  return [token, ...ids.map((id) => id + token.slice(ID_LENGTH))];
+}
+
+/** Splits a command into what it means for each of its locks, because the checks look at one lock at a time. */
+export function splitByLock<T extends Meaning>(command: T): T[] {
+  if (command.kind !== "list-acquire") return [command];
+
+  return listTokens([command.token, ...command.more]).map((token, index) => {
+    const [lock = "", record = ""] = command.keys.slice(index * KEYS_PER_LOCK);
+    return { ...command, lock, record, token, more: command.more.slice(0, 2) };
+  });
 }

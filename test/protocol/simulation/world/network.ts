@@ -3,7 +3,7 @@ import { type Company, companyOf } from "../checks/lock-state.ts";
 import { checkReply } from "../checks/replies.ts";
 import type { MessageFault, SLOW_FAULTS } from "../planner/plan.ts";
 import type { Meaning } from "./command.ts";
-import { labelOf, meaningOf } from "./command.ts";
+import { labelOf, meaningOf, splitByLock } from "./command.ts";
 import { type Pipeline, Pipelines } from "./pipelines.ts";
 import type { Random } from "./random.ts";
 import { randomOf } from "./random.ts";
@@ -102,7 +102,7 @@ export class Network {
     const meaning = meaningOf(command);
     const askedAt = witness.requests.commandAskedAt(meaning) ?? sentAt;
     const message = { ...meaning, client, store, number, command, sentAt, askedAt, executions: 0, denied: false };
-    witness.sent(message);
+    for (const part of splitByLock(message)) witness.sent(part);
     const delay = this.#delayOf(message, "slow-requests") + this.#delayOf(message, "slow-replies");
     if (fault) witness.count(`fault: ${fault.kind}`);
     if (fault || delay) client.unsettle(sentAt + delay + (fault?.ms ?? 0));
@@ -254,7 +254,6 @@ export class Network {
       message.denied = true;
       return { error: new Error("LOADING Redis is loading the dataset in memory") };
     }
-    const { lock, record, command } = message;
     const refusal = refusalOf(message, server);
     if (refusal) {
       message.denied = true;
@@ -262,32 +261,29 @@ export class Network {
       if (refusal.message.startsWith("NOPERM")) witness.requests.refusedRight(labelOf(message.token));
       return { error: refusal };
     }
-    const clock = server.clock();
-    const before = server.peek(lock);
-    const recordBefore = server.peek(record)?.value;
-    const hadReceipt = hasReceipt(message, server);
-    const companyBefore = companyOf(server, lock);
     message.executions++;
+    const clock = server.clock();
+    const parts = splitByLock(message).map((part) => ({
+      message: part,
+      before: server.peek(part.lock),
+      recordBefore: server.peek(part.record)?.value,
+      hadReceipt: hasReceipt(part, server),
+      companyBefore: companyOf(server, part.lock),
+    }));
     let reply: unknown;
     try {
-      reply = server.execute(command);
+      reply = server.execute(message.command);
     } catch (thrown) {
       witness.count(`server: ${(thrown as Error).message.split(" ")[0]}`);
       return { error: thrown as Error };
     }
-    const [after, companyAfter] = [server.peek(lock), companyOf(server, lock)];
-    witness.executed({
-      message,
-      server,
-      before,
-      after,
-      recordBefore,
-      hadReceipt,
-      companyBefore,
-      companyAfter,
-      reply,
-      clock,
-    });
+    if (message.kind === "get-many") return { value: reply };
+
+    for (const part of parts) {
+      const { lock } = part.message;
+      const [after, companyAfter] = [server.peek(lock), companyOf(server, lock)];
+      witness.executed({ ...part, server, after, companyAfter, reply, clock });
+    }
     return { value: reply };
   }
 }

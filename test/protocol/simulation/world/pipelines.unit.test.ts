@@ -29,7 +29,9 @@ function planWith(fault: Pick<MessageFault, "kind" | "executesFirst">): Plan {
     names: ["a", "b", "c"],
     trip: 5,
     servers: [{ offset: 0, rate: 1 }],
-    clients: [{ id: 0, wire: "plain", pipelines: true, clock, commandTimeout: 200, retry, programs: [[TASK]] }],
+    clients: [
+      { id: 0, wire: "plain", pipelines: true, readsMany: true, clock, commandTimeout: 200, retry, programs: [[TASK]] },
+    ],
     messages: [{ client: 0, store: 0, message: 0, ms: 0, variant: 0.9, ...fault }],
     mishaps: [],
   };
@@ -38,12 +40,12 @@ function planWith(fault: Pick<MessageFault, "kind" | "executesFirst">): Plan {
 test.for([
   ["is lost", { kind: "drop-request" }, 0],
   ["loses its response", { kind: "drop-reply" }, 3],
-  ["is cut off after two commands", { kind: "reset-before", executesFirst: 2 }, 2],
-  ["is refused after one command", { kind: "out-of-memory", executesFirst: 1 }, 0],
+  ["is cut off after the script", { kind: "reset-before", executesFirst: 1 }, 3],
+  ["is refused after the script", { kind: "out-of-memory", executesFirst: 1 }, 0],
 ] as const)("a call recognizes its own grants after a pipeline that %s", async ([, fault, replays]) => {
   const { violations, tally } = await simulate(planWith(fault));
 
   expect(violations).toEqual([]);
   expect(tally.get("call: granted")).toBe(1);
-  expect(tally.get("acquire: granted, replayed") ?? 0).toBe(replays);
+  expect(tally.get("list-acquire: granted, replayed") ?? 0).toBe(replays);
 });

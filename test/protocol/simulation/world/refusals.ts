@@ -1,3 +1,4 @@
+import { splitByLock } from "./command.ts";
 import type { Message } from "./network.ts";
 import type { Server } from "./server.ts";
 
@@ -19,6 +20,8 @@ function needsMemory(message: Message, server: Server): boolean {
     case "queue-acquire":
     case "shared-acquire":
       return newcomer;
+    case "list-acquire":
+      return splitByLock(message).every((part) => server.peek(part.lock) === undefined);
     case "set":
       return held === undefined;
     case "release":

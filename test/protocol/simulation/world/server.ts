@@ -95,6 +95,7 @@ export class Server {
       data.set(first, second, Number(px));
       return "OK";
     }
+    if (name === "MGET") return args.map((key) => data.get(key) ?? null);
     if (name === "DELEX") {
       if (data.get(first) !== args[2]) return 0;
       data.delete(first);
