@@ -52,6 +52,8 @@ async function cost(transport: Transport | Quorum, options: LocksOptions, work: 
 
 const done = () => "done";
 
+const listOf = (name: string, length: number) => Array.from({ length }, (_, index) => `${name}:${10 + index}`);
+
 /** Sets up one scenario and measures its cost. */
 type Way = (transport: Transport, name: string) => Promise<Cost>;
 const counted =
@@ -173,13 +175,21 @@ const WAYS: Record<string, Way> = {
     (locks, name) => Promise.all([1, 2].map(() => locks.acquire(name, { limit: 2 }))),
   ),
   "Each later poll of a full semaphore, from the front of the wait queue": poll(4, { limit: 2, fair: true }),
-  "`request` for two keys": counted((locks, name) => locks.request([name, `${name}, too`], done)),
+  "`request` for 2 names": counted((locks, name) => locks.request(listOf(name, 2), done)),
+  "`request` for 24 names": counted((locks, name) => locks.request(listOf(name, 24), done)),
+  "`tryAcquire` for 24 names, of which the last is held": counted(
+    (locks, name) => locks.tryAcquire(listOf(name, 24)),
+    {},
+    (locks, name) => held(locks, `${name}:33`),
+  ),
 };
 
 const count = (number: number) => number.toLocaleString("en-US");
 
 /** The calls that the users' page lists. The others are in the details. */
 const COMMON_CALLS = [
+  "`request` for 2 names",
+  "`request` for 24 names",
   "`request`, or `acquire` and `release`",
   "`request` with `fence: false`",
   "`request` with a `ttl` above 30 seconds",

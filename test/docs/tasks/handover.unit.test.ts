@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { sampleBody } from "../../support/docs/samples.ts";
 import { MINUTE, service } from "../../support/docs/service.ts";
-import { type Instance, SimulatedApp } from "../../support/docs/simulated-app.ts";
+import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 
 const PAGE = "docs/tasks/handover.md";
 
@@ -13,13 +13,8 @@ async function ownersOfSeats(app: SimulatedApp): Promise<unknown[]> {
 }
 
 describe("releasing by ID", () => {
-  const placeOrder = sampleBody(PAGE, "leases.push(");
+  const placeOrder = sampleBody(PAGE, "locks.acquire([");
   const cancel = sampleBody(PAGE, "locks.forceRelease(");
-
-  function orderWithOutageAfterFirstSeat(app: SimulatedApp, ms: number): Promise<Instance> {
-    const program = placeOrder.replace(/leases\.push\(.*/, "$& beginOutage();");
-    return app.run(program, { beginOutage: () => app.outage(ms, "fail") });
-  }
 
   test("the reservation survives a deploy, and another process can cancel it", async () => {
     const app = new SimulatedApp();
@@ -37,7 +32,7 @@ describe("releasing by ID", () => {
     expect(app.events).toEqual(["acquired", "acquired"]);
   });
 
-  test("an order whose second seat is taken fails immediately, and releases the first", async () => {
+  test("an order whose second seat is taken fails immediately, and leaves the first free", async () => {
     const app = new SimulatedApp();
     await app.run('await locks.acquire("seat:14D", { owner: "other", ttl: "15m" });');
 
@@ -56,22 +51,11 @@ describe("releasing by ID", () => {
     expect(await ownersOfSeats(app)).toEqual(["order-81", "order-81"]);
   });
 
-  test("an order that a deploy interrupts after its first seat releases that seat", async () => {
+  test("an order fails promptly in a long outage", async () => {
     const app = new SimulatedApp();
-    const order = await orderWithOutageAfterFirstSeat(app, 2000);
+    app.outage(10 * MINUTE, "fail");
 
-    order.close();
-    await app.clock.advance(MINUTE);
-
-    expect(order.state).toMatchObject({ code: "CLOSED" });
-    expect(await ownersOfSeats(app)).toEqual([undefined, undefined]);
-  });
-
-  test("an order fails promptly if an outage begins after its first seat", async () => {
-    const app = new SimulatedApp();
-    const order = await orderWithOutageAfterFirstSeat(app, 10 * MINUTE);
-
-    await app.clock.advance(MINUTE);
+    const order = await app.run(placeOrder, {}, MINUTE);
 
     expect(order.state).toMatchObject({ code: "BACKEND" });
   });
