@@ -19,7 +19,7 @@ export default {
   },
 };`;
 
-test("an order of 24 seats takes 3 subrequests, and leaves no seat locked", async () => {
+test("an order of 24 seats takes 2 subrequests, and leaves no seat locked", async () => {
   const redis = await startRedis();
   const rest = await startRestServer({ redisUrl: redis.url });
   const inspector = respClient(redis.url);
@@ -39,6 +39,6 @@ test("an order of 24 seats takes 3 subrequests, and leaves no seat locked", asyn
   const response = await miniflare.dispatchFetch("http://worker/", { method: "POST", body: JSON.stringify(seats) });
 
   expect(await response.json()).toEqual(seats);
-  expect(rest.requests.map(({ commands }) => commands.length)).toEqual([24, 24, 24]);
+  expect(rest.requests.map(({ commands }) => commands.length)).toEqual([2, 24]);
   expect(await inspector.send("KEYS", "lock:*")).toEqual([]);
 });

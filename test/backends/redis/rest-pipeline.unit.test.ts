@@ -125,6 +125,21 @@ describe("each command has its own outcome", () => {
       }),
     ));
 
+  test("commands with nearly the same limit time out together, so that their retries share a request", () =>
+    withRestStub((stub) =>
+      withOwnFakeTimers(async () => {
+        stub.respond = () => (stub.requests.length === 1 ? new Promise<never>(() => {}) : undefined);
+        const retries = [6000, 6001, 6002].map((limit) =>
+          acquire(stub.transport, `${limit}`, limit).catch(() => acquire(stub.transport, `${limit}`)),
+        );
+
+        await vi.advanceTimersByTimeAsync(6002);
+        await Promise.all(retries);
+
+        expect(sizesOf(stub)).toEqual([3, 3]);
+      }),
+    ));
+
   test("a hanging pipeline blocks no later one", () =>
     withRestStub(async (stub) => {
       const gate = latch();

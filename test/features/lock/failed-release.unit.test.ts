@@ -22,6 +22,8 @@ interface Row {
   names?: string[];
   /** @default 1 */
   servers?: number;
+  /** Whether the adapter lacks `getMany`, so that a call acquires its names one by one. */
+  isOneByOne?: boolean;
   call(locks: Locks, rival: Locks): Promise<unknown>;
 }
 
@@ -49,6 +51,7 @@ const CALLS: Record<string, Row> = {
   "a permit": { call: (locks) => locks.request("a", { limit: 3 }, work) },
   "a multi-key lock": { names: ["a", "b"], call: (locks) => locks.request(["a", "b"], work) },
   "a multi-key call that skips": {
+    isOneByOne: true,
     async call(locks, rival) {
       await rival.acquire("b");
       await locks.request(["a", "b"], { skipIfHeld: true }, work);
@@ -73,7 +76,8 @@ const OUTAGES: Record<string, Column> = {
 };
 
 /** Starts the call on a backend that fails every release for `outageLasts` milliseconds. */
-async function runInOutage({ call, servers = 1 }: Row, { treat, connection }: Column, outageLasts: number) {
+async function runInOutage(row: Row, { treat, connection }: Column, outageLasts: number) {
+  const { call, servers = 1, isOneByOne } = row;
   const clock = virtualClock();
   const outageEndsAt = clock.monotonic() + outageLasts;
   const stores = Array.from({ length: servers }, () => memory({ clock }));
@@ -81,6 +85,7 @@ async function runInOutage({ call, servers = 1 }: Row, { treat, connection }: Co
     const network = wire(store, clock, ({ command, nth, at }) =>
       command.includes("release") && at < outageEndsAt ? treat(nth) : undefined,
     );
+    if (isOneByOne) delete network.getMany;
     return Object.assign(network, { connection });
   });
 

@@ -1,6 +1,6 @@
 import { afterAll, test } from "vitest";
 import { fuzz } from "../../support/random/fuzz.ts";
-import { REPEATED_RELEASES, REPEATED_TAKEOVERS } from "./commands.ts";
+import { LISTS, REPEATED_RELEASES, REPEATED_TAKEOVERS } from "./commands.ts";
 import { close, compare, inMemory, OF_AN_OBJECT, OF_MEMORY } from "./compare.ts";
 
 afterAll(close);
@@ -25,4 +25,8 @@ test.each(Object.entries(REPEATED_TAKEOVERS))(
   "a repeated takeover gives the same results in memory and in Redis if its token is %s",
   SLOW,
   (_, steps) => compare(inMemory, steps),
+);
+
+test.each(Object.entries(LISTS))("a list gives the same results in memory and in Redis if it %s", SLOW, (_, steps) =>
+  compare(inMemory, steps),
 );

@@ -65,6 +65,13 @@ export function keysOf(script: string, key: string, receipt?: StepReceipt): stri
   return [key, recordOf(key), ...receipts, resultOf(key)];
 }
 
+/** The keys of a step in a run with these locks. A list has all of them, starting with the step's own. */
+export function keysOfStep({ script, lock, receipt }: Step & { do: "eval" }, locks: readonly string[]): string[] {
+  const own = locks[lock] as string;
+  if (script !== "list-acquire") return keysOf(script, own, receipt);
+  return [...new Set([own, ...locks])].flatMap((key) => [key, recordOf(key), queueOf(key)]);
+}
+
 export type Member = [member: string, score: number];
 
 /** Queue scores come from the server's clock, so they are capped at this value. Smaller scores are compared exactly. */
@@ -143,7 +150,7 @@ export async function runPorts(backend: Ports, { steps, keys, times }: Run): Pro
         return backend
           .eval(
             SCRIPTS[step.script],
-            keysOf(step.script, key, step.receipt),
+            keysOfStep(step, keys),
             argsOf(step, stored(key) ?? "", stored(recordOf(key)) ?? ""),
           )
           .catch(() => "error");

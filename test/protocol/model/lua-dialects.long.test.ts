@@ -17,7 +17,8 @@ import { type LuaServer, startLuaServer } from "../../support/lua/server.ts";
 import { rawCommands } from "../../support/redis/raw-commands.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { type RestServer, startRestServer } from "../../support/upstash/server.ts";
-import { compare, OF_MEMORY } from "./compare.ts";
+import { LISTS } from "./commands.ts";
+import { compare, inMemory, OF_MEMORY } from "./compare.ts";
 
 vi.setConfig({ maxConcurrency: 20 });
 
@@ -75,6 +76,13 @@ describe.each(Object.entries(INTERPRETERS))("%s", (_, install) => {
     expect(await call()).toBe(2);
   });
 
+  test("an adapter without getMany joins the names of a multi-key lock", async () => {
+    const { getMany, ...transport } = overTcp(server);
+    await using locks = createLocks(transport);
+
+    expect(await locks.request(["first", "second"], (lease) => lease.verify())).toBe(true);
+  });
+
   // The tests above could hide a script's error, because the library retries, and cleans up in the background.
   test("every script has run, and none has raised a Lua error", () => {
     const executed = servers.flatMap(({ scripts }) => [...scripts]);
@@ -85,6 +93,13 @@ describe.each(Object.entries(INTERPRETERS))("%s", (_, install) => {
       const errors = runs.flatMap(([, raised]) => raised).filter((error) => !error.includes("WRONGTYPE"));
       expect(errors, name).toEqual([]);
     }
+  });
+
+  test.each(Object.entries(LISTS))("a list gives the same results as its port if it %s", async (_, steps) => {
+    const client = respClient(server.url);
+    onTestFinished(client.close);
+
+    await compare(inMemory, steps, client);
   });
 
   test.each(OF_MEMORY)("random runs %s", { timeout: 900_000 }, async (_, runPorts, runs) => {

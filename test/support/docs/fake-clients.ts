@@ -15,7 +15,10 @@ export function createFakeRedis(): Send {
   const values = new Map<string, string>();
   return async ([command = "", ...args]) => {
     const name = command.toUpperCase();
-    if (name === "GET") return values.get(args[0] as string) ?? null;
+    if (name === "GET") {
+      const lock = transport.entries().find(({ key }) => key === args[0]);
+      return values.get(args[0] as string) ?? lock?.value ?? null;
+    }
     if (name === "SET" && args.length === 2) return values.set(args[0] as string, args[1] as string) && "OK";
     if (name === "SET") return transport.set(args[0] as string, args[1] as string, { nx: true, px: Number(args[4]) });
     if (name === "EVALSHA") throw new Error("NOSCRIPT No matching script.");

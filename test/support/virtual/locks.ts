@@ -24,6 +24,13 @@ export function virtualLocks(options: LocksOptions = {}, seed = 1): VirtualLocks
   return { clock, store, network, locks, rival, events };
 }
 
+/** Like `virtualLocks`, but a multi-key call takes its names one by one and then joins them. */
+export function virtualLocksWithoutGetMany(options: LocksOptions = {}): VirtualLocks {
+  const all = virtualLocks(options);
+  delete all.network.getMany;
+  return all;
+}
+
 /** The lock keys in this store, excluding the record keys. */
 export function lockKeys(store: MemoryTransport): string[] {
   return store.entries().flatMap(({ key }) => (key.startsWith("lock:") ? [key] : []));

@@ -46,6 +46,12 @@ export class Run {
     return this.#track(createLocks(transport, { ...DEFAULTS, prefix: this.prefix, ...options }));
   }
 
+  /** Creates locks that take several names one by one, and then join them. */
+  withoutGetMany(): Locks {
+    const { getMany, ...transport } = this.server.transport();
+    return this.#track(createLocks(transport, { ...DEFAULTS, prefix: this.prefix }));
+  }
+
   /** Creates the locks of a process whose callers hand a lock to each other directly. */
   inOneProcess(): Locks {
     const transport = { ...this.server.transport(), wakeups: ioredis(this.redis).wakeups, sharesProcess: true };
@@ -85,7 +91,7 @@ export class Run {
   async close(): Promise<string[]> {
     await Promise.all(this.#opened.splice(0).map((locks) => locks.close()));
 
-    const lockKeys = ["a", "b"].flatMap((name) => ["", ...SUFFIXES].map((suffix) => this.prefix + name + suffix));
+    const lockKeys = ["a", "b", "c"].flatMap((name) => ["", ...SUFFIXES].map((suffix) => this.prefix + name + suffix));
     const knownKeys = lockKeys.flatMap((key) => ["", ...AUXILIARY_PREFIXES].map((auxiliary) => auxiliary + key));
     const keys = [...new Set([...knownKeys, ...this.server.scriptKeys])];
     const ttls = await Promise.all(keys.map((key) => this.redis.pttl(key)));

@@ -13,6 +13,7 @@ export type Scenario = (run: Run) => Promise<void>;
 
 const SHARED = { mode: "shared" } as const;
 const KEEP = { keep: "5m" };
+const SEVERAL_NAMES = ["a", "b", "c"];
 
 /** Acquires the lock with `options`, and hands it to a queued caller with `nextOptions`. */
 async function handOver(run: Run, options: LocksOptions, nextOptions: LocksOptions): Promise<void> {
@@ -110,6 +111,14 @@ async function tryOnce(run: Run, options: LocksOptions): Promise<void> {
   await run.expectFree(lease?.fence ?? 0);
 }
 
+async function holdSeveralNames(run: Run, locks: Locks): Promise<void> {
+  const lease = await locks.acquire(SEVERAL_NAMES);
+  for (const name of SEVERAL_NAMES) await run.expectHeld(lease, name);
+
+  expect(await lease.release()).toBe(true);
+  for (const name of SEVERAL_NAMES) await run.expectFree(lease.fence, name);
+}
+
 async function computeOnce(first: Locks, second: Locks): Promise<void> {
   let computations = 0;
   const compute = () => ++computations;
@@ -156,6 +165,8 @@ export const SCENARIOS: Record<string, Scenario> = {
   "stealing a shared lock": (run) => steal(run, SHARED),
   "minHold on an exclusive lock": (run) => keepForMinHold(run, { fair: true }),
   "minHold on a semaphore": (run) => keepForMinHold(run, { limit: 2 }),
+  "a multi-key lock": (run) => holdSeveralNames(run, run.locks()),
+  "a multi-key lock that is joined": (run) => holdSeveralNames(run, run.withoutGetMany()),
   "single-flight calls": (run) => computeOnce(run.locks(), run.locks()),
   "fair single-flight calls": (run) => computeOnce(run.locks({ fair: true }), run.locks({ fair: true })),
 
@@ -281,12 +292,11 @@ export const SCENARIOS: Record<string, Scenario> = {
     await run.expectFree(victim.fence);
   },
 
-  async "a multi-key lock"(run) {
-    const lease = await run.locks().acquire(["a", "b"]);
-    for (const name of ["a", "b"]) await run.expectHeld(lease, name);
+  async "a single attempt at a multi-key lock"(run) {
+    const { value: lease } = await outcome(run.locks().tryAcquire(SEVERAL_NAMES));
+    if (lease) expect(await lease.release()).toBe(true);
 
-    expect(await lease.release()).toBe(true);
-    for (const name of ["a", "b"]) await run.expectFree(lease.fence, name);
+    for (const name of SEVERAL_NAMES) await run.expectFree(lease?.fence ?? 0, name);
   },
 
   async "a quorum"(run) {
