@@ -4,6 +4,7 @@
 import type { Transport } from "../../src/api/transport.ts";
 import { FLIGHT_STORE } from "../../src/protocol/flight-scripts.ts";
 import { STORE_RESULT } from "../../src/protocol/lock-scripts.ts";
+import { isHistoryValue } from "../../src/protocol/stored-result.ts";
 
 // Both clients need this global too. It is declared because Deno checks this file with the project's own types.
 declare const Buffer: { from(text: string): Uint8Array };
@@ -18,12 +19,13 @@ export function withHiddenResults(transport: Transport): Transport {
   return {
     ...transport,
     eval: (script, keys, args, timeout) =>
-      transport.eval(script, keys, storesResult(script) ? hideResult(args) : args, timeout),
+      transport.eval(script, keys, storesSecret(script, args) ? hideResult(args) : args, timeout),
   };
 }
 
-function storesResult(script: string): boolean {
-  return script === FLIGHT_STORE || script.startsWith(STORE_RESULT);
+function storesSecret(script: string, args: string[]): boolean {
+  const storesResult = script === FLIGHT_STORE || script.startsWith(STORE_RESULT);
+  return storesResult && !isHistoryValue(args.at(-1) ?? "");
 }
 
 /** A result is the last argument of its script. The clients send a Buffer's bytes without converting it to text. */

@@ -1,3 +1,5 @@
+import type { Reply } from "../backend/reply.ts";
+
 /** The value of `resultsAfter` that accepts any result, because every fencing token is larger. */
 export const ANY_RESULT = 0;
 
@@ -32,6 +34,14 @@ export class Flight {
     this.failuresAfter = resultsAfter === ANY_RESULT ? undefined : resultsAfter;
     this.#calls = calls;
   }
+
+  /** Whether this reply has a result that ends the wait. */
+  accepts({ outcome, fence = 0 }: Reply): boolean {
+    return outcome === "kept" && fence > (this.resultsAfter ?? 0);
+  }
+
+  /** Chooses among a quorum's copies if none has a majority. Without this method, there is no result then. */
+  chooseCopy?(copies: readonly Reply[]): Reply | undefined;
 
   onRequest(): void {
     this.callsAtLastRead = this.#calls();

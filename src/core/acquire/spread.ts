@@ -26,9 +26,12 @@ export interface WaitProgress {
 }
 
 /** The default wait fits within the limit as it is. */
-export function spreadsPolls({ transport }: LockStore, { retry, wait }: Settings): boolean {
+export function spreadsPolls(
+  { transport }: LockStore,
+  { retry, defaultRetry = DEFAULT_RETRY, wait }: Settings,
+): boolean {
   if (wait <= DEFAULT_WAIT || wait > LONGEST_SPREAD_WAIT) return false;
-  if (retry !== DEFAULT_RETRY) return false;
+  if (retry !== defaultRetry) return false;
   return !transport?.wakeups && isWorkerd();
 }
 

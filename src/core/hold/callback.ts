@@ -7,8 +7,12 @@ import type { LeaseState } from "./lease-state.ts";
 import { lossOf, lostErrorWithResult, restoreAbortReason } from "./lost-error.ts";
 import { carriesUnreadResponse, isEventStream, lazyKindOf } from "./work-shapes.ts";
 
-/** Runs the callback, and then releases the lock. */
-export async function runAndRelease<T>(hold: LeaseState, callback: (lease: Lease) => T | PromiseLike<T>): Promise<T> {
+/** Runs the callback, and then releases the lock. `onSuccess` runs in between, unless the callback has failed. */
+export async function runAndRelease<T>(
+  hold: LeaseState,
+  callback: (lease: Lease) => T | PromiseLike<T>,
+  onSuccess?: () => Promise<void>,
+): Promise<T> {
   let result: T;
   try {
     const returned = callback(createLease(hold));
@@ -22,6 +26,7 @@ export async function runAndRelease<T>(hold: LeaseState, callback: (lease: Lease
     throw restoreAbortReason(error, lossOf(hold.signal()));
   }
 
+  if (onSuccess) await onSuccess();
   const loss = await hold.releaseQuietly();
   if (loss) throw lostErrorWithResult(loss, result);
   return result;

@@ -1,0 +1,47 @@
+// Reads a lock's result, acquires the lock and stores the next result, on one server or on a quorum. `singleFlight` and
+// `runScheduled` are both built on this.
+import { backendError } from "../backend/backend-error.ts";
+import type { Failure } from "../backend/failures.ts";
+import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";
+import type { Context } from "../core/context.ts";
+import type { Hold } from "../core/hold/hold.ts";
+import type { BackendStore } from "../queue/backend-store.ts";
+import type { QuorumStore } from "../quorum/quorum-store.ts";
+import type { Flight } from "./flight.ts";
+import { QuorumFlight } from "./quorum-flight.ts";
+import { ServerFlight } from "./server-flight.ts";
+
+export interface ResultStore {
+  /** Begins a wait that is served a result which the flight accepts, or else acquires the lock. */
+  begin(caller: Caller): StoreWait;
+  /** Reads a result which the flight accepts, without acquiring the lock. */
+  read(target: LockTarget, send: SendRequest): Promise<Served | undefined>;
+  /**
+   * Stores a result while the lock stays held. Resolves to false if the claim has lost the lock, or a result with a larger
+   * fencing token is stored. One with the same fencing token counts as this one.
+   */
+  store(claim: Claim, result: ResultToStore, send: SendRequest): Promise<boolean>;
+  /**
+   * Stores what `toStore` returns before the next holder can acquire the lock. The caller must then release it. Never
+   * rejects, but reports a failure as an event.
+   */
+  storeByRelease(hold: Hold, toStore: () => ResultToStore | undefined): Promise<Storage>;
+}
+
+/**
+ * - `done`: the result is stored, or there is none.
+ * - `with release`: the release is going to store it.
+ * - `failed`: the backend has not confirmed it.
+ */
+export type Storage = "done" | "with release" | "failed";
+
+export function openResultStore({ store }: Context, flight: Flight): ResultStore {
+  if (store.servers) return new QuorumFlight(store as QuorumStore, flight);
+  return new ServerFlight(store as BackendStore, flight);
+}
+
+/** For the `refused` callback of a result. */
+export function reportRefusal({ store }: Context, hold: Hold, failure: Failure): void {
+  const error = backendError(store, hold.keys.name, "store the result of", failure);
+  hold.emit({ type: "failed", during: "release", error });
+}

@@ -1,0 +1,45 @@
+import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";
+import type { Hold } from "../core/hold/hold.ts";
+import { flightKeysOf } from "../protocol/keys.ts";
+import type { BackendStore } from "../queue/backend-store.ts";
+import type { Flight } from "./flight.ts";
+import { createFlightRunner } from "./flight-runner.ts";
+import { endWithoutLock, FlightWaiter } from "./flight-waiter.ts";
+import type { ResultStore, Storage } from "./result-store.ts";
+
+/** The results on a single server, where an attempt reads and a release stores in the same script. */
+export class ServerFlight implements ResultStore {
+  readonly #store: BackendStore;
+  readonly #flight: Flight;
+
+  constructor(store: BackendStore, flight: Flight) {
+    this.#store = store;
+    this.#flight = flight;
+  }
+
+  begin(caller: Caller): StoreWait {
+    return new FlightWaiter(caller, this.#store, this.#flight);
+  }
+
+  async read({ keys }: LockTarget, send: SendRequest): Promise<Served | undefined> {
+    const runner = createFlightRunner(this.#store.runner);
+    const reply = await runner.script(send, "flight-query", flightKeysOf(keys), { wantsFence: false });
+    return this.#flight.accepts(reply) ? endWithoutLock(reply) : undefined;
+  }
+
+  async store({ keys, token }: Claim, { value, ttl }: ResultToStore, send: SendRequest): Promise<boolean> {
+    const runner = createFlightRunner(this.#store.runner);
+    const reply = await runner.script(send, "flight-store", flightKeysOf(keys), {
+      token,
+      resultTtl: ttl,
+      result: value,
+    });
+    return reply.outcome === "held";
+  }
+
+  async storeByRelease(hold: Hold, toStore: () => ResultToStore | undefined): Promise<Storage> {
+    // This is evaluated for each request, so that nothing is stored if the lease is lost during the release.
+    hold.result = toStore;
+    return toStore() ? "with release" : "done";
+  }
+}
