@@ -13,6 +13,7 @@ const FLAG_BY_OPTION: Readonly<Record<string, string>> = {
   table: "--table",
   ttl: "--ttl",
   wait: "--wait",
+  weight: "--weight",
 };
 
 /** A quoted word, unless it is the user's own lock name, owner or value. */

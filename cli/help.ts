@@ -70,12 +70,13 @@ run. Always quote the token, because it can contain a space or a *.`;
 export const STATUS_HELP = `
 Columns:
   STATE    held, shared, free, or kept (released, but within its minHold)
+           shared x3 is a holder of three permits
   LEFT     time until the lock expires
   HELD     how long an exclusive holder has had it
   SINCE    when it was acquired or became shared, by the server's clock
   WAITING  callers in the wait queue, without those that only poll
   OWNER    the holder's owner label
-Piped output omits HELD and WAITING, so use --json in scripts.
+Piped output omits HELD, WAITING and x3, so use --json in scripts.
 
 A pattern counts as held if any matching lock is held. If a lock with literally
 that name is held or kept, only that lock counts. On a sharded service, a
@@ -129,6 +130,7 @@ export const HELP_WIDTH = 80;
 
 export const WAIT_HELP = "maximum wait time; 0 tries once";
 export const LIMIT_HELP = "maximum number of concurrent holders; every caller must pass the same value";
+export const WEIGHT_HELP = "how many of the --limit permits to take, all or none";
 export const SHARED_HELP = "acquire a shared (read) lock";
 export const OWNER_HELP = "owner label shown by status";
 export const NO_FENCE_HELP = "do not generate a fencing token";

@@ -2,7 +2,7 @@ import { LockOptionsError } from "../../src/api/errors.ts";
 import type { SharedLease } from "../../src/api/lease.ts";
 import { stateOf } from "../../src/core/hold/lease-state.ts";
 import { rejectOption } from "../../src/core/validation.ts";
-import { limitOf } from "../../src/protocol/token.ts";
+import { termsOf } from "../../src/protocol/token.ts";
 import { USE_ONE_VERSION } from "../../src/protocol/version.ts";
 import type { GuardedLease } from "./dialect.ts";
 import { rowKeyOf } from "./row-key.ts";
@@ -23,8 +23,8 @@ export function toGuardedLease(lease: SharedLease): GuardedLease {
   }
 
   // All holders share one fencing token, so a stale holder would pass even after its permit went to another.
-  const limit = limitOf(state.token);
-  if (limit > 1 && limit < Infinity) {
+  const { isShared, limit } = termsOf(state.token);
+  if (isShared && limit < Infinity) {
     throw new LockOptionsError(
       'A lease with a "limit" cannot be guarded. Acquire the lock exclusively, or with mode: "shared" and no limit.',
       { lockName: lease.name },

@@ -19,6 +19,9 @@ import {
   rejectOption,
 } from "./validation.ts";
 
+/** Each permit is a member of a set, which every renewal writes. */
+const MAX_WEIGHT = 100;
+
 /** The options that the application passed, validated and with durations in milliseconds. */
 export interface RawOptions {
   ttl?: number;
@@ -37,6 +40,7 @@ export interface RawOptions {
   waitUntil?: WaitUntil;
   mode?: "exclusive" | "shared";
   limit?: number;
+  weight?: number | undefined;
   steal?: boolean;
   ifAvailable?: boolean;
   skipIfHeld?: boolean;
@@ -120,6 +124,7 @@ const OPTION_PARSERS: Record<keyof AcquireOptions, OptionParser> = {
   waitUntil: readWaitUntil,
   mode: createValidator((value) => value === "exclusive" || value === "shared", '"exclusive" or "shared"'),
   limit: (value, name) => checkRange(name, value, asWholeNumber(value), 1, Infinity, "an integer"),
+  weight: (value, name) => checkRange(name, value, asWholeNumber(value), 1, MAX_WEIGHT, "an integer"),
   steal: readBoolean,
 };
 
@@ -148,6 +153,8 @@ export function applyOptions(defaults: RawOptions, options: unknown, extraNames:
     if (read) given[name] = read(given[name] as never, name);
   }
   if ("retry" in given) given.retry = mergeRetry(defaults.retry, given.retry);
+  // Nothing else could turn an inherited weight off.
+  if (given.mode === "exclusive") return { ...defaults, weight: undefined, ...given };
   return { ...defaults, ...given };
 }
 

@@ -2,7 +2,7 @@ import type { LockHolder, LockSnapshot } from "../../api/locks.ts";
 import type { SendRequest } from "../../backend/store.ts";
 import type { Keys } from "../../protocol/keys.ts";
 import { keysOf } from "../../protocol/keys.ts";
-import { ownerOf } from "../../protocol/token.ts";
+import { ownerOf, termsOf } from "../../protocol/token.ts";
 import type { Context } from "../context.ts";
 import { retryBriefly } from "../send/retry.ts";
 import type { Settings } from "../settings.ts";
@@ -21,18 +21,18 @@ export async function query(context: Context, settings: Settings, keys: Keys): P
   const timeLeft = left < 0 ? Infinity : left;
   const remaining = outcome === "free" ? 0 : timeLeft;
 
-  const holders: LockHolder[] = tokens.map(([token, time]) => ({
-    owner: ownerOf(token),
-    fence,
-    remaining: time,
-    mode: "shared",
-  }));
+  const holders = tokens.map(([token, time]) => describePermit(token, fence, time));
   if (outcome === "held") holders.push({ owner: owner || undefined, fence, remaining });
 
   const held = holders.length > 0;
   const snapshot: LockSnapshot = { name, held, kept: !held && outcome !== "free", holders, remaining };
   if (waiting || (settings.fair && waiting !== undefined)) snapshot.waiting = waiting;
   return snapshot;
+}
+
+function describePermit(token: string, fence: number | undefined, remaining: number): LockHolder {
+  const { weight } = termsOf(token);
+  return { owner: ownerOf(token), fence, remaining, mode: "shared", ...(weight > 1 && { weight }) };
 }
 
 export async function* list(context: Context, settings: Settings, prefix: string): AsyncGenerator<LockSnapshot> {
