@@ -21,8 +21,8 @@ import { findRun, NO_RUNS, readHistory, withRun } from "./runs.ts";
 /** Outlasts the longest interval, and the oldest `at`. */
 const HISTORY_TTL = 35 * DAY;
 
-/** After this many grants whose start was not stored, the cause is not a coincidence. */
-const MAX_REJECTED_STARTS = 3;
+/** How often a start that was not stored is tried again without a delay. */
+const PROMPT_RETRIES = 2;
 
 /**
  * Waits until the history shows that the run is another call's, or until this call holds the lock and has recorded its
@@ -43,7 +43,9 @@ export class ScheduledRun {
   #scheduledAt: number;
   /** The starts that this call has sent, by their fencing tokens. The job has run under none of them. */
   readonly #starts = new Map<number, Run>();
-  #rejectedStarts = 0;
+  #unstoredStarts = 0;
+  /** Whether the last attempt has released its grant. */
+  #hasReleased = false;
   /** An error about the history. Within an attempt, it would count as the backend's. */
   #refusal: unknown;
 
@@ -76,7 +78,7 @@ export class ScheduledRun {
     return {
       ...(lock.tag !== undefined && { tag: lock.tag }),
       attempt: (request) => this.#attempt(request, lock),
-      hasReleased: () => lock.hasReleased?.() ?? false,
+      hasReleased: () => this.#hasReleased || !!lock.hasReleased?.(),
       get needsCleanup() {
         return starts.size > 0;
       },
@@ -84,12 +86,17 @@ export class ScheduledRun {
   }
 
   async #attempt(request: AttemptRequest, lock: StoreWait): Promise<Attempt> {
+    const { schedule } = this.#acquisition;
+    // Polling at every expiry of a renewed lock would undo the backoff.
+    const wantsTimeLeft = schedule.attempts === 1;
+    this.#hasReleased = false;
+
     for (;;) {
-      const reply = await lock.attempt(request);
+      const reply = await lock.attempt({ ...request, wantsTimeLeft });
       if (reply.outcome !== "granted" && reply.outcome !== "served") return reply;
 
       // The last attempt of a wait only leaves time for one request.
-      this.#acquisition.schedule.exemptAttempt();
+      schedule.exemptAttempt();
       if (reply.outcome === "granted") return this.#storeStart(request, reply);
 
       this.#flight.learn(reply);
@@ -131,8 +138,9 @@ export class ScheduledRun {
 
     // The next grant has a larger fencing token.
     await this.#context.store.release({ claim, purpose: "cleanup" }, send);
-    this.#rejectedStarts++;
-    if (this.#rejectedStarts < MAX_REJECTED_STARTS) return { outcome: "spent" };
+    this.#hasReleased = true;
+    if (this.#unstoredStarts++ < PROMPT_RETRIES) return { outcome: "spent" };
+    if (isAccepted) throw new AdapterError("the start of the run could not be confirmed");
 
     throw new AdapterError("the start of the run could not be recorded", {
       definitive: true,
