@@ -1,4 +1,4 @@
-// A cron job that every client starts at the same times, with one claim per run, as in docs/tasks/cron.md.
+// A cron job that every client starts at the same times, with one `minHold` claim per run.
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Caller } from "./caller.ts";
 import type { Choices } from "./choices.ts";

@@ -1,6 +1,7 @@
 import { setImmediate as settle } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
+import { runScheduled } from "../../../src/cron.ts";
 import { locked } from "../../../src/decorators.ts";
 import type { LockEvent, Locks } from "../../../src/index.ts";
 import { lead } from "../../../src/leader.ts";
@@ -83,6 +84,20 @@ describe.for<[string, (locks: Locks) => Locks]>([
 
     resetLocks().next("fail", OUTAGE);
     expect(await outcomeOf(call())).toBe("BACKEND");
+  });
+
+  test("runScheduled uses the current backend, whose history a reset forgets", async () => {
+    const { locks, resetLocks, clock } = createMock();
+    const derived = derive(locks);
+    const call = () => outcomeOf(runScheduled(derived, "job", { every: "1h" }, work));
+    expect([await call(), await call()]).toEqual([true, false]);
+
+    resetLocks();
+    expect(await call()).toBe(true);
+
+    resetLocks().next("fail", OUTAGE);
+    const failed = rejection(runScheduled(derived, "job", { every: "1h", wait: "1s" }, work));
+    expect(await clock.runUntilSettled(failed)).toMatchObject({ code: "BACKEND" });
   });
 
   test("lead and the other methods use the current backend", async () => {

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { simulateFlights, simulateSeeds, type Tamper } from "./simulate.ts";
+import { simulateFlights, simulateSeeds } from "./simulate.ts";
+import type { Tamper } from "./world.ts";
 
 const SEEDS = 300;
 
