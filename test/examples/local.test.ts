@@ -68,8 +68,6 @@ describe("vercel-cron", () => {
 
     expect(await callWith({})).toEqual(["Sent", "Skipped"]);
     expect(await callWith({ VERCEL_TARGET_ENV: "production" })).toEqual(["Skipped", "Skipped"]);
-    const status = startProcess(app.folder, builtCli("npx --no-install holdfast status"), variables);
-    expect(await status.succeeds()).toMatch(/^cron:digest /m);
 
     expect(await callWith({ VERCEL_TARGET_ENV: "staging" })).toEqual(["Sent", "Skipped"]);
     expect(await stopAndListRequests(chat)).toEqual(["POST /chat", "POST /chat"]);

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { durableObject } from "../../../adapters/durable-object.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { upstash } from "../../../adapters/upstash.ts";
+import { runScheduled } from "../../../src/cron.ts";
 import {
   createLocks,
   type Locks,
@@ -108,6 +109,9 @@ const overQuorum =
     return cost(quorum(stores, { maxTtl: 0, timeout: "1m" }), options, (locks) => locks.request(name, work));
   };
 
+const BEGAN = Math.floor(Date.now() / 1000) * 1000;
+const minutesAgo = (minutes: number) => new Date(BEGAN - minutes * 60_000);
+
 /** A pub/sub stub that never delivers a message. */
 const SILENT = { listen: async () => () => {} };
 
@@ -147,6 +151,16 @@ const WAYS: Record<string, Way> = {
     (locks, name) => singleFlight(locks, name, { keep: "1m" }, done),
     {},
     (locks, name) => singleFlight(locks, name, { keep: "1m" }, done),
+  ),
+  "`runScheduled` that runs its job": counted(
+    (locks, name) => runScheduled(locks, name, { at: minutesAgo(1) }, done),
+    {},
+    (locks, name) => runScheduled(locks, name, { at: minutesAgo(2) }, done),
+  ),
+  "`runScheduled` that finds its run, or `lastRun`": counted(
+    (locks, name) => runScheduled(locks, name, { at: minutesAgo(1) }, done),
+    {},
+    (locks, name) => runScheduled(locks, name, { at: minutesAgo(1) }, done),
   ),
   "Each later poll of `singleFlight`": poll(2, {}, (locks, name) => singleFlight(locks, name, { keep: "1m" }, done)),
   "`request` with `fair: true`": counted((locks, name) => locks.request(name, done), {
@@ -201,6 +215,8 @@ const COMMON_CALLS = [
   "Renewal or `extend`",
   "`singleFlight` that computes",
   "`singleFlight` that finds a result",
+  "`runScheduled` that runs its job",
+  "`runScheduled` that finds its run, or `lastRun`",
 ];
 
 test("each method costs what the manual says", { timeout: 120_000 }, async () => {
@@ -218,16 +234,16 @@ test("each method costs what the manual says", { timeout: 120_000 }, async () =>
 
   const [minutes, renewals] = [30 * 24 * 60, 30 * 24 * 360];
   const each = (what: string) => commands[what] ?? Number.NaN;
+  // It reads the old history, finds the lock held and its TTL, and reads the new history.
+  const simultaneousCall =
+    2 * each("`runScheduled` that finds its run, or `lastRun`") + each("Each later poll of `singleFlight`") + 1;
   const month: [string, number][] = [
     ["One lock per minute", minutes * each("`request`, or `acquire` and `release`")],
     ["One lock per second", minutes * 60 * each("`request`, or `acquire` and `release`")],
     ["One lock per second, with `fence: false`", minutes * 60 * each("`request` with `fence: false`")],
     [
       "A cron job every minute on 10 instances",
-      minutes *
-        (each("`request` with `skipIfHeld` and `minHold`") +
-          each("`request`, or `acquire` and `release`") +
-          9 * each("`tryAcquire` or `skipIfHeld` on a held lock")),
+      minutes * (each("`runScheduled` that runs its job") + 9 * simultaneousCall),
     ],
     ["One lock held continuously, with the default TTL", renewals * each("Renewal or `extend`")],
     [

@@ -12,6 +12,9 @@ export const SOURCES: Record<string, string> = Object.fromEntries(
   ]),
 );
 
+/** The entry point of `croner`. */
+export const CRONER: string = join(root, "test/examples/node_modules/croner/dist/croner.js");
+
 /** The entry point of `node-cron`. */
 export const NODE_CRON: string = join(root, "test/examples/node_modules/node-cron/dist/node-cron.js");
 

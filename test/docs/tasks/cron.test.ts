@@ -1,4 +1,4 @@
-/** Runs the schedulers of Cron jobs: node-cron and NestJS as three processes on Redis, and a trigger in workerd. */
+/** Runs the schedulers of Cron jobs: node-cron, croner and NestJS as three processes on Redis, and a trigger in workerd. */
 import { pathToFileURL } from "node:url";
 import ts from "typescript";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -10,7 +10,7 @@ import { startSample } from "../../support/docs/worker-samples.ts";
 import { NODE } from "../../support/processes/executables.ts";
 import { startProcess } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { NODE_CRON } from "../samples/type-check.ts";
+import { CRONER, NODE_CRON } from "../samples/type-check.ts";
 
 const PAGE = "docs/tasks/cron.md";
 
@@ -25,6 +25,13 @@ const sendReport = () => {};
 process.on("SIGTERM", () => process.exit());
 `;
 
+const PRINT_OUTCOME = `
+async function runReport(options) {
+  const period = Math.floor((options.at ?? Date.now() + 250) / 2000);
+  console.log("cron:" + period, (await runQuietly(options)) ? "ran" : "skipped");
+}
+`;
+
 const NEST_APPLICATION = `
 import { Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
@@ -36,10 +43,12 @@ await NestFactory.createApplicationContext(AppModule);`;
 
 test.for([
   { name: "node-cron", scheduler: findSample(PAGE, "cron.schedule(") },
+  { name: "croner", scheduler: findSample(PAGE, "new Cron(") },
   { name: "NestJS", scheduler: findSample(PAGE, "@Cron(") + NEST_APPLICATION },
 ])("with $name, one of three instances does each run", async ({ scheduler }) => {
-  const report = findSample("report.ts").replace("if (isOurs)", 'console.log(claim, isOurs ? "ran" : "skipped"); $&');
-  const { outputText } = ts.transpileModule(PRELUDE + report + scheduler.replace('"0 * * * *"', '"* * * * * *"'), {
+  const report = findSample("report.ts").replace("runReport", "runQuietly") + PRINT_OUTCOME;
+  const everyTwoSeconds = scheduler.replace('"0 * * * *"', '"*/2 * * * * *"').replace('"1h"', '"2s"');
+  const { outputText } = ts.transpileModule(PRELUDE + report + everyTwoSeconds, {
     compilerOptions: { target: ts.ScriptTarget.ES2023, experimentalDecorators: true, emitDecoratorMetadata: true },
   });
   const folder = createNodeProject({ "main.mjs": outputText });
@@ -47,11 +56,11 @@ test.for([
   onTestFinished(() => redis.stop());
   const instances = [1, 2, 3].map(() => startProcess(folder, [NODE, "main.mjs"], { REDIS_URL: redis.url }));
 
-  /** The outcomes of each claim that all three instances have tried. */
+  /** The outcomes of each run that all three instances have tried. */
   function readOutcomes(): string[] {
     const lines = instances.flatMap((instance) => [...instance.printed().matchAll(/^(cron:\S+) (\w+)\n/gm)]);
-    const claims = new Set(lines.map(([, claim]) => claim));
-    const outcomes = [...claims].map((claim) => lines.filter((line) => line[1] === claim).map((line) => line[2]));
+    const runs = new Set(lines.map(([, run]) => run));
+    const outcomes = [...runs].map((run) => lines.filter((line) => line[1] === run).map((line) => line[2]));
     return outcomes.filter(({ length }) => length >= 3).map((each) => each.sort().join());
   }
   await expect.poll(() => readOutcomes().length).toBeGreaterThan(1);
@@ -64,12 +73,13 @@ test.for([
 test.each([2500, 600_000])("node-cron starts a run %i ms late, unless another instance has", async (lateBy) => {
   const { default: cron } = await import(pathToFileURL(NODE_CRON).href);
   const app = new SimulatedApp();
+  const scheduledAt = app.clock.now();
   const sendReport = vi.fn();
   vi.useFakeTimers({ toFake: ["Date", "setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
 
   for (const delay of [lateBy, 2 * lateBy]) {
-    vi.setSystemTime("2030-01-01T02:59:59Z");
+    vi.setSystemTime(scheduledAt - 1000);
     await app.run(sampleBody("report.ts") + sampleBody(PAGE, "cron.schedule("), {
       cron,
       sendReport,
@@ -85,29 +95,49 @@ test.each([2500, 600_000])("node-cron starts a run %i ms late, unless another in
   }
 });
 
-const WORKER_JOB = `${findSample("report.ts")} const listShops = () => [42]; const isInputReady = () => true;`;
+test.each([
+  { change: "begins", day: "2027-03-13T12:00:00Z" },
+  { change: "ends", day: "2027-11-06T12:00:00Z" },
+])("croner's daily job runs once a day on two instances when summer time $change", async ({ day }) => {
+  const { Cron } = await import(pathToFileURL(CRONER).href);
+  const app = new SimulatedApp();
+  const sendReport = vi.fn();
+  const times: Date[] = new Cron("30 2 * * *", { timezone: "America/New_York" }).nextRuns(3, day);
+
+  for (const time of times) {
+    await app.clock.advance(time.getTime() - app.clock.now());
+    app.start(2, `${sampleBody("report.ts")} await runReport({ every: "1d" });`, () => ({
+      sendReport,
+      listShops: () => [42],
+    }));
+    await app.clock.advance(1000);
+  }
+
+  expect([sendReport.mock.calls.length, new Set(app.states)]).toEqual([3, new Set(["ended"])]);
+});
+
+const WORKER_JOB = `${findSample("report.ts")} const listShops = () => [42];`;
 const inWorker = (code: string): string =>
-  withWorkerLocks((WORKER_JOB + code).replace(/^export (?=async)/gm, "").replace(/\blocks(?=[.,])/g, "getLocks()"));
+  withWorkerLocks((WORKER_JOB + code).replace(/^export (?=function)/gm, "").replace(/\blocks(?=[.,])/g, "getLocks()"));
+
+const LAST_MINUTE = Math.floor(Date.now() / 60_000 - 1) * 60_000;
+const atSecondOfLastMinute = (second: number): string => new Date(LAST_MINUTE + second * 1000).toISOString();
 
 test("a Cloudflare trigger that is delivered twice runs once", async () => {
   const report = vi.fn();
-  const { runScheduled } = await startSample(inWorker(findSample(PAGE, "scheduledTime")), report);
+  const { runScheduled } = await startSample(inWorker(findSample(PAGE, "ScheduledController")), report);
 
-  const outcomes = await Promise.all([runScheduled("2026-12-01T03:00:04Z"), runScheduled("2026-12-01T03:00:59Z")]);
+  const outcomes = await Promise.all([4, 59].map((second) => runScheduled(atSecondOfLastMinute(second))));
 
   expect(outcomes).toEqual(["ok", "ok"]);
   expect(report).toHaveBeenCalledOnce();
 });
 
-test("a Worker's nightly job is retried until it succeeds", async () => {
+test("a Worker's repeatable job is retried until it succeeds", async () => {
   const report = vi.fn().mockRejectedValueOnce(new Error("down"));
-  // The test must not depend on the day on which each attempt runs.
-  const nightly = findSample(PAGE, "runNightlyReport").replace("new Date()", "new Date(0)");
-  const { runScheduled } = await startSample(
-    inWorker(`${nightly} export default { scheduled: runNightlyReport };`),
-    report,
-  );
-  const attempt = () => runScheduled("2026-12-01T03:00Z");
+  const trigger = findSample(PAGE, "ScheduledController").replace("at: controller", "$&, repeatable: true");
+  const { runScheduled } = await startSample(inWorker(trigger), report);
+  const attempt = () => runScheduled(atSecondOfLastMinute(4));
 
   expect(await attempt()).toBe("exception");
   expect(await Promise.all([attempt(), attempt()])).toEqual(["ok", "ok"]);
