@@ -4,9 +4,10 @@ import { Redis } from "ioredis";
 import { expect, inject, onTestFinished, test } from "vitest";
 import { command } from "../../../adapters/command.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
+import { runScheduled } from "../../../src/cron.ts";
 import { createLocks, type Locks, type LocksOptions, type Transport } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
-import { singleFlight } from "../../../src/single-flight.ts";
+import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
 import { CLUSTER_CLIENTS, type Connect, PUBSUB_CLIENTS } from "../../support/redis/clients.ts";
 
 const SECRET = "access-token-é-🔑";
@@ -118,4 +119,14 @@ test("behind a wrapper that sends text, no caller gets the placeholder as its re
   await using locks = createLocks(ioredis(connectTextWrapper()), OPTIONS);
 
   expect(await callTwice(locks)).toEqual([SECRET, "computed again"]);
+});
+
+test("a scheduled job's history is no secret, so it also passes a wrapper that sends text", async () => {
+  await using locks = createLocks(ioredis(connectTextWrapper()), OPTIONS);
+  const name = crypto.randomUUID();
+  const options = { at: new Date(Math.floor(Date.now() / 1000) * 1000), wait: "5s" };
+  const call = () => runScheduled(locks, name, options, () => {});
+
+  expect([await call(), await call()]).toEqual([true, false]);
+  await deleteResult(locks, name);
 });

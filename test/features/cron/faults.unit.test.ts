@@ -34,7 +34,7 @@ test("a run takes four requests, and a duplicate one", async () => {
 });
 
 describe.for([false, true])("with repeatable: %s", (repeatable) => {
-  test.for(["crash", "deploy", "error"])("a run that a %s interrupts", async (mishap) => {
+  test.for(["crash", "deploy", "error"])("a run is interrupted: %s", async (mishap) => {
     const { clock, locks, rival, network, schedule } = setUp();
     const failure = Promise.withResolvers();
     const first = schedule.start({ repeatable }, (lease) => Promise.race([untilAborted(lease), failure.promise]));
@@ -178,6 +178,19 @@ test("a backend that refuses the start frees the lock, and the job does not run"
 
   await clock.advance(SECOND);
   expect(lockKeys(store)).toEqual([]);
+});
+
+test("a caller that gives up after its grant frees the lock", async () => {
+  const { clock, network, store, schedule } = setUp();
+  const controller = new AbortController();
+  network.treat = onlyForCommand("flight-store", LOADING);
+  const call = schedule.start({ signal: controller.signal });
+  await clock.advance(SECOND);
+
+  controller.abort(FAILURE);
+  await clock.advance(SECOND);
+
+  expect([await call, schedule.starts, lockKeys(store)]).toEqual([{ error: FAILURE }, 0, []]);
 });
 
 test("a backend that refuses the finish reports that, and frees the lock", async () => {
