@@ -4,7 +4,7 @@ import { timerSlack } from "../../src/core/deadline.ts";
 import type { Command, SendCommand } from "../support/command.ts";
 import { overtakenByReleaseError } from "../support/open-requests.ts";
 import { Resender } from "../support/resend.ts";
-import { unansweredError, withAbortTimeout } from "../support/timers.ts";
+import { hasNodeTimers, nextTurn, unansweredError, withAbortTimeout } from "../support/timers.ts";
 import { isConnectionError } from "./connection-errors.ts";
 import { inDoubtError } from "./in-doubt.ts";
 import type { RestApi, RestResponse } from "./rest.ts";
@@ -49,16 +49,48 @@ export function canPipeline(): boolean {
   return !Reflect.get(globalThis, Symbol.for("next-patch"));
 }
 
+/** Whether this is Node.js, Deno or Bun, where one request may send another's commands. A Worker imitates `process`. */
+function sharesEventLoop(): boolean {
+  return hasNodeTimers() && ("process" in globalThis || "Deno" in globalThis);
+}
+
 export function createPipeliningSender(api: RestApi): SendCommand {
   const queue: QueuedCommand[] = [];
   // One dead connection fails a whole pipeline, whose commands would use up their shared resends in a round or two.
   const resender = new Resender({ shouldResend: isConnectionError });
 
+  let requestsInFlight = 0;
+  let awaitsNextTurn = false;
+
   function flushQueue(): void {
-    for (const batch of splitIntoBatches(queue.splice(0))) {
-      if (batch.length > 1) void new Pipeline(api, batch).send(resender);
-      else for (const command of batch) sendAlone(api, command).then(command.resolve, command.reject);
-    }
+    for (const batch of splitIntoBatches(queue.splice(0))) void sendBatch(batch);
+  }
+
+  /** Never rejects. */
+  async function sendBatch(batch: QueuedCommand[]): Promise<void> {
+    const [first] = batch as [QueuedCommand];
+    requestsInFlight++;
+    if (batch.length > 1) await new Pipeline(api, batch).send(resender);
+    else await sendAlone(api, first).then(first.resolve, first.reject);
+    requestsInFlight--;
+  }
+
+  function scheduleFlush(): void {
+    // A busy server's calls start in separate callbacks, so they only meet at the end of a turn of the event loop.
+    if (requestsInFlight > 0 && sharesEventLoop()) void flushAfterTurn();
+    // A timer would let a Worker's other requests join, whose commands never settle once the sender has ended. Every
+    // command schedules a flush, because a runtime may drop the microtasks of a request that it terminates. Fake timers
+    // replace `queueMicrotask`.
+    else void Promise.resolve().then(flushQueue);
+  }
+
+  async function flushAfterTurn(): Promise<void> {
+    if (awaitsNextTurn) return;
+
+    awaitsNextTurn = true;
+    await nextTurn();
+    awaitsNextTurn = false;
+    flushQueue();
   }
 
   return (command) => {
@@ -71,11 +103,7 @@ export function createPipeliningSender(api: RestApi): SendCommand {
     const enqueue = (signal: AbortSignal) =>
       new Promise((resolve, reject) => {
         queue.push({ ...command, limit, signal, resolve, reject });
-
-        // A timer would let a Worker's other requests join, whose commands never settle once the sender has ended. Every
-        // command schedules a flush, because a runtime may drop the microtasks of a request that it terminates. Fake
-        // timers replace `queueMicrotask`.
-        void Promise.resolve().then(flushQueue);
+        scheduleFlush();
       });
     return withAbortTimeout(limit, enqueue);
   };
@@ -114,7 +142,11 @@ class Pipeline {
     this.#api = api;
     this.#waiting = new Set(batch);
 
-    for (const command of batch) command.signal.addEventListener("abort", () => this.#onTimeout(command));
+    for (const command of batch) {
+      // The event loop may have been blocked since the command was queued.
+      if (command.signal.aborted) this.#onTimeout(command);
+      else command.signal.addEventListener("abort", () => this.#onTimeout(command));
+    }
   }
 
   /** Never rejects. */
