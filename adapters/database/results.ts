@@ -66,6 +66,12 @@ export function parseRow(row: unknown): Row & { isApplied: boolean } {
   };
 }
 
+/** Only its position shows whose a row is, so none counts unless all are there. */
+export function parseRowForEach(rows: unknown[], steps: number): ReturnType<typeof parseRow>[] {
+  if (rows.length !== steps) throw unexpectedFormatError("a row");
+  return rows.map(parseRow);
+}
+
 /** The `outcome` column of a write. */
 export type WriteOutcome = "written" | "guarded" | "conflict";
 

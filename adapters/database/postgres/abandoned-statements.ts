@@ -3,11 +3,12 @@ import { isDroppedConnection } from "../../support/dropped-connection.ts";
 import { codeOf } from "../errors.ts";
 import { limitConcurrency, type Query } from "../query.ts";
 import { parseRows, pickColumns } from "../results.ts";
+import { hasFinalSqlState } from "./errors.ts";
 
 /** A statement that got no response, so PostgreSQL may still be running it. Times are from `performance.now()`. */
 interface Statement {
   text: string;
-  /** The key of its row. */
+  /** The key of its row, or those of a shared statement's rows. */
   key: string | undefined;
   sentAt: number;
   failedAt: number;
@@ -28,15 +29,12 @@ const MAX_CLOCK_DRIFT = 1000;
 /** A connection that drops sooner than this, in milliseconds, was already dead. Later, a proxy may have given up. */
 const DEAD_WITHIN = 1000;
 
-/** The SQLSTATE with which a statement ends. Poolers use class 08 when they give up on one. */
-const FINAL_SQLSTATE = /^(?!08)\d\w{4}$/;
-
 /** The SQLSTATE classes of a server that does not show `pg_stat_activity`. */
 const ACTIVITY_HIDDEN_SQLSTATE = /^(42|0A)/;
 
 /** Whether the server may still be running a statement that failed after `elapsed` milliseconds. */
 function mayStillRun(error: unknown, elapsed: number): boolean {
-  if (FINAL_SQLSTATE.test(codeOf(error))) return false;
+  if (hasFinalSqlState(error)) return false;
   // A dead connection delivered nothing, and the same statement from a concurrent call would be mistaken for this one.
   if (isDroppedConnection(error)) return elapsed >= DEAD_WITHIN;
   return true;

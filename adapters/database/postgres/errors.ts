@@ -47,7 +47,12 @@ const WHERE_TO_CREATE: Record<string, string> = {
   42501: "as a role that has permission",
 };
 
+/** Whether PostgreSQL has ended the statement with this error. Poolers use class 08 when they give up on one. */
+export const hasFinalSqlState = (error: unknown): boolean => /^(?!08)\d\w{4}$/.test(codeOf(error));
+
 export const errors: DialectErrors = {
+  // A shutdown can end a session after its commit.
+  isRejection: (error) => hasFinalSqlState(error) && !codeOf(error).startsWith("57P"),
   // A deadlock, or a strict default isolation level.
   isBusy: (error) => /^(40001|40P01)$/.test(codeOf(error)),
   isMissing: (error) => /^(42P01|3F000)$/.test(codeOf(error)),
