@@ -1,3 +1,4 @@
+import { busySuite } from "./busy/suite.ts";
 import { databaseSuite } from "./database/suite.ts";
 import { failoverSuite } from "./failover/suite.ts";
 import { isolateSuite } from "./isolate/suite.ts";
@@ -38,6 +39,7 @@ export const SUITES: readonly Suite[] = [
   ...WORKLOADS,
   quorumSuite,
   databaseSuite,
+  busySuite,
   failoverSuite,
   lossesSuite,
   overloadSuite,

@@ -114,6 +114,8 @@ function verrou(client: string, address: "postgresUrl" | "mysqlUrl"): OpenConten
   };
 }
 
+export const overVerrou: OpenContender = verrou("pg", "postgresUrl");
+
 /** The lock implementations by name, in table order. */
 export function contendersFor(
   { sqliteFile, mysqlUrl, mongoUrl }: Environment,
@@ -127,7 +129,7 @@ export function contendersFor(
     ...(mongoUrl && { "holdfast, MongoDB": overMongo }),
     "holdfast, Redis": overRedis,
     "session advisory lock, pg": advisory,
-    ...(peers && { [VERROU]: verrou("pg", "postgresUrl") }),
+    ...(peers && { [VERROU]: overVerrou }),
     ...(peers && mysqlUrl && { [VERROU_ON_MYSQL]: verrou("mysql2", "mysqlUrl") }),
   });
 }
