@@ -74,14 +74,10 @@ export class ScheduledRun {
 
   #beginWait(caller: Caller): StoreWait {
     const lock = this.#results.begin(caller);
-    const starts = this.#starts;
     return {
       ...(lock.tag !== undefined && { tag: lock.tag }),
       attempt: (request) => this.#attempt(request, lock),
       hasReleased: () => this.#hasReleased || !!lock.hasReleased?.(),
-      get needsCleanup() {
-        return starts.size > 0;
-      },
     };
   }
 

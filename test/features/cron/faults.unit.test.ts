@@ -103,13 +103,19 @@ test("a Worker's long wait leaves its job some subrequests", async () => {
   vi.stubGlobal("navigator", { userAgent: "Cloudflare-Workers" });
   onTestFinished(() => void vi.unstubAllGlobals());
   const { clock, rival, network, schedule } = setUp();
-  const previous = schedule.start(schedule.before(MINUTE), () => sleep(clock, 14 * MINUTE), rival);
+  // Each of these runs changes the history, which costs the waiting call a request.
+  async function runBacklog(): Promise<void> {
+    for (let age = 21; age > 0; age--) {
+      await schedule.start(schedule.before(age * MINUTE), () => sleep(clock, 40 * SECOND), rival);
+    }
+  }
+  const backlog = runBacklog();
   await clock.advance(SECOND);
 
   expect(await schedule.call({ wait: "15m" })).toBe(true);
 
   expect(network.calls.length).toBeLessThanOrEqual(45);
-  expect(await previous).toEqual({ value: true });
+  await backlog;
 });
 
 describe("an outage", () => {
