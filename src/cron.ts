@@ -65,7 +65,8 @@ export interface LastRun {
  * @returns Whether this call ran the job.
  * @throws {LockTimeoutError} if the lock was still held when `wait` ran out.
  * @throws {LockLostError} if the lock was lost while the job ran, or before a `repeatable` job's finish was stored.
- * @throws {LockBackendError} if the backend did not respond within `wait`, or rejected the command. The job has not run.
+ * @throws {LockBackendError} if the backend did not respond within `wait`, or rejected the command. The job has not run,
+ *   but its start may be recorded, so that only a `repeatable` call runs it.
  * @throws {LockOptionsError} if the name or an option is invalid, if the history contradicts `every` or does not reach back
  *   to `at`, or if `singleFlight` has stored a result under this name.
  * @example

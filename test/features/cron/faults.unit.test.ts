@@ -199,6 +199,32 @@ test("a caller that gives up after its grant frees the lock", async () => {
   expect([await call, schedule.starts, lockKeys(store)]).toEqual([{ error: FAILURE }, 0, []]);
 });
 
+test("close() while the start is being recorded frees the lock, and leaves the run to a repeatable call", async () => {
+  const { clock, locks, rival, network, store, schedule } = setUp();
+  network.treat = onlyForCommand("flight-store", { responseDelay: 100 });
+  const call = schedule.call();
+  clock.timer(50, () => void locks.close());
+
+  expect(await call).toBe("CLOSED");
+  await clock.advance(SECOND);
+
+  expect([schedule.starts, lockKeys(store)]).toEqual([0, []]);
+  expect(await schedule.call({}, undefined, rival)).toBe(false);
+  expect(await schedule.call({ repeatable: true }, undefined, rival)).toBe(true);
+});
+
+test("of a day's attempts, only those up to the first success run a repeatable job", async () => {
+  const { clock, schedule } = setUp();
+  const outcomes: unknown[] = [];
+
+  for (const job of [fail, undefined, undefined]) {
+    outcomes.push(await schedule.call({ every: "1d", repeatable: true }, job));
+    await clock.advance(20 * MINUTE);
+  }
+
+  expect(outcomes).toEqual([FAILURE, true, false]);
+});
+
 test("a backend that refuses the finish reports that, and frees the lock", async () => {
   const { network, store, events, schedule } = setUp();
   network.treat = onlyForCommand("result-release", FULL);
