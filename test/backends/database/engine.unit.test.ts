@@ -3,6 +3,8 @@ import { DatabaseSync } from "node:sqlite";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { database } from "../../../adapters/database.ts";
 import type { AcquireOptions, Locks } from "../../../src/index.ts";
+import { FLIGHT_STORE } from "../../../src/protocol/flight-scripts.ts";
+import { flightKeysOf, type Keys, keysOf } from "../../../src/protocol/keys.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import { failsWith } from "../../support/outcome.ts";
 import { Interceptor, patientLocks } from "./support/intercept.ts";
@@ -18,11 +20,12 @@ async function setUp() {
     return rows;
   });
   const execute = async ({ sql, args }: { sql: string; args: string[] }) => ({ rows: await sent.query(sql, args) });
-  const locks = patientLocks(database({ execute, batch() {} }));
+  const backend = database({ execute, batch() {} });
+  const locks = patientLocks(backend);
   const other = patientLocks(database(db));
   await other.request("a", () => {});
   const verbs = () => sent.statements.map((text) => text.slice(0, 6)).join(" ");
-  return { db, locks, other, sent, verbs, replica };
+  return { db, backend, locks, other, sent, verbs, replica };
 }
 
 test.each<[string, (locks: Locks, options: AcquireOptions) => Promise<unknown>]>([
@@ -45,6 +48,18 @@ test("an extension does not count on the longer TTL of an unconfirmed one", asyn
   replica.stalls = true;
   await failsWith("BACKEND", lease.extend("1h"));
   await failsWith("BACKEND", lease.extend("30m"));
+  replica.stalls = false;
+});
+
+test("a repeated request does not count on the unconfirmed start of a scheduled run", async () => {
+  const { backend, locks, replica } = await setUp();
+  const { token } = await locks.acquire("a");
+  const keys = flightKeysOf(keysOf("lock:", "a") as Keys);
+  const storeStart = () => backend.eval(FLIGHT_STORE, keys, [token, "60000", "1 =start"]);
+  replica.stalls = true;
+
+  await expect(storeStart()).rejects.toThrow("no response");
+  await expect(storeStart()).rejects.toThrow("no response");
   replica.stalls = false;
 });
 
