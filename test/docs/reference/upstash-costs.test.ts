@@ -179,6 +179,7 @@ const WAYS: Record<string, Way> = {
   "`singleFlight` that computes, with pub/sub": (transport, name) =>
     counted((locks) => singleFlight(locks, name, { keep: "1m" }, done))({ ...transport, wakeups: SILENT }, name),
   '`request` with `limit` or `mode: "shared"`': counted((locks, name) => locks.request(name, { limit: 2 }, done)),
+  "`request` with a `weight` above 1": counted((locks, name) => locks.request(name, { limit: 5, weight: 3 }, done)),
   "Renewal of a shared lock": async (transport, name) => {
     const lease = await createLocks(transport).acquire(name, { limit: 2 });
     return cost(transport, {}, () => lease.extend());

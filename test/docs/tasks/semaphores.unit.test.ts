@@ -7,6 +7,8 @@ import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 const sample = (part: string): string => sampleBody("docs/tasks/semaphores.md", part);
 
 const [READER = "", WRITER = ""] = sample('mode: "shared"').split(/^(?=await)/m);
+const SMALL_PLAN = sample("plan.limit");
+const UPGRADED_PLAN = SMALL_PLAN.replace("limit: 1", "limit: 2");
 const TRANSFER = sample("transfer(");
 const REVERSE_TRANSFER = TRANSFER.replace('"account:7", "account:9"', '"account:9", "account:7"');
 
@@ -15,7 +17,9 @@ describe.each([
   ["polling", false],
 ])("with %s waiters", (_, wakeups) => {
   test.each([
-    { title: "five of twenty calls", programs: Array(20).fill(sample("limit: 5")), atOnce: 5 },
+    { title: "five of twenty calls", programs: Array(20).fill(sample('"rates-api",')), atOnce: 5 },
+    { title: "no two heavy calls", programs: Array(3).fill(sample("weight: 3")), atOnce: 1 },
+    { title: "two calls of an upgraded plan", programs: [SMALL_PLAN, ...Array(3).fill(UPGRADED_PLAN)], atOnce: 2 },
     { title: "two readers, but not the writer,", programs: [READER, READER, WRITER], atOnce: 2 },
     { title: "no two opposite transfers", programs: [TRANSFER, REVERSE_TRANSFER, TRANSFER], atOnce: 1 },
   ])("$title run at once, and the others outlast a crash", async ({ programs, atOnce }) => {
@@ -43,6 +47,15 @@ test("the rate limit holds in every minute across all callers", async () => {
   const gaps = starts.slice(4).map((time, index) => time - (starts[index] as number));
   expect(gaps).toHaveLength(6);
   expect(Math.min(...gaps)).toBeGreaterThanOrEqual(MINUTE);
+});
+
+test("a call joins one that began before its plan was upgraded", async () => {
+  const app = new SimulatedApp();
+  const work = service(app, { ms: 15_000 });
+
+  for (const program of [SMALL_PLAN, UPGRADED_PLAN]) await app.run(program, { sendReport: work.call }, 100);
+
+  expect(work.mostAtOnce).toBe(2);
 });
 
 test("a reader that requests the lock again behind a writer times out", async () => {
