@@ -45,6 +45,24 @@ export function testSharing(scenario: Scenario): void {
     },
   );
 
+  scenario("a weight takes several permits, all or none", async ({ locks, otherLocks, assertFree, isQuorum }) => {
+    const heavy = { limit: 5, weight: 3, ttl: "1m" };
+    if (isQuorum) return assertRefusedByQuorum(locks.acquire("x", heavy));
+
+    const first = await locks.acquire("x", heavy);
+    await first.extend("2m");
+    equal(await otherLocks.tryAcquire("x", heavy), null, "tryAcquire() of three permits while two are free");
+    const light = await otherLocks.acquire("x", { ...heavy, weight: 2 });
+    equal(await otherLocks.tryAcquire("x", { limit: 5 }), null, "tryAcquire() while all permits are in use");
+    const { holders } = await otherLocks.query("x");
+    equal(holders.map(({ weight }) => weight).join(), "3,2", "the weights of the holders");
+
+    equal(await first.release(), true, "release()");
+    const second = await otherLocks.acquire("x", heavy);
+    for (const lease of [light, second]) equal(await lease.release(), true, "release() of a later holder");
+    await assertFree("x", "after all of them");
+  });
+
   scenario(
     "readers share the lock, and a writer holds it exclusively",
     async ({ locks, otherLocks, assertTaken, assertFree, isQuorum }) => {

@@ -35,6 +35,17 @@ const SCRIPTS = [
     expected: "b",
   },
   {
+    name: "ZRANGE with REV counts ranks from the largest score",
+    script:
+      "call('ZADD', key, '1', 'a', '2', 'b', '3', 'c') return call('ZRANGE', key, '2', '2', 'REV', 'WITHSCORES')[1]",
+    expected: "a",
+  },
+  {
+    name: "ZRANGE with REV finds nothing beyond the last rank",
+    script: "call('ZADD', key, '1', 'a') return #call('ZRANGE', key, '2147483647', '2147483647', 'REV', 'WITHSCORES')",
+    expected: 0,
+  },
+  {
     name: "pcall catches the error of a command",
     script: "call('SET', key, 'value') return tostring((pcall(call, 'ZCARD', key)))",
     expected: "false",

@@ -7,6 +7,7 @@ import { quorum } from "../../../src/quorum.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import {
   FENCE,
+  FURTHER_PERMITS,
   HOLDERS,
   LONGEST_PLACE,
   PLACES,
@@ -19,6 +20,7 @@ import {
   SHARED_KEPT,
   SHARING,
   TAKEN,
+  WEIGHTED,
 } from "./keys.ts";
 
 // These tests use real time, because the server's clock decides when a key expires. None of them asserts on latency.
@@ -229,6 +231,16 @@ describe("a shared lock held by callers of ab04b0e", () => {
     }
     expect(await locks.query(lock)).toMatchObject({ held: false, kept: true });
     expect(await locks.tryAcquire(lock)).toBeNull();
+  });
+
+  test.concurrent("the permits of a weighted holder count, and end with its lease", async () => {
+    const lock = await share({ ...WEIGHTED, ...FURTHER_PERMITS });
+    expect((await locks.query(lock)).holders).toMatchObject([{ owner: "heavy", weight: 3 }, { mode: "shared" }]);
+    expect(await locks.tryAcquire(lock, { limit: 4 })).toBeNull();
+
+    for (const lease of restore(lock, WEIGHTED)) expect(await lease.release()).toBe(true);
+
+    expect(await locks.query(lock)).toMatchObject({ held: false, kept: false });
   });
 
   test.concurrent("forceRelease revokes every holder", async () => {

@@ -91,6 +91,18 @@ export const SHARED_BEFORE: Record<string, number> = {
   "tEaE-lnGyvbYJUHVlk00UJH:3 r4": -0.75,
 };
 
+/** Holders of three permits, and of one with a limit of 1. */
+export const WEIGHTED: Record<string, number> = {
+  "tq3VnK0c8Zr1uYw-Lb7HdEa:5*3 heavy": 60_000,
+  "tM4xGf_2sPj9TeRk6WoAyNc:1*1": 50_000,
+};
+
+/** The heavy holder's second and third permit. */
+export const FURTHER_PERMITS: Record<string, number> = {
+  ".tq3VnK0c8Zr1uYw-Lb7HdEa#2": 60_000,
+  ".tq3VnK0c8Zr1uYw-Lb7HdEa#3": 60_000,
+};
+
 /** The longest that a released version keeps a queue entry without a new request, in milliseconds. */
 export const LONGEST_PLACE = 11_000;
 

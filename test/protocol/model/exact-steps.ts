@@ -52,4 +52,9 @@ export const releaseToQueue = (token: string, { next = "" }: { next?: string } =
 export const acquirePermit = (token: string, { ttl = TTL }: { ttl?: number } = {}): Step =>
   runScript("shared-acquire", token, ttl, RECORD_TTL, CHANNEL, ENTRY_TTL, "", "");
 
-export const releasePermit = (token: string): Step => runScript("shared-release", token, 0, RECORD_TTL, CHANNEL);
+/** Stays out of the wait queue. */
+export const tryPermit = (token: string): Step =>
+  runScript("shared-acquire", token, TTL, RECORD_TTL, CHANNEL, "", "", "");
+
+export const releasePermit = (token: string, { keepFor = 0 }: { keepFor?: number } = {}): Step =>
+  runScript("shared-release", token, keepFor, RECORD_TTL, CHANNEL);

@@ -12,6 +12,7 @@ import { type Run, SUFFIXES } from "./stopped-run.ts";
 export type Scenario = (run: Run) => Promise<void>;
 
 const SHARED = { mode: "shared" } as const;
+const HEAVY = { limit: 5, weight: 3 };
 const KEEP = { keep: "5m" };
 const SEVERAL_NAMES = ["a", "b", "c"];
 
@@ -95,13 +96,16 @@ async function steal(run: Run, victimOptions: LocksOptions): Promise<void> {
   await run.expectFree(thief.fence);
 }
 
+const countPermits = (run: Run): Promise<number> =>
+  run.redis.zcount(`${HOLDERS_PREFIX}${run.prefix}a`, Date.now(), "+inf");
+
 async function keepForMinHold(run: Run, options: LocksOptions): Promise<void> {
   await run.locks(options).request("a", { minHold: "4m" }, () => {});
 
   const { held, kept } = await run.locks().query("a");
   expect(held || kept).toBe(true);
   // The lock key alone does not keep a permit.
-  if (options.limit) expect(await run.redis.zcount(`${HOLDERS_PREFIX}${run.prefix}a`, Date.now(), "+inf")).toBe(1);
+  if (options.limit) expect(await countPermits(run)).toBe(options.weight ?? 1);
 }
 
 /** A single attempt is not repeated, so only its cleanup follows a stop. */
@@ -165,6 +169,7 @@ export const SCENARIOS: Record<string, Scenario> = {
   "stealing a shared lock": (run) => steal(run, SHARED),
   "minHold on an exclusive lock": (run) => keepForMinHold(run, { fair: true }),
   "minHold on a semaphore": (run) => keepForMinHold(run, { limit: 2 }),
+  "minHold on several permits": (run) => keepForMinHold(run, HEAVY),
   "a multi-key lock": (run) => holdSeveralNames(run, run.locks()),
   "a multi-key lock that is joined": (run) => holdSeveralNames(run, run.withoutGetMany()),
   "single-flight calls": (run) => computeOnce(run.locks(), run.locks()),
@@ -244,6 +249,15 @@ export const SCENARIOS: Record<string, Scenario> = {
     expect(await lease.release()).toBe(true);
   },
 
+  async "the release of a permit after a failover has lost the confirmation of its reservation"(run) {
+    const lease = await run.locks(HEAVY).acquire("a");
+    await run.redis.set(`${run.prefix}a`, RESERVED + lease.token, "KEEPTTL");
+    await run.redis.del(`${HOLDERS_PREFIX}${run.prefix}a`);
+
+    expect(await lease.release()).toBe(true);
+    await run.expectFree(lease.fence);
+  },
+
   async "a full semaphore"(run) {
     const permit = () => run.locks({ limit: 2, fair: true }).acquire("a");
     const [first, second] = [await permit(), await permit()];
@@ -261,6 +275,38 @@ export const SCENARIOS: Record<string, Scenario> = {
     await second.release();
     await third.lease.release();
     await run.expectFree(third.lease.fence);
+  },
+
+  async "several permits that pass to a waiter beside another holder"(run) {
+    const light = await run.locks({ limit: 5 }).acquire("a");
+    const first = await run.locks(HEAVY).acquire("a");
+    const waiting = run.locks({ ...HEAVY, fair: true }).acquire("a");
+    await run.untilQueued(1);
+    await first.extend("1h");
+    expect(await countPermits(run)).toBe(4);
+
+    expect(await first.release()).toBe(true);
+    const second = await waiting;
+    expect(await countPermits(run)).toBe(4);
+    await run.expectHeld(second);
+
+    await second.release();
+    expect(await countPermits(run)).toBe(1);
+    await light.release();
+    await run.expectFree(light.fence);
+  },
+
+  async "a waiter that gives up while it confirms a shared lock"(run) {
+    const holder = await run.locks({ fair: true }).acquire("a");
+    const controller = new AbortController();
+    const waiting = outcome(run.locks({ ...HEAVY, fair: true }).acquire("a", { signal: controller.signal }));
+    await run.untilQueued(1);
+
+    // Only its cleanup follows the stop.
+    run.server.onStop = async () => controller.abort();
+    await holder.release();
+    await (await waiting).value?.release();
+    await run.expectFree(holder.fence);
   },
 
   async "a waiter that gives up"(run) {

@@ -44,6 +44,15 @@ export async function scenario(transport: Transport): Promise<void> {
     }
     await (await third).release();
 
+    const weighted = { limit: 5, weight: 3 };
+    const heavy = await each.acquire("weighted", { ...weighted, owner: "worker 8" });
+    const nextHeavy = each.acquire("weighted", { ...weighted, minHold: "1m" });
+    await heavy.extend("6m");
+    await each.query("weighted");
+    await heavy.release();
+    await (await nextHeavy).release();
+    await each.tryAcquire("weighted", weighted);
+
     await singleFlight(each, "flight", { keep: "1m" }, () => "a result");
     await singleFlight(each, "flight", { keep: "1m" }, () => "another");
     await singleFlight(each, "flight", { keep: "1m", fresh: true }, () => "a later result");

@@ -1,5 +1,5 @@
 import { NamedObject } from "../../../../adapters/durable-object/object.ts";
-import { OPERATION_BY_SOURCE } from "../../../../adapters/durable-object/operations.ts";
+import { findOperation } from "../../../../adapters/durable-object/operations.ts";
 import type { LocksNamespace } from "../../../../adapters/durable-object.ts";
 import { type Run, runPorts } from "../js-scripts.ts";
 
@@ -29,7 +29,7 @@ export class LocksObject extends NamedObject {
     const states = await runPorts(
       {
         set: (key, value, { px }) => this.#ask("set/1", [key], [value, `${px}`]),
-        eval: (script, keys, args) => this.#ask(OPERATION_BY_SOURCE.get(script), keys, args),
+        eval: (script, keys, args) => this.#ask(findOperation(script, args[0]), keys, args),
         entries: () =>
           [...this.#state.storage.kv.list()].flatMap(([key, [value, expires]]) =>
             Date.now() <= expires ? { key, value, pttl: expires - Date.now() } : [],

@@ -49,7 +49,7 @@ function block({ client, world }: Session, ms: number): Promise<void> {
 async function write(session: Session, ms: number): Promise<void> {
   const { world, client, holding, fenced } = session;
   // Shared holders only read.
-  if (holding.token.limit > 1) return client.sleep(ms);
+  if (holding.token.isShared) return client.sleep(ms);
   if (client.clock.stale && !(await verify(session))) return;
   if (!session.look()) return;
   const { lease } = holding;

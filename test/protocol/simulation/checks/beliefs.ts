@@ -22,7 +22,7 @@ export function hasTimelySignal({ client, ttl, suspensions }: Holding): boolean 
 }
 
 /** Whether the two tokens may hold the same lock together. */
-export const share = (one: TokenFacts, other: TokenFacts): boolean => one.limit > 1 && other.limit > 1;
+export const share = (one: TokenFacts, other: TokenFacts): boolean => one.isShared && other.isShared;
 
 /** Checks that no two clients currently believe that they hold the same lock, unless both share it. */
 export function checkBeliefs(witness: Witness): void {

@@ -1,5 +1,5 @@
 import type { Lease } from "../../../../src/index.ts";
-import { limitOf } from "../../../../src/protocol/token.ts";
+import { termsOf } from "../../../../src/protocol/token.ts";
 import type { Client } from "../application/client.ts";
 import { labelOf } from "../world/command.ts";
 
@@ -9,8 +9,11 @@ export interface TokenFacts {
   label: string;
   client: Client;
   lock: string;
-  /** The maximum number of concurrent holders that it allows. */
+  /** Whether it takes permits. */
+  isShared: boolean;
+  /** How many permits may be in use when it is granted, including its own. */
   limit: number;
+  weight: number;
   /** The simulation time of its last grant before a call returned its lease. */
   grantedAt: number | undefined;
   /** The request that set its TTL in Redis. */
@@ -125,7 +128,7 @@ export function newToken(token: string, client: Client, lock: string): TokenFact
     label: labelOf(token) || id.slice(0, 6),
     client,
     lock,
-    limit: limitOf(token),
+    ...termsOf(token),
     grantedAt: undefined,
     given: undefined,
     fence: "",

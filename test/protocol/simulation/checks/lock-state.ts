@@ -1,3 +1,4 @@
+import { termsOf, withoutMarker } from "../../../../src/protocol/token.ts";
 import type { Server } from "../world/server.ts";
 
 /** The holders and the wait queue of a lock, read from its keys. */
@@ -28,6 +29,13 @@ const EPOCH = 1_700_000_000_000;
 
 export const idOf = (token: string): string => token.replace(/^[.?]/, "").slice(0, 23);
 
+/** Repeats each holder's expiry by the weight in its token, whatever the scripts have stored for its further permits. */
+export function listPermitExpiries(places: Company["places"]): number[] {
+  return [...places].flatMap(([token, end]) => Array(termsOf(withoutMarker(token)).weight).fill(end));
+}
+
+const isFurtherPermit = (member: string): boolean => /^\.\S+#\d+$/.test(member);
+
 function membersOf(server: Server, key: string): [member: string, score: number][] {
   const entry = server.peek(key);
   return entry ? JSON.parse(entry.value) : [];
@@ -37,7 +45,7 @@ export function companyOf(server: Server, lock: string): Company {
   const now = Math.floor(server.clock());
   const { value, expires = 0 } = server.peek(lock) ?? {};
   const [, fence] = /^t(\d+):$/.exec(value ?? "") ?? [];
-  const listed = membersOf(server, `shared.nla:${lock}`);
+  const listed = membersOf(server, `shared.nla:${lock}`).filter(([member]) => !isFurtherPermit(member));
   const alone: typeof listed = value === undefined ? [] : [[value.replace("?", ""), expires]];
   const holders = fence ? listed.filter(([, end]) => end > now) : alone;
   const members = membersOf(server, `queue.b0v5:${lock}`);

@@ -1,10 +1,10 @@
 // Invariants 12 to 15 cover queue order, for both exclusive and shared locks. waits.ts checks the waiters, and this
 // file checks the server: each entry's position and expiry, and which waiter gets the lock. A forced release and
 // `steal` may jump the queue, and so may a newcomer that is not `fair` and finds the lock free.
-import { limitOf } from "../../../../src/protocol/token.ts";
+import { termsOf } from "../../../../src/protocol/token.ts";
 import { labelOf } from "../world/command.ts";
 import type { Execution } from "../world/network.ts";
-import { type Company, idOf, type Place } from "./lock-state.ts";
+import { type Company, idOf, listPermitExpiries, type Place } from "./lock-state.ts";
 import type { Witness } from "./witness.ts";
 
 /** The TTL of a queue entry after each request, and the maximum for a polling caller, in milliseconds. */
@@ -43,8 +43,16 @@ export function checkQueue(witness: Witness, execution: Execution): void {
 export const isQueued = (reply: unknown): boolean => Array.isArray(reply) && /^(waiting|watch|handed)$/.test(reply[0]);
 
 /** Whether the token could acquire the lock now. */
-const hasRoom = ({ value, fence, places }: Company, token: string) =>
-  value === undefined || (!!fence && limitOf(token) > Math.max(1, places.size));
+function hasRoom({ value, fence, places }: Company, token: string): boolean {
+  if (value === undefined) return true;
+  const { isShared, limit, weight } = termsOf(token);
+  return !!fence && isShared && Math.max(1, listPermitExpiries(places).length) + weight <= limit;
+}
+
+/** `waiter` is the first that remains, so others may have been admitted ahead of it. */
+function isHeavyFirst({ companyBefore }: Execution, waiter: Place): boolean {
+  return termsOf(waiter.token).weight > 1 && companyBefore.queue[0] === waiter;
+}
 
 /**
  * Invariant 12: a new holder overtakes no waiter. Invariant 14: a handover lasts exactly as long as the queue entry.
@@ -62,9 +70,10 @@ function checkTurn(witness: Witness, execution: Execution, token: string, first:
   if (!first || (place && before.queue.indexOf(place) < before.queue.indexOf(first))) return;
   if (token === message.token) {
     if (message.kind === "force" || witness.requests.thieves.has(label)) return;
-    // A new caller that is not `fair` may acquire a free lock.
+    // A new caller that is not `fair` may acquire a free lock, but takes no permits ahead of a waiter for several.
     const [, , , , waited] = message.more;
-    if (before.value === undefined && !waited && !witness.waits.fairLabels.has(label)) return;
+    const mustYield = witness.waits.fairLabels.has(label) || (after.fence && isHeavyFirst(execution, first));
+    if (before.value === undefined && !waited && !mustYield) return;
   }
   witness.fail("queueOrder", `${label} is granted before ${labelOf(first.token)}, which was ahead of it in the queue`);
 }

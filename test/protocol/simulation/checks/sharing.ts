@@ -1,10 +1,10 @@
-import { limitOf } from "../../../../src/protocol/token.ts";
+import { termsOf } from "../../../../src/protocol/token.ts";
 import { tallyExecution } from "../runner/coverage.ts";
 import { labelOf } from "../world/command.ts";
 import type { Execution } from "../world/network.ts";
 import { believes, checkGrant } from "./beliefs.ts";
 import type { TokenFacts } from "./facts.ts";
-import { type Company, idOf } from "./lock-state.ts";
+import { type Company, idOf, listPermitExpiries } from "./lock-state.ts";
 import { checkLife, checkOthers } from "./permits.ts";
 import type { Witness } from "./witness.ts";
 
@@ -13,6 +13,8 @@ const REMEMBERED = 20_000;
 
 /** Whether this is a grant without a fencing token, which leaves no entry in the record. */
 const isPlain = (kind: string, more: string[]) => kind === "set" || (kind === "acquire" && more[1] === "");
+
+const sumWeights = (holders: { weight: number }[]): number => holders.reduce((sum, { weight }) => sum + weight, 0);
 
 /** Checks shared locks and semaphores by comparing their keys before and after each request. */
 export class Companies {
@@ -62,7 +64,7 @@ export class Companies {
     if (taken) {
       for (const other of before.places.keys()) {
         witness.evict(other, "force");
-        if (limitOf(other) > 1 && other[0] !== ".") this.taken.add(idOf(other));
+        if (termsOf(other).isShared && other[0] !== ".") this.taken.add(idOf(other));
       }
     } else checkOthers(witness, execution, facts, before, after);
     checkLife(witness, execution, after);
@@ -98,15 +100,20 @@ export class Companies {
       if (after.fence) this.#held.set(facts.id, execution.server.clock());
       checkGrant(witness, facts, byForce);
     }
-    // Each must find fewer holders than its limit. Sort by limit, because that order admits the most.
-    const limits = fresh.map(limitOf).sort((one, other) => one - other);
-    const others = after.places.size - fresh.length;
-    if (limits.some((limit, at) => others + at >= limit))
-      witness.fail(
-        "mutualExclusion",
-        `${fresh.map(labelOf)} hold ${lock} with ${others} others, the limits are ${limits}`,
-      );
+    this.#checkLimits(lock, after, fresh);
     this.#checkFence(execution, after, fresh, joins);
+  }
+
+  /** Invariant 1: each new holder's permits fit within its limit. */
+  #checkLimits(lock: string, { places }: Company, fresh: string[]): void {
+    // Sort by limit, because that order admits the most.
+    const terms = fresh.map(termsOf).sort((one, other) => one.limit - other.limit);
+    let inUse = listPermitExpiries(places).length - sumWeights(terms);
+    for (const { limit, weight } of terms) {
+      inUse += weight;
+      if (inUse <= limit) continue;
+      this.#witness.fail("mutualExclusion", `${fresh.map(labelOf)} make it ${inUse} of ${limit} permits of ${lock}`);
+    }
   }
 
   /** Invariant 7: a token is granted only once, and never after its release. */
@@ -114,7 +121,7 @@ export class Companies {
     const over = facts.releasedAt ?? this.#held.get(facts.id);
     if (over === undefined || message.kind === "force") return;
     const plain = isPlain(message.kind, message.more);
-    const remembered = facts.limit > 1 && server.clock() - over < REMEMBERED;
+    const remembered = facts.isShared && server.clock() - over < REMEMBERED;
     // After data loss, an old queue may still contain this token, so the lock goes to a caller that has left.
     const lost = server.losses > 0 || server.jumps > 0 || this.deleted.has(facts.lock);
     if (!plain && !lost && (recordBefore.includes(facts.id) || remembered))
@@ -148,17 +155,17 @@ export class Companies {
     }
   }
 
-  /** Invariant 1: the number of callers that believe they hold a lock never exceeds the largest of their limits. */
+  /** Invariant 1: the permits that callers believe they hold never exceed the largest of their limits. */
   beliefs(): void {
     const witness = this.#witness;
-    const believing = [...witness.holdings].filter((holding) => holding.token.limit > 1 && believes(holding));
+    const believing = [...witness.holdings].filter((holding) => holding.token.isShared && believes(holding));
     for (const lock of new Set(believing.map(({ token }) => token.lock))) {
       const here = believing.filter(
         ({ token, client }) => token.lock === lock && !token.evicted && !client.clock.stale,
       );
       const tokens = new Set(here.map(({ token }) => token));
       const most = Math.max(...[...tokens].map(({ limit }) => limit));
-      if (tokens.size && tokens.size > most)
+      if (tokens.size && sumWeights([...tokens]) > most)
         witness.failIfKept(
           "mutualExclusion",
           `${[...tokens].map(({ label }) => label)} hold ${lock}, the limit is ${most}`,

@@ -3,12 +3,12 @@
 // fault that delayed the waiter's requests. A lost notification does not count as such a fault, apart from one limit of
 // shared locks. While the heartbeat of its process is overdue, a waiter may lose its entry, and has 5 seconds to take
 // its turn. See docs/internals/protocol.md#known-limits.
-import { limitOf } from "../../../../src/protocol/token.ts";
+import { termsOf } from "../../../../src/protocol/token.ts";
 import type { Client } from "../application/client.ts";
 import { labelOf } from "../world/command.ts";
 import type { Execution, Message } from "../world/network.ts";
 import type { Server } from "../world/server.ts";
-import { type Company, companyOf, idOf } from "./lock-state.ts";
+import { type Company, companyOf, idOf, listPermitExpiries } from "./lock-state.ts";
 import { Pacing } from "./pacing.ts";
 import { isQueued, PLACE_TTL } from "./queue.ts";
 import type { Witness } from "./witness.ts";
@@ -307,17 +307,18 @@ export class Waits {
 /** A Worker that spreads its polls may sleep for longer than other waiters. */
 const rarestOf = ({ plan }: Client): number => (plan.spreads ? plan.retry.max : RAREST);
 
-const isShared = (token: string): boolean => limitOf(token) > 1;
+const isShared = (token: string): boolean => termsOf(token).isShared;
 
 /** Whether one waiter sends the heartbeat for the other waiters in its process. */
 function sharesHeartbeat({ plan }: Client): boolean {
   return Boolean(plan.shares && plan.listens);
 }
 
-/** When the lock expires, or has a free permit with no earlier waiter left, on the server's clock. */
+/** When the lock expires, or has enough free permits with no earlier waiter left, on the server's clock. */
 function opensAt({ expires, fence, places, queue }: Company, token: string): number {
-  if (!fence || limitOf(token) === 1) return expires;
-  const room = [...places.values()].sort((one, other) => other - one)[limitOf(token) - 1] ?? 0;
+  if (!fence || !isShared(token)) return expires;
+  const { limit, weight } = termsOf(token);
+  const room = listPermitExpiries(places).sort((one, other) => other - one)[limit - weight] ?? 0;
   const rank = queue.findIndex((place) => place.token === token);
   return Math.min(expires, Math.max(room, ...queue.slice(0, rank).map(({ lapses }) => lapses)));
 }
