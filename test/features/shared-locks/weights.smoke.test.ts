@@ -78,6 +78,14 @@ describe("a weighted token", () => {
     expect(permits).toEqual([A]);
   });
 
+  test("releases its permits even if they have expired, so that setting the clock back revives none", async () => {
+    const history = [acquirePermit(A), acquirePermit(HEAVY, { ttl: 1000 }), passTime(1000), releasePermit(HEAVY)];
+
+    const { permits } = await runHistory(...history, passTime(-1));
+
+    expect(permits).toEqual([A]);
+  });
+
   test("keeps all of its permits for minHold, and no longer", async () => {
     const history = [acquirePermit(A), acquirePermit(HEAVY), releasePermit(HEAVY, { keepFor: 1000 })];
 
