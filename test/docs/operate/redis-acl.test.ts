@@ -114,7 +114,10 @@ async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<
   await attempt("fair query", (locks) => locks.withOptions({ fair: true }).query("held"));
   await attempt("list", (locks) => locks.list()[Symbol.asyncIterator]().next());
   await attempt("force", (locks) => locks.forceRelease("held"));
-  await attempt("shared", (locks) => locks.request("shared", { limit: 2 }, () => locks.query("shared")));
+  await attempt("shared", (locks) => {
+    const join = () => locks.request("shared", { limit: 3, weight: 2 }, () => locks.query("shared"));
+    return locks.request("shared", { limit: 3 }, join);
+  });
   await attempt("several", (locks) => locks.request(["one", "two"], () => {}));
   await attempt("flight", (locks) => singleFlight(locks, "flight", { keep: "1m" }, () => 1));
   return failed;
@@ -136,6 +139,8 @@ test.each(permissions)("without %s, an error names the missing permission or wai
   const failed = await failures(RULES.filter((each) => each !== permission));
   // A release then writes its receipt instead.
   if (permission === "+rename") return expect(failed).toEqual({});
+  // A query then leaves out the waiters, and an empty queue stays until it expires.
+  if (permission === "+zcount") return expect(failed).toEqual({});
   if (isMessage(permission)) {
     const polls = `waiters fall back to polling. Grant this user the ACL permissions +publish +subscribe +unsubscribe &holdfast:*.`;
     for (const message of Object.values(failed)) expect(message).toContain(polls);

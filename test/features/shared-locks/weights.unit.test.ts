@@ -107,10 +107,12 @@ describe("a heavy holder beside a light one", () => {
     const { locks } = await setUp();
 
     const snapshot = await locks.query("x");
+    const listed = [];
+    for await (const each of locks.list()) listed.push(each);
 
     expect(snapshot.holders).toMatchObject([{ owner: "heavy", weight: 3 }, { owner: "light" }]);
     expect(snapshot.holders[1]).not.toHaveProperty("weight");
-    expect(await Array.fromAsync(locks.list())).toEqual([snapshot]);
+    expect(listed).toEqual([snapshot]);
   });
 
   test("keeps its permits while it renews, and loses them all after a crash", async () => {
@@ -259,7 +261,7 @@ test("a reader joins a permit with a limit of 1, but not a lock with that limit 
 });
 
 test("a Worker's heavy caller stays queued throughout a long wait", async () => {
-  vi.stubGlobal("WebSocketPair", class {});
+  vi.stubGlobal("navigator", { userAgent: "Cloudflare-Workers" });
   onTestFinished(() => void vi.unstubAllGlobals());
   const all = await virtualQueue("polling", { fair: undefined });
   const { locks } = all.process();
