@@ -1,6 +1,7 @@
 import type { LostReason } from "../../../../src/index.ts";
 import type { Holding } from "../checks/facts.ts";
 import { endWork, isTaken } from "../checks/holdings.ts";
+import { hasExpiredAfterWork } from "../checks/releases.ts";
 import type { Witness } from "../checks/witness.ts";
 import type { Resource } from "../world/resource.ts";
 import type { World } from "../world/world.ts";
@@ -108,7 +109,8 @@ export class Session {
         const executed = witness.election?.isReleased(token) ?? token.releasedAt !== undefined;
         if (first && !executed)
           witness.fail("accurateOutcome", `release of ${token.label} returns true, but none was executed`);
-        if (first && witness.companies?.taken.has(token.id))
+        // A permit that was taken by force leaves no trace once it would have expired.
+        if (first && witness.companies?.taken.has(token.id) && !hasExpiredAfterWork(holding))
           witness.failIfKept("accurateOutcome", `release of ${token.label} returns true, but it was force-released`);
         if (first && !ours && !token.shared && holding.ended === "handed over")
           witness.fail("accurateOutcome", `${token.label} is released after it was handed over`);

@@ -80,8 +80,11 @@ export class Releases {
     // To a clock that falls behind, the lease outlasts a receipt that has the lock's TTL.
     if (broken.includes("drift") || broken.includes("unseen-pause")) return;
 
+    // Without a receipt, only a tombstone shows that a permit was released, and an operator may have deleted that.
+    const mayBeForgotten = this.#witness.companies?.deleted.has(holding.token.lock);
+    const leftTrace = ({ freed, message }: Command) => freed && (message.receipt || !mayBeForgotten);
     const knowsOfRelease = (commands: Command[], store: number) =>
-      commands.some(({ freed }) => freed) &&
+      commands.some(leftTrace) &&
       commands.every(({ freed }) => !freed || freed.upsets === countUpsets(servers[store] as Server));
 
     if (this.#listByServer(holding).filter(knowsOfRelease).length >= majority) {
@@ -118,7 +121,7 @@ export class Releases {
   }
 }
 
-function hasExpiredAfterWork({ lease, client, workEndedInTime }: Holding): boolean {
+export function hasExpiredAfterWork({ lease, client, workEndedInTime }: Holding): boolean {
   if (lease.expiresAt > client.clock.now()) return false;
 
   // `close` may have begun the release earlier, and a multi-key lease only shows the first of its deadlines.

@@ -3,6 +3,7 @@ import { simulateScheduledRuns } from "./scheduled.ts";
 import { simulateSeeds } from "./simulate.ts";
 
 const SEEDS = 400;
+const HISTORY_TTL = `${35 * 86_400_000}`;
 
 test("no scheduled run starts twice, overlaps another or is skipped silently", async () => {
   const { failed, tally } = await simulateSeeds(SEEDS, simulateScheduledRuns);
@@ -22,7 +23,7 @@ test("no scheduled run starts twice, overlaps another or is skipped silently", a
 });
 
 test("the simulation detects a start that is forgotten", async () => {
-  const expireSoon = (args: string[]) => (args.length === 3 && args[2]?.includes("cron") ? args.with(1, "300") : args);
+  const expireSoon = (args: string[]) => args.map((arg) => (arg === HISTORY_TTL ? "300" : arg));
 
   const { failed } = await simulateSeeds(30, (seed) => simulateScheduledRuns(seed, expireSoon));
 
