@@ -89,7 +89,8 @@ export class ScheduledRun {
 
     for (;;) {
       const reply = await lock.attempt({ ...request, wantsTimeLeft });
-      if (reply.outcome !== "granted" && reply.outcome !== "served") return reply;
+      const needsAnotherRequest = reply.outcome === "granted" || reply.outcome === "served";
+      if (!needsAnotherRequest) return reply;
 
       // The last attempt of a wait only leaves time for one request.
       schedule.exemptAttempt();

@@ -32,7 +32,7 @@ async function costOf(call: (locks: Locks) => Promise<unknown>): Promise<{ reque
   return { requests: server.requests.length - earlierRequests, commands: billed };
 }
 
-test("a limit on waiters takes 4 requests and 33 commands, or 13 commands to skip", async () => {
+test("a limit on waiters takes 4 requests and 29 commands, or 5 commands to skip", async () => {
   const admitted = await costOf((locks) => withWaiterLimit(locks, "free", 1, work));
 
   await using others = connect();
@@ -40,6 +40,6 @@ test("a limit on waiters takes 4 requests and 33 commands, or 13 commands to ski
   await others.acquire("admitted:full", { limit: 2 });
   const skipped = await costOf((locks) => withWaiterLimit(locks, "full", 1, work));
 
-  expect(admitted).toEqual({ requests: 4, commands: 33 });
-  expect(skipped.commands).toBe(13);
+  expect(admitted).toEqual({ requests: 4, commands: 29 });
+  expect(skipped.commands).toBe(5);
 });

@@ -36,15 +36,16 @@ test("a run takes four requests, and a duplicate one", async () => {
 describe.for([false, true])("with repeatable: %s", (repeatable) => {
   test.for(["crash", "deploy", "error"])("a run is interrupted: %s", async (mishap) => {
     const { clock, locks, rival, network, schedule } = setUp();
-    const failure = Promise.withResolvers();
-    const first = schedule.start({ repeatable }, (lease) => Promise.race([untilAborted(lease), failure.promise]));
+    let throwInJob = () => {};
+    const failure = new Promise((_, reject) => (throwInJob = () => reject(FAILURE)));
+    const first = schedule.start({ repeatable }, (lease) => Promise.race([untilAborted(lease), failure]));
     await clock.advance(SECOND);
     const others = [1, 2].map(() => schedule.start({ repeatable }, undefined, rival));
     await clock.advance(2 * MINUTE);
 
     if (mishap === "crash") network.treat = () => BLACK_HOLE;
     if (mishap === "deploy") void locks.close();
-    if (mishap === "error") failure.reject(FAILURE);
+    if (mishap === "error") throwInJob();
     const outcomes = await clock.runUntilSettled(Promise.all(others));
 
     expect((await clock.runUntilSettled(first)).error).toBeInstanceOf(Error);
