@@ -64,18 +64,24 @@ export class SharedStatements {
     else this.#stopWatching();
   }
 
-  /** A row may only appear once, or one token's grant could be reported for another. */
   #takeNextGroup(): Member[] {
     const group = this.#waiting[0]?.path.group;
     const byLock = new Map<string, Member>();
-    const others: Member[] = [];
+    let takesSlot = false;
 
     for (const member of this.#waiting) {
-      const fits = member.path.group === group && byLock.size < MAX_ROWS && !byLock.has(member.lock);
-      if (fits) byLock.set(member.lock, member);
-      else others.push(member);
+      if (byLock.size === MAX_ROWS) break;
+      if (member.path.group !== group) continue;
+      // A row may only appear once, or one token's grant could be reported for another.
+      if (byLock.has(member.lock)) continue;
+      // A statement that never settles keeps its slots, so it gets no more of them than any other.
+      if (member.hasSlot && takesSlot) continue;
+
+      byLock.set(member.lock, member);
+      takesSlot ||= member.hasSlot;
     }
-    this.#waiting = others;
+
+    this.#waiting = this.#waiting.filter((member) => byLock.get(member.lock) !== member);
     return [...byLock.values()];
   }
 
