@@ -6,8 +6,9 @@
 // 4. After that, a command's own request is refused too.
 // 5. The token is released, or the command times out, before the refusal arrives.
 // 6. The connection drops, perhaps after the pipeline has run.
+// 7. A command starts while a request is in flight, and may time out before the event loop turns.
 import { Redis } from "@upstash/redis";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { isReleaseScript } from "../../../adapters/support/open-requests.ts";
 import { upstash } from "../../../adapters/upstash.ts";
@@ -93,6 +94,76 @@ describe("what shares a request", () => {
       expect(sizesOf(stub)).toEqual(sizes);
     }),
   );
+});
+
+describe("while a request is in flight", () => {
+  /** Starts two commands in separate microtasks, and resolves to the sizes of their requests. */
+  async function sendBehindAnother(stub: RestStub): Promise<number[]> {
+    const gate = latch();
+    stub.respond = async ({ commands }) => void (commands[0]?.includes("slow") && (await gate.opened));
+    const slow = acquire(stub.transport, "slow");
+    await undefined;
+
+    const first = acquire(stub.transport, "a");
+    await undefined;
+    await Promise.all([first, acquire(stub.transport, "b")]);
+
+    gate.open();
+    await slow;
+    return sizesOf(stub).slice(1);
+  }
+
+  test("the commands of one turn of the event loop share a request", () =>
+    withRestStub(async (stub) => {
+      expect(await sendBehindAnother(stub)).toEqual([2]);
+    }));
+
+  test("they are sent although timers are fake", () =>
+    withRestStub((stub) =>
+      withOwnFakeTimers(async () => {
+        expect(await sendBehindAnother(stub)).toEqual([2]);
+      }),
+    ));
+
+  test.for(["WebSocketPair", "EdgeRuntime"])("a runtime with %s still flushes after each microtask", (name) =>
+    withRestStub(async (stub) => {
+      vi.stubGlobal(name, {});
+      onTestFinished(() => void vi.unstubAllGlobals());
+
+      expect(await sendBehindAnother(stub)).toEqual([1, 1]);
+    }),
+  );
+
+  test("once it has ended, a command no longer waits for the turn", () =>
+    withRestStub(async (stub) => {
+      await sendBehindAnother(stub);
+
+      const first = acquire(stub.transport, "c");
+      await undefined;
+      await Promise.all([first, acquire(stub.transport, "d")]);
+
+      expect(sizesOf(stub).slice(2)).toEqual([1, 1]);
+    }));
+
+  test("a command that times out before the turn ends is not sent", () =>
+    withRestStub((stub) =>
+      withOwnFakeTimers(async () => {
+        const gate = latch();
+        stub.respond = async () => void (stub.requests.length === 1 && (await gate.opened));
+        const slow = acquire(stub.transport, "slow", 60_000);
+        await undefined;
+
+        const late = rejection(acquire(stub.transport, "a", 6000));
+        const patient = acquire(stub.transport, "b", 60_000);
+        vi.advanceTimersByTime(6000);
+
+        expect(await late).toMatchObject({ message: "no response within 6000 ms" });
+        expect(await patient).toEqual(busyReply("b"));
+        gate.open();
+        await slow;
+        expect(sizesOf(stub)).toEqual([1, 1]);
+      }),
+    ));
 });
 
 describe("each command has its own outcome", () => {
