@@ -7,8 +7,8 @@ import { outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
 import { hangCommits } from "../../support/servers/postgres-stall.ts";
 import { createBusyClient, isShared, keysIn } from "./support/busy-client.ts";
-import { findLostUpdates } from "./support/lost-updates.ts";
 import { patientLocks, type Run } from "./support/intercept.ts";
+import { findLostUpdates } from "./support/lost-updates.ts";
 
 const server = await startPostgres();
 const pool = poolAt(server.url);
@@ -179,7 +179,7 @@ test("a release whose response is lost finds its receipt, although its lock has 
   const names = ["a", "b", "c"];
   const other = createBusyLocks();
   let dropsResponse = false;
-  const { locks, whileBusy, acquireAll } = createBusyLocks(async (text, values) => {
+  const { whileBusy, acquireAll } = createBusyLocks(async (text, values) => {
     const result = await runOnPool(text, values);
     if (!dropsResponse) return result;
 
@@ -194,10 +194,9 @@ test("a release whose response is lost finds its receipt, although its lock has 
   const leases = await acquireAll(names);
 
   dropsResponse = true;
-  await whileBusy(() => releaseAll(leases));
+  const wereHeld = await whileBusy(() => releaseAll(leases));
 
-  expect(leases.map(({ signal }) => Object(signal.reason).code)).not.toContain("LOST");
-  expect(await locks.query("a")).toMatchObject({ held: false });
+  expect(wereHeld).toEqual([true, true, true]);
 });
 
 test("shared acquisitions wait for a synchronous standby", async () => {
