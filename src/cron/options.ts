@@ -107,7 +107,7 @@ function readAt(at: unknown, now: number): number {
     rejectOption("at", at, "a valid Date, or the controller of a Cloudflare cron trigger");
   }
 
-  const subject = `"at" is ${new Date(time).toISOString()}`;
+  const subject = `"at" is ${formatTime(time)}`;
   if (time % SECOND !== 0) {
     throw new LockOptionsError(
       `${subject}, which has milliseconds, so it differs between instances. ${SAME_ON_EVERY_INSTANCE}`,
@@ -128,5 +128,7 @@ function timeOf(at: unknown): number {
   // Two deliveries of one event can differ by up to 59 seconds.
   return new Date(roundDown(scheduledTime, MINUTE)).getTime();
 }
+
+export const formatTime = (time: number): string => new Date(time).toISOString();
 
 const roundDown = (time: number, unit: number): number => Math.floor(time / unit) * unit;

@@ -2,7 +2,7 @@
 import { LockOptionsError } from "../api/errors.ts";
 import { formatDuration } from "../core/duration.ts";
 import { decodeHistory, type History, type Run } from "../protocol/history.ts";
-import type { Occasion } from "./options.ts";
+import { formatTime, type Occasion } from "./options.ts";
 
 const MAX_RUNS = 20;
 
@@ -50,8 +50,6 @@ function findNearRun(name: string, runs: readonly Run[], time: number, every: nu
     { lockName: name },
   );
 }
-
-const formatTime = (time: number): string => new Date(time).toISOString();
 
 /** Returns the run that started last. */
 export function findLastRun({ runs }: History): Run | undefined {

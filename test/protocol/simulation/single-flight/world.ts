@@ -6,7 +6,7 @@ import { ClientClock } from "../world/clock.ts";
 import { type Random, randomOf } from "../world/random.ts";
 import { Timeline } from "../world/timeline.ts";
 
-export const EPOCH = Date.UTC(2026, 10, 1);
+export const EPOCH: number = Date.UTC(2026, 10, 1);
 const TTL = 1000;
 export const HORIZON = 600_000;
 /** More events than any run needs. Exceeding it means that a caller is in a busy loop. */
