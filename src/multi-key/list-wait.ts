@@ -36,6 +36,8 @@ interface ListOptions {
 export class ListWait implements StoreWait {
   readonly acquisition: Acquisition;
   obstacle: Obstacle | undefined;
+  /** The failure that has caused the obstacle, if any. */
+  failure: Failure | undefined;
   readonly #context: Context;
   readonly #store: BackendStore;
   readonly #options: ListOptions;
@@ -110,6 +112,7 @@ export class ListWait implements StoreWait {
     if (!obstacle) throw thrown;
 
     this.obstacle = obstacle;
+    if (thrown) this.failure = classify(thrown);
     return { outcome: "served" };
   }
 

@@ -269,6 +269,16 @@ describe("an error from the script", () => {
     expect(events.filter(({ error }) => error)).toEqual([]);
   });
 
+  test("is reported by a call that does not wait, if the cleanup fails too", async () => {
+    const { clock, locks, network, events } = virtualLocks();
+    network.treat = () => ({ refuses: new Error("ERR the proxy has no upstream") });
+
+    const error = await clock.runUntilSettled(failsWith("BACKEND", locks.tryAcquire(NAMES)));
+
+    expect(error.message).toContain("the proxy has no upstream");
+    expect(events).toMatchObject([{ type: "failed", during: "acquire", error }]);
+  });
+
   test("that is an outage only leads to a retry", async () => {
     const { clock, locks, network } = virtualLocks();
     treatFirst(network, "list-acquire", DOWN, 2);
