@@ -20,7 +20,7 @@ import {
 } from "./cron/options.ts";
 import { findLastRun, readHistory } from "./cron/runs.ts";
 import { ScheduledRun } from "./cron/scheduled-run.ts";
-import { openResultStore } from "./single-flight/result-store.ts";
+import { openResultStore } from "./single-flight/open-result-store.ts";
 
 export type { AtOption, EveryOption, JobOptions, ScheduledOptions };
 

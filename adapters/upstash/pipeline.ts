@@ -1,6 +1,6 @@
 // Sends the commands that start together in one request. See "Pipelines over REST" in docs/internals/protocol.md.
 
-import { timerSlack } from "../../src/core/deadline.ts";
+import { timerSlack } from "../../src/backend/timer-slack.ts";
 import type { Command, SendCommand } from "../support/command.ts";
 import { overtakenByReleaseError } from "../support/open-requests.ts";
 import { Resender } from "../support/resend.ts";

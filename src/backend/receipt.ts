@@ -1,20 +1,9 @@
 // Decides whether a release that found no lock proves a loss. See "Release" in docs/internals/protocol.md.
 import type { Clock } from "../api/clock.ts";
-import type { ReceiptMode } from "../protocol/receipts.ts";
 import { classify } from "./failures.ts";
 import { isSlotMoving, isUnrecognized, lacksPermission } from "./redis-errors.ts";
-import { elapsedSince, type Instant, type Reply } from "./reply.ts";
-import type { ReleaseOutcome } from "./store.ts";
-
-/** The receipt that one release leaves if it frees its lock. All copies of that release share it. */
-export interface Receipt {
-  readonly key: string;
-  readonly mode: ReceiptMode;
-  /** When the release began. No copy can have been executed earlier. */
-  readonly began: Instant;
-  /** The backends that may have refused the receipt. A copy without one may then have freed the lock there. */
-  refusedBy?: Set<object>;
-}
+import { elapsedSince, type Reply } from "./reply.ts";
+import type { Receipt, ReleaseOutcome } from "./store.ts";
 
 /** A script's response. Only the client can tell that a lock is `missing`. */
 export type ReleaseReply = Reply<Exclude<ReleaseOutcome, "missing">>;

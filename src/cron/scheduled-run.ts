@@ -13,7 +13,8 @@ import { encodeHistory, type History, type Run } from "../protocol/history.ts";
 import type { Keys } from "../protocol/keys.ts";
 import { resultValueOf } from "../protocol/stored-result.ts";
 import { ANY_RESULT } from "../single-flight/flight.ts";
-import { openResultStore, type ResultStore, reportRefusal } from "../single-flight/result-store.ts";
+import { openResultStore } from "../single-flight/open-result-store.ts";
+import { type ResultStore, reportRefusal } from "../single-flight/result-store.ts";
 import { AnyResult, NewerHistory } from "./history-flight.ts";
 import type { Occasion } from "./options.ts";
 import { findRun, NO_RUNS, readHistory, withRun } from "./runs.ts";
@@ -89,12 +90,10 @@ export class ScheduledRun {
 
     for (;;) {
       const reply = await lock.attempt({ ...request, wantsTimeLeft });
-      const needsAnotherRequest = reply.outcome === "granted" || reply.outcome === "served";
-      if (!needsAnotherRequest) return reply;
-
       // The last attempt of a wait only leaves time for one request.
       schedule.exemptAttempt();
       if (reply.outcome === "granted") return this.#storeStart(request, reply);
+      if (reply.outcome !== "served") return reply;
 
       this.#flight.learn(reply);
       if (!this.#isStillDue()) return reply;

@@ -1,7 +1,7 @@
 // Keeps the locks of one call in step, so that an adapter can send their renewals and retries in one request.
 import type { Clock, Timer } from "../api/clock.ts";
+import { MAX_TIMER_SLACK, timerSlack } from "../backend/timer-slack.ts";
 import type { Context } from "../core/context.ts";
-import { MAX_TIMER_SLACK, timerSlack } from "../core/deadline.ts";
 
 /** The timers that fire together. */
 interface Step {

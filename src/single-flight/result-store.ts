@@ -5,11 +5,6 @@ import type { Failure } from "../backend/failures.ts";
 import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";
 import type { Context } from "../core/context.ts";
 import type { Hold } from "../core/hold/hold.ts";
-import type { BackendStore } from "../queue/backend-store.ts";
-import type { QuorumStore } from "../quorum/quorum-store.ts";
-import type { Flight } from "./flight.ts";
-import { QuorumFlight } from "./quorum-flight.ts";
-import { ServerFlight } from "./server-flight.ts";
 
 export interface ResultStore {
   /** Begins a wait that is served a result which the flight accepts, or else acquires the lock. */
@@ -34,11 +29,6 @@ export interface ResultStore {
  * - `failed`: the backend has not confirmed it.
  */
 export type Storage = "done" | "with release" | "failed";
-
-export function openResultStore({ store }: Context, flight: Flight): ResultStore {
-  if (store.servers) return new QuorumFlight(store as QuorumStore, flight);
-  return new ServerFlight(store as BackendStore, flight);
-}
 
 /** For the `refused` callback of a result. */
 export function reportRefusal({ store }: Context, hold: Hold, failure: Failure): void {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { QUEUE_PREFIX } from "../../../src/protocol/keys.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
-import { type VirtualObject, virtualObject } from "./virtual-object.ts";
+import { type VirtualObject, virtualObject } from "../../support/virtual/object.ts";
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { virtualObject } from "../../backends/durable-object/virtual-object.ts";
 import { sleep } from "../../support/virtual/faults-and-timing.ts";
+import { virtualObject } from "../../support/virtual/object.ts";
 import { createDoublingVersion, expectTurnsWithoutLoss, SHARED_WORKLOADS } from "./doubled-releases.ts";
 import { released, VERSIONS } from "./versions.ts";
 

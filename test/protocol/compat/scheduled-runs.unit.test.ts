@@ -3,9 +3,9 @@ import { memory } from "../../../adapters/memory.ts";
 import { lastRun, runScheduled } from "../../../src/cron.ts";
 import { createLocks } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing.ts";
-import { virtualObject } from "../../backends/durable-object/virtual-object.ts";
 import { failsWith } from "../../support/outcome.ts";
 import { sleep } from "../../support/virtual/faults-and-timing.ts";
+import { virtualObject } from "../../support/virtual/object.ts";
 import recorded from "./released/history-1.json" with { type: "json" };
 import { released, today } from "./versions.ts";
 

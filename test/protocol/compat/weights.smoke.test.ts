@@ -2,8 +2,8 @@
 import { Redis } from "ioredis";
 import { afterAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import type { Locks } from "../../../src/index.ts";
-import { virtualObject } from "../../backends/durable-object/virtual-object.ts";
 import { failsWith } from "../../support/outcome.ts";
+import { virtualObject } from "../../support/virtual/object.ts";
 import { withStoppedClock } from "./stopped-clock.ts";
 import { released, today, type Version } from "./versions.ts";
 

@@ -2,19 +2,10 @@
 import { afterAll, describe, expect, inject, test } from "vitest";
 import { TOMBSTONE_TTL } from "../../../src/protocol/formats.ts";
 import { idOf } from "../../../src/protocol/token.ts";
-import type { Step } from "../../protocol/model/commands.ts";
-import { compareExactly, type Effect, START_MICROS } from "../../protocol/model/exact.ts";
-import {
-  acquirePermit,
-  CHANNEL,
-  passTime,
-  releasePermit,
-  runScript,
-  TTL,
-  tokenOf,
-  tryPermit,
-} from "../../protocol/model/exact-steps.ts";
 import { respClient } from "../../support/redis/resp.ts";
+import type { Step } from "./commands.ts";
+import { compareExactly, type Effect, START_MICROS } from "./exact.ts";
+import { acquirePermit, CHANNEL, passTime, releasePermit, runScript, TTL, tokenOf, tryPermit } from "./exact-steps.ts";
 
 const redis = respClient(inject("redisUrl"));
 afterAll(redis.close);

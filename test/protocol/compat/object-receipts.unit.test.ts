@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { ObjectStore } from "../../../adapters/durable-object/store.ts";
 import type { AcquireOptions } from "../../../src/index.ts";
-import { released, today } from "../../protocol/compat/versions.ts";
 import { withDoubledReleases } from "../../support/stores/doubled-releases.ts";
 import { sleep } from "../../support/virtual/faults-and-timing.ts";
-import { type VirtualObject, virtualObject } from "./virtual-object.ts";
+import { type VirtualObject, virtualObject } from "../../support/virtual/object.ts";
+import { released, today } from "./versions.ts";
 
 const KINDS: AcquireOptions[] = [{}, { fence: false }, { fair: true }, { limit: 2 }];
 

@@ -9,7 +9,7 @@ import {
 } from "../../../adapters/durable-object.ts";
 import { createLocks, type Locks, type Timer, type Transport } from "../../../src/index.ts";
 import { type VirtualClock, virtualClock } from "../../../src/testing/virtual-clock.ts";
-import { sleep } from "../../support/virtual/faults-and-timing.ts";
+import { sleep } from "./faults-and-timing.ts";
 
 /** One version's object and adapter. */
 interface Build {
