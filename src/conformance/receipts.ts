@@ -24,9 +24,13 @@ export function testReceipts(scenario: Scenario): void {
       const tapped = createTap(transport);
       const lease = await open(tapped.transport, options).acquire("a");
 
+      // Only once, because more holders for each server of a quorum and each retry would slow one another down.
+      let laterHolders: Promise<void> | undefined;
+      const takeTurn = () => otherLocks.request("a", () => {});
       tapped.intercept = async (request) => {
         await request();
-        for (let turn = 0; turn < 2; turn++) await otherLocks.request("a", () => {});
+        laterHolders ??= takeTurn().then(takeTurn);
+        await laterHolders;
         return request();
       };
       equal(await lease.release(), true, "release()");
