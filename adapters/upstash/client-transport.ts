@@ -6,8 +6,11 @@ import { nonce } from "../support/cache-busting.ts";
 import { withDeleteIf } from "../support/delete-if.ts";
 import { withResend } from "../support/resend.ts";
 import { isConnectionError } from "./connection-errors.ts";
+import { deriveOnce } from "./derived-source.ts";
 import { type Evaluate, withKeyLocking } from "./key-locking.ts";
 import { ECHO_NONCE, SET_IF_ABSENT } from "./scripts.ts";
+
+const addEcho = /* @__PURE__ */ deriveOnce((script) => ECHO_NONCE.before + script + ECHO_NONCE.after);
 
 /** The members of an `@upstash/redis` client that the adapter uses. */
 export interface UpstashClient {
@@ -66,8 +69,7 @@ function withNonce(evaluate: Evaluate): Transport["eval"] {
   return async (script, keys, args) => {
     // The client parses strings as JSON, so a nonce that consists of digits would come back as a number.
     const expected = `nonce-${nonce()}`;
-    const source = ECHO_NONCE.before + script + ECHO_NONCE.after;
-    const response = await evaluate({ source, keys, args: [...args, expected] });
+    const response = await evaluate({ source: addEcho(script), keys, args: [...args, expected] });
 
     const [echoed, isArray, ...items] = Array.isArray(response) ? response : [];
     // Lua ends an array at its first nil.

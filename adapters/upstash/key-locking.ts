@@ -1,4 +1,5 @@
 import type { ScriptCommand } from "../support/command.ts";
+import { deriveOnce } from "./derived-source.ts";
 import { KEY_LOCKING_SHEBANG } from "./scripts.ts";
 
 /** What a server needs to run a script. */
@@ -12,6 +13,11 @@ export type Evaluate<Call extends ScriptCall = ScriptCall> = (call: Call) => Pro
  */
 const UNKNOWN_FLAG = /shebang|unexpected symbol near '#'/i;
 
+const addFlag = /* @__PURE__ */ deriveOnce((source) => {
+  const separator = source.startsWith("\n") ? "" : "\n";
+  return KEY_LOCKING_SHEBANG + separator + source;
+});
+
 /** Adds the key-locking flag to scripts until a server rejects it, because only Upstash supports it. */
 export function withKeyLocking<Call extends ScriptCall>(evaluate: Evaluate<Call>): Evaluate<Call> {
   let supportsFlag = true;
@@ -21,8 +27,7 @@ export function withKeyLocking<Call extends ScriptCall>(evaluate: Evaluate<Call>
     if (!takesFlag) return evaluate(call);
 
     try {
-      const separator = source.startsWith("\n") ? "" : "\n";
-      return await evaluate({ ...call, source: KEY_LOCKING_SHEBANG + separator + source });
+      return await evaluate({ ...call, source: addFlag(source) });
     } catch (error) {
       if (!UNKNOWN_FLAG.test((error as Error).message)) throw error;
     }
