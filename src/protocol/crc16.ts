@@ -14,7 +14,7 @@ function addByte(crc: number, byte: number): number {
   return ((crc << 8) ^ (quotient << 12) ^ (quotient << 5) ^ quotient) & 0xffff;
 }
 
-/** Returns the CRC of a text that follows one whose CRC is `before`. */
+/** Returns the CRC of a string that follows one whose CRC is `before`. */
 export function crc16(text: string, before = 0): number {
   return reduceUtf8(text, addByte, before);
 }
@@ -24,8 +24,8 @@ function isSafeByte(byte: number): boolean {
 }
 
 /**
- * Returns an ending that takes a text from the CRC `from` to the CRC `to`. Running the CRC backward gives the two bytes
- * that lead there from any other. Both are safe about one time in eight, so a counter precedes them.
+ * Returns an ending that takes a string from the CRC `from` to the CRC `to`. Running the CRC backward gives the two
+ * bytes that lead there from any other. Both are safe about one time in eight, so a counter precedes them.
  */
 export function findCrcEnding(from: number, to: number): string {
   let state = to;

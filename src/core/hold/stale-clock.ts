@@ -1,5 +1,5 @@
-// A deployed Worker's clock stands still during CPU work. The timeout of the next request counts from that stale time, and
-// so can end before the request has even been sent.
+// A deployed Worker's clock does not advance during CPU work. The timeout of the next request counts from that stale
+// time, and so can end before the request has even been sent.
 import { platformClock } from "../../api/clock.ts";
 import { isLockError } from "../../api/errors.ts";
 import { withTimeout } from "../send/timers.ts";
