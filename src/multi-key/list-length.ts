@@ -1,7 +1,7 @@
 import type { Context } from "../core/context.ts";
 import type { Settings } from "../core/settings.ts";
 import { MAX_LIST_LENGTH } from "../protocol/list-scripts.ts";
-import type { BackendStore } from "../queue/backend-store.ts";
+import type { BackendStore } from "../store/backend-store.ts";
 
 /** How long all calls take their names one by one after a backend has mishandled a list, in milliseconds. */
 const DISTRUST_DURATION = 60_000;

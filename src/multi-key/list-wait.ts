@@ -7,7 +7,7 @@ import { withTimeout } from "../core/send/timers.ts";
 import type { Settings } from "../core/settings.ts";
 import type { Keys } from "../protocol/keys.ts";
 import { ID_LENGTH, type Tag } from "../protocol/token.ts";
-import type { BackendStore } from "../queue/backend-store.ts";
+import type { BackendStore } from "../store/backend-store.ts";
 import { type ListReply, ListScript } from "./list-script.ts";
 
 /** How much more often a caller polls if it could be notified, because its requests are not billed. */

@@ -7,8 +7,8 @@ import { FLIGHT_ENDED } from "../protocol/formats.ts";
 import { flightChannelOf, flightKeysOf } from "../protocol/keys.ts";
 import type { OutcomeOf } from "../protocol/signatures.ts";
 import type { Tag } from "../protocol/token.ts";
-import type { BackendStore } from "../queue/backend-store.ts";
-import type { Channel } from "../queue/channel.ts";
+import type { Channel } from "../pubsub/channel.ts";
+import type { BackendStore } from "../store/backend-store.ts";
 import type { Flight } from "./flight.ts";
 import { createFlightRunner } from "./flight-runner.ts";
 

@@ -1,6 +1,6 @@
 import type { Context } from "../core/context.ts";
-import type { BackendStore } from "../queue/backend-store.ts";
 import type { QuorumStore } from "../quorum/quorum-store.ts";
+import type { BackendStore } from "../store/backend-store.ts";
 import type { Flight } from "./flight.ts";
 import { QuorumFlight } from "./quorum-flight.ts";
 import type { ResultStore } from "./result-store.ts";

@@ -1,7 +1,7 @@
 import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";
 import type { Hold } from "../core/hold/hold.ts";
 import { flightKeysOf } from "../protocol/keys.ts";
-import type { BackendStore } from "../queue/backend-store.ts";
+import type { BackendStore } from "../store/backend-store.ts";
 import type { Flight } from "./flight.ts";
 import { createFlightRunner } from "./flight-runner.ts";
 import { endWithoutLock, FlightWaiter } from "./flight-waiter.ts";

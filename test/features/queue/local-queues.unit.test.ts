@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import type { Caller } from "../../../src/backend/store.ts";
 import type { Wakeups } from "../../../src/index.ts";
-import { Channels } from "../../../src/queue/channel.ts";
+import { Channels } from "../../../src/pubsub/channel.ts";
 import { LocalQueues } from "../../../src/queue/local-queues.ts";
 import { QueueEntry } from "../../../src/queue/queue-entry.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";

@@ -30,9 +30,9 @@ import { CORE_SCRIPTS } from "../protocol/all.ts";
 import { HOLDERS_PREFIX, type Keys, queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
 import { SIGNATURES } from "../protocol/signatures.ts";
 import { isKeptValue, isTagged, type Tag, termsOf } from "../protocol/token.ts";
-import { Channels } from "./channel.ts";
-import { Queues } from "./queues.ts";
-import { Waiter } from "./waiter.ts";
+import { Channels } from "../pubsub/channel.ts";
+import { Queues } from "../queue/queues.ts";
+import { Waiter } from "../queue/waiter.ts";
 
 const WITH_WAITERS = { replies: { ...SIGNATURES.query, counted: SIGNATURES.query.outcomes } };
 const WITH_VALUE = { replies: { outcomes: ["held", "free"], texts: { held: "value" } } } as const;
