@@ -2,15 +2,15 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    # Leaves out test/backends/oldest and test/backends/edge/frozen-workerd, the examples, which have no lock files, and
+    # Leaves out test/adapters/oldest and test/workers/frozen-workerd, the examples, which have no lock files, and
     # bench, whose versions belong to the published results.
     directories:
       - /
       - /demo
       - /docs/.vitepress
-      - /test/backends/database
-      - /test/backends/durable-object/sentry
-      - /test/backends/mongodb
+      - /test/adapters/database
+      - /test/adapters/durable-object/sentry
+      - /test/adapters/mongodb
       - /test/examples
       - /test/docs/frameworks
       - /test/docs/migrating

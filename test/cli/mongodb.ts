@@ -3,7 +3,7 @@ import type { Running } from "./support.ts";
 
 /** Starts the CLI in a project that has only this driver. */
 export function onMongo(url: string, args: string[], env: Record<string, string> = {}, driver = "mongodb"): Running {
-  const path = `test/backends/mongodb/node_modules/${driver}`;
+  const path = `test/adapters/mongodb/node_modules/${driver}`;
   return startInProject(path, ["--database", "MONGODB_URI", ...args], { MONGODB_URI: url, ...env });
 }
 

@@ -18,8 +18,8 @@ const PROBE = `test("stalls", async () => {
 test("PAUSE_EVERY_MS pauses the process of a test repeatedly", async () => {
   const project = await mkdtemp(join(tmpdir(), "holdfast-pauses-"));
   onTestFinished(() => rm(project, { recursive: true }));
-  await mkdir(join(project, "test/features"), { recursive: true });
-  await writeFile(join(project, "test/features/probe.unit.test.ts"), PROBE);
+  await mkdir(join(project, "test/core"), { recursive: true });
+  await writeFile(join(project, "test/core/probe.unit.test.ts"), PROBE);
 
   const vitest = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--config", join(ROOT, "vitest.config.ts")];
   const options = ["--root", project, "--project=core", "--globals", "--reporter=json", "--outputFile=report.json"];

@@ -33,7 +33,7 @@ test("the TTL in the example outlasts a primary that stops responding", { timeou
 });
 
 test("Mongoose stores the fencing token only if the schema has it", { timeout: 300_000 }, async () => {
-  const mongoose = createRequire(new URL("../../backends/mongodb/", import.meta.url))("mongoose");
+  const mongoose = createRequire(new URL("../../adapters/mongodb/", import.meta.url))("mongoose");
   const server = await startMongo();
   onTestFinished(() => server.stop());
   const connection = await mongoose.createConnection(server.url).asPromise();

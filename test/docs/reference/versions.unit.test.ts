@@ -20,8 +20,8 @@ function locked(folder: string, name: string): string {
   return version.split(".", 2).join(".");
 }
 
-const OLDEST = "test/backends/oldest";
-const DATABASE = "test/backends/database";
+const OLDEST = "test/adapters/oldest";
+const DATABASE = "test/adapters/database";
 
 test.each([
   ["ioredis", "ioredis", "."],
@@ -31,8 +31,8 @@ test.each([
   ["postgres.js", "postgres", "."],
   ["Neon", "@neondatabase/serverless", DATABASE],
   ["mysql2", "mysql2", DATABASE],
-  ["MongoDB driver", "mongodb", "test/backends/mongodb"],
-  ["Mongoose", "mongoose", "test/backends/mongodb"],
+  ["MongoDB driver", "mongodb", "test/adapters/mongodb"],
+  ["Mongoose", "mongoose", "test/adapters/mongodb"],
 ])("the table has the oldest and the newest %s that the tests use", (row, name, newest) => {
   expect(versionsOf(row)).toEqual([locked(OLDEST, name), locked(newest, name)]);
 });

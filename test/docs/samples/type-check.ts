@@ -48,7 +48,7 @@ export function typeCheck(samples: Block[], options: object = {}): string {
       paths: {
         ...Object.fromEntries(Object.entries(SOURCES).map(([name, source]) => [name, [source]])),
         "@neondatabase/serverless": [
-          join(root, "test/backends/database/node_modules/@neondatabase/serverless/index.d.mts"),
+          join(root, "test/adapters/database/node_modules/@neondatabase/serverless/index.d.mts"),
         ],
         "@nestjs/common": [join(root, "test/docs/frameworks/node_modules/@nestjs/common/index.d.ts")],
         "@nestjs/schedule": [join(root, "test/docs/frameworks/node_modules/@nestjs/schedule/dist/index.d.ts")],
@@ -60,13 +60,13 @@ export function typeCheck(samples: Block[], options: object = {}): string {
         ],
         bullmq: [join(root, "test/docs/migrating/node_modules/bullmq/dist/esm/index.d.ts")],
         "drizzle-orm/*": ["*/index.d.ts", "*.d.ts"].map((file) =>
-          join(root, "test/backends/database/node_modules/drizzle-orm", file),
+          join(root, "test/adapters/database/node_modules/drizzle-orm", file),
         ),
-        mongodb: [join(root, "test/backends/mongodb/node_modules/mongodb/mongodb.d.ts")],
-        mongoose: [join(root, "test/backends/mongodb/node_modules/mongoose/types/index.d.ts")],
+        mongodb: [join(root, "test/adapters/mongodb/node_modules/mongodb/mongodb.d.ts")],
+        mongoose: [join(root, "test/adapters/mongodb/node_modules/mongoose/types/index.d.ts")],
         "next/server": [join(root, "test/examples/node_modules/next/server.d.ts")],
         "hono/request": [join(root, "test/docs/frameworks/node_modules/hono/dist/request.d.ts")],
-        "mysql2/promise": [join(root, "test/backends/database/node_modules/mysql2/promise.d.ts")],
+        "mysql2/promise": [join(root, "test/adapters/database/node_modules/mysql2/promise.d.ts")],
         "cloudflare:workers": [WORKERS_MODULE],
         supertest: [join(root, "test/docs/frameworks/node_modules/@types/supertest/index.d.ts")],
         "node-cron": [NODE_CRON.replace(".js", ".d.ts")],

@@ -13,12 +13,12 @@ type Env = Record<string, string>;
 const CLIENTS: Record<string, string> = {
   redis: ".",
   redis5: "test/extras",
-  mysql2: "test/backends/database",
-  libsql: "test/backends/database",
-  "better-sqlite3": "test/backends/database",
-  "drizzle-orm": "test/backends/database",
-  mongodb: "test/backends/mongodb",
-  mongoose: "test/backends/mongodb",
+  mysql2: "test/adapters/database",
+  libsql: "test/adapters/database",
+  "better-sqlite3": "test/adapters/database",
+  "drizzle-orm": "test/adapters/database",
+  mongodb: "test/adapters/mongodb",
+  mongoose: "test/adapters/mongodb",
 };
 
 const TAKE_TURN = `import { appendFileSync } from "node:fs";

@@ -1,8 +1,8 @@
-// The MongoDB driver, which is installed in test/backends/mongodb. An area that imports this file must list that folder.
+// The MongoDB driver, which is installed in test/adapters/mongodb. An area that imports this file must list that folder.
 import { createRequire } from "node:module";
-import type * as mongodb from "../../backends/mongodb/node_modules/mongodb/mongodb.js";
+import type * as mongodb from "../../adapters/mongodb/node_modules/mongodb/mongodb.js";
 
-const requireInstalled = createRequire(new URL("../../backends/mongodb/package.json", import.meta.url));
+const requireInstalled = createRequire(new URL("../../adapters/mongodb/package.json", import.meta.url));
 
 export const MongoClient: typeof mongodb.MongoClient = requireInstalled("mongodb").MongoClient;
 export type MongoClient = mongodb.MongoClient;

@@ -1,4 +1,4 @@
-/** The versions that test/backends/oldest installs from conda-forge, oldest first. */
+/** The versions that test/adapters/oldest installs from conda-forge, oldest first. */
 export const SERVERS = {
   Redis: ["6.2"],
   PostgreSQL: ["14", "18"],

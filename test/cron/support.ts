@@ -1,0 +1,52 @@
+import { lastRun, runScheduled, type ScheduledOptions } from "../../src/cron.ts";
+import type { Lease, Locks } from "../../src/index.ts";
+import type { VirtualClock } from "../../src/testing.ts";
+import { type Outcome, outcome } from "../support/outcome.ts";
+
+export const [SECOND, MINUTE, HOUR, DAY] = [1000, 60_000, 3_600_000, 86_400_000] as const;
+
+type Job = (lease: Lease) => unknown;
+
+/** One scheduled job in virtual time. */
+export class Schedule {
+  /** How often any job has started. */
+  starts = 0;
+  /** The start of the minute in which the test began. */
+  readonly at: Date;
+  readonly #clock: VirtualClock;
+  readonly #locks: Locks;
+
+  constructor({ clock, locks }: { clock: VirtualClock; locks: Locks }) {
+    this.#clock = clock;
+    this.#locks = locks;
+    this.at = new Date(Math.floor(clock.now() / MINUTE) * MINUTE);
+  }
+
+  /** The options of the run that was scheduled this many milliseconds before `at`. */
+  before(ms: number): { at: Date } {
+    return { at: new Date(this.at.getTime() - ms) };
+  }
+
+  /** Starts a call without advancing the clock. By default, it is for `at`. */
+  start(options: Partial<ScheduledOptions> = {}, job?: Job, locks: Locks = this.#locks): Promise<Outcome<boolean>> {
+    const schedule = "every" in options ? options : { at: this.at, ...options };
+    const counted: Job = (lease) => {
+      this.starts++;
+      return job?.(lease);
+    };
+    return outcome(runScheduled(locks, "x", schedule as ScheduledOptions, counted));
+  }
+
+  /** Makes a call, and resolves to its result, its error's code, or the error that the job threw. */
+  async call(options?: Partial<ScheduledOptions>, job?: Job, locks?: Locks): Promise<unknown> {
+    const { value, error } = await this.#clock.runUntilSettled(this.start(options, job, locks));
+    return value ?? Object(error).code ?? error;
+  }
+
+  async isFinished(locks: Locks = this.#locks): Promise<boolean> {
+    return !!(await this.#clock.runUntilSettled(lastRun(locks, "x")))?.finishedAt;
+  }
+}
+
+/** A job that returns normally as soon as its signal aborts. */
+export const untilAborted: Job = ({ signal }) => new Promise((resolve) => signal.addEventListener("abort", resolve));

@@ -1,0 +1,73 @@
+import { readFileSync } from "node:fs";
+import { createContext, runInContext } from "node:vm";
+import { expect, test } from "vitest";
+import { bundle } from "./support/bundle.ts";
+import { answerOf } from "./support/isolate.ts";
+
+const { exports } = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8"));
+const entries = Object.keys(exports)
+  .filter((subpath) => subpath !== "./package.json")
+  .map((subpath) => subpath.replace(/^\./, "holdfast"));
+
+/** The calls that a Worker may make at module scope, before any request exists. */
+const FACTORIES = `
+import { createLocks, isLockError, LockError } from "holdfast";
+import { upstash } from "holdfast/upstash";
+import { subscribe } from "holdfast/upstash-subscribe";
+import { memory } from "holdfast/memory";
+import { command } from "holdfast/command";
+import { database } from "holdfast/database";
+import { durableObject } from "holdfast/durable-object";
+const rest = { url: "https://example.upstash.io", token: "secret" };
+const options = { ttl: "1m", wait: "5s", owner: undefined, retry: { min: 10 }, waitUntil: () => {}, onEvent: () => {} };
+const overRest = createLocks(upstash({ ...rest, subscribe }), options);
+createLocks(upstash.fromEnv({ UPSTASH_REDIS_REST_URL: rest.url, UPSTASH_REDIS_REST_TOKEN: rest.token }));
+createLocks(command(async () => "OK"));
+createLocks(database({ prepare() {}, batch() {} }));
+createLocks(database({ query() {}, Client() {} }));
+createLocks(durableObject({ idFromName() {}, get() {} }));
+const locks = createLocks(memory(), options).withOptions({ fence: false });
+const guarded = locks.wrap(async () => "done", { name: (id) => "job:" + id });
+globalThis.found = [typeof overRest.request, typeof guarded, isLockError(new Error()), new LockError("A", "b").code];
+`;
+
+const ALL = [
+  ...entries.map((entry, at) => `import * as entry${at} from "${entry}"; globalThis.names = Object.keys(entry${at});`),
+  FACTORIES,
+].join("\n");
+
+const FORBIDDEN =
+  "setTimeout setInterval setImmediate clearTimeout clearInterval queueMicrotask scheduler crypto performance Date " +
+  "AbortController AbortSignal fetch Request Response Headers Event EventTarget MessageChannel process Buffer " +
+  "require module global eval Function navigator window document";
+
+/** Creates a realm in which accessing any forbidden global throws. */
+function forbidding(): { found?: unknown[] } {
+  // These are not part of the language, but every runtime has them and they are harmless.
+  const realm = createContext({ TextEncoder, URL });
+  runInContext(
+    `for (const name of ${JSON.stringify(FORBIDDEN.split(" "))}) {
+       Object.defineProperty(globalThis, name, { get() { throw new Error(name + " was touched at import"); } });
+     }
+     Math.random = () => { throw new Error("Math.random was called at import"); };`,
+    realm,
+  );
+  return realm;
+}
+
+test("imports and factories touch nothing that Workers forbid at import or that only some runtimes have", async () => {
+  const realm = forbidding();
+  runInContext(await bundle(ALL, { format: "iife" }), realm);
+  expect(realm.found).toHaveLength(4);
+  // Check that the realm detects forbidden access.
+  for (const code of ["new AbortController()", "Date.now()", "Math.random()", "typeof process"]) {
+    expect(() => runInContext(code, forbidding())).toThrow("at import");
+  }
+});
+
+test("workerd starts with all imports and factories at global scope, but not with a forbidden call there", async () => {
+  const program = await bundle(`${ALL}export default { fetch: () => Response.json(found) };`);
+  expect(await answerOf({ "index.mjs": program })).toHaveLength(4);
+  const refused = 'crypto.randomUUID();\nexport default { fetch: () => Response.json("") };';
+  await expect(answerOf({ "index.mjs": refused })).rejects.toThrow("failed to start");
+});
