@@ -1,8 +1,7 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { relative } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT, readCatalog } from "./catalog.ts";
-import { fileOf, SIMULATION, withMissingKiller } from "./killers.ts";
+import { planSearch, withMissingKiller } from "./killers.ts";
 
 const mutants = readCatalog();
 
@@ -13,23 +12,22 @@ test("every mutant still matches the source", () => {
   expect(mutants).not.toHaveLength(0);
 });
 
-// `npm test -- --all` then looks for each killer among the tests that it has run.
-test("every killer is in a file that CI runs", () => {
-  const files = mutants.filter(({ killer }) => !killer.startsWith(SIMULATION)).map(({ killer }) => fileOf(killer));
-
-  expect(files.filter((file) => file.endsWith(".long.test.ts") || !existsSync(join(ROOT, file)))).toEqual([]);
-});
-
-test("a killer is missing if its file ran without it", () => {
-  const assertionResults = [{ ancestorTitles: ["group"], title: "new name" }];
-  const report = [{ name: join(ROOT, "test/cli/run.test.ts"), assertionResults }];
-  const killers = ["cli/run: group > new name", "cli/run: group > old name", "cli/lock: group > old name"];
+test("a killer is missing if no file has its title", () => {
+  const report = [{ assertionResults: [] }, { assertionResults: [{ ancestorTitles: ["group"], title: "new name" }] }];
+  const killers = ["group > new name", "group > old name", "simulation: 5 --seed 33"];
 
   const missing = withMissingKiller(
     killers.map((killer) => ({ killer })),
     report,
-    ROOT,
   );
 
-  expect(missing).toEqual([{ killer: "cli/run: group > old name" }]);
+  expect(missing).toEqual([{ killer: "group > old name" }]);
+});
+
+test("the search for a killer starts with the files that quote it, and reaches every file that CI runs", () => {
+  const [first, ...later] = planSearch(["every mutant still matches the source"]);
+
+  expect(first).toEqual([relative(ROOT, import.meta.filename)]);
+  expect(later.flat()).toContain("test/support/pauses.test.ts");
+  expect(later.flat().filter((file) => file.endsWith(".long.test.ts"))).toEqual([]);
 });

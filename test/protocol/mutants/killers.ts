@@ -1,38 +1,60 @@
-// Matches the catalog's killers with the tests in Vitest's JSON report.
-import { relative } from "node:path";
-import type { Mutant } from "./catalog.ts";
+// The catalog names a killer by its title. This finds the files that have such a test.
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Mutant, ROOT } from "./catalog.ts";
 
 /** What starts a killer that is a simulation run instead of a test. */
 export const SIMULATION = "simulation: ";
+
+const SEPARATOR = " > ";
 
 interface ReportedTest {
   ancestorTitles: string[];
   title: string;
 }
 
+/** A file in Vitest's JSON report. */
 export interface ReportedFile {
-  /** The absolute path. */
-  name: string;
   assertionResults: ReportedTest[];
 }
 
-/** The path of a killer's file, from the root of the repository. */
-export const fileOf = (killer: string): string => `test/${killer.split(":")[0]}.test.ts`;
-
-/** How the catalog names a test. `file` is its path from the root of the repository. */
-export function killerOf(file: string, { ancestorTitles, title }: ReportedTest): string {
-  return `${file.slice("test/".length, -".test.ts".length)}: ${[...ancestorTitles, title].join(" > ")}`;
+/** How the catalog names a test. */
+export function formatTitle({ ancestorTitles, title }: ReportedTest): string {
+  return [...ancestorTitles, title].join(SEPARATOR);
 }
 
-/** The mutants whose killer is not among the tests of its file, if that file ran. */
+/** The value of Vitest's `-t` that selects exactly these tests. */
+export function createNamePattern(titles: string[]): string {
+  // Versions of Vitest use different separators between suite and test names.
+  const patterns = titles.map((title) => title.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll(SEPARATOR, "( > | )"));
+  return `^(${patterns.join("|")})$`;
+}
+
+/**
+ * Divides the test files into groups, in the order in which to search them for these titles. A title may be computed,
+ * so only loading a file shows that it has the test, and loading all of them takes minutes.
+ */
+export function planSearch(titles: string[]): string[][] {
+  const files = globSync("test/**/*.test.ts", { cwd: ROOT, exclude: ["**/node_modules", "**/*.long.test.ts"] });
+  const quotes = titles.flatMap((title) => title.split(SEPARATOR).map((part) => `"${part}"`));
+
+  function rankFile(file: string): "quoting" | "quick" | "other" {
+    const source = readFileSync(join(ROOT, file), "utf8");
+    if (quotes.some((quote) => source.includes(quote))) return "quoting";
+    return /\.(unit|smoke)\.test\.ts$/.test(file) ? "quick" : "other";
+  }
+
+  const ranks = files.map(rankFile);
+  return ["quoting", "quick", "other"]
+    .map((rank) => files.filter((_, index) => ranks[index] === rank))
+    .filter((group) => group.length > 0);
+}
+
+/** The mutants whose killer is a test that none of the files has. */
 export function withMissingKiller<Entry extends Pick<Mutant, "killer">>(
   mutants: Entry[],
   files: ReportedFile[],
-  root: string,
 ): Entry[] {
-  return files.flatMap(({ name, assertionResults }) => {
-    const file = relative(root, name);
-    const tests = new Set(assertionResults.map((test) => killerOf(file, test)));
-    return mutants.filter(({ killer }) => fileOf(killer) === file && !tests.has(killer));
-  });
+  const titles = new Set(files.flatMap(({ assertionResults }) => assertionResults.map(formatTitle)));
+  return mutants.filter(({ killer }) => !killer.startsWith(SIMULATION) && !titles.has(killer));
 }
