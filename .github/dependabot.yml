@@ -12,9 +12,7 @@ updates:
       - /test/adapters/durable-object/sentry
       - /test/adapters/mongodb
       - /test/examples
-      - /test/docs/frameworks
-      - /test/docs/migrating
-      - /test/docs/wrangler
+      - /test/docs
       - /test/extras
       - /test/package/npm
       - /test/package/runtimes

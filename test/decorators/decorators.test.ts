@@ -157,7 +157,7 @@ describe("metadata that another decorator added to the method", () => {
 
   test("is preserved if it is stored with reflect-metadata", async () => {
     const before = new Set(Reflect.ownKeys(Reflect));
-    await import(new URL("../docs/frameworks/node_modules/reflect-metadata/Reflect.js", import.meta.url).href);
+    await import(new URL("../docs/node_modules/reflect-metadata/Reflect.js", import.meta.url).href);
     try {
       const { defineMetadata, getOwnMetadata } = Reflect as unknown as Record<string, (...args: unknown[]) => unknown>;
       const method = decorated();

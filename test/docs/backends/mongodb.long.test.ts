@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
-import { createLocks } from "holdfast";
-import { mongodb } from "holdfast/mongodb";
+import { createLocks } from "../../../src/index.ts";
+import { mongodb } from "../../../adapters/mongodb.ts";
 import { expect, onTestFinished, test } from "vitest";
 import { findSample } from "../../support/docs/samples.ts";
 import { MongoClient } from "../../support/drivers/mongodb.ts";

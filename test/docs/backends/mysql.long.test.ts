@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { createLocks } from "holdfast";
-import { database, mysql2Options } from "holdfast/database";
+import { createLocks } from "../../../src/index.ts";
+import { database, mysql2Options } from "../../../adapters/database.ts";
 import { expect, onTestFinished, test } from "vitest";
 import { findSample } from "../../support/docs/samples.ts";
 import { createPool } from "../../support/drivers/mysql.ts";

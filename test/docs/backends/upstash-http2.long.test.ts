@@ -16,7 +16,7 @@ import { nodeBinary } from "../../support/processes/nodes.ts";
 
 const WITH_TIMEOUT = "const locks = createLocks(upstash.fromEnv(process.env, { timeout: 3000 }));";
 /** Wrangler depends on undici. */
-const FOLDER_WITH_UNDICI = join(root, "test/docs/wrangler");
+const FOLDER_WITH_UNDICI = join(root, "test/docs");
 
 const RUNTIMES = [
   {

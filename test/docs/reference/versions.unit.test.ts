@@ -66,6 +66,6 @@ test.each([
 
 test("the tests use the same workerd as Wrangler, and its latest compatibility date", () => {
   const workerd = locked(".", "workerd");
-  expect(workerd).toBe(locked("test/docs/wrangler", "workerd"));
+  expect(workerd).toBe(locked("test/docs", "workerd"));
   expect(workerd).toBe(`1.${LATEST_DATE.replaceAll("-", "")}`);
 });

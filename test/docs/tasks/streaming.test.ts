@@ -31,7 +31,7 @@ const CONFIGURATIONS = pages()
 
 test.for(CONFIGURATIONS)("with $page:$line, a client that disconnects leaves the wait queue", async ({ code }) => {
   const contents = await bundleWorker({
-    stdin: { contents: WORKER, loader: "ts", resolveDir: `${root}/test/docs/frameworks` },
+    stdin: { contents: WORKER, loader: "ts", resolveDir: `${root}/test/docs` },
     tsconfig: `${root}/tsconfig.json`,
     external: ["cloudflare:workers"],
   });

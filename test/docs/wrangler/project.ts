@@ -1,12 +1,26 @@
 // A user's Worker project, with the real Wrangler, Vitest plugin and compiler.
-import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { root } from "../../support/docs/markdown.ts";
 import { type RunningProcess, startProcess } from "../../support/processes/start.ts";
 
-const PACKAGES = join(import.meta.dirname, "node_modules");
+/** The packages that the manual tells a Worker's project to install, and where the repository has each. */
+const PACKAGES: Record<string, string> = {
+  "@cloudflare/vitest-plugin": "test/docs/node_modules/@cloudflare/vitest-plugin",
+  typescript: "node_modules/typescript7",
+  vite: "node_modules/vite",
+  vitest: "node_modules/vitest",
+  wrangler: "test/docs/node_modules/wrangler",
+};
+
+const COMMANDS: Record<string, string> = {
+  holdfast: "holdfast/dist/cli/main.js",
+  tsc: "typescript/bin/tsc",
+  vitest: "vitest/vitest.mjs",
+  wrangler: "wrangler/bin/wrangler.js",
+};
 
 /**
  * Keeps Wrangler, cf and Miniflare from contacting other hosts. Wrangler's banner checks for updates, which cf only
@@ -33,10 +47,9 @@ export function createProject(files: Record<string, string>): Project {
   onTestFinished(() => rmSync(folder, { recursive: true }));
 
   const modules = join(folder, "node_modules");
-  mkdirSync(join(modules, ".bin"), { recursive: true });
-  for (const name of globSync(["*", ".bin/*"], { cwd: PACKAGES }))
-    symlinkSync(join(PACKAGES, name), join(modules, name));
-  symlinkSync("../holdfast/dist/cli/main.js", join(modules, ".bin/holdfast"));
+  for (const name of [".bin", "@cloudflare"]) mkdirSync(join(modules, name), { recursive: true });
+  for (const [name, path] of Object.entries(PACKAGES)) symlinkSync(join(root, path), join(modules, name));
+  for (const [name, path] of Object.entries(COMMANDS)) symlinkSync(`../${path}`, join(modules, ".bin", name));
   for (const name of ["package.json", "dist"]) {
     cpSync(join(root, name), join(modules, "holdfast", name), { recursive: true });
   }

@@ -9,7 +9,7 @@ import { root } from "./markdown.ts";
 const PACKAGES: Record<string, string[]> = {
   ".": ["@types/node", "ioredis", "pg", "undici", "vitest"],
   "test/examples": ["croner", "node-cron"],
-  "test/docs/frameworks": [
+  "test/docs": [
     "@nestjs",
     "@types/express",
     "@types/supertest",

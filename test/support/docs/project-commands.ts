@@ -6,7 +6,7 @@ import { root } from "./markdown.ts";
 import { findSample } from "./samples.ts";
 import { WORK_TIMER } from "./walkthroughs.ts";
 
-export const TSX: string = join(root, "test/docs/frameworks/node_modules/.bin/tsx");
+export const TSX: string = join(root, "test/docs/node_modules/.bin/tsx");
 
 /** Resolves to the summary of the tests, such as "3 passed". The default flags allow for a busy machine. */
 export async function runVitest(

@@ -41,7 +41,7 @@ function bundleRecipe(sample: string, backend: Backend): Promise<string> {
     stdin: { contents: [HARNESS, backend.adapterModule, sample].join("\n"), loader: "ts", resolveDir: root },
     tsconfig: `${root}/tsconfig.json`,
     external: ["cloudflare:workers", "node:async_hooks"],
-    nodePaths: [`${root}/test/docs/frameworks/node_modules`],
+    nodePaths: [`${root}/test/docs/node_modules`],
   });
 }
 
