@@ -1,9 +1,9 @@
 // The example projects call a service that never responds.
 import { describe, expect, test } from "vitest";
+import { startMockService } from "../support/network/mock-service.ts";
 import { DENO, NODE } from "../support/processes/executables.ts";
 import { type Service, startService } from "../support/processes/start.ts";
 import { deployed, shorten } from "./support/deployed.ts";
-import { startMockService } from "./support/mock-service.ts";
 
 /** A service that never responds to its first request. */
 async function hangsOnce() {

@@ -6,10 +6,10 @@ import { describe, expect, test } from "vitest";
 import { builtCli, startDevServer } from "../support/docs/dev-server.ts";
 import { root } from "../support/docs/markdown.ts";
 import { findSample } from "../support/docs/samples.ts";
+import { startMockService } from "../support/network/mock-service.ts";
 import { NODE } from "../support/processes/executables.ts";
 import { type Service, startProcess, startService } from "../support/processes/start.ts";
 import { deployed } from "./support/deployed.ts";
-import { startMockService } from "./support/mock-service.ts";
 import { documentedVariables, sendDocumentedRequests } from "./support/readme-steps.ts";
 import { startWorker } from "./support/worker.ts";
 

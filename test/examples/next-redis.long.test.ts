@@ -5,9 +5,9 @@ import { expect, test } from "vitest";
 import { findSample } from "../support/docs/samples.ts";
 import { NEXT_PAGE, SYNC_PATH } from "../support/docs/walkthroughs.ts";
 import { latch } from "../support/network/fault-plan.ts";
+import { startMockService } from "../support/network/mock-service.ts";
 import { type Service, startProcess, startService } from "../support/processes/start.ts";
 import { deployed } from "./support/deployed.ts";
-import { startMockService } from "./support/mock-service.ts";
 import { LONG, next, QUIET } from "./support/next.ts";
 import { addFiles, addSamples } from "./support/next-samples.ts";
 

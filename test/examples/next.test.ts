@@ -5,8 +5,8 @@ import { builtCli, startDevServer } from "../support/docs/dev-server.ts";
 import { findSample } from "../support/docs/samples.ts";
 import { SYNC_PATH } from "../support/docs/walkthroughs.ts";
 import { latch } from "../support/network/fault-plan.ts";
+import { startMockService } from "../support/network/mock-service.ts";
 import { startProcess, startService } from "../support/processes/start.ts";
-import { startMockService } from "./support/mock-service.ts";
 import { builtExample, LONG, next, QUIET } from "./support/next.ts";
 import { documentedVariables, sendDocumentedRequests } from "./support/readme-steps.ts";
 

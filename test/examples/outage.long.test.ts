@@ -1,11 +1,11 @@
 // The example services during an outage of Redis.
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { startMockService } from "../support/network/mock-service.ts";
 import { startTcpProxy } from "../support/network/tcp-proxy.ts";
 import { DENO, NODE } from "../support/processes/executables.ts";
 import { type RunningProcess, startService } from "../support/processes/start.ts";
 import { deployed } from "./support/deployed.ts";
-import { startMockService } from "./support/mock-service.ts";
 
 /** The time that the README of node-service tells the platform to allow before SIGKILL, in milliseconds. */
 const TERMINATION_GRACE = 35_000;

@@ -14,13 +14,13 @@ import { createNodeProject } from "../support/docs/node-project.ts";
 import { findSample } from "../support/docs/samples.ts";
 import { shutdownOf } from "../support/docs/shutdown.ts";
 import { latch } from "../support/network/fault-plan.ts";
+import { startMockService } from "../support/network/mock-service.ts";
 import { BUN, DENO, NODE } from "../support/processes/executables.ts";
 import { type ProcessExit, type RunningProcess, startProcess, startService } from "../support/processes/start.ts";
 import { type RespClient, respClient } from "../support/redis/resp.ts";
 import { type PostgresServer, startPostgres } from "../support/servers/postgres.ts";
 import { type RedisServer, startRedis } from "../support/servers/redis.ts";
 import { install } from "./support/deployed.ts";
-import { startMockService } from "./support/mock-service.ts";
 
 interface Handler {
   /** The page or file that has the handler. */

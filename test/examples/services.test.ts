@@ -3,12 +3,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { latch } from "../support/network/fault-plan.ts";
+import { startMockService } from "../support/network/mock-service.ts";
 import { startTcpProxy } from "../support/network/tcp-proxy.ts";
 import { DENO, NODE } from "../support/processes/executables.ts";
 import { type Service, startProcess, startService } from "../support/processes/start.ts";
 import { countCommands } from "../support/upstash/server.ts";
 import { deployed, shorten } from "./support/deployed.ts";
-import { startMockService } from "./support/mock-service.ts";
 import { documentedCost } from "./support/readme-costs.ts";
 import { documentedVariables, sendDocumentedRequests } from "./support/readme-steps.ts";
 

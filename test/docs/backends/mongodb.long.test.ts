@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
-import { createLocks } from "../../../src/index.ts";
-import { mongodb } from "../../../adapters/mongodb.ts";
 import { expect, onTestFinished, test } from "vitest";
+import { mongodb } from "../../../adapters/mongodb.ts";
+import { createLocks } from "../../../src/index.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
 import { type MongoServer, startMongo, startMongoReplicaSet } from "../../support/servers/mongodb.ts";

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { createLocks } from "../../../src/index.ts";
-import { database, mysql2Options } from "../../../adapters/database.ts";
 import { expect, onTestFinished, test } from "vitest";
+import { database, mysql2Options } from "../../../adapters/database.ts";
+import { createLocks } from "../../../src/index.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { createPool } from "../../support/drivers/mysql.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";

@@ -5,7 +5,7 @@ import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { sampleExports } from "../../support/docs/samples.ts";
 import { WORKER_ADAPTERS, WORKERS_PAGE, type WorkerAdapter } from "../../support/docs/walkthroughs.ts";
-import { env, waitUntil } from "../samples/workers-module.ts";
+import { env, waitUntil } from "../../support/docs/workers-module.ts";
 
 function importLocks(adapter: WorkerAdapter, workerEnv: object): { getLocks(): Locks } {
   return sampleExports(WORKERS_PAGE, `createLocks(${adapter}`, {

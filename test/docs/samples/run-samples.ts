@@ -7,8 +7,8 @@ import { parentPort, workerData } from "node:worker_threads";
 import { command } from "../../../adapters/command.ts";
 import { createLocks } from "../../../src/index.ts";
 import { createFakeRedis, REDIS_URL, Redis, type Send, servers } from "../../support/docs/fake-clients.ts";
+import { env, variables } from "../../support/docs/workers-module.ts";
 import type { Ended, Program } from "./programs.ts";
-import { env, variables } from "./workers-module.ts";
 
 const { programs, callers } = workerData as { programs: Program[]; callers: number };
 const done = async () => {};

@@ -7,11 +7,11 @@ import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Block, blocksOf, docstringExamples, pages, root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
+import { typeCheck } from "../../support/docs/type-check.ts";
 import { DENO_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
 import { respClient } from "../../support/redis/resp.ts";
 import { type RedisServer, startRedis } from "../../support/servers/redis.ts";
 import { programOf, runPrograms } from "./programs.ts";
-import { typeCheck } from "./type-check.ts";
 
 const all = [...pages().flatMap(blocksOf), ...docstringExamples()];
 /** The application's own modules that a page's samples import. */

@@ -5,12 +5,12 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findSample, sampleBody } from "../../support/docs/samples.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
+import { CRONER, NODE_CRON } from "../../support/docs/type-check.ts";
 import { withWorkerLocks } from "../../support/docs/walkthroughs.ts";
 import { startSample } from "../../support/docs/worker-samples.ts";
 import { NODE } from "../../support/processes/executables.ts";
 import { startProcess } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { CRONER, NODE_CRON } from "../samples/type-check.ts";
 
 const PAGE = "docs/tasks/cron.md";
 

@@ -1,6 +1,5 @@
 // Follows the Workers walkthrough with the tools that it names.
 import { expect, test } from "vitest";
-import { startMockService } from "../../examples/support/mock-service.ts";
 import { devVarsFor } from "../../support/docs/dev-server.ts";
 import { read } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
@@ -14,6 +13,7 @@ import {
   workerFiles,
   workerLocks,
 } from "../../support/docs/walkthroughs.ts";
+import { startMockService } from "../../support/network/mock-service.ts";
 import { createProject, type Project } from "./project.ts";
 
 const [, moduleType = "commonjs"] =

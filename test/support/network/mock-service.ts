@@ -1,5 +1,5 @@
 import { onTestFinished } from "vitest";
-import { serveHttp } from "../../support/network/http.ts";
+import { serveHttp } from "./http.ts";
 
 interface Call {
   path: string;

@@ -1,4 +1,4 @@
-/** The globals that the examples in the docs use without declaring them. `run-samples.ts` provides them at run time. */
+/** The globals that the examples in the docs use without declaring them. test/docs/samples provides them at run time. */
 import type { LocksNamespace } from "../../../adapters/durable-object.ts";
 import type * as holdfast from "../../../src/index.ts";
 

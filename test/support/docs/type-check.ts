@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type Block, read, root } from "../../support/docs/markdown.ts";
+import { type Block, read, root } from "./markdown.ts";
 
 /** Maps each subpath of the package to its source file. */
 export const SOURCES: Record<string, string> = Object.fromEntries(
@@ -18,7 +18,7 @@ export const CRONER: string = join(root, "test/examples/node_modules/croner/dist
 /** The entry point of `node-cron`. */
 export const NODE_CRON: string = join(root, "test/examples/node_modules/node-cron/dist/node-cron.js");
 
-export const WORKERS_MODULE: string = join(root, "test/docs/samples/workers-module.ts");
+export const WORKERS_MODULE: string = join(root, "test/support/docs/workers-module.ts");
 
 /** Type-checks each example as a separate module, as a user's compiler would. Errors give the page and line. */
 export function typeCheck(samples: Block[], options: object = {}): string {
@@ -75,7 +75,7 @@ export function typeCheck(samples: Block[], options: object = {}): string {
     const config = {
       extends: join(root, "tsconfig.json"),
       compilerOptions,
-      files: [...files, join(root, "test/docs/samples/ambient.d.ts")],
+      files: [...files, join(root, "test/support/docs/ambient.d.ts")],
       include: [],
     };
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
