@@ -146,9 +146,9 @@ export class ScheduledRun {
 
   /** The backend also accepts a record if it has another with the same number, such as the previous holder's finish. */
   async #confirmStart({ claim, send }: AttemptRequest, number: number, text: string): Promise<boolean> {
-    // A single server has shown its record with the grant. Without one, it may still have a deleted result's number.
+    // A backend that has shown no record may still have the number of a deleted result.
     const { resultsAfter = ANY_RESULT } = this.#flight;
-    const knowsStoredNumber = !this.#context.store.servers && resultsAfter !== ANY_RESULT;
+    const knowsStoredNumber = this.#results.readsWithGrant && resultsAfter !== ANY_RESULT;
     if (knowsStoredNumber && resultsAfter < number) return true;
 
     const stored = await openResultStore(this.#context, new AnyResult()).read(claim, send);

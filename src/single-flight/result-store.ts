@@ -7,6 +7,10 @@ import type { Context } from "../core/context.ts";
 import type { Hold } from "../core/hold/hold.ts";
 
 export interface ResultStore {
+  /** Whether the script that grants the lock also reads the result, so that a grant rules out an acceptable one. */
+  readonly readsWithGrant: boolean;
+  /** Whether the script that releases the lock also stores the result, so that only the release can confirm it. */
+  readonly storesWithRelease: boolean;
   /** Begins a wait that is served a result which the flight accepts, or else acquires the lock. */
   begin(caller: Caller): StoreWait;
   /** Reads a result which the flight accepts, without acquiring the lock. */

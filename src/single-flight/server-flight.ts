@@ -9,6 +9,8 @@ import type { ResultStore, Storage } from "./result-store.ts";
 
 /** The results on a single server, where an attempt reads and a release stores in the same script. */
 export class ServerFlight implements ResultStore {
+  readonly readsWithGrant = true;
+  readonly storesWithRelease = true;
   readonly #store: BackendStore;
   readonly #flight: Flight;
 
