@@ -126,8 +126,7 @@ export function assertUsable(client: object): void {
 /** Throws for the clients that can grant a lock that is held. They do not report their version. */
 function assertSafeVersion(client: UncheckedClient): void {
   // It writes its queue to a socket that has been reset, and on the next one each command gets another's response.
-  const isVersion5 = !!client._self && !client.clientUnblock;
-  if (isVersion5 && !hasNoOfflineQueue(client)) {
+  if (isVersion5(client) && !hasNoOfflineQueue(client)) {
     throw new TypeError(
       'nodeRedis(): redis 5 can mix up its responses after a reconnection, so two callers could hold the same lock. Upgrade to redis 6, or give the locks a client with "disableOfflineQueue: true". A cluster takes that option in "defaults", and a pool or a Sentinel client has to be upgraded.',
     );
@@ -140,6 +139,16 @@ function assertSafeVersion(client: UncheckedClient): void {
       "nodeRedis(): with a database number, redis 4.0 can lock in database 0 instead, so two callers could hold the same lock. Upgrade to redis 4.7 or 6.",
     );
   }
+}
+
+/**
+ * Only the commands that 6.0.0 added tell it from version 5 on a client, a pool, a cluster and a Sentinel client alike.
+ * The fix itself is in a socket class behind a `#private` field, and the version is only sent to Redis, in an optional
+ * `CLIENT SETINFO`. New defaults such as the command timeout are no sign, because version 5 can be given the same values.
+ * A 5.x release that gained this command without the fix would be accepted. None up to 5.12.5 has it.
+ */
+function isVersion5({ _self, clientUnblock }: UncheckedClient): boolean {
+  return !!_self && !clientUnblock;
 }
 
 function hasNoOfflineQueue({ options, masters, _options }: UncheckedClient): boolean {
