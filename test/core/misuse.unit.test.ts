@@ -5,8 +5,8 @@ import { instrument } from "../../src/otel.ts";
 import { respond } from "../../src/respond.ts";
 import { singleFlight } from "../../src/single-flight.ts";
 import { failsWith, rejection } from "../support/outcome.ts";
+import { recordWaitUntil } from "../support/virtual/inspect.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
-import { recordWaitUntil } from "./fixtures.ts";
 
 /** The API without types, as it can be called from JavaScript or through a cast. */
 type UntypedLocks = Record<keyof Locks, (...args: unknown[]) => Promise<unknown>>;

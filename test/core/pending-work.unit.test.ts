@@ -1,11 +1,9 @@
 // The locks keep track of their waits, leases and releases, so that `close` can end them.
-import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { PendingWork } from "../../src/core/pending-work.ts";
-import { createLocks, type Locks, type Timer } from "../../src/index.ts";
-import type { VirtualClock } from "../../src/testing.ts";
-import { failsWith, rejection } from "../support/outcome.ts";
+import { expect, test } from "vitest";
+import { createLocks, type Timer } from "../../src/index.ts";
+import { rejection } from "../support/outcome.ts";
+import { startStopwatch } from "../support/virtual/inspect.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
-import { startStopwatch } from "./fixtures.ts";
 
 test("close waits for a release that starts after it was called", async () => {
   const { clock, locks, network, store } = virtualLocks({ commandTimeout: "5s" });
@@ -67,40 +65,4 @@ test("abandoned work is pruned twice as fast as new work is added", async () => 
 
   // Only the leases that are still tracked are stopped.
   expect(stopped).toBe(40);
-});
-
-describe("a timeout", () => {
-  async function suggestsNestedCall(clock: VirtualClock, locks: Locks, name: string): Promise<boolean> {
-    const { message } = await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire(name, { wait: 20 })));
-    return message.includes("reentrant");
-  }
-
-  test("knows which of a hundred locks this process holds", async () => {
-    const { clock, store } = virtualLocks();
-    const locks = createLocks(store, { clock });
-    const rival = createLocks(store, { clock });
-
-    for (let device = 0; device < 100; device++) {
-      const name = `device:${device}`;
-      const lease = await locks.acquire(name);
-      expect(await suggestsNestedCall(clock, locks, name)).toBe(true);
-      if (device % 2) continue;
-
-      await lease.release();
-      await rival.acquire(name);
-      expect(await suggestsNestedCall(clock, locks, name)).toBe(false);
-    }
-  });
-
-  test("does not scan thousands of leases", async () => {
-    const { clock, store } = virtualLocks();
-    const locks = createLocks(store, { clock });
-    for (let device = 0; device < 2000; device++) await locks.acquire(`device:${device}`);
-    const scan = vi.spyOn(PendingWork.prototype, Symbol.iterator);
-    onTestFinished(() => scan.mockRestore());
-
-    await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire("device:100", { wait: "1s" })));
-
-    expect(scan).not.toHaveBeenCalled();
-  });
 });

@@ -24,7 +24,7 @@ test("three processes never work at once through silent connections, a restart, 
 });
 
 test("a leader without a timer or socket of its own keeps its process alive until it is stopped", async () => {
-  const child = startProcess(import.meta.dirname, [NODE, "processes/idle.ts"]);
+  const child = startProcess(import.meta.dirname, [NODE, "idle-child.ts"]);
 
   // Four renewals take longer than one TTL.
   await child.prints(/(renewed.*){4}/s);

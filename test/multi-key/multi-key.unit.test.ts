@@ -1,6 +1,7 @@
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { platformClock } from "../../src/api/clock.ts";
+import { Hold } from "../../src/core/hold/hold.ts";
 import { createLocks, type Transport } from "../../src/index.ts";
 import { JOIN } from "../../src/protocol/lock-scripts.ts";
 import { quorum } from "../../src/quorum.ts";
@@ -457,4 +458,21 @@ test("verify resolves to false once a name is lost, even if the other names cann
   const sent = network.calls.length;
   expect(await clock.runUntilSettled(lease.verify())).toBe(false);
   expect(network.calls).toHaveLength(sent);
+});
+
+const KEYS = 300;
+
+test("a multi-key lock takes two requests and one release per key, which visits each key once", async () => {
+  const { locks, store, network } = virtualLocks();
+  let requests = 0;
+  network.treat = () => void requests++;
+  const stopRenewing = vi.spyOn(Hold.prototype, "stopRenewing");
+  onTestFinished(() => stopRenewing.mockRestore());
+  await locks.request(
+    Array.from({ length: KEYS }, (_, index) => `key:${index}`),
+    () => {},
+  );
+  expect(lockKeys(store)).toEqual([]);
+  expect(requests).toBe(2 + KEYS);
+  expect(stopRenewing.mock.calls.length).toBe(KEYS);
 });

@@ -2,10 +2,10 @@ import { randomUUID } from "node:crypto";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Transport, Wakeups } from "../../src/index.ts";
 import { CLUSTER_CLIENTS, type ConnectCluster, type ConnectedTransport } from "../support/redis/clients.ts";
+import { messageRecorder } from "../support/redis/message-recorder.ts";
 import { sendOnce } from "../support/redis/resp.ts";
 import { type RedisCluster, type RedisServer, startOwnCluster } from "../support/servers/redis.ts";
 import { until } from "../support/until.ts";
-import { messageRecorder } from "./message-recorder.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 

@@ -3,7 +3,9 @@ import type { LockBackendError } from "../../src/index.ts";
 import { failsWith, rejection } from "../support/outcome.ts";
 import { DOWN, LOADING } from "../support/virtual/faults-and-timing.ts";
 import {
+  fenceCounters,
   holdersOf,
+  type Member,
   onlyForCommand,
   setTreatments,
   type VirtualQuorum,
@@ -269,4 +271,132 @@ test("an attempt whose keys disappear between its two rounds fails as an outage"
   for (const member of setup.members) await member.remove("x");
 
   expect((await setup.clock.runUntilSettled(attempt)).message).toContain("before the servers agreed");
+});
+
+test("a fencing token exceeds an earlier one from a server with a fast clock, even if that server is down", async () => {
+  const all = virtualQuorum();
+  all.members[0]!.ahead = 3_600_000;
+  setTreatments(all, undefined, undefined, DOWN);
+  const first = await all.locks.acquire("x");
+  expect(fenceCounters(all)).toEqual([first.fence, first.fence, 0]);
+  await first.release();
+  setTreatments(all, DOWN);
+  expect((await all.locks.acquire("x")).fence).toBeGreaterThan(first.fence);
+});
+
+test("query reports the lease's fencing token, even if a server voted late with a larger counter", async () => {
+  const all = virtualQuorum();
+  all.members[0]!.ahead = 60_000;
+  setTreatments(all, onlyForCommand("quorum-acquire", { requestDelay: 5 }));
+  const lease = await all.locks.acquire("x");
+  await all.clock.advance(5);
+  const [late, ...others] = fenceCounters(all);
+  expect(others).toEqual([lease.fence, lease.fence]);
+  expect(late).toBeGreaterThan(lease.fence);
+  expect((await all.rival.query("x")).holders[0]?.fence).toBe(lease.fence);
+});
+
+test("a restored lease has the time that a majority has left, and repairs the lock with its fencing token", async () => {
+  const all = virtualQuorum({ ttl: "3s" });
+  setTreatments(all, DOWN);
+  const lease = await all.locks.acquire("x", { renew: false });
+  await all.clock.advance(1000);
+  const other = all.client().locks.restore(lease.handOver());
+  expect(other.held).toBe(false);
+  expect(await other.verify()).toBe(true);
+  expect(other.remaining()).toBeCloseTo(2000 * 0.99 - 2, 0);
+  await other.extend();
+  await all.clock.advance(0);
+  expect(other.fence).toBe(lease.fence);
+  expect(fenceCounters(all)).toEqual([lease.fence, lease.fence, lease.fence]);
+});
+
+test("a delayed write of a fencing token does not affect a later acquisition", async () => {
+  const all = virtualQuorum();
+  // All three servers grant. The first one grants last, and receives the agreed fencing token much later, twice.
+  setTreatments(all, ({ command }) =>
+    command === "quorum-acquire" ? { requestDelay: 1 } : { requestDelay: 10_000, twice: true },
+  );
+  const first = await all.locks.acquire("x");
+  await all.clock.advance(1);
+  setTreatments(all);
+  await first.release();
+  const second = await all.rival.acquire("x");
+  const before = fenceCounters(all);
+  await all.clock.advance(10_000);
+  expect(all.wires[0]?.sent("quorum-raise")).toBe(1);
+  expect(fenceCounters(all)).toEqual(before);
+  expect(holdersOf(all)).toEqual([second.token, second.token, second.token]);
+});
+
+test.each([1, 3])("one round is enough if a majority already has the same counter: %i servers", async (stores) => {
+  const all = virtualQuorum({ stores });
+  for (const member of all.members) member.ahead = 0;
+  await all.locks.acquire("x");
+  for (const { calls } of all.wires) expect(calls.map(({ command }) => command)).toEqual(["quorum-acquire"]);
+});
+
+const [A, B] = ["a", "b"].map((letter) => letter.repeat(40)) as [string, string];
+
+/** Makes every server report its uptime, starting at one hour. */
+function talkative(all: VirtualQuorum): VirtualQuorum {
+  for (const member of all.members) starts(all, member, A, 3600);
+  return all;
+}
+
+function starts({ clock }: VirtualQuorum, member: Member | undefined, id: string, uptime = 0): void {
+  const began = clock.monotonic() - uptime * 1000;
+  if (member) member.run = () => [id, Math.floor((clock.monotonic() - began) / 1000)];
+}
+
+describe("a server that restarted empty", () => {
+  test.each([
+    ["the call's TTL", {}, 10_000],
+    ["maxTtl if that is set", { maxTtl: "1m" }, 60_000],
+  ])("gets a vote after %s, plus one second because the uptime may be overstated", async (_, over, after) => {
+    const all = talkative(virtualQuorum({ ttl: "10s", over }));
+    for (const member of all.members.slice(0, 2)) starts(all, member, B);
+    const error = (await rejection(all.locks.tryAcquire("x"))) as LockBackendError;
+    const message = "it started 0 s ago and may have lost a lock";
+    expect(error.errors).toMatchObject([0, 1].map((position) => ({ position, message })));
+    expect(error.message).toMatch(new RegExp(`running for "maxTtl" \\(${after} ms\\)\\.$`));
+    expect(holdersOf(all)).toEqual(["", "", ""]);
+    await all.clock.advance(after + 999);
+    expect(await rejection(all.locks.tryAcquire("x"))).toMatchObject({ code: "BACKEND" });
+    await all.clock.advance(1);
+    expect(await all.locks.tryAcquire("x")).not.toBe(null);
+  });
+
+  test("gets no vote for the whole minHold of a call, although the call's ttl is shorter", async () => {
+    const all = talkative(virtualQuorum({ ttl: "10s", minHold: "1h" }));
+    for (const member of all.members.slice(0, 2)) starts(all, member, B);
+
+    await all.clock.advance("1h");
+    expect(await rejection(all.locks.tryAcquire("x"))).toMatchObject({ code: "BACKEND" });
+
+    await all.clock.advance("1s");
+    expect(await all.locks.tryAcquire("x")).not.toBe(null);
+  });
+
+  test("is detected by a client that saw its previous run ID, even if its clock was set forward", async () => {
+    const all = talkative(virtualQuorum({ ttl: "10s" }));
+    await all.locks.request("x", () => {});
+    await all.clock.advance(1000);
+    for (const member of all.members.slice(0, 2)) starts(all, member, B, 7200);
+    expect(await rejection(all.locks.tryAcquire("x"))).toMatchObject({ code: "BACKEND" });
+    // The client saw the previous run one second before the restart, so the wait counts from then.
+    await all.clock.advance(9000);
+    expect(await all.locks.tryAcquire("x")).not.toBe(null);
+  });
+});
+
+test("different run IDs from the nodes of a cluster are not mistaken for a restart", async () => {
+  const all = talkative(virtualQuorum());
+  let calls = 0;
+  for (const [index, member] of all.members.entries()) {
+    member.run = () => [++calls % 2 ? A : B, 3600];
+    const wire = all.wires[index];
+    if (wire) wire.nodes = () => [member, member];
+  }
+  for (let round = 0; round < 4; round++) await all.locks.request("x", () => {});
 });

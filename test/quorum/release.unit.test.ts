@@ -265,35 +265,6 @@ test.each([
   expect(all.clock.pending.count).toBe(0);
 });
 
-test("an abort that coincides with the deciding vote sends each server only one release", async () => {
-  const controller = new AbortController();
-  // The second server's failure both emits the event and decides the attempt, because it counts toward a kept lock.
-  const all = virtualQuorum({ onEvent: ({ error }) => controller.abort(error) });
-  await all.rival.request("x", { minHold: "1m" }, () => {});
-  setTreatments(
-    all,
-    undefined,
-    onlyForCommand("quorum-acquire", { ...LOADING, requestDelay: 10 }),
-    onlyForCommand("quorum-acquire", { requestDelay: 50 }),
-  );
-  const error = await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { signal: controller.signal })));
-  expect(error).toBe(controller.signal.reason);
-  await all.clock.advance(5000);
-  expect(given(all)).toEqual([1, 1, 1]);
-});
-
-test("an abort that coincides with the deciding vote still releases a partial grant", async () => {
-  const controller = new AbortController();
-  const all = virtualQuorum({ onEvent: ({ error }) => controller.abort(error) });
-  await all.members[0]?.set("lock:x", "foreign", { nx: true, px: 600_000 });
-  setTreatments(all, undefined, onlyForCommand("quorum-acquire", { ...LOADING, requestDelay: 10 }));
-
-  await all.clock.runUntilSettled(rejection(all.locks.acquire("x", { signal: controller.signal })));
-  await all.clock.advance(1);
-
-  expect(holdersOf(all)).toEqual(["foreign", "", ""]);
-});
-
 test("a wait keeps the process alive, but renewals and cleanups do not", async () => {
   const all = virtualQuorum({ renew: true });
   const lives = async (seconds: number, expected: boolean) => {

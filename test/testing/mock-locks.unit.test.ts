@@ -1,14 +1,24 @@
+import { mock } from "node:test";
 import { setImmediate as settle } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { runScheduled } from "../../src/cron.ts";
 import { locked } from "../../src/decorators.ts";
-import type { LockEvent, Locks } from "../../src/index.ts";
+import {
+  createLocks,
+  type Lease,
+  type LockEvent,
+  type Locks,
+  type LocksOptions,
+  type LostReason,
+} from "../../src/index.ts";
 import { lead } from "../../src/leader.ts";
 import { instrument } from "../../src/otel.ts";
 import { respond } from "../../src/respond.ts";
 import { singleFlight } from "../../src/single-flight.ts";
-import { mockLocks, virtualClock } from "../../src/testing.ts";
+import { faulty, mockLocks, virtualClock } from "../../src/testing.ts";
+import { inlineCodeIn } from "../support/docs/markdown.ts";
+import { findTable } from "../support/docs/tables.ts";
 import { rejection } from "../support/outcome.ts";
 import { withOwnFakeTimers } from "../support/own-timers.ts";
 
@@ -356,4 +366,111 @@ describe("in workerd", () => {
 
     expect(failures).toMatchObject([{ during: "acquire" }]);
   });
+});
+
+// The mock that the manual of 7711b79e had its readers copy. It must keep working, so do not update it.
+
+const createBackend = () => faulty(memory({ wakeups: false }));
+
+const locks = createLocks(createBackend());
+const getLocks = () => locks;
+const closeLocks = () => locks.close();
+
+function resetLocks(options?: LocksOptions) {
+  void locks.close(); // Not awaited, because an outage would delay it.
+
+  const backend = createBackend();
+  Object.assign(locks, createLocks(backend, options));
+  return backend;
+}
+
+test("a mock that was copied from an earlier manual still resets and closes its locks", async () => {
+  await locks.acquire("held");
+  await singleFlight(locks, "cached", { keep: "1h" }, () => "old");
+  const waiter = rejection(locks.acquire("held"));
+
+  resetLocks();
+
+  expect(await waiter).toMatchObject({ code: "CLOSED" });
+  expect(await getLocks().tryAcquire("held")).not.toBeNull();
+  expect(await singleFlight(locks, "cached", { keep: "1h" }, () => "new")).toBe("new");
+
+  await closeLocks();
+  await expect(locks.acquire("job")).rejects.toMatchObject({ code: "CLOSED" });
+});
+
+afterEach(() => mock.reset());
+
+/** Each spies on `release`, and returns a function that counts its calls. */
+const SPIES: Record<string, (lease: Lease) => () => number> = {
+  "vi.spyOn"(lease) {
+    const spy = vi.spyOn(lease, "release");
+    return () => spy.mock.calls.length;
+  },
+  "mock.method"(lease) {
+    const spy = mock.method(lease, "release");
+    return () => spy.mock.callCount();
+  },
+};
+
+describe.each<[string, () => Locks]>([
+  ["a lease", () => createLocks(memory())],
+  ["a traced lease", () => instrument().traced(createLocks(memory()))],
+])("%s", (_, create) => {
+  test.each(Object.entries(SPIES))("works under %s", async (_, spyOn) => {
+    const locks = create();
+    const [lease, other] = [await locks.acquire("a"), await locks.acquire("b")];
+    const countCalls = spyOn(lease);
+
+    expect([await lease.release(), await other.release()]).toEqual([true, true]);
+    expect(countCalls()).toBe(1);
+    expect((await locks.query("a")).held).toBe(false);
+  });
+
+  test("has methods that can be destructured", async () => {
+    const { verify, release } = await create().acquire("a");
+    expect([await verify(), await release()]).toEqual([true, true]);
+  });
+});
+
+const rows = findTable("docs/start/testing-clocks.md", "`max-hold`").map(
+  ([reason = "", how = ""]) => [inlineCodeIn(reason)[0] as LostReason, how] as const,
+);
+
+/** How long each kind of loss takes to be detected after the documented action, in milliseconds. */
+const AFTER: Record<LostReason, number> = {
+  unreachable: 30_000,
+  taken: 10_000,
+  deleted: 10_000,
+  expired: 0,
+  "max-hold": 900_000,
+  closed: 0,
+};
+
+function stage() {
+  const clock = virtualClock();
+  const store = memory({ clock });
+  const network = faulty(store);
+  return { clock, network, locks: createLocks(network, { clock }), others: createLocks(store, { clock }) };
+}
+
+/** Runs the code in a cell of the docs table, if it is a call. */
+function perform(cell: string, scope: object): unknown {
+  const code = inlineCodeIn(cell).find((span) => span.endsWith(")"));
+  return new Function(...Object.keys(scope), `return ${code}`)(...Object.values(scope));
+}
+
+test.each(rows)("a lease is lost as documented: %s by %s", async (reason, how) => {
+  const { clock, network, locks, others } = stage();
+  const lease: Lease = await locks.acquire("x", { renew: true });
+  await clock.advance(1000);
+  expect(lease.held).toBe(true);
+  await perform(how, { clock, network, locks, others, lease, name: "x", ms: 30_000 });
+  await clock.advance(AFTER[reason]);
+  expect(lease.held).toBe(false);
+  expect(lease.signal.reason).toMatchObject({ code: "LOST", reason });
+});
+
+test("every loss reason is documented", () => {
+  expect(rows.map(([reason]) => reason).sort()).toEqual(Object.keys(AFTER).sort());
 });

@@ -1,0 +1,99 @@
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { locked } from "../../../src/decorators.ts";
+import { createLocks, LockBackendError, type Locks } from "../../../src/index.ts";
+import { quorum } from "../../../src/quorum.ts";
+import { respond } from "../../../src/respond.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import { failsWith, rejection } from "../../support/outcome.ts";
+import { lockKeys, virtualLocks } from "../../support/virtual/locks.ts";
+
+const SKIP = { skipIfHeld: true };
+
+type Skipping = (locks: Locks, work: () => Promise<string>) => Promise<string | undefined>;
+
+describe.each<[string, Skipping]>([
+  ["request", (locks, work) => locks.request("job", SKIP, work)],
+  ["request with a wait", (locks, work) => locks.request("job", { ...SKIP, wait: "1h" }, work)],
+  ["request with ifAvailable", (locks, work) => locks.request("job", { ...SKIP, ifAvailable: true } as never, work)],
+  ["a multi-key request", (locks, work) => locks.request(["a", "job"], SKIP, work)],
+  ["a semaphore", (locks, work) => locks.request("job", { ...SKIP, limit: 2 }, work)],
+  ["wrap", (locks, work) => locks.wrap(work, { name: "job", ...SKIP })()],
+  ["@locked", (locks, work) => Object(locked({ name: "job", locks, ...SKIP })).call(null, work, { kind: "method" })()],
+])("%s", (_, call) => {
+  test("skips the work while the lock is held", async () => {
+    const { locks, rival, store } = virtualLocks();
+    const work = vi.fn(async () => "done");
+    await rival.acquire("job");
+
+    const result = await call(locks, work);
+
+    expect(result).toBeUndefined();
+    expect(work).not.toHaveBeenCalled();
+    expect(lockKeys(store)).toEqual(["lock:job"]);
+  });
+
+  test("runs the work once the lock is free", async () => {
+    const { locks, rival } = virtualLocks();
+    const work = async () => "done";
+    const holder = await rival.acquire("job");
+    await call(locks, work);
+
+    await holder.release();
+
+    expect(await call(locks, work)).toBe("done");
+  });
+
+  test("renews the lock", async () => {
+    const { clock, locks } = virtualLocks({ ttl: "1s" });
+    const work = () => new Promise<string>((resolve) => clock.timer(5000, () => resolve("done")));
+
+    expect(await clock.runUntilSettled(call(locks, work))).toBe("done");
+  });
+
+  test("rejects in an outage", async () => {
+    const { clock, locks, network } = virtualLocks();
+    network.treat = () => ({ refuses: new Error("LOADING") });
+
+    const error = await clock.runUntilSettled(rejection(call(locks, async () => "done")));
+
+    expect(error).toBeInstanceOf(LockBackendError);
+  });
+});
+
+test("a quorum skips the work while the lock is held", async () => {
+  const locks = createLocks(quorum([memory(), memory(), memory()], { maxTtl: "1m" }));
+  onTestFinished(() => locks.close());
+
+  const result = await locks.request("job", SKIP, async () => ({
+    nested: await locks.request("job", SKIP, () => "ran"),
+  }));
+
+  expect(result).toStrictEqual({ nested: undefined });
+});
+
+test("skipIfHeld: false waits", async () => {
+  const { clock, locks, rival } = virtualLocks();
+  await rival.acquire("job", { ttl: "2s" });
+
+  expect(await clock.runUntilSettled(locks.request("job", { skipIfHeld: false }, () => "done"))).toBe("done");
+});
+
+test.each<[string, (locks: Locks, options: never) => Promise<unknown>, string]>([
+  ["acquire", (locks, options) => locks.acquire("job", options), "tryAcquire()"],
+  ["respond", (locks, options) => respond(locks, "job", options, () => new Response()), '"ifAvailable"'],
+  ["singleFlight", (locks, options) => singleFlight(locks, "job", options, () => 1), "request()"],
+])("%s rejects skipIfHeld, and names what to use instead", async (method, call, alternative) => {
+  const { locks, network } = virtualLocks();
+
+  const { message } = await failsWith("OPTIONS", call(locks, SKIP as never));
+
+  expect(message).toContain(`${method}() does not support "skipIfHeld"`);
+  expect(message).toContain(alternative);
+  expect(network.calls).toEqual([]);
+});
+
+test("skipIfHeld cannot be a default, because the types of each call would hide it", () => {
+  expect(() => createLocks(memory(), SKIP as never)).toThrow(/Unknown option "skipIfHeld"/);
+  expect(() => createLocks(memory()).withOptions(SKIP as never)).toThrow(/Unknown option "skipIfHeld"/);
+});

@@ -1,0 +1,153 @@
+// What a timeout says about its cause.
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { PendingWork } from "../../../src/core/pending-work.ts";
+import { type AcquireOptions, createLocks, type Locks, type LocksOptions, type Transport } from "../../../src/index.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
+import type { VirtualClock } from "../../../src/testing.ts";
+import { failsWith, rejection } from "../../support/outcome.ts";
+import { DOWN, LOADING, sleep } from "../../support/virtual/faults-and-timing.ts";
+import { virtualLocks } from "../../support/virtual/locks.ts";
+import { virtualQuorum } from "../../support/virtual/quorum.ts";
+import type { Treatment } from "../../support/virtual/wire.ts";
+
+const LOADING_ERROR = { code: "BACKEND", message: expect.stringContaining("LOADING") };
+
+describe("a timeout", () => {
+  /** Waits for a held lock during an outage. The last quarter of the wait gets `finalTreatment`. */
+  async function timeOutAfterOutage(finalTreatment: Treatment): Promise<Error> {
+    const { clock, locks, network, rival } = virtualLocks({ wait: "10s" });
+    await rival.acquire("x");
+    const error = failsWith("TIMEOUT", locks.acquire("x"));
+    for (const treatment of [DOWN, LOADING, finalTreatment]) {
+      await clock.advance(2500);
+      network.treat = () => treatment;
+    }
+    return clock.runUntilSettled(error);
+  }
+
+  test("has the last failure as its cause", async () => {
+    const { cause } = await timeOutAfterOutage(LOADING);
+
+    expect(cause).toMatchObject(LOADING_ERROR);
+  });
+
+  test("has no cause if the backend recovered", async () => {
+    const { cause } = await timeOutAfterOutage({});
+
+    expect(cause).toBeUndefined();
+  });
+
+  test("has a refusal in its last millisecond as its cause", async () => {
+    const { clock, locks, network, rival } = virtualLocks({ wait: 1000 });
+    await rival.acquire("x");
+    const refusedAt = clock.monotonic() + 999.5;
+    network.treat = ({ nth, at }) => (nth === 2 ? { ...LOADING, requestDelay: refusedAt - at } : undefined);
+
+    const error = await clock.runUntilSettled(rejection(locks.acquire("x")));
+
+    expect(error).toMatchObject({ code: "TIMEOUT", cause: LOADING_ERROR });
+  });
+});
+
+describe("a timeout", () => {
+  async function suggestsNestedCall(clock: VirtualClock, locks: Locks, name: string): Promise<boolean> {
+    const { message } = await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire(name, { wait: 20 })));
+    return message.includes("reentrant");
+  }
+
+  test("knows which of a hundred locks this process holds", async () => {
+    const { clock, store } = virtualLocks();
+    const locks = createLocks(store, { clock });
+    const rival = createLocks(store, { clock });
+
+    for (let device = 0; device < 100; device++) {
+      const name = `device:${device}`;
+      const lease = await locks.acquire(name);
+      expect(await suggestsNestedCall(clock, locks, name)).toBe(true);
+      if (device % 2) continue;
+
+      await lease.release();
+      await rival.acquire(name);
+      expect(await suggestsNestedCall(clock, locks, name)).toBe(false);
+    }
+  });
+
+  test("does not scan thousands of leases", async () => {
+    const { clock, store } = virtualLocks();
+    const locks = createLocks(store, { clock });
+    for (let device = 0; device < 2000; device++) await locks.acquire(`device:${device}`);
+    const scan = vi.spyOn(PendingWork.prototype, Symbol.iterator);
+    onTestFinished(() => scan.mockRestore());
+
+    await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire("device:100", { wait: "1s" })));
+
+    expect(scan).not.toHaveBeenCalled();
+  });
+});
+
+// A caller that acquires one lock again and again leaves it free for only a round trip, which polls rarely hit.
+
+const HINT = 'give that loop "fair: true"';
+
+const withoutPubSub = (store: Transport): Transport => ({ set: store.set, eval: store.eval });
+
+async function waitBehindLoop(options: LocksOptions): Promise<string> {
+  const { clock, locks, rival } = virtualLocks(options);
+  let isOver = false;
+  async function loop(): Promise<void> {
+    while (!isOver) await locks.request("a", () => sleep(clock, 300));
+  }
+  const looping = loop();
+  await clock.advance(100);
+
+  const result = await clock.runUntilSettled(rival.request("a", () => "ran").catch(String));
+  isOver = true;
+  await clock.runUntilSettled(looping);
+  return result;
+}
+
+test("a polling caller that times out behind a loop is told the cure", async () => {
+  expect(await waitBehindLoop({})).toContain(HINT);
+});
+
+test("a polling caller gets its turn from a fair loop", async () => {
+  expect(await waitBehindLoop({ fair: true })).toBe("ran");
+});
+
+test.for<[string, (store: Transport) => Transport, AcquireOptions]>([
+  ["with pub/sub", (store) => store, {}],
+  ["of a semaphore", withoutPubSub, { limit: 2 }],
+  ["with a short wait", withoutPubSub, { wait: 500 }],
+])("a caller %s gets no hint about loops", async ([, connect, options]) => {
+  const { clock, store, rival } = virtualLocks();
+  await rival.acquire("a");
+
+  const { message } = await clock.runUntilSettled(
+    failsWith("TIMEOUT", createLocks(connect(store), { clock }).acquire("a", options)),
+  );
+
+  expect(message).not.toContain(HINT);
+});
+
+test("a caller of a quorum gets no hint about loops", async () => {
+  const { clock, locks, rival } = virtualQuorum();
+  await clock.runUntilSettled(rival.acquire("a"));
+
+  const { message } = await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire("a")));
+
+  expect(message).not.toContain(HINT);
+});
+
+test("singleFlight, which does not support fair, gets no hint about loops", async () => {
+  const { clock, locks, rival } = virtualLocks();
+  await rival.acquire("a");
+
+  const { message } = await clock.runUntilSettled(
+    failsWith(
+      "TIMEOUT",
+      singleFlight(locks, "a", { keep: "1m" }, () => 1),
+    ),
+  );
+
+  expect(message).not.toContain(HINT);
+});
