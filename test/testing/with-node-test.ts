@@ -1,4 +1,4 @@
-/** Run by node-test-fake-timers.test.ts. Checks what docs/start/testing-clocks.md says about node:test's fake timers. */
+/** Run by virtual-clock.test.ts. Checks what docs/start/testing-clocks.md says about node:test's fake timers. */
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { memory } from "../../adapters/memory.ts";

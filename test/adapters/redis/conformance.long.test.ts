@@ -4,7 +4,7 @@ import { CLIENTS, CLUSTER_CLIENTS, REST_CLIENTS } from "../../support/redis/clie
 import { testClusterConformance, testConformance } from "../../support/redis/conformance.ts";
 import { overRest } from "../../support/upstash/over-rest.ts";
 
-// bun.long.test.ts runs the whole suite inside Bun.
+// bun/bun.long.test.ts runs the whole suite inside Bun.
 const { Bun, ...clients } = CLIENTS;
 
 for (const [name, connect] of Object.entries(clients)) describe(name, () => testConformance(connect));

@@ -7,7 +7,7 @@ import { holdersOf, setTreatments, type VirtualQuorum, virtualQuorum } from "../
 import { BLACK_HOLE } from "../../support/virtual/wire.ts";
 
 const tokenOf = (letter: string) => `t${letter.repeat(22)}`;
-const [A, B, C] = ["a", "b", "c"].map(tokenOf) as [string, string, string];
+const [A, B] = ["a", "b"].map(tokenOf) as [string, string];
 
 /** A quorum whose servers have these values for the lock. */
 async function withValues(...values: string[]): Promise<VirtualQuorum> {

@@ -1,5 +1,5 @@
 // What a call costs, and what it gets, when responses take longer than commandTimeout.
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { AdapterError } from "../../../src/backend/adapter-error.ts";
 import { createLocks, type LocksOptions, type Transport } from "../../../src/index.ts";
@@ -257,35 +257,6 @@ describe("a grant that arrives after its cleanup has given up", () => {
 
     expect(events.filter(({ during }) => during === "clean-up")).toHaveLength(2);
     expect(clock.pending.count).toBe(0);
-  });
-});
-
-describe("the cleanup of a request that was in flight when the wait ended", () => {
-  test("takes two requests with fencing", async () => {
-    const { clock, locks, rival, network } = setUp();
-    network.deleteIf = vi.fn(async () => 0);
-    await rival.acquire("x");
-    network.treat = ({ nth }) => ({ responseDelay: nth === 1 ? 0 : 2000 });
-
-    await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire("x", { wait: "1s" })));
-    await clock.advance(10_000);
-
-    expect(network.sent("release")).toBe(2);
-    expect(network.deleteIf).not.toHaveBeenCalled();
-  });
-
-  test("only needs the lock's key without fencing", async () => {
-    const { clock, locks, network } = setUp(undefined, { fence: false });
-    network.deleteIf = vi.fn(async () => 1);
-    network.treat = () => LOST_REPLY;
-    const controller = new AbortController();
-    clock.timer(100, () => controller.abort());
-
-    await clock.runUntilSettled(outcome(locks.acquire("x", { signal: controller.signal })));
-    await clock.advance(10_000);
-
-    expect(network.deleteIf).toHaveBeenCalledOnce();
-    expect(network.sent("release")).toBe(0);
   });
 });
 

@@ -5,6 +5,6 @@ process.env.FUZZ_SEED ??= "random";
 await import("./arguments.test.ts");
 await import("./callbacks/callbacks.unit.test.ts");
 await import("./replies.unit.test.ts");
-await import("./secrets.unit.test.ts");
+await import("./parsers.unit.test.ts");
 
 export {};

@@ -234,7 +234,7 @@ export const SCENARIOS: Record<string, Scenario> = {
   async "a request that arrives after its cleanup"(run) {
     await arriveAfterCleanup(run);
 
-    // stopped-leftovers.test.ts has this limit.
+    // stopped.test.ts has this limit.
     if (run.server.stops.some(({ line }) => line.includes("'NX'"))) return;
     await run.expectFree(0);
   },

@@ -1,4 +1,4 @@
-// What the tests in this folder need on top of `virtualLocks()`.
+// Reads what `virtualLocks()` has sent, stored and emitted.
 import type { MemoryTransport } from "../../../adapters/memory.ts";
 import type { Clock, LockEvent, Locks } from "../../../src/index.ts";
 import type { Call, Treatment, Wire } from "./wire.ts";

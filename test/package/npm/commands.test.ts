@@ -1,0 +1,105 @@
+// A contributor's commands: which of their own installations scripts/setup.mjs keeps, and what `npm test` runs.
+import { globSync, readFileSync } from "node:fs";
+import { cp, mkdir, utimes, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { expect, test } from "vitest";
+import { AREAS } from "../../areas.ts";
+import { nodeBinary } from "../../support/processes/nodes.ts";
+import { root } from "./support/project.ts";
+import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
+
+setUpConsumerTests();
+
+/** The contents of each file, or null if it is missing. */
+type Files = Record<string, object | string | null>;
+
+const STAMP = "node_modules/.holdfast-setup";
+const NPM_RECORD = "node_modules/.package-lock.json";
+
+const version = "1.0.0";
+const devDependencies = { node: version, tool: version };
+const packages = {
+  "node_modules/node": { version, hasInstallScript: true },
+  "node_modules/tool": { version },
+  "node_modules/native": { version, optional: true, os: [process.platform], cpu: [process.arch] },
+  "node_modules/foreign": { version, optional: true, os: ["aix"], cpu: [process.arch] },
+};
+
+const INSTALLED: Files = {
+  "package.json": { devDependencies },
+  "package-lock.json": { packages: { "": { devDependencies }, ...packages } },
+  "node_modules/node/bin/node": `#!/bin/sh\necho v${version}`,
+  "node_modules/.bin/node": "",
+  "node_modules/node/package.json": { version },
+  "node_modules/tool/package.json": { version },
+  "node_modules/native/package.json": { version },
+  [NPM_RECORD]: { packages },
+};
+
+async function checkoutWith(changes: Files): Promise<string> {
+  const folder = await emptyFolder();
+  await cp(join(root, "scripts/setup.mjs"), join(folder, "scripts/setup.mjs"));
+
+  for (const [file, content] of Object.entries({ ...INSTALLED, ...changes })) {
+    if (content === null) continue;
+    const text = typeof content === "string" ? content : JSON.stringify(content);
+    await mkdir(dirname(join(folder, file)), { recursive: true });
+    await writeFile(join(folder, file), text, { mode: 0o755 });
+  }
+  return folder;
+}
+
+/** With `ignore-scripts`, an installation fails before it needs a registry. */
+const setUp = (folder: string) =>
+  run(folder, nodeBinary("20"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
+
+test("keeps an installation that matches the lock file", async () => {
+  expect(await setUp(await checkoutWith({}))).toContain("up to date");
+});
+
+test("after the dependencies have changed, only keeps an installation that npm has updated since", async () => {
+  const folder = await checkoutWith({ [STAMP]: "an earlier fingerprint" });
+  await expect(setUp(folder)).rejects.toThrow("installing dependencies");
+
+  await utimes(join(folder, STAMP), 1, 1);
+  expect(await setUp(folder)).toContain("up to date");
+});
+
+test.each<[string, Files]>([
+  ["has another version of a package", { "node_modules/tool/package.json": { version: "0.9.0" } }],
+  ["lacks a package", { "node_modules/tool/package.json": null }],
+  ["lacks this machine's native package", { "node_modules/native/package.json": null }],
+  ["has a package that is not locked", { [NPM_RECORD]: { packages: { "node_modules/extra": { version } } } }],
+  ["is behind package.json", { "package.json": { devDependencies: { ...devDependencies, tool: "2.0.0" } } }],
+  ["has no links to its programs", { "node_modules/.bin/node": null }],
+  ["was interrupted", { [NPM_RECORD]: null }],
+  ["skipped the install scripts", { "node_modules/node/bin/node": null }],
+])("replaces an installation that %s", async (_, changes) => {
+  await expect(setUp(await checkoutWith(changes))).rejects.toThrow("installing dependencies");
+});
+
+test.each([
+  ["--all", / install redis.* openssl curl\n0 passed, 1 failed\n/],
+  ["workers", / install redis(-server)?\n0 passed, 1 failed\n/],
+  ["./test/workers/", / install redis(-server)?\n0 passed, 1 failed\n/],
+])(
+  "%s fails before it installs or runs anything if a server is missing, and names those it needs",
+  async (arg, end) => {
+    const env = { PATH: await emptyFolder() };
+    await expect(run(root, process.execPath, ["scripts/test.mjs", arg], env)).rejects.toThrow(end);
+  },
+);
+
+test.each(["src/core", "test/core/missing", "cor"])("%s is refused, because it has no tests", async (arg) => {
+  await expect(run(root, process.execPath, ["scripts/test.mjs", arg])).rejects.toThrow(`no tests at "${arg}"`);
+});
+
+test("each test file belongs to exactly one area, and each area has a job in the workflow", async () => {
+  const list = ["node_modules/vitest/vitest.mjs", "list", "--filesOnly"];
+  const runs = ["", "1"].map((HOLDFAST_LONG) => run(root, process.execPath, list, { HOLDFAST_LONG }));
+  const listed = (await Promise.all(runs)).join("").match(/test\/\S+/g);
+  const files = globSync("test/**/*.test.ts", { cwd: root, exclude: ["**/node_modules"] });
+  expect(listed?.sort()).toEqual(files.sort());
+  const [, jobs = ""] = /area: \[(.*)\]/.exec(readFileSync(join(root, ".github/workflows/ci.yml"), "utf8")) ?? [];
+  expect(jobs.split(", ").sort()).toEqual(Object.keys(AREAS).sort());
+});
