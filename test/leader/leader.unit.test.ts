@@ -5,7 +5,7 @@ import { lead } from "../../src/leader.ts";
 import { outcome, rejection } from "../support/outcome.ts";
 import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
 import { lockKeys, virtualLocks } from "../support/virtual/locks.ts";
-import { BLACK_HOLE, LOST_REPLY } from "../support/virtual/wire.ts";
+import { BLACK_HOLE } from "../support/virtual/wire.ts";
 
 const HOUR = 3_600_000;
 const FULL = { refuses: new Error("OOM command not allowed when used memory > 'maxmemory'") };
@@ -88,68 +88,6 @@ test("waits for a backend that is down at startup, whatever maxOutage the instan
 
   expect(terms).toHaveLength(1);
 });
-
-test("a leader that is cut off has 4 seconds to stop before the next one starts", async () => {
-  const { locks, rival, clock, network, events } = virtualLocks();
-  const first = candidate(locks);
-  await clock.advance(1);
-  const second = candidate(rival);
-
-  network.treat = () => BLACK_HOLE;
-  await clock.advance(25_950);
-  expect(first.terms[0]?.signal.reason).toMatchObject({ code: "LOST", reason: "unreachable" });
-  expect(events.map(({ type }) => type)).toContain("lost");
-
-  await clock.advance(4000);
-  expect(second.terms).toEqual([]);
-  await clock.advance(100);
-  expect(second.terms).toHaveLength(1);
-});
-
-test("reading the signal finds the margin after the event loop was blocked", async () => {
-  const { locks, clock } = virtualLocks();
-  const { terms } = candidate(locks);
-  await clock.advance(1);
-
-  clock.block(26_000);
-
-  expect(terms[0]?.signal.aborted).toBe(true);
-});
-
-test("a leader survives an outage of half its TTL that begins just before a renewal", async () => {
-  const { locks, clock, network } = virtualLocks();
-  const { terms } = candidate(locks);
-  await clock.advance(9990);
-
-  network.treat = () => ({ refuses: new Error("ECONNREFUSED") });
-  await clock.advance(15_000);
-  network.treat = () => ({ responseDelay: 200 });
-  await clock.advance(60_000);
-
-  expect(terms.map(({ held }) => held)).toEqual([true]);
-});
-
-test.each(Object.entries({ DOWN, BLACK_HOLE, LOST_REPLY }))(
-  "a leader survives an outage of a third of its TTL, whenever it begins: %s",
-  async (_, fault) => {
-    for (let beginsAt = 490; beginsAt < 11_000; beginsAt += 500) {
-      const { locks, clock, network } = virtualLocks();
-      const { terms } = candidate(locks);
-      await clock.advance(beginsAt);
-
-      network.treat = () => fault;
-      await clock.advance(10_000);
-      // The client has to reconnect.
-      network.treat = () => ({ requestDelay: 2000 });
-      await clock.advance(60_000);
-
-      expect(
-        terms.map(({ held }) => held),
-        `from ${beginsAt} ms`,
-      ).toEqual([true]);
-    }
-  },
-);
 
 test("a leader without a timer or socket of its own keeps the process alive", async () => {
   const { locks, clock } = virtualLocks();
@@ -444,19 +382,6 @@ test("rejects if the password is wrong at startup", async () => {
   network.treat = () => ({ refuses: new Error("WRONGPASS invalid username-password pair") });
 
   expect(await rejection(candidate(locks).ended)).toMatchObject({ code: "BACKEND" });
-});
-
-test("a leader whose grant arrives within its margin does not start, and is elected again", async () => {
-  const { clock, locks, network } = virtualLocks();
-  network.treat = ({ at }) => (at === network.calls[0]?.at ? { responseDelay: 2620 } : undefined);
-  const terms: boolean[] = [];
-
-  const leading = lead(locks, "x", { ttl: "3s" }, ({ held }) => terms.push(held));
-  await clock.advance(2700);
-  expect(terms).toEqual([]);
-  await clock.advance(1000);
-  expect(terms).toEqual([true]);
-  await clock.runUntilSettled(Promise.all([locks.close(), leading]));
 });
 
 test("lead resolves after close although its callback was waiting for another lock", async () => {

@@ -149,6 +149,18 @@ test("an error response from holdfast dev does not suggest starting it", async (
   expect((await failsWith("BACKEND", locks.tryAcquire("x"))).message).not.toContain("holdfast dev");
 });
 
+test.each([
+  ["local", true],
+  ["of-a-proxy", false],
+])("with the token %s, a refused connection on loopback suggests starting holdfast dev: %s", async (token, isDev) => {
+  const fetch = () => Promise.reject(new TypeError("fetch failed"));
+  const locks = createLocks(upstash({ url: "http://127.0.0.1:1", token, fetch }), { clock: virtualClock() });
+
+  const { message } = await failsWith("BACKEND", locks.tryAcquire("x", { maxAttempts: 1 }));
+
+  expect(message.includes("holdfast dev")).toBe(isDev);
+});
+
 test("options without a URL are told what is missing, and not taken for a mock", () => {
   expect(() => upstash({ token } as never)).toThrow('"url"');
 });
