@@ -1,4 +1,4 @@
-// Checks the files for D1 and Hyperdrive in workerd.
+// Runs the files for D1 and Hyperdrive in workerd, and builds the Hyperdrive Worker with Wrangler.
 import { builtinModules } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
 import { build } from "esbuild";
@@ -7,10 +7,13 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { DOCUMENTED_DATE, QUIET, startWorkerd, workerOptionsFor } from "../../support/cloudflare/workerd.ts";
 import { root } from "../../support/docs/markdown.ts";
 import { findSample } from "../../support/docs/samples.ts";
-import { SYNC_PATH, WORK_TIMER, workerModule } from "../../support/docs/walkthroughs.ts";
+import { SYNC_PATH, WORK_TIMER, workerFiles, workerModule } from "../../support/docs/walkthroughs.ts";
+import { createProject } from "../../support/docs/worker-project.ts";
 import { startD1Sample, startSample, withWaiting } from "../../support/docs/worker-samples.ts";
 import { latch } from "../../support/network/fault-plan.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
+
+const PAGE = "docs/backends/d1-and-hyperdrive.md";
 
 /** Work that records whether two calls have overlapped. */
 function exclusiveWork() {
@@ -143,4 +146,28 @@ test.for(DATES)("the Hyperdrive example serves concurrent and later requests one
   const fetchText = async () => (await miniflare.dispatchFetch(`http://worker${SYNC_PATH}`, { method: "POST" })).text();
   expect([...(await Promise.all([fetchText(), fetchText()])), await fetchText()]).toEqual(Array(3).fill("Synced\n"));
   expect(state).toMatchObject({ calls: 3, overlapped: false });
+});
+
+/** Starts from the project of a new Worker, as the steps do. */
+function buildWith(settings: object): Promise<string> {
+  const config = {
+    ...JSON.parse(findSample("docs/start/install.md", "compatibility_date")),
+    ...JSON.parse(`{${findSample(PAGE, "localConnectionString")}}`),
+    ...settings,
+  };
+  const { run } = createProject({
+    ...workerFiles("upstash"),
+    "wrangler.jsonc": JSON.stringify(config),
+    "locks.ts": findSample("locks.ts", "env.HYPERDRIVE"),
+  });
+
+  return run(`ln -s "${root}/node_modules/pg" node_modules/pg && wrangler deploy --dry-run`);
+}
+
+test("the Hyperdrive Worker builds with the setting that the steps name", async () => {
+  expect(await buildWith({})).toContain("Total Upload");
+});
+
+test("the Hyperdrive Worker does not build without that setting", async () => {
+  await expect(buildWith({ compatibility_flags: [] })).rejects.toThrow("Could not resolve");
 });

@@ -1,5 +1,6 @@
-// Runs the Upstash Worker of the Workers guide in workerd, with the advice of the Upstash page.
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+// Follows the Upstash page: the Worker of the Workers guide in workerd, the reads through `eval`, and local servers.
+import { Redis } from "@upstash/redis";
+import { describe, expect, inject, onTestFinished, test, vi } from "vitest";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks } from "../../../src/index.ts";
 import { bundleWithDist } from "../../support/cloudflare/bundle.ts";
@@ -11,9 +12,9 @@ import {
   startDevServer,
   variablesIn,
 } from "../../support/docs/dev-server.ts";
-import { root } from "../../support/docs/markdown.ts";
+import { read, root } from "../../support/docs/markdown.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
-import { findSample } from "../../support/docs/samples.ts";
+import { AsyncFunction, findSample, sampleBody } from "../../support/docs/samples.ts";
 import { EVICTED_HOLDER, startUpstash, startWorker } from "../../support/docs/upstash-worker.ts";
 import {
   NODE_LOCKS,
@@ -29,6 +30,7 @@ import { withWaiting } from "../../support/docs/worker-samples.ts";
 import { latch } from "../../support/network/fault-plan.ts";
 import { NODE } from "../../support/processes/executables.ts";
 import { type RunningProcess, startProcess } from "../../support/processes/start.ts";
+import { freePort } from "../../support/servers/free-port.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
 const PAGE = "docs/backends/upstash.md";
@@ -239,4 +241,38 @@ describe("with a second database", () => {
 
     expect(await cli.succeeds()).toContain("false\ntrue\n");
   });
+});
+
+function readBoth(redis: Redis): Promise<unknown[]> {
+  const body = `${sampleBody(PAGE, "redis.eval(")} return [value, status];`;
+  return new AsyncFunction("redis", "key", "hashKey", body)(redis, "coupon", "order");
+}
+
+test("the reads return what the client has written", async () => {
+  const redis = new Redis(await startUpstash());
+
+  for (const value of ["done", 42, true, { used: true }, ["a", "b"]]) {
+    await redis.set("coupon", value);
+    await redis.hset("order", { status: value });
+
+    expect(await readBoth(redis)).toEqual([value, value]);
+  }
+});
+
+test("the reads return null for a missing key", async () => {
+  const redis = new Redis(await startUpstash());
+
+  expect(await readBoth(redis)).toEqual([null, null]);
+});
+
+test("the emulator's command in CONTRIBUTING.md serves locks on the chosen port", async () => {
+  const port = await freePort();
+  const { emulator } = JSON.parse(read("package.json")).scripts;
+  const command = findSample("CONTRIBUTING.md", "emulator").replace("npm run emulator --", emulator);
+  const words = command.replace(/\d+/, `${port}`).trim().split(" ");
+  await startProcess(root, words, { REDIS_URL: inject("redisUrl") }).prints(/http:/);
+
+  const backend = upstash({ url: `http://127.0.0.1:${port}`, token: "local" });
+  const locks = createLocks(backend, { prefix: inject("redisPrefix"), fence: false });
+  expect(await locks.request("emulator", () => locks.query("emulator"))).toMatchObject({ held: true });
 });

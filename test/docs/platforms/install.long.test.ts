@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { findSample } from "../../support/docs/samples.ts";
 import { NODE_PAGE, testCommandsOf, VERCEL_PAGE, WORKERS_PAGE } from "../../support/docs/walkthroughs.ts";
-import { createEmptyProject } from "../wrangler/packed-project.ts";
+import { createEmptyProject } from "./packed-project.ts";
 
 describe.for([
   ...[WORKERS_PAGE, VERCEL_PAGE, NODE_PAGE].map((page) => ({ page, commands: testCommandsOf(page).install })),

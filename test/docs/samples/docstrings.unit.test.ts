@@ -1,10 +1,14 @@
-/** Runs the examples that an editor shows around work that outlasts the default TTL. */
-import { expect, test } from "vitest";
+/** Runs the examples that an editor shows. */
+import { expect, test, vi } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks } from "../../../src/index.ts";
+import { lockManager } from "../../../src/web-locks.ts";
 import { docstringExamples } from "../../support/docs/markdown.ts";
-import { toFunctionBody } from "../../support/docs/samples.ts";
+import { AsyncFunction, toFunctionBody } from "../../support/docs/samples.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
 
 const WORK = ["charge", "importBatch", "rebuildCache", "sendReport"];
+/** Longer than the default TTL. */
 const WORK_MS = 120_000;
 
 const examples = docstringExamples()
@@ -24,4 +28,17 @@ test.for(examples)("$page:$line keeps its lock during slow work, and passes it t
   const { state } = await app.run(toFunctionBody(code), scope, 2 * WORK_MS);
 
   expect({ state, signalStates }).toEqual({ state: "ended", signalStates: [false] });
+});
+
+test("the example of lockManager can be evaluated again in a hot reload", async () => {
+  await using locks = createLocks(memory());
+  const log = vi.fn();
+  const scope = { globalThis: {}, navigator: {}, lockManager, locks, console: { log } };
+  const example = docstringExamples().find(({ page }) => page === "src/web-locks.ts");
+  const evaluate = new AsyncFunction(...Object.keys(scope), toFunctionBody(example?.code ?? ""));
+
+  await evaluate(...Object.values(scope));
+  await evaluate(...Object.values(scope));
+
+  expect(log).toHaveBeenCalledTimes(2);
 });

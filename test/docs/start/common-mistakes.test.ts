@@ -1,8 +1,14 @@
 /** Runs both versions of each example in docs/start/common-mistakes.md under contention, on real servers or in virtual time. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { CallHandler } from "@nestjs/common";
+import { InterceptorsConsumer } from "@nestjs/core/interceptors/index.js";
 import { Redis } from "ioredis";
 import { Pool, type PoolClient } from "pg";
+import "reflect-metadata";
+import { from, lastValueFrom, type Observable } from "rxjs";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { ioredis } from "../../../adapters/ioredis.ts";
+import { memory } from "../../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../../src/index.ts";
 import { AsyncFunction, sampleBody } from "../../support/docs/samples.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
@@ -155,4 +161,24 @@ test.each([
   await new AsyncFunction("locks", "fetchRates", body)(locks, fetchRates);
 
   expect(wasHeld).toBe(held);
+});
+
+const NAME = "account:7";
+
+test("behind the interceptor, the handler holds the lock", async () => {
+  await using locks = createLocks(memory());
+  const body = sampleBody(PAGE, "lastValueFrom(");
+  function intercept(_context: unknown, next: CallHandler): Promise<never> {
+    const scope = { locks, name: NAME, next, from, lastValueFrom };
+    return new AsyncFunction(...Object.keys(scope), body)(...Object.values(scope));
+  }
+  async function handle(): Promise<string> {
+    await sleep(10);
+    return (await locks.query(NAME)).held ? "held" : "free";
+  }
+
+  // This is how Nest calls a route's handler.
+  const response = await new InterceptorsConsumer().intercept([{ intercept }], [], {}, handle, handle);
+
+  expect(await lastValueFrom(response as Observable<string>)).toBe("held");
 });

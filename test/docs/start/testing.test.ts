@@ -1,12 +1,19 @@
-// Runs the tests of docs/start/testing.md in Vitest, against its function and against broken copies of it.
+// Runs the tests and the mock of docs/start/testing.md, in Vitest and in each runtime's own test runner.
+// test/package/npm/jest.long.test.ts covers Jest.
+import { join } from "node:path";
 import { expect, test } from "vitest";
+import { root } from "../../support/docs/markdown.ts";
+import { MOCK_SUITE } from "../../support/docs/mock-suite.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
 import { checkTypes, runVitest } from "../../support/docs/project-commands.ts";
 import { findSample, samplesOf } from "../../support/docs/samples.ts";
 import { filesOf, NODE_LOCKS } from "../../support/docs/walkthroughs.ts";
+import { BUN, DENO } from "../../support/processes/executables.ts";
+import { NODE_VERSIONS, nodeBinary } from "../../support/processes/nodes.ts";
+import { startProcess } from "../../support/processes/start.ts";
 
 const PAGE = "docs/start/testing.md";
-/** test/docs/wrangler has the plugin that a Worker's configuration needs. */
+/** test/docs/platforms/cloudflare uses the plugin that a Worker's configuration needs. */
 const { "vitest.config.mts": _forWorkers, ...FILES } = filesOf(PAGE);
 const FUNCTION = findSample("try-sync.ts");
 const LOCKED_CALL = /await locks\.request.*?\n {4}\);/s;
@@ -93,4 +100,96 @@ test("a test that unmocks locks.ts gets the real file", async () => {
   const folder = createProject({ "locks.ts": 'export const locks = "real";', "real.test.ts": realTest });
 
   expect(await runVitest(folder)).toBe("5 passed");
+});
+
+test.for([
+  ...NODE_VERSIONS.map(({ major, file }) => ({
+    runtime: `Node.js ${major}`,
+    command: [file, "--test"],
+    imports: 'import { afterEach, beforeEach, test } from "node:test";',
+  })),
+  { runtime: "Bun", command: [BUN, "test"], imports: 'import { afterEach, beforeEach, test } from "bun:test";' },
+  // Deno cannot check the declarations of a linked package.
+  {
+    runtime: "Deno",
+    command: [DENO, "test", "--no-check"],
+    imports: "const { test } = Deno, { afterEach, beforeEach } = test;",
+  },
+])("the mock resets and closes its locks in the hooks of $runtime", async ({ command, imports }) => {
+  const folder = createNodeProject({
+    "package.json": JSON.stringify({ type: "module", dependencies: { holdfast: "*" } }),
+    "locks.mock.js": findSample(PAGE, "// locks.mock.ts"),
+    "job.test.js": `${imports}
+import assert from "node:assert/strict";
+import { closeLocks, locks, resetLocks } from "./locks.mock.js";
+${MOCK_SUITE}`,
+  });
+  const env = { DENO_DIR: `${folder}/.deno`, DENO_NO_UPDATE_CHECK: "1" };
+
+  expect(await startProcess(folder, [...command, "./job.test.js"], env).succeeds()).toMatch(/\b3 pass|pass 3\b/);
+});
+
+const BUSY_TEST = `import assert from "node:assert/strict";
+import { test } from "node:test";
+import { locks, resetLocks } from "./locks.mock.js";
+import { trySync } from "./try-sync.js";
+
+test("is busy", async () => {
+  resetLocks({ maxAttempts: 1 });
+  await locks.acquire("shop:42");
+  assert.equal(await trySync(42), 409);
+});`;
+
+/** The arguments of the page's command that loads this file. */
+function argumentsFor(preload: string): string[] {
+  return findSample(PAGE, `./${preload}`)
+    .trim()
+    .split(/[\s\\]+/)
+    .slice(1);
+}
+
+const PRELOAD_FILES = {
+  ...filesOf(PAGE),
+  "locks.ts": NODE_LOCKS,
+  "shop.ts": "export async function syncShop() {}",
+  "try-sync.test.ts": BUSY_TEST,
+};
+
+/** Returns those files with another extension in their imports. */
+function preloadFilesWith(extension: string): Record<string, string> {
+  const files = Object.entries(PRELOAD_FILES).map(([path, code]) => [path, code.replaceAll('.js"', `${extension}"`)]);
+  return Object.fromEntries(files);
+}
+
+test.for(NODE_VERSIONS)("the preload file mocks locks.ts in Node.js $major with tsx", async ({ file }) => {
+  const folder = createNodeProject(PRELOAD_FILES);
+  const command = [file, ...argumentsFor("locks.preload.ts")];
+
+  expect(await startProcess(folder, command, { TSX_DISABLE_CACHE: "1" }).succeeds()).toMatch(/pass 1\b/);
+});
+
+test.for(["22", "24", "26"])("the preload file mocks locks.ts in Node.js %s without tsx", async (major) => {
+  const folder = createNodeProject(preloadFilesWith(".ts"));
+  const command = [nodeBinary(major), ...argumentsFor("locks.preload.ts").slice(2)];
+
+  expect(await startProcess(folder, command).succeeds()).toMatch(/pass 1\b/);
+});
+
+/** Like ts-node/register, this compiles TypeScript for `require` only, and does not map ".js" to ".ts". */
+const REGISTER = `const { readFileSync } = require("node:fs");
+const { transformSync } = require(${JSON.stringify(join(root, "node_modules/esbuild"))});
+
+require.extensions[".ts"] = (module, file) =>
+  module._compile(transformSync(readFileSync(file, "utf8"), { loader: "ts", format: "cjs" }).code, file);`;
+
+test.for(NODE_VERSIONS)("the CommonJS preload file mocks locks.ts in Node.js $major", async ({ file }) => {
+  const folder = createNodeProject({
+    ...preloadFilesWith(""),
+    "package.json": "{}",
+    "register.cjs": REGISTER,
+    "locks.preload.cjs": findSample(PAGE, "// locks.preload.cjs"),
+  });
+  const args = argumentsFor("locks.preload.cjs").map((arg) => arg.replace("ts-node/register", "./register.cjs"));
+
+  expect(await startProcess(folder, [file, ...args]).succeeds()).toMatch(/pass 1\b/);
 });

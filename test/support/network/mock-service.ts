@@ -12,7 +12,7 @@ interface Reply {
   body: string;
 }
 
-interface MockService {
+export interface MockService {
   url: string;
   /** The requests received, in order. */
   calls: Call[];
