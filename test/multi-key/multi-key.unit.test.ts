@@ -10,6 +10,7 @@ import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
 import { lockKeys, virtualLocks, virtualLocksWithoutGetMany } from "../support/virtual/locks.ts";
 import { virtualQueue } from "../support/virtual/queue.ts";
 import { BLACK_HOLE } from "../support/virtual/wire.ts";
+import { heldNames, numbered } from "./fixtures.ts";
 
 test("acquires all locks or none, in a fixed order, ignoring duplicate names", async () => {
   const { locks, store, clock } = virtualLocks({ wait: "1s" });
@@ -475,4 +476,42 @@ test("a multi-key lock takes two requests and one release per key, which visits 
   expect(lockKeys(store)).toEqual([]);
   expect(requests).toBe(2 + KEYS);
   expect(stopRenewing.mock.calls.length).toBe(KEYS);
+});
+
+// `query` and `forceRelease` with several names.
+
+test("query resolves to a snapshot for each name, in their order", async () => {
+  const { locks } = virtualLocks();
+  await locks.acquire("a");
+
+  expect(await locks.query(["b", "a", "b"])).toMatchObject([
+    { name: "b", held: false },
+    { name: "a", held: true },
+    { name: "b", held: false },
+  ]);
+  expect(await locks.query([])).toEqual([]);
+});
+
+test("forceRelease releases the matching names, and resolves to whether there were any", async () => {
+  const { locks, rival, store } = virtualLocks();
+  await rival.acquire(["b", "c"], { owner: "order-81" });
+  await rival.acquire("d", { owner: "order-82" });
+
+  expect(await locks.forceRelease(["a", "b", "c", "d"], { owner: "order-81" })).toBe(true);
+  expect(heldNames(store)).toBe("d");
+  expect(await locks.forceRelease(["a", "d"], { owner: "order-81" })).toBe(false);
+  expect(await locks.forceRelease(["a", "d"])).toBe(true);
+  expect(heldNames(store)).toBe("");
+});
+
+test.each([
+  ["an invalid name", ["a", ""]],
+  ["more than 5,000 names", numbered(5001)],
+])("a list with %s is rejected before anything is sent", async (_, names) => {
+  const { locks, network } = virtualLocks();
+
+  await failsWith("OPTIONS", locks.query(names));
+  await failsWith("OPTIONS", locks.forceRelease(names));
+
+  expect(network.calls).toEqual([]);
 });

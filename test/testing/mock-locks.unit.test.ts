@@ -339,7 +339,7 @@ test("close gives a holder its grace period", async () => {
   await closing;
 });
 
-// test/docs/wrangler runs the mock in the real workerd.
+// test/docs/platforms/cloudflare runs the mock in the real workerd.
 describe("in workerd", () => {
   beforeEach(() => void vi.stubGlobal("navigator", { userAgent: "Cloudflare-Workers" }));
 

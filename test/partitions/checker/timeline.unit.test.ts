@@ -1,8 +1,8 @@
 // The excuses rely on these queries, so each is tested on both sides of its boundaries. Times are in seconds.
 import { describe, expect, test } from "vitest";
-import type { Event } from "./checker/events.ts";
-import type { Period, Timeline } from "./checker/timeline.ts";
+import type { Event } from "./events.ts";
 import { clockSetBack, type Events, failover, historyOf, partition, role, runEvent, stop } from "./small-histories.ts";
+import type { Period, Timeline } from "./timeline.ts";
 
 const timelineOf = (...events: Events): Timeline => historyOf(...events).timeline;
 const period = (from: number, to = from): Period => ({ from: from * 1000, to: to * 1000 });

@@ -1,6 +1,6 @@
 // Builds small histories for the checker's tests. Times are in seconds.
-import type { CallOptions, Event, Holder, Operation, Role, Settings, Target } from "./checker/events.ts";
-import { History } from "./checker/history.ts";
+import type { CallOptions, Event, Holder, Operation, Role, Settings, Target } from "./events.ts";
+import { History } from "./history.ts";
 
 const TTL = 10;
 const COMMAND_TIMEOUT = 2;

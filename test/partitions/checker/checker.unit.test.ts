@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { check } from "./checker/check.ts";
-import { KINDS, type Kind } from "./checker/findings.ts";
+import { check } from "./check.ts";
+import { KINDS, type Kind } from "./findings.ts";
 import {
   call,
   clockSetBack,

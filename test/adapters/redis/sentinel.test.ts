@@ -1,4 +1,5 @@
-// Pub/sub and `replicas` open connections of their own, which need the client's TLS settings.
+// Sentinel's failovers, and its TLS: pub/sub and `replicas` open connections of their own,
+// which need the client's settings.
 import { Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis5";
 import { createSentinel } from "redis";
@@ -11,6 +12,7 @@ import type { RedisServer } from "../../support/servers/redis.ts";
 import { startReplicatedPair } from "../../support/servers/redis-replica.ts";
 import { startSentinel } from "../../support/servers/redis-sentinel.ts";
 import { type Announced, startTlsDeployment, type TlsDeployment } from "../../support/servers/sentinel-tls.ts";
+import { survivesFailovers } from "./survives-failovers.ts";
 
 const IOREDIS = { "ioredis 5": Redis5 as unknown as typeof Redis, "ioredis 6": Redis };
 const NODE_REDIS = {
@@ -133,3 +135,6 @@ describe.each(Object.entries(NODE_REDIS))("%s", (_, create) => {
     await expectFeature(transport, deployment.primary);
   });
 });
+
+test("a Sentinel failover admits a second holder, unless replicas is set", () =>
+  survivesFailovers(["ioredis 6", "node-redis 6"], { replicas: 1, failovers: 2, processes: 2 }));

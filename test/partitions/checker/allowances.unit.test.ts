@@ -1,15 +1,7 @@
 // Which kinds of finding each cause excuses. verdict.unit.test.ts tests when a history has that cause.
 import { expect, test } from "vitest";
-import {
-  type Allowance,
-  EVERYWHERE,
-  ON_A_QUORUM,
-  ON_POSTGRES,
-  WITH_A_STANDBY,
-  WITH_SENTINEL,
-} from "./checker/allowances.ts";
-import { KINDS, type Kind } from "./checker/findings.ts";
-import { excuseFor } from "./checker/verdict.ts";
+import { type Allowance, EVERYWHERE, ON_A_QUORUM, ON_POSTGRES, WITH_A_STANDBY, WITH_SENTINEL } from "./allowances.ts";
+import { KINDS, type Kind } from "./findings.ts";
 import {
   call,
   clockSetBack,
@@ -22,6 +14,7 @@ import {
   stall,
   stop,
 } from "./small-histories.ts";
+import { excuseFor } from "./verdict.ts";
 
 const A = lease("A", { granted: 21, done: 25, fence: 1, options: { minHold: 20_000 } });
 const B = call("B", "request", { from: 28, to: 29 });

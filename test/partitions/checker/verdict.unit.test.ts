@@ -1,16 +1,8 @@
 import { describe, expect, test } from "vitest";
-import {
-  type Allowance,
-  EVERYWHERE,
-  ON_A_QUORUM,
-  ON_POSTGRES,
-  WITH_A_STANDBY,
-  WITH_SENTINEL,
-} from "./checker/allowances.ts";
-import { check } from "./checker/check.ts";
-import type { CallOptions, Event, Holder } from "./checker/events.ts";
-import { type Kind, VIOLATIONS } from "./checker/findings.ts";
-import { judge } from "./checker/verdict.ts";
+import { type Allowance, EVERYWHERE, ON_A_QUORUM, ON_POSTGRES, WITH_A_STANDBY, WITH_SENTINEL } from "./allowances.ts";
+import { check } from "./check.ts";
+import type { CallOptions, Event, Holder } from "./events.ts";
+import { type Kind, VIOLATIONS } from "./findings.ts";
 import {
   call,
   clockSetBack,
@@ -30,6 +22,7 @@ import {
   stall,
   stop,
 } from "./small-histories.ts";
+import { judge } from "./verdict.ts";
 
 const passes = (allowances: Allowance[], events: Events): boolean => judge(historyOf(...events), { allowances }).passed;
 
