@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { TestLock } from "../support/redis/lock-inspector.ts";
 import { until } from "../support/until.ts";
+import type { Order } from "./entries/routes.ts";
 import { edgeFixture, isRelease, sleep } from "./support/fixture.ts";
 import type { Answer } from "./support/isolate.ts";
-import type { Order } from "./workers/routes.ts";
 
 const fixture = edgeFixture();
 const retry = { min: 5, max: 30 };

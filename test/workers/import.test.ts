@@ -1,6 +1,11 @@
+// Loading the library in an edge runtime: what it touches, and which runtime it detects.
 import { readFileSync } from "node:fs";
 import { createContext, runInContext } from "node:vm";
-import { expect, test } from "vitest";
+import { EdgeRuntime } from "edge-runtime";
+import { expect, onTestFinished, test } from "vitest";
+import { bundleWorker } from "../support/cloudflare/bundle.ts";
+import { startWorkerd, WITHOUT_NODE, workerOptionsFor } from "../support/cloudflare/workerd.ts";
+import { root } from "../support/docs/markdown.ts";
 import { bundle } from "./support/bundle.ts";
 import { answerOf } from "./support/isolate.ts";
 
@@ -70,4 +75,28 @@ test("workerd starts with all imports and factories at global scope, but not wit
   expect(await answerOf({ "index.mjs": program })).toHaveLength(4);
   const refused = 'crypto.randomUUID();\nexport default { fetch: () => Response.json("") };';
   await expect(answerOf({ "index.mjs": refused })).rejects.toThrow("failed to start");
+});
+
+/** Only workerd gets a Worker's defaults. */
+const IMPORT_DETECTION = 'import { isWorkerd } from "./src/core/workerd.ts";';
+
+test.each([{ flags: WITHOUT_NODE }, { flags: ["nodejs_compat"] }])(
+  "workerd is detected with $flags",
+  async ({ flags }) => {
+    const contents = `${IMPORT_DETECTION} export default { fetch: () => Response.json(isWorkerd()) };`;
+    const code = await bundleWorker({ stdin: { contents, resolveDir: root } });
+    const miniflare = startWorkerd({ ...workerOptionsFor(code), compatibilityFlags: flags });
+    onTestFinished(() => miniflare.dispose());
+
+    const response = await miniflare.dispatchFetch("http://worker/");
+
+    expect(await response.json()).toBe(true);
+  },
+);
+
+test("Vercel's Edge runtime does not count as workerd", async () => {
+  const contents = `${IMPORT_DETECTION} globalThis.answer = isWorkerd();`;
+  const initialCode = await bundleWorker({ stdin: { contents, resolveDir: root }, format: "iife" });
+
+  expect(new EdgeRuntime({ initialCode }).evaluate("answer")).toBe(false);
 });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { Order } from "./entries/routes.ts";
 import { edgeFixture, isRelease } from "./support/fixture.ts";
 import { type Isolate, startEdgeRuntime } from "./support/isolate.ts";
-import type { Order } from "./workers/routes.ts";
 
 const fixture = edgeFixture();
 let edge: Pick<Isolate, "send">;

@@ -3,9 +3,9 @@ import { bundleWorker } from "../support/cloudflare/bundle.ts";
 import { startWorkerd, workerOptionsFor } from "../support/cloudflare/workerd.ts";
 import { serveHttp } from "../support/network/http.ts";
 import { until } from "../support/until.ts";
-import type { StopOrder } from "./workers/leader-stop.ts";
+import type { StopOrder } from "./entries/leader-stop.ts";
 
-const script = await bundleWorker({ entryPoints: [`${import.meta.dirname}/workers/leader-stop.ts`] });
+const script = await bundleWorker({ entryPoints: [`${import.meta.dirname}/entries/leader-stop.ts`] });
 const miniflare = startWorkerd({ ...workerOptionsFor(script) });
 afterAll(() => miniflare.dispose());
 

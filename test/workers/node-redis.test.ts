@@ -4,7 +4,7 @@ import { startWorkerd, workerOptionsFor } from "../support/cloudflare/workerd.ts
 import { startRedis } from "../support/servers/redis.ts";
 
 const script = await bundleWorker({
-  entryPoints: [`${import.meta.dirname}/workers/node-redis.ts`],
+  entryPoints: [`${import.meta.dirname}/entries/node-redis.ts`],
   platform: "node",
   external: ["@node-rs/xxhash", "@opentelemetry/api"],
   // node-redis loads the modules of Node.js with require().

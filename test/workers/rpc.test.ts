@@ -2,7 +2,7 @@ import { afterAll, expect, test } from "vitest";
 import { bundleWorker } from "../support/cloudflare/bundle.ts";
 import { startWorkerd, workerOptionsFor } from "../support/cloudflare/workerd.ts";
 
-const entryPoints = [`${import.meta.dirname}/workers/rpc.ts`];
+const entryPoints = [`${import.meta.dirname}/entries/rpc.ts`];
 const miniflare = startWorkerd({
   ...workerOptionsFor(await bundleWorker({ entryPoints, external: ["cloudflare:workers"] })),
   name: "shop",

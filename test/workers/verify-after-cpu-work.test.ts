@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { bundleWorker } from "../support/cloudflare/bundle.ts";
 import { workerOptionsFor } from "../support/cloudflare/workerd.ts";
 import { type RestServer, startRestServer } from "../support/upstash/server.ts";
-import type { Job, Report } from "./workers/cpu-work.ts";
+import type { Job, Report } from "./entries/cpu-work.ts";
 
 const COMMAND_TIMEOUT = 1500;
 
@@ -22,7 +22,7 @@ let jobs = 0;
 
 beforeAll(async () => {
   const frozen = createRequire(join(import.meta.dirname, "frozen-workerd/package.json"))("miniflare");
-  const code = await bundleWorker({ entryPoints: [join(import.meta.dirname, "workers/cpu-work.ts")] });
+  const code = await bundleWorker({ entryPoints: [join(import.meta.dirname, "entries/cpu-work.ts")] });
   rest = await startRestServer({ redisUrl: inject("redisUrl") });
 
   const bindings = { URL: rest.url, TOKEN: rest.token, PREFIX: `${inject("redisPrefix")}cpu-work:` };

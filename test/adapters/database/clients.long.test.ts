@@ -1,11 +1,11 @@
 // Runs the whole conformance suite with every client, and more concurrent callers than `npm test -- --all` does.
 import { afterAll, beforeAll, describe, test } from "vitest";
+import { POSTGRES, SQLITE } from "../../support/drivers/sql-clients.ts";
 import { type PostgresServer, startPostgres } from "../../support/servers/postgres.ts";
 import { storageFolder } from "../../support/servers/storage-folder.ts";
+import { useD1 } from "./sqlite/support/d1.ts";
 import { testD1Conformance, testDatabaseConformance } from "./support/conformance.ts";
 import { takeTurns } from "./support/crowd.ts";
-import { useD1 } from "./support/d1.ts";
-import { POSTGRES, SQLITE } from "./support/open.ts";
 
 let folder: ReturnType<typeof storageFolder>;
 let server: PostgresServer;

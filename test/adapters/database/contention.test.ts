@@ -9,7 +9,7 @@ import { QUEUE_PREFIX, RECORD_PREFIX } from "../../../src/protocol/keys.ts";
 import { poolAt } from "../../support/drivers/postgres.ts";
 import { failsWith, outcome } from "../../support/outcome.ts";
 import { startPostgres } from "../../support/servers/postgres.ts";
-import { Interceptor, patientLocks, type Run } from "./support/intercept.ts";
+import { Interceptor, patientLocks, type Run } from "../../support/stores/intercept.ts";
 
 const server = await startPostgres();
 const pool = poolAt(server.url);

@@ -7,7 +7,7 @@ let storage: ReturnType<typeof storageFolder>;
 let miniflare: Miniflare;
 beforeAll(async () => {
   storage = storageFolder();
-  miniflare = await startWorker(new URL("workers/conformance.ts", import.meta.url), { storage: storage.path });
+  miniflare = await startWorker(new URL("entries/conformance.ts", import.meta.url), { storage: storage.path });
 });
 afterAll(async () => {
   await miniflare?.dispose();

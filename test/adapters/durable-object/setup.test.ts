@@ -54,7 +54,7 @@ test("the error contains the documented configuration in both formats", () => {
 
 test("a stub in place of the binding fails the wait immediately, and the error names the binding", async () => {
   const storage = storageFolder();
-  const miniflare = await startWorker(new URL("workers/stub.ts", import.meta.url), { storage: storage.path });
+  const miniflare = await startWorker(new URL("entries/stub.ts", import.meta.url), { storage: storage.path });
   onTestFinished(() => miniflare.dispose().then(storage.remove));
 
   const response = await miniflare.dispatchFetch("http://worker/");
@@ -100,7 +100,7 @@ test("if the Worker does not export the class, the error says what to add", asyn
 
 test("module-level locks created from the cloudflare:workers exports work in every request", async () => {
   const storage = storageFolder();
-  const miniflare = await startWorker(new URL("workers/imported.ts", import.meta.url), { storage: storage.path });
+  const miniflare = await startWorker(new URL("entries/imported.ts", import.meta.url), { storage: storage.path });
   try {
     for (let i = 0; i < 3; i++) expect(await (await miniflare.dispatchFetch("http://worker/")).json()).toBe(true);
   } finally {

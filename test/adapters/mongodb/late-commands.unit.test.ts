@@ -1,4 +1,4 @@
-// Aborting a command closes its connection. closed-socket.test.ts has the real driver.
+// Aborting a command closes its connection. connections.test.ts has the real driver.
 import { aroundEach, expect, onTestFinished, test, vi } from "vitest";
 import { Client, TIMEOUT } from "../../../adapters/mongodb/client.ts";
 import { outcome } from "../../support/outcome.ts";

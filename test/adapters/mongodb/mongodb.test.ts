@@ -7,7 +7,7 @@ import { expectBackendError, failsWith } from "../../support/outcome.ts";
 import { SHORT_SUITE } from "../../support/short-suite.ts";
 import { testStoreConformance } from "../../support/stores/conformance.ts";
 import { testReceipts } from "../../support/stores/receipts.ts";
-import { expectExactNames, testDistinctNames, testLeaderElection } from "../../support/stores/scenarios.ts";
+import { expectExactNames, testDistinctNames } from "../../support/stores/scenarios.ts";
 import { listLockNames, locksIn, locksOver } from "../../support/stores/store.ts";
 import { atTime, connect, HOSTILE } from "./client.ts";
 import { readsFormat1 } from "./format-1.ts";
@@ -33,7 +33,6 @@ describe("conformance, with hostile client defaults", () =>
   testStoreConformance(() => connect(store.server().url, HOSTILE), { only: SHORT_SUITE }));
 
 testDistinctNames(store);
-testLeaderElection(store);
 readsFormat1(store);
 testReceipts("MongoDB", () => connect(store.server().url));
 
@@ -105,6 +104,18 @@ test("expired documents are removed, even if the first attempt to create the ind
   const held = await locks.acquire("held", { ttl: "2m" });
   await expect.poll(() => collection.countDocuments(), { message: "the documents were not removed" }).toBe(1);
   expect(await held.verify()).toBe(true);
+});
+
+test("the TTL index keeps a lock with a huge maxHold", async () => {
+  const connection = connect(store.server().url, { collection: "swept" });
+  const locks = locksOver(connection);
+  await locks.acquire("leader", { ttl: "10m", maxHold: Number.MAX_SAFE_INTEGER });
+
+  const collection = connection.client.db().collection("swept");
+  const { insertedId } = await collection.insertOne({ lives: new Date() });
+  await expect.poll(() => collection.findOne({ _id: insertedId }), { message: "nothing was swept" }).toBeNull();
+
+  expect(await locks.tryAcquire("leader")).toBeNull();
 });
 
 describe.each(["aggregate", "findAndModify"])("when an election interrupts %s", (command) => {

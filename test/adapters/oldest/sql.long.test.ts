@@ -15,7 +15,7 @@ import { SHORT_SUITE } from "../../support/short-suite.ts";
 import { testStoreConformance } from "../../support/stores/conformance.ts";
 import { locksOver } from "../../support/stores/store.ts";
 import { serverOf } from "../database/mysql/setup.ts";
-import { neonOver } from "../database/support/neon.ts";
+import { neonOver } from "../database/postgres/support/neon.ts";
 import { PASSWORD, withLogin } from "./login.ts";
 import { receivesMessages } from "./notifications.ts";
 

@@ -1,8 +1,12 @@
+// Durable Objects during a deployment, in virtual time: Workers of both versions, and the receipts of their releases.
 import { describe, expect, test } from "vitest";
+import { ObjectStore } from "../../../adapters/durable-object/store.ts";
+import type { AcquireOptions } from "../../../src/index.ts";
+import { withDoubledReleases } from "../../support/stores/doubled-releases.ts";
 import { sleep } from "../../support/virtual/faults-and-timing.ts";
-import { virtualObject } from "../../support/virtual/object.ts";
+import { type VirtualObject, virtualObject } from "../../support/virtual/object.ts";
 import { createDoublingVersion, expectTurnsWithoutLoss, SHARED_WORKLOADS } from "./doubled-releases.ts";
-import { released, VERSIONS } from "./versions.ts";
+import { released, today, VERSIONS } from "./versions.ts";
 
 describe.for(Object.entries(VERSIONS))(
   "with each release of this version doubled, on an object of %s",
@@ -31,3 +35,133 @@ describe.for(Object.entries(VERSIONS))(
     });
   },
 );
+
+const KINDS: AcquireOptions[] = [{}, { fence: false }, { fair: true }, { limit: 2 }];
+
+/** Acquires the lock, and returns a function that sends its release twice, with `between` after the first copy. */
+async function acquireDoubled({ clock, connect }: VirtualObject, options: AcquireOptions, between?: () => unknown) {
+  const outcomes: string[] = [];
+  const transport = withDoubledReleases(connect().transport, { between, outcomes });
+  const locks = today.createLocks(transport, { clock, commandTimeout: "1m", onEvent() {} });
+  const lease = await clock.runUntilSettled(locks.acquire("x", { ttl: "5m", ...options }));
+  return async () => ({ wasHeld: await clock.runUntilSettled(lease.release()), outcome: outcomes[0] });
+}
+
+async function takeTurns({ invocation }: VirtualObject, turns: number, options: AcquireOptions = {}): Promise<void> {
+  const { locks } = invocation();
+  for (let turn = 0; turn < turns; turn++) await locks.request("x", options, () => {});
+}
+
+/** Makes the lock expire without a release, and leaves its receipts. */
+function loseLock({ entries }: VirtualObject): void {
+  (entries.get("lock:x") as unknown[])[1] = 0;
+}
+
+test.for(KINDS)("a copy is recognized after 31 later holders: %j", async (options) => {
+  const object = virtualObject();
+  const release = await acquireDoubled(object, options, () => takeTurns(object, 31, options));
+
+  expect(await release()).toEqual({ wasHeld: true, outcome: "freed" });
+});
+
+test("a copy is in doubt after 32 later holders", async () => {
+  const object = virtualObject();
+  const release = await acquireDoubled(object, {}, () => takeTurns(object, 32));
+
+  expect(await release()).toEqual({ wasHeld: true, outcome: "gone" });
+});
+
+test("the copy of a permit that leaves before a later holder is recognized", async () => {
+  const object = virtualObject();
+  const release = await acquireDoubled(object, { limit: 2 });
+  await object.clock.runUntilSettled(object.invocation().locks.acquire("x", { limit: 2, ttl: "10m" }));
+
+  expect(await release()).toEqual({ wasHeld: true, outcome: "freed" });
+});
+
+test("a receipt is saved although its step does not write the lock", () => {
+  const { state } = virtualObject();
+  const store = new ObjectStore(state);
+  store.transaction(() => store.set("lock:x", "holder", 1000));
+
+  store.transaction(() => store.receiptLists.set("lock:x", "receipt"));
+
+  expect([store.receiptLists.get("lock:x"), store.get("lock:x"), store.pttl("lock:x")]).toEqual([
+    "receipt",
+    "holder",
+    1000,
+  ]);
+});
+
+test("a copy is recognized after a restart", async () => {
+  const object = virtualObject();
+  const release = await acquireDoubled(object, { fence: false }, () => object.deploy(today));
+
+  expect(await release()).toEqual({ wasHeld: true, outcome: "freed" });
+});
+
+test("an alarm keeps a receipt for 30 seconds, although the object has nothing else", async () => {
+  const object = virtualObject();
+  const { clock } = object;
+  // This sets the alarm to 5 minutes and a second.
+  await clock.runUntilSettled(takeTurns(object, 1, { fence: false, ttl: "1s" }));
+  await clock.advance(300_000);
+
+  const release = await acquireDoubled(object, { fence: false }, () => sleep(clock, 29_000));
+
+  expect(await release()).toEqual({ wasHeld: true, outcome: "freed" });
+});
+
+test.for([0, 40])("a lost lock is reported after %i earlier holders", async (turns) => {
+  const object = virtualObject();
+  await object.clock.runUntilSettled(takeTurns(object, turns));
+  const release = await acquireDoubled(object, {});
+
+  loseLock(object);
+
+  expect(await release()).toEqual({ wasHeld: false, outcome: "gone" });
+});
+
+describe.for(KINDS)("during a deployment, a release reports no loss: %j", (options) => {
+  const inDoubt = { wasHeld: true, outcome: options.fence === false ? "unrecorded" : "gone" };
+
+  test.for([0, 1])("if the older object has freed the lock, and %i holders follow", async (turns) => {
+    const object = virtualObject(released);
+    const release = await acquireDoubled(object, options, async () => {
+      await object.deploy(today);
+      await takeTurns(object, turns, options);
+      await object.deploy(today);
+    });
+
+    expect(await release()).toEqual(inDoubt);
+  });
+
+  test("if the older object gets the second copy", async () => {
+    const object = virtualObject();
+    const release = await acquireDoubled(object, options, () => object.deploy(released));
+
+    expect(await release()).toEqual(inDoubt);
+  });
+
+  test("if the older object drops the receipt in between", async () => {
+    const object = virtualObject();
+    const release = await acquireDoubled(object, options, async () => {
+      await object.deploy(released);
+      await takeTurns(object, 1, options);
+      await object.deploy(today);
+    });
+
+    expect(await release()).toEqual(inDoubt);
+  });
+});
+
+test("a lost lock is reported soon after a deployment", async () => {
+  const object = virtualObject(released);
+  const release = await acquireDoubled(object, {});
+  await object.deploy(today);
+  await object.clock.advance(100);
+
+  loseLock(object);
+
+  expect(await release()).toEqual({ wasHeld: false, outcome: "gone" });
+});

@@ -4,8 +4,6 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { isLockError, type Locks } from "../../../src/index.ts";
-import { lead } from "../../../src/leader.ts";
-import { EXPECTED_HISTORIES, runElections } from "../election.ts";
 import { startTcpProxy } from "../network/tcp-proxy.ts";
 import { failsWith, outcome } from "../outcome.ts";
 import { listLockNames, locksIn, type Store } from "./store.ts";
@@ -28,14 +26,6 @@ export async function expectExactNames(locks: (prefix: string) => Locks | Promis
 export function testDistinctNames(store: Store): void {
   test("similar names are different locks, and list() returns each exactly", () =>
     expectExactNames((prefix) => locksIn(store, { prefix })));
-}
-
-export function testLeaderElection(store: Store): void {
-  test("one candidate at a time leads", async () => {
-    const histories = await runElections({ lead, open: (options) => locksIn(store, options) });
-
-    expect(histories).toEqual(EXPECTED_HISTORIES);
-  });
 }
 
 export function testProcessFailures(store: Store): void {

@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { bundleWithDist } from "../../support/cloudflare/bundle.ts";
 
-const resolveDir = fileURLToPath(new URL("../workers", import.meta.url));
+const resolveDir = fileURLToPath(new URL("../entries", import.meta.url));
 
 interface BundleOptions {
   /** @default "esm" */
@@ -11,7 +11,7 @@ interface BundleOptions {
 }
 
 /**
- * Bundles code with the built package into one string, resolving imports from test/workers/workers. Fails on any
+ * Bundles code with the built package into one string, resolving imports from test/workers/entries. Fails on any
  * import that cannot be bundled.
  */
 export function bundle(contents: string, { format = "esm", define = {} }: BundleOptions = {}): Promise<string> {

@@ -8,7 +8,7 @@ import {
   workerOptionsFor,
 } from "../../support/cloudflare/workerd.ts";
 import { type Call, call } from "../../support/network/call.ts";
-import type { Order } from "../workers/routes.ts";
+import type { Order } from "../entries/routes.ts";
 import { bundle } from "./bundle.ts";
 
 /** Starts a Worker from these modules (the first is the entry) and returns its response. Rejects if it cannot start. */
@@ -38,7 +38,7 @@ export interface Answer {
   error?: { code?: string; reason?: string; message: string; attempts?: number };
 }
 
-/** One isolate that runs test/workers/workers/routes.ts. */
+/** One isolate that runs test/workers/entries/routes.ts. */
 export interface Isolate {
   send(route: string, order: Order): Call<Answer>;
   /** The events and unhandled rejections that the isolate has logged so far. */

@@ -60,7 +60,7 @@ async function neon(stack: AsyncDisposableStack, { url, advice }: Server): Promi
 async function turso(stack: AsyncDisposableStack): Promise<Server> {
   const folder = storageFolder();
   stack.defer(folder.remove);
-  const mock = new Worker(new URL("../../database/support/turso-server.ts", import.meta.url), {
+  const mock = new Worker(new URL("../../../support/servers/turso.ts", import.meta.url), {
     workerData: `${folder.path}/primary`,
     env: { TURSO_MOCK_TOKEN: SECRET },
   });

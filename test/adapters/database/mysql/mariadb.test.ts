@@ -13,7 +13,6 @@ import { expectBackendError } from "../../../support/outcome.ts";
 import { SHORT_SUITE } from "../../../support/short-suite.ts";
 import { testStoreConformance } from "../../../support/stores/conformance.ts";
 import { testReceipts } from "../../../support/stores/receipts.ts";
-import { testLeaderElection } from "../../../support/stores/scenarios.ts";
 import { managesItsTable, staysOutOfSessions, worksWithEveryPool } from "./behavior.ts";
 import { connect } from "./client.ts";
 import { readsFormat1 } from "./format-1.ts";
@@ -28,7 +27,6 @@ describe("conformance, with hostile pool options", () =>
 worksWithEveryPool(store);
 staysOutOfSessions(store);
 managesItsTable(store);
-testLeaderElection(store);
 readsFormat1(store);
 testReceipts("MariaDB", () => connect(store.server().url));
 explainsRejectedLogins(store);

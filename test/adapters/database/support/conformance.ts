@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, test } from "vitest";
 import { database } from "../../../../adapters/database.ts";
 import { conformance } from "../../../../src/conformance/index.ts";
-import type { useD1 } from "./d1.ts";
-import { Clients, type Kind } from "./open.ts";
+import { Clients, type Kind } from "../../../support/drivers/sql-clients.ts";
+import type { useD1 } from "../sqlite/support/d1.ts";
 
 /** Even the short suite has more tests than this, so fewer means that a filter no longer matches their names. */
 const TOO_FEW = 20;

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { database } from "../../../../adapters/database.ts";
 import { createLocks } from "../../../../src/index.ts";
-import { close, type Kind, OPEN } from "./open.ts";
+import { close, type Kind, OPEN } from "../../../support/drivers/sql-clients.ts";
 
 const [kind, address, counter, callers, turns] = process.argv.slice(2) as [Kind, string, string, string, string];
 const client = OPEN[kind](address);

@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { expect, onTestFinished } from "vitest";
+import type { Kind } from "../../../support/drivers/sql-clients.ts";
 import { runCommand } from "../../../support/processes/command.ts";
 import { storageFolder } from "../../../support/servers/storage-folder.ts";
-import type { Kind } from "./open.ts";
 
 /**
  * Runs one process per client, all on one lock. Asserts that no update is lost, no call fails, and every process

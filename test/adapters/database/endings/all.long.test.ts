@@ -1,5 +1,0 @@
-import { BUILDERS, RARE_BUILDERS } from "../builders.ts";
-import { testEndings } from "./suite.ts";
-import { ENDINGS } from "./table.ts";
-
-await testEndings({ ...BUILDERS, ...RARE_BUILDERS }, ENDINGS);

@@ -1,0 +1,91 @@
+// What is particular to Prisma 8. The tests that every client must pass use it too.
+import { EventEmitter, once } from "node:events";
+import { defineContract, postgres15, postgresDriver } from "@prisma/orm-postgres/contract-builder";
+import createPrisma, { type PostgresOptions } from "@prisma/orm-postgres/runtime";
+import type { Pool } from "pg";
+import { afterAll, beforeEach, expect, expectTypeOf, onTestFinished, test } from "vitest";
+import { database } from "../../../../../adapters/database.ts";
+import { poolAt } from "../../../../support/drivers/postgres.ts";
+import { startTcpProxy } from "../../../../support/network/tcp-proxy.ts";
+import { outcome } from "../../../../support/outcome.ts";
+import { startPostgres } from "../../../../support/servers/postgres.ts";
+import { guardFixture } from "./support/guard-fixture.ts";
+
+const contract = defineContract(
+  { requiredCapabilities: [...postgres15, ...postgresDriver] },
+  ({ field, model, type }) => {
+    const fields = { id: field.column(type.Int()).id() };
+    return { models: { Receipt: model("Receipt", { fields }).sql({ table: "receipts" }) } };
+  },
+);
+
+type Options = Pick<PostgresOptions<typeof contract>, "middleware" | "transactionOptions">;
+const prisma8Over = (pg: Pool, options?: Options) =>
+  createPrisma({ contract, pg, verifyContractSignature: false, ...options });
+
+const server = await startPostgres();
+const { pool, store, locks, close } = guardFixture(server.url);
+afterAll(() => close().finally(server.stop));
+
+await pool.query("CREATE TABLE receipts (id int PRIMARY KEY)");
+beforeEach(() => pool.query("DELETE FROM receipts"));
+
+const readReceipts = async () => (await pool.query("SELECT id FROM receipts")).rows;
+
+test("the callback can use the ORM, with its types", async () => {
+  await using prisma = prisma8Over(pool);
+
+  const receipt = await locks.request("invoice", (lease) =>
+    store.transaction(prisma, lease, (tx) => tx.orm.public.Receipt.create({ id: 42 })),
+  );
+
+  expectTypeOf(receipt.id).toEqualTypeOf<number>();
+  expect(await readReceipts()).toEqual([receipt]);
+});
+
+test("the client's timeout rolls everything back", async () => {
+  await using prisma = prisma8Over(pool, { transactionOptions: { timeout: 200 } });
+  let writing: Promise<unknown> | undefined;
+
+  const call = locks.request("invoice", (lease) =>
+    store.transaction(prisma, lease, (tx) => {
+      async function writeForever(): Promise<never> {
+        for (let id = 0; ; id++) await tx.orm.public.Receipt.create({ id });
+      }
+      writing = writeForever();
+      return writing;
+    }),
+  );
+
+  await expect(call).rejects.toMatchObject({ code: "RUNTIME.TRANSACTION_TIMEOUT" });
+  await Promise.allSettled([writing]);
+  expect(await readReceipts()).toEqual([]);
+});
+
+test("a statement that a middleware delays until the savepoint's release cannot hide a rollback", async () => {
+  const traffic = new EventEmitter();
+  const proxy = await startTcpProxy(server.port, server.host, (bytes) => {
+    if (`${bytes}`.includes("RELEASE SAVEPOINT")) traffic.emit("release");
+  });
+  const releaseSent = once(traffic, "release");
+  const proxied = poolAt(server.url.replace(`:${server.port}`, `:${proxy.port}`));
+  onTestFinished(() => proxied.end().then(proxy.close));
+  const onExecute = async ({ sql }: { sql: string }) =>
+    sql.includes("1 / 0") ? releaseSent.then(() => undefined) : undefined;
+  await using prisma = prisma8Over(proxied, { middleware: [{ name: "delay", intercept: { onExecute } }] });
+  let late: Promise<unknown> | undefined;
+
+  const call = locks.request("invoice", (lease) =>
+    store.transaction(prisma, lease, async (tx) => {
+      await tx.orm.public.Receipt.create({ id: 42 });
+      late = outcome(tx.execute(tx.raw.sql`SELECT 1 / 0`.affectedCount().build()));
+    }),
+  );
+
+  await expect(call).rejects.toThrow("PostgreSQL rolled the transaction back");
+  await late;
+});
+
+test("database() does not take the client for SQLite", () => {
+  expect(() => database(prisma8Over(pool))).toThrow(/only for store\.transaction.* new Pool/);
+});
