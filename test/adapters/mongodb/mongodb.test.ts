@@ -36,7 +36,7 @@ testDistinctNames(store);
 readsFormat1(store);
 testReceipts("MongoDB", () => connect(store.server().url));
 
-// The short form of sharded.long.test.ts.
+// The short form of servers.long.test.ts.
 test("the first lock works if reads return nothing until a write, as in a new sharded database", async () => {
   const { db, name } = setUp();
   let hasDatabase = false;

@@ -1,9 +1,15 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import mongoose from "mongoose";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { mongodb } from "../../../adapters/mongodb.ts";
 import { createLocks } from "../../../src/index.ts";
-import { expectBackendError } from "../../support/outcome.ts";
-import { type MongoReplicaSet, startMongoReplicaSet } from "../../support/servers/mongodb.ts";
+import { expectBackendError, failsWith, outcome } from "../../support/outcome.ts";
+import {
+  type MongoReplicaSet,
+  type MongoServer,
+  startMongo,
+  startMongoReplicaSet,
+} from "../../support/servers/mongodb.ts";
 import { testStoreConformance } from "../../support/stores/conformance.ts";
 import { locksOver } from "../../support/stores/store.ts";
 import { connect, HOSTILE } from "./client.ts";
@@ -83,4 +89,91 @@ test("a Mongoose connection may be opened after the locks are created", async ()
   await expectBackendError(locks.acquire("unopened", { wait: 0 }), /not connected/, /openUri/);
   await connection.openUri(set.url);
   expect(await locks.request("opened", () => "ran")).toBe("ran");
+});
+
+const FAILURES = {
+  killed: (primary: MongoServer) => primary.crash(),
+  "stepped down": (primary: MongoServer) => primary.admin({ replSetStepDown: 120, force: true }),
+  paused: (primary: MongoServer) => primary.pause(),
+};
+
+/** With these defaults, a lock that did not override them would have two holders. */
+const UNSAFE = { w: 1, readConcernLevel: "local", readPreference: "nearest" } as const;
+
+test.each(Object.entries(FAILURES))(
+  "a lock has one holder if the primary is %s while replication is stalled",
+  { timeout: 300_000 },
+  async (_, fail) => {
+    const set = await startMongoReplicaSet(3, { electionTimeoutMillis: 4000 });
+    onTestFinished(() => set.stop());
+    const [primary, ...secondaries] = set.members as [MongoServer, ...MongoServer[]];
+    const stall = (mode: string) =>
+      Promise.all(secondaries.map((each) => each.admin({ configureFailPoint: "stopReplProducer", mode })));
+    const options = { ttl: "5m", wait: "2m", commandTimeout: "1s" };
+    const connection = connect(set.url, UNSAFE);
+    const [early, late] = [locksOver(connection, options), locksOver(connect(set.url, UNSAFE), options)];
+    // Closing a client waits for a paused server.
+    onTestFinished(() => primary.crash());
+    const confirmed = await early.acquire("confirmed");
+
+    await stall("alwaysOn");
+    let isAcquired = false;
+    const first = outcome(early.acquire("contested").finally(() => (isAcquired = true)));
+    const onPrimary = connection.client.db().collection("holdfast_locks", { readPreference: "primary" });
+    await expect
+      .poll(() => onPrimary.findOne({ key: "lock:contested" }), { message: "the write did not arrive" })
+      .toBeTruthy();
+    // Long enough for retries, which would find that write, and for the server to give up waiting for a majority.
+    await sleep(12_000);
+    expect(isAcquired).toBe(false);
+
+    await fail(primary);
+    await stall("off");
+    const second = outcome(late.acquire("contested"));
+    const { value: winner, error } = await Promise.race([first, second]);
+    expect(error).toBeUndefined();
+    // If the other client won, this one may not have found the new primary yet.
+    const patient = late.withOptions({ commandTimeout: "30s" });
+    expect((await patient.query("contested")).holders).toMatchObject([{ fence: winner?.fence }]);
+    expect(await patient.tryAcquire("confirmed")).toBeNull();
+    const both = Promise.all([first, second]);
+    expect(await Promise.race([both, sleep(3000, "one holder")])).toBe("one holder");
+
+    await winner?.release();
+    const next = (await both).find(({ value }) => value !== winner);
+    expect(next?.value?.fence).toBeGreaterThan(winner?.fence as number);
+    expect(await confirmed.verify()).toBe(true);
+  },
+);
+
+test("two members and an arbiter grant nothing while a member is down", { timeout: 300_000 }, async () => {
+  const set = await startMongoReplicaSet(2);
+  onTestFinished(() => set.stop());
+  const arbiter = await startMongo("--replSet", "holdfast");
+  onTestFinished(() => arbiter.stop());
+  const [primary, secondary] = set.members as [MongoServer, MongoServer];
+  // MongoDB refuses an arbiter that would change the implicit default.
+  await primary.admin({ setDefaultRWConcern: 1, defaultWriteConcern: { w: 1 } });
+  async function addArbiter(): Promise<unknown> {
+    const { config } = Object(await primary.admin({ replSetGetConfig: 1 }));
+    const members = [...config.members, { _id: 2, host: `${arbiter.host}:${arbiter.port}`, arbiterOnly: true }];
+    return primary.admin({ replSetReconfig: { ...config, version: config.version + 1, members } });
+  }
+  await expect
+    .poll(() => addArbiter().then(Boolean, () => false), { message: "the arbiter was not added", timeout: 100_000 })
+    .toBe(true);
+  await expect
+    .poll(async () => (await arbiter.admin({ hello: 1 })).arbiterOnly, {
+      message: "the arbiter did not join",
+      timeout: 100_000,
+    })
+    .toBeTruthy();
+  const locks = locksOver(connect(set.url), { wait: "2m" });
+  await locks.request("before", () => {});
+
+  await secondary.crash();
+  await failsWith("BACKEND", locks.acquire("during", { wait: "3s", commandTimeout: "1s" }));
+  expect(await primary.admin({ hello: 1 })).toMatchObject({ isWritablePrimary: true });
+  await secondary.start();
+  expect(await locks.request("after", () => "ran")).toBe("ran");
 });

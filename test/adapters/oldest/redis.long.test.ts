@@ -2,13 +2,15 @@ import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { clientOptions, ioredis } from "../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { upstash } from "../../../adapters/upstash.ts";
+import { classifyRedis } from "../../../src/backend/redis-errors.ts";
 import { createLocks } from "../../../src/index.ts";
+import { SCRIPTS } from "../../../src/protocol/all.ts";
 import { type Client, requireOldest } from "../../support/drivers/oldest.ts";
 import { getWithConda } from "../../support/install/conda.ts";
 import { SERVERS } from "../../support/install/server-versions.ts";
 import type { ConnectCluster, ConnectedTransport } from "../../support/redis/clients.ts";
 import { testClusterConformance, testConformance } from "../../support/redis/conformance.ts";
-import { sendOnce } from "../../support/redis/resp.ts";
+import { type RespReply, respClient, sendOnce } from "../../support/redis/resp.ts";
 import { startOwnCluster } from "../../support/servers/redis.ts";
 import { spawnRedis } from "../../support/servers/redis-process.ts";
 import { untilReplicating } from "../../support/servers/redis-replica.ts";
@@ -131,4 +133,30 @@ describe.each(Object.entries(UPSTASH))("%s", (_, { Redis }) => {
   test("is refused without the adapter", () => {
     expect(() => createLocks(new Redis({ url: "https://x.invalid", token: "token" }))).toThrow("upstash(client)");
   });
+});
+
+test("the oldest Redis gives a recognizable reason if it has no memory for a result", async () => {
+  const { url, stop } = await spawnRedis(binary, { args: [] });
+  onTestFinished(() => stop());
+  const redis = respClient(url);
+  onTestFinished(redis.close);
+  await redis.send("SET", "lock", "token");
+  await redis.send("CONFIG", "SET", "maxmemory", "1");
+
+  const keys = ["lock", "record", "result"];
+  const reply = await redis.send(
+    "EVAL",
+    SCRIPTS["result-release"],
+    "3",
+    ...keys,
+    "token",
+    "0",
+    "",
+    "",
+    "60000",
+    "1 =x",
+  );
+  const [outcome, , , reason = ""] = (reply as RespReply[]).map(String);
+  expect(outcome).toBe("refused");
+  expect(classifyRedis(new Error(reason.slice(1)))).toMatchObject({ kind: "capacity" });
 });

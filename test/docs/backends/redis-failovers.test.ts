@@ -104,7 +104,7 @@ describe.concurrent("in a rolling restart of three servers", () => {
     { replicas: 0, hasTwoHolders: true, keepsWorking: true },
     { replicas: 1, hasTwoHolders: true, keepsWorking: true },
     { replicas: 2, hasTwoHolders: false, keepsWorking: false },
-    // A second holder takes more than this one failover, as in two-failovers.long.test.ts.
+    // A second holder takes more than this one failover, as in test/adapters/redis/replicas/failover.long.test.ts.
     { replicas: "all", hasTwoHolders: false, keepsWorking: false },
   ] as const)("replicas: $replicas admits a second holder: $hasTwoHolders", async (setup, context) => {
     const { replicas, hasTwoHolders, keepsWorking } = setup;

@@ -1,6 +1,7 @@
 import { afterAll, expect, inject, test } from "vitest";
 import { SHARED_ACQUIRE, SHARED_EXTEND, SHARED_RELEASE } from "../../../src/protocol/shared-scripts.ts";
 import { respClient } from "../../support/redis/resp.ts";
+import { requestsPerJob } from "./polling.ts";
 
 const client = respClient(inject("redisUrl"));
 afterAll(() => client.close());
@@ -53,4 +54,12 @@ test("one more shared holder costs the same with 10 or 10,000 other holders", as
   }
   expect(costs[0]?.map((cost) => cost.split(",")[0])).toEqual(["granted", "busy", "held", "freed"]);
   expect(costs[1]).toEqual(costs[0]);
+});
+
+test("500 short jobs that poll for 5 permits all run within 4 seconds", async () => {
+  expect(await requestsPerJob({ count: 500, limit: 5, work: 10, wait: "4s" })).toBeLessThan(12);
+});
+
+test("the waiters of a semaphore do not poll faster than its queue advances", async () => {
+  expect(await requestsPerJob({ count: 200, limit: 50, work: 1000, wait: "1m" })).toBeLessThan(12);
 });

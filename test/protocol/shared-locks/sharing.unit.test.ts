@@ -1,10 +1,13 @@
-import { expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import { type AcquireOptions, createLocks, type LocksOptions } from "../../../src/index.ts";
+import { type AcquireOptions, createLocks, type Locks, type LocksOptions } from "../../../src/index.ts";
+import { quorum } from "../../../src/quorum.ts";
+import { singleFlight } from "../../../src/single-flight.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
-import { rejection } from "../../support/outcome.ts";
+import { failsWith, rejection } from "../../support/outcome.ts";
+import { sleep } from "../../support/virtual/faults-and-timing.ts";
 import { virtualLocks } from "../../support/virtual/locks.ts";
-import { startInOrder, virtualQueue } from "../../support/virtual/queue.ts";
+import { MODES, startInOrder, virtualQueue } from "../../support/virtual/queue.ts";
 
 /** Options for callers that do not set `fair`. */
 const DEFAULT: LocksOptions = { fair: undefined };
@@ -212,4 +215,273 @@ test("restore cannot revive an expired reader alongside a writer", async () => {
   const { restored } = await afterClockStep(READER, [{}]);
 
   expect(await restored.verify()).toBe(false);
+});
+
+const HEAVY = { limit: 5, weight: 3 };
+const LIGHT = { limit: 5 };
+
+/** Counts the permits of five that a newcomer can take. */
+async function countFreePermits(locks: Locks): Promise<number> {
+  const attempts = await Promise.all(Array.from({ length: 5 }, () => locks.tryAcquire("x", LIGHT)));
+  const leases = attempts.filter((lease) => lease !== null);
+  await Promise.all(leases.map((lease) => lease.release()));
+  return leases.length;
+}
+
+describe("is rejected before any request", () => {
+  test.each<[AcquireOptions, string]>([
+    [{ limit: 5, weight: 6 }, 'at most "limit"'],
+    [{ weight: 1 }, 'Add "limit"'],
+    [{ mode: "shared", weight: 2 }, 'Add "limit"'],
+    [{ limit: 1, weight: 1, steal: true }, 'Remove "weight"'],
+    [{ limit: 1, weight: 1, mode: "exclusive" }, 'Remove "weight"'],
+  ])("%j", async (options, advice) => {
+    const { locks, network } = virtualLocks();
+
+    const { message } = await failsWith("OPTIONS", locks.acquire("x", options));
+
+    expect(message).toContain(advice);
+    expect(network.calls).toEqual([]);
+  });
+
+  test.each<AcquireOptions>([LIGHT, { limit: 1, weight: 1 }, { mode: "shared" }])(
+    "an array that repeats one name with %j",
+    async (options) => {
+      const { locks, network } = virtualLocks();
+
+      const { message } = await failsWith("OPTIONS", locks.acquire(["x", "x"], options));
+
+      expect(message).toContain('"weight"');
+      expect(network.calls).toEqual([]);
+    },
+  );
+
+  test("a weight in singleFlight", async () => {
+    const { locks, network } = virtualLocks({ limit: 1, weight: 1 });
+    const call = singleFlight(locks, "x", { keep: "1m" }, () => {});
+
+    expect((await failsWith("OPTIONS", call)).message).toContain('"weight"');
+    expect(network.calls).toEqual([]);
+  });
+
+  test("a weight on a quorum", async () => {
+    const servers = [memory(), memory(), memory()];
+    await using locks = createLocks(quorum(servers, { maxTtl: 0 }));
+
+    const { message } = await failsWith("OPTIONS", locks.acquire("x", { limit: 1, weight: 1 }));
+
+    expect(message).toContain('"weight"');
+    expect(servers.flatMap((server) => server.entries())).toEqual([]);
+  });
+});
+
+test.each<[AcquireOptions, string]>([
+  [HEAVY, ":5*3"],
+  [{ limit: 5, weight: 1 }, ":5"],
+  [{ limit: 1, weight: 1 }, ":1*1"],
+  [{ limit: Infinity, weight: 100 }, ":**100"],
+])("the token for %j ends in %s", async (options, ending) => {
+  const { token, mode } = await virtualLocks().locks.acquire("x", options);
+
+  expect([token.slice(23), mode]).toEqual([ending, "shared"]);
+});
+
+test('mode: "exclusive" drops an inherited weight', async () => {
+  const { locks } = virtualLocks({ limit: 1, weight: 1 });
+
+  const lease = await locks.acquire("x", { mode: "exclusive" });
+
+  expect(lease.mode).toBe("exclusive");
+  expect(await countFreePermits(locks)).toBe(0);
+});
+
+test("a call emits the same events with and without a weight", async () => {
+  const { locks, events } = virtualLocks();
+
+  for (const options of [HEAVY, LIGHT]) await locks.request("x", options, () => {});
+
+  expect(events.map(({ type }) => type)).toEqual(["acquired", "released", "acquired", "released"]);
+});
+
+describe("a heavy holder beside a light one", () => {
+  async function setUp(options: AcquireOptions = {}) {
+    const all = await virtualQueue("polling", { fair: undefined, renew: true });
+    const [process, { locks }] = [all.process(), all.process()];
+    const light = await locks.acquire("x", { ...LIGHT, owner: "light", ttl: "10s" });
+    const heavy = await process.locks.acquire("x", { ...HEAVY, owner: "heavy", ...options });
+    return { clock: all.clock, locks, process, light, heavy };
+  }
+
+  test("is one holder with its weight in query and list", async () => {
+    const { locks } = await setUp();
+
+    const snapshot = await locks.query("x");
+    const listed = [];
+    for await (const each of locks.list()) listed.push(each);
+
+    expect(snapshot.holders).toMatchObject([{ owner: "heavy", weight: 3 }, { owner: "light" }]);
+    expect(snapshot.holders[1]).not.toHaveProperty("weight");
+    expect(listed).toEqual([snapshot]);
+  });
+
+  test("keeps its permits while it renews, and loses them all after a crash", async () => {
+    const { clock, locks, process, light } = await setUp();
+
+    await clock.advance(100_000);
+    expect(await countFreePermits(locks)).toBe(1);
+
+    process.die();
+    await clock.advance(30_000);
+    expect([await countFreePermits(locks), light.held]).toEqual([4, true]);
+  });
+
+  test("loses them all if it is forced out", async () => {
+    const { locks, light, heavy } = await setUp();
+
+    expect(await locks.forceRelease("x", { owner: "heavy" })).toBe(true);
+
+    expect([await heavy.verify(), await light.verify()]).toEqual([false, true]);
+    expect(await countFreePermits(locks)).toBe(4);
+  });
+
+  test("hands them all over, although the receiver names no weight", async () => {
+    const { clock, locks, heavy } = await setUp();
+
+    const restored = locks.restore(JSON.parse(JSON.stringify(heavy.handOver())));
+    await restored.verify();
+    await clock.advance(100_000);
+    expect([await countFreePermits(locks), restored.mode]).toEqual([1, "shared"]);
+
+    expect(await restored.release()).toBe(true);
+    expect(await countFreePermits(locks)).toBe(4);
+  });
+
+  test("keeps them all for minHold", async () => {
+    const { clock, locks, heavy } = await setUp({ minHold: "5s" });
+
+    await heavy.release();
+    expect(await countFreePermits(locks)).toBe(1);
+
+    await clock.advance(5001);
+    expect(await countFreePermits(locks)).toBe(4);
+  });
+});
+
+test("query stops at 1,000 permits", async () => {
+  const { clock, locks } = virtualLocks({ limit: 2000, weight: 100 });
+  for (let count = 0; count < 11; count++) {
+    await locks.acquire("x");
+    await clock.advance(1);
+  }
+
+  expect((await locks.query("x")).holders).toHaveLength(10);
+});
+
+describe.each(MODES)("%s", (mode) => {
+  test("the weights stay within the limit if every request arrives twice", async () => {
+    const all = await virtualQueue(mode, { fair: undefined, limit: 5, ttl: "3s" });
+    let inUse = 0;
+    let most = 0;
+    async function work(weight: number): Promise<void> {
+      inUse += weight;
+      most = Math.max(most, inUse);
+      await sleep(all.clock, 1500);
+      inUse -= weight;
+    }
+
+    const calls = [3, 3, 1, 2, 5, 1, 4, 2].map((weight) => {
+      const { locks, network } = all.process();
+      network.treat = () => ({ twice: true });
+      return locks.request("x", { weight }, () => work(weight));
+    });
+    await all.clock.runUntilSettled(Promise.all(calls));
+
+    expect(most).toBe(5);
+    await all.expectNoKeys();
+  });
+
+  test("those behind a heavy waiter proceed when it gives up", async () => {
+    const all = await virtualQueue(mode);
+    const holder = await all.process().locks.acquire("x", { ...HEAVY, ttl: "10m" });
+    const controller = new AbortController();
+    await startInOrder<unknown>(all.clock, [
+      () => all.process().locks.acquire("x", { ...HEAVY, signal: controller.signal }),
+      () => all.turn(all.process(), "first", 60_000, LIGHT),
+      () => all.turn(all.process(), "second", 60_000, LIGHT),
+    ]);
+    await all.clock.advance(2000);
+    expect(all.served).toEqual([]);
+
+    controller.abort();
+    await all.clock.advance(mode === "polling" ? 5000 : 1);
+
+    expect([all.served.sort(), holder.held]).toEqual([["first", "second"], true]);
+  });
+
+  test("a stream of light calls with minHold does not starve a heavy one", async () => {
+    const all = await virtualQueue(mode, { fair: undefined, limit: 5, minHold: "2s" });
+    const { locks } = all.process();
+    await locks.request("x", () => {});
+
+    const turn = all.turn(all.process(), "heavy", 0, { weight: 5 });
+    for (let passed = 0; passed < 6000; passed += 10) {
+      await locks.request("x", { skipIfHeld: true }, () => {});
+      await all.clock.advance(10);
+    }
+
+    expect(all.served).toEqual(["heavy"]);
+    await turn;
+  });
+
+  test("a limit can go from 1 to 5 and back, and waiters keep their limit and their place", async () => {
+    const all = await virtualQueue(mode, { weight: 1, limit: 1, renew: true });
+    const { locks } = all.process();
+    const first = await locks.acquire("x");
+    const joined = await locks.acquire("x", { limit: 5 });
+    expect(joined.fence).toBe(first.fence);
+
+    await startInOrder(all.clock, [
+      () => all.turn(all.process(), "limit 1", 20_000),
+      () => all.turn(all.process(), "limit 5", 20_000, { limit: 5 }),
+      () => all.turn(all.process(), "limit 1 again"),
+    ]);
+    await first.release();
+    await all.clock.advance(10_000);
+    expect(all.served).toEqual([]);
+
+    await joined.release();
+    await all.clock.advance(15_000);
+    expect(all.served.sort()).toEqual(["limit 1", "limit 5"]);
+
+    await all.clock.advance(30_000);
+    expect(all.served).toHaveLength(3);
+    await all.expectNoKeys();
+  });
+});
+
+test("a reader joins a permit with a limit of 1, but not a lock with that limit alone", async () => {
+  const { locks } = virtualLocks({ limit: 1 });
+  await locks.acquire("permit", { weight: 1 });
+  await locks.acquire("lock");
+
+  const [joined, refused] = await Promise.all(["permit", "lock"].map((name) => locks.tryAcquire(name, LIGHT)));
+
+  expect([joined?.held, refused]).toEqual([true, null]);
+});
+
+test("a Worker's heavy caller stays queued throughout a long wait", async () => {
+  vi.stubGlobal("navigator", { userAgent: "Cloudflare-Workers" });
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const all = await virtualQueue("polling", { fair: undefined });
+  const { locks } = all.process();
+  await locks.acquire("x", { ...HEAVY, ttl: "1h" });
+
+  const waiting = failsWith("TIMEOUT", all.process().locks.acquire("x", { ...HEAVY, wait: "15m" }));
+  await all.clock.advance(5000);
+  for (let second = 5; second < 300; second++) {
+    expect(await locks.tryAcquire("x", LIGHT), `a newcomer after ${second} s`).toBeNull();
+    await all.clock.advance(1000);
+  }
+
+  await all.clock.runUntilSettled(waiting);
 });

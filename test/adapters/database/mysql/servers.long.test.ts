@@ -1,5 +1,6 @@
 import { describe } from "vitest";
 import { testStoreConformance } from "../../../support/stores/conformance.ts";
+import { testContention, testProcessFailures, testServerFailures } from "../../../support/stores/scenarios.ts";
 import { managesItsTable, staysOutOfSessions, worksWithEveryPool } from "./behavior.ts";
 import { connect } from "./client.ts";
 import { readsFormat1 } from "./format-1.ts";
@@ -17,3 +18,9 @@ describe.each(["MariaDB", "MySQL"] as const)("%s", (flavor) => {
   managesItsTable(store);
   readsFormat1(store);
 });
+
+const store = serverOf("MariaDB");
+
+testProcessFailures(store);
+testContention(store);
+testServerFailures(store);

@@ -1,10 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { PGlite } from "@electric-sql/pglite";
+import { drizzle } from "drizzle-orm/pglite";
 import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
 import { database } from "../../../../adapters/database.ts";
 import { createLocks } from "../../../../src/index.ts";
 import { Clients } from "../../../support/drivers/sql-clients.ts";
 import { startTcpProxy } from "../../../support/network/tcp-proxy.ts";
-import { expectBackendError } from "../../../support/outcome.ts";
+import { expectBackendError, failsWith } from "../../../support/outcome.ts";
 import { runCommand } from "../../../support/processes/command.ts";
 import { startPostgres } from "../../../support/servers/postgres.ts";
 import { inVirtualTime } from "./support/virtual-time.ts";
@@ -140,4 +142,25 @@ test("a handover takes about as many writes with 100 clients as with 10", async 
   }
   expect(await writesPerHandover(100)).toBeLessThan(2 * (await writesPerHandover(10)));
   expect(reservations, "reservations are recognized").toBeGreaterThan(0);
+});
+
+test("in PGlite a loop of acquisitions lets timers run", async () => {
+  await using client = new PGlite();
+  await using locks = createLocks(database(client), { commandTimeout: "30s", wait: "1m" });
+  await locks.request("creates the table", () => {});
+  const signal = AbortSignal.timeout(50);
+  for (let item = 0; !signal.aborted && item < 5000; item++) await locks.request(`${item}`, () => {});
+  expect(signal.aborted).toBe(true);
+});
+
+test("in PGlite the guard rejects a stale holder, and sets no idle timeout, which would hang the process", async () => {
+  await using client = new PGlite();
+  const store = database(client);
+  await using locks = createLocks(store, { commandTimeout: "30s", wait: "1m" });
+  const lease = await locks.acquire("a");
+  const show = () =>
+    store.transaction(drizzle(client), lease, (tx) => tx.execute("SHOW idle_in_transaction_session_timeout"));
+  expect((await show()).rows).toEqual([{ idle_in_transaction_session_timeout: "0" }]);
+  await locks.forceRelease("a");
+  await failsWith("LOST", show());
 });

@@ -1,8 +1,16 @@
 import { expect, onTestFinished, test } from "vitest";
 import { mongodb } from "../../../adapters/mongodb.ts";
 import { MongoClient } from "../../support/drivers/mongodb.ts";
-import { type MongoServer, startMongo, startMongoReplicaSet } from "../../support/servers/mongodb.ts";
-import { locksOver } from "../../support/stores/store.ts";
+import {
+  type MongoServer,
+  startMongo,
+  startMongoReplicaSet,
+  startMongoSharded,
+} from "../../support/servers/mongodb.ts";
+import { testContention, testProcessFailures, testServerFailures } from "../../support/stores/scenarios.ts";
+import { listLockNames, locksOver } from "../../support/stores/store.ts";
+import { connect } from "./client.ts";
+import { standalone } from "./setup.ts";
 
 interface Command {
   findAndModify?: string;
@@ -68,3 +76,26 @@ test("locks work once the server is standalone, and wait for its journal", { tim
   expect(await locks.request("after", (lease) => lease.verify())).toBe(true);
   expect(writeConcerns.at(-1)).toEqual({ w: 1, j: true });
 });
+
+test("in a sharded cluster, the first lock creates the database, and inspecting locks does not", async () => {
+  const cluster = await startMongoSharded();
+  onTestFinished(() => cluster.stop());
+  const connection = connect(cluster.url);
+  const [locks, rival] = [locksOver(connection), locksOver(connect(cluster.url))];
+  const databases = connection.client.db("config").collection("databases");
+
+  expect((await locks.query("job")).held).toBe(false);
+  expect(await listLockNames(locks)).toEqual([]);
+  expect(await databases.countDocuments()).toBe(0);
+
+  const leases = await Promise.all([locks.tryAcquire("job"), rival.tryAcquire("job")]);
+  expect(leases.filter(Boolean)).toHaveLength(1);
+  expect(await listLockNames(locks)).toEqual(["job"]);
+  expect(await connection.client.db().collection("holdfast_locks").indexExists("lives_1")).toBe(true);
+}, 300_000);
+
+const store = standalone();
+
+testProcessFailures(store);
+testContention(store);
+testServerFailures(store);

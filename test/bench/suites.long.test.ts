@@ -1,4 +1,8 @@
 import { beforeAll, describe, expect, test } from "vitest";
+import { busySuite } from "../../bench/busy/suite.ts";
+import { databaseSuite } from "../../bench/database/suite.ts";
+import { lossesSuite } from "../../bench/losses/suite.ts";
+import { overloadSuite } from "../../bench/overload/suite.ts";
 import { WORKLOADS } from "../../bench/suites.ts";
 import type { RunContext, Section } from "../../bench/support/suite.ts";
 
@@ -67,4 +71,68 @@ describe("every workload runs", () => {
     const cpu = column("isolate", "CPU: first request")["holdfast, request"];
     expect(Number.isFinite(cpu)).toBe(process.platform === "linux");
   });
+});
+
+test("the busy server serves every request, on PostgreSQL and over REST", async () => {
+  const context = { progress() {}, scale: 1, only: "", quick: true, peers: false };
+  const rates: number[] = [];
+
+  for await (const { rows, failures } of busySuite.run(context)) {
+    expect(failures).toEqual([]);
+    rates.push(Number.parseFloat(rows[0]?.[1] ?? ""));
+  }
+
+  expect(rates.map((rate) => rate > 0)).toEqual([true, true, true]);
+});
+
+test("every database workload runs at both latencies, with fsync and without failures", async () => {
+  const titles: string[] = [];
+  const context = { progress() {}, scale: 1, only: "", quick: true, peers: false };
+  for await (const { title, notes, rows, failures } of databaseSuite.run(context)) {
+    titles.push(title);
+    expect(notes.join("\n")).toContain("fsync on");
+    expect(failures).toEqual([]);
+    for (const [name, time = ""] of rows) expect(Number.parseFloat(time), `${title}: ${name}`).toBeGreaterThan(0);
+    if (!title.startsWith("An uncontended")) continue;
+    const trips = Object.fromEntries(rows.map((row) => [row[0], Number(row.at(-1))]));
+    expect(trips).toMatchObject({
+      "holdfast, pg": 2,
+      "holdfast, Redis": 2,
+      "holdfast, MySQL": 4,
+      "holdfast, MongoDB": 3,
+    });
+  }
+  expect(titles).toHaveLength(6);
+});
+
+/** Runs one round, and returns each of holdfast's rows by the titles of its columns. */
+async function runScenario(only: string): Promise<Record<string, number>[]> {
+  const context = { progress() {}, scale: 1, only, quick: true, peers: false };
+  const results: Record<string, number>[] = [];
+  for await (const { head, rows } of lossesSuite.run(context)) {
+    results.push(...rows.map((row) => Object.fromEntries(head.map((title, column) => [title, Number(row[column])]))));
+  }
+
+  expect(results).toHaveLength(2);
+  return results;
+}
+
+test.each(["eviction", "failovers"])("%s: some jobs overlap, and exactly those report a loss", async (scenario) => {
+  for (const result of await runScenario(scenario)) {
+    expect(result.overlaps).toBeGreaterThan(0);
+    expect(result).toMatchObject({ "overlaps reported": result.overlaps, "false reports": 0 });
+  }
+});
+
+test("connection resets cause no overlap and no report", async () => {
+  for (const result of await runScenario("reset")) expect(result).toMatchObject({ overlaps: 0, "false reports": 0 });
+});
+
+test("the overload benchmark runs both scenarios, and counts about two commands for a timely call", async () => {
+  const context = { progress() {}, scale: 1, only: "", quick: true, peers: false };
+  const commandsPerCall: number[] = [];
+  for await (const { head, rows } of overloadSuite.run(context)) {
+    commandsPerCall.push(Number(rows[0]?.[head.indexOf("commands per call")]));
+  }
+  expect(commandsPerCall.map(Math.ceil)).toEqual([2, 2]);
 });

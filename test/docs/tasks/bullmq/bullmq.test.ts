@@ -5,8 +5,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { createLocks } from "../../../../src/index.ts";
 import { AsyncFunction, sampleBody } from "../../../support/docs/samples.ts";
+import { terminateLeader } from "../../../support/leaders/election.ts";
 import { startPostgres } from "../../../support/servers/postgres.ts";
 import { startRedis } from "../../../support/servers/redis.ts";
+import { finishJobs, startWorkers } from "./election.ts";
 
 /** BullMQ's options and backend factory, whose types depend on each other. */
 type QueueBackend = [options: never, factory: never];
@@ -101,4 +103,13 @@ test("with a global concurrency of 1, three BullMQ workers run one job at a time
   }
 
   await expect.poll(() => steps).toEqual(Array(20).fill(["start", "end"]).flat());
+});
+
+test("three BullMQ workers run one job at a time through a failing start and SIGTERM", async () => {
+  const election = await startWorkers({ ttl: 6000, timeToStop: 600 });
+
+  await terminateLeader(election);
+  await finishJobs(election, 1);
+
+  expect(election.count("failed"), "a new leader did not report its failed start").toBeGreaterThan(1);
 });

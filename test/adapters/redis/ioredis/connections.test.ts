@@ -1,11 +1,11 @@
-// How the adapter follows an ioredis client's database. connection-faults/handshakes has the faults of every client.
+// How the adapter follows an ioredis client's database and primary. connection-faults/handshakes has the faults of every client.
 import { once } from "node:events";
 import { setImmediate } from "node:timers/promises";
-import { Redis } from "ioredis";
+import { Redis, type RedisOptions } from "ioredis";
 import { Redis as Redis5 } from "ioredis5";
 import { createClient } from "redis";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { ioredis } from "../../../../adapters/ioredis.ts";
+import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../../adapters/node-redis.ts";
 import { createLocks, type Locks } from "../../../../src/index.ts";
 import { DELETE_IF } from "../../../../src/protocol/delete-if.ts";
@@ -242,3 +242,35 @@ test("an adapter for each request wraps select() only once", () => {
 
   expect(redis.select).toBe(select);
 });
+
+/** Fails over behind one address, where the open connection stays with the old primary. */
+async function failOver(oldPrimary: "dead" | "demoted", options: RedisOptions): Promise<Locks> {
+  const servers = await Promise.all([startRedis(), startRedis()]);
+  const [old, promoted] = servers;
+  const proxy = await startTcpProxy(old.port);
+  const redis = new Redis(proxy.url, options).on("error", () => {});
+  const locks = createLocks(ioredis(redis, { wakeups: false }), { wait: "1m" });
+  onTestFinished(async () => {
+    redis.disconnect();
+    await Promise.all([locks.close(), proxy.close(), ...servers.map((server) => server.stop())]);
+  });
+  await locks.request("x", () => {});
+  proxy.point(promoted.port);
+  if (oldPrimary === "dead") proxy.forget();
+  else await sendOnce(old.url, "REPLICAOF", promoted.host, `${promoted.port}`);
+  return locks.withOptions({ commandTimeout: "1s" });
+}
+
+test.for(["dead", "demoted"] as const)(
+  "clientOptions leave a %s primary, and otherwise the error names them",
+  async (state) => {
+    expect(clientOptions.socketTimeout).toBeGreaterThan(5000); // longer than the command timeout
+    const recovering = await failOver(state, { ...clientOptions, socketTimeout: state === "dead" ? 1000 : undefined });
+    expect(await recovering.request("x", ({ held }) => held)).toBe(true);
+
+    const stuck = await failOver(state, {});
+    await expect(stuck.tryAcquire("x", state === "dead" ? {} : { commandTimeout: "1m" })).rejects.toThrow(
+      "clientOptions",
+    );
+  },
+);
