@@ -7,10 +7,10 @@ import { JOIN } from "../../src/protocol/lock-scripts.ts";
 import { quorum } from "../../src/quorum.ts";
 import { failsWith, rejection } from "../support/outcome.ts";
 import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
-import { lockKeys, virtualLocks, virtualLocksWithoutGetMany } from "../support/virtual/locks.ts";
+import { heldNames, lockKeys, virtualLocks, virtualLocksWithoutGetMany } from "../support/virtual/locks.ts";
 import { virtualQueue } from "../support/virtual/queue.ts";
 import { BLACK_HOLE } from "../support/virtual/wire.ts";
-import { heldNames, numbered } from "./fixtures.ts";
+import { numbered } from "./fixtures.ts";
 
 test("acquires all locks or none, in a fixed order, ignoring duplicate names", async () => {
   const { locks, store, clock } = virtualLocks({ wait: "1s" });

@@ -6,9 +6,9 @@ import { KEYS_PER_LOCK, LIST_ACQUIRE } from "../../src/protocol/list-scripts.ts"
 import { virtualClock } from "../../src/testing/virtual-clock.ts";
 import { failsWith } from "../support/outcome.ts";
 import { DOWN } from "../support/virtual/faults-and-timing.ts";
-import { lockKeys, virtualLocks } from "../support/virtual/locks.ts";
+import { heldNames, lockKeys, virtualLocks } from "../support/virtual/locks.ts";
 import { type Call, LOST_REPLY, type Treatment, type Wire, wire } from "../support/virtual/wire.ts";
-import { heldNames, summarize } from "./fixtures.ts";
+import { summarize } from "./fixtures.ts";
 
 const NAMES = [..."abcdefgh"];
 

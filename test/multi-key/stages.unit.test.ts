@@ -4,10 +4,10 @@ import { AdapterError } from "../../src/backend/adapter-error.ts";
 import type { LockEvent } from "../../src/index.ts";
 import { failsWith, rejection } from "../support/outcome.ts";
 import { sleep } from "../support/virtual/faults-and-timing.ts";
-import { lockKeys, virtualLocks, virtualLocksWithoutGetMany } from "../support/virtual/locks.ts";
+import { heldNames, lockKeys, virtualLocks, virtualLocksWithoutGetMany } from "../support/virtual/locks.ts";
 import { MODES, virtualQueue } from "../support/virtual/queue.ts";
 import { BLACK_HOLE, LOST_REPLY, type Wire } from "../support/virtual/wire.ts";
-import { heldNames, numbered, summarize } from "./fixtures.ts";
+import { numbered, summarize } from "./fixtures.ts";
 
 const NAMES = [..."abcdefghijklmnopqrstuvwxyz"];
 

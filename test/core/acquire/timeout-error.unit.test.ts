@@ -47,9 +47,7 @@ describe("a timeout", () => {
 
     expect(error).toMatchObject({ code: "TIMEOUT", cause: LOADING_ERROR });
   });
-});
 
-describe("a timeout", () => {
   async function suggestsNestedCall(clock: VirtualClock, locks: Locks, name: string): Promise<boolean> {
     const { message } = await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire(name, { wait: 20 })));
     return message.includes("reentrant");

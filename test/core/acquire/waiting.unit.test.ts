@@ -230,27 +230,6 @@ describe("a waiter", () => {
   });
 });
 
-describe("a retry function", () => {
-  test("sets the delay before each attempt", async () => {
-    const { clock, locks, network, rival } = virtualLocks();
-    await rival.acquire("x");
-
-    await clock.runUntilSettled(rejection(locks.acquire("x", { maxAttempts: 3, retry: () => 700 })));
-
-    expect(attemptTimes(network)).toEqual([0, 700, 1400]);
-  });
-
-  test("receives the number of the failed attempt", async () => {
-    const { clock, locks, rival } = virtualLocks();
-    await rival.acquire("x");
-    const retry = vi.fn((_attempt: number) => 100);
-
-    await clock.runUntilSettled(rejection(locks.acquire("x", { maxAttempts: 4, retry })));
-
-    expect(retry.mock.calls.map(([attempt]) => attempt)).toEqual([1, 2, 3]);
-  });
-});
-
 describe("a retry function that throws", () => {
   const retryError = new Error("enough");
   function retry(): never {
@@ -350,6 +329,25 @@ test("a min of 0 is raised to 5 ms, to prevent a busy loop", async () => {
 });
 
 describe("a retry function", () => {
+  test("sets the delay before each attempt", async () => {
+    const { clock, locks, network, rival } = virtualLocks();
+    await rival.acquire("x");
+
+    await clock.runUntilSettled(rejection(locks.acquire("x", { maxAttempts: 3, retry: () => 700 })));
+
+    expect(attemptTimes(network)).toEqual([0, 700, 1400]);
+  });
+
+  test("receives the number of the failed attempt", async () => {
+    const { clock, locks, rival } = virtualLocks();
+    await rival.acquire("x");
+    const retry = vi.fn((_attempt: number) => 100);
+
+    await clock.runUntilSettled(rejection(locks.acquire("x", { maxAttempts: 4, retry })));
+
+    expect(retry.mock.calls.map(([attempt]) => attempt)).toEqual([1, 2, 3]);
+  });
+
   test.each(["0.2s", "200", "2e2"])("may return the string %j", async (delay) => {
     expect(await delaysOf({ attempts: 3, random: 0.5, retry: () => delay as never })).toEqual([200, 200]);
   });

@@ -1,8 +1,7 @@
 // `handOver` turns a lease into a value that another process can pass to `restore`.
 import { describe, expect, test } from "vitest";
 import { createLocks, type LocksOptions, type SerializedLease } from "../../../src/index.ts";
-import { heldNames } from "../../multi-key/fixtures.ts";
-import { lockKeys, virtualLocks } from "../../support/virtual/locks.ts";
+import { heldNames, lockKeys, virtualLocks } from "../../support/virtual/locks.ts";
 
 const HOUR = 3_600_000;
 

@@ -35,3 +35,6 @@ export function virtualLocksWithoutGetMany(options: LocksOptions = {}): VirtualL
 export function lockKeys(store: MemoryTransport): string[] {
   return store.entries().flatMap(({ key }) => (key.startsWith("lock:") ? [key] : []));
 }
+
+/** The held names as one string, such as "abc". */
+export const heldNames = (store: MemoryTransport): string => lockKeys(store).sort().join("").replaceAll("lock:", "");
