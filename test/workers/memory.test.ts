@@ -5,9 +5,9 @@ import { startWorkerd, workerOptionsFor } from "../support/cloudflare/workerd.ts
 import { bundle } from "./support/bundle.ts";
 
 const WORKER = `
-import { memory } from "../../../../adapters/memory.ts";
-import { createLocks } from "../../../../src/index.ts";
-import { virtualClock } from "../../../../src/testing.ts";
+import { memory } from "../../../adapters/memory.ts";
+import { createLocks } from "../../../src/index.ts";
+import { virtualClock } from "../../../src/testing.ts";
 
 const backend = memory();
 // Without heartbeats, only a notification ends a wait in time.
