@@ -43,7 +43,7 @@ async function refuses(call: Promise<unknown>, advice: RegExp): Promise<void> {
   await expect(call).rejects.toThrow(advice);
 }
 
-describe.each([...clients])("%s", (_, { db, run, createStatement }) => {
+describe.each([...clients])("%s", (name, { db, run, createStatement }) => {
   test.each(LEVELS)("commits at %s, and excludes other callers until then", async (isolation) => {
     async function work(tx: unknown) {
       await run(tx, WRITE);
@@ -83,9 +83,13 @@ describe.each([...clients])("%s", (_, { db, run, createStatement }) => {
   });
 
   test("reports the TTL if the callback was idle for that long", async () => {
+    // The server ends this connection, and postgres.js 3 can report that error again for the next query.
+    const own = BUILDERS[name]!(server.url);
+    onTestFinished(async () => void (await own.end()));
+
     await expire(lease.name);
     const short = locks.restore({ ...lease.handOver(), ttl: 50 });
-    const call = store.transaction(db, short, (tx) => locks.request(short.name, () => run(tx, WRITE)));
+    const call = store.transaction(own.db, short, (tx) => locks.request(short.name, () => run(tx, WRITE)));
     await expect(call).rejects.toThrow(/idle for the lease's TTL \(50 ms\).*increase "ttl"/);
   });
 
