@@ -27,7 +27,7 @@ jobs:
       fail-fast: false
       matrix:
         # The areas in test/areas.ts.
-        area: [lint, core, redis, sql, mongodb, workers, backends, cli, package, docs]
+        area: [lint, core, features, redis, sql, mongodb, workers, backends, cli, package, docs]
     runs-on: ubuntu-latest
     # The job runs as root on Debian, so the tests can install their servers.
     container: node:24-bookworm

@@ -1,7 +1,7 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { findAreasAt } from "../areas.ts";
+import { findAreasAt, isQuickFile } from "../areas.ts";
 
 test("every test folder is listed in test/areas.ts, because no command would run it otherwise", () => {
   const files = globSync("test/**/*.test.ts", {
@@ -20,4 +20,13 @@ test.each([
   ["test/core-like", []],
 ])("%s needs the areas %j", (path, areas) => {
   expect(findAreasAt(path)).toEqual(areas);
+});
+
+test.each([
+  ["test/queue/order.unit.test.ts", true],
+  ["test/queue/order.smoke.test.ts:12", true],
+  ["test/queue/order.test.ts", false],
+  ["test/queue", false],
+])("whether %s runs without its area's servers: %s", (path, isQuick) => {
+  expect(isQuickFile(path)).toBe(isQuick);
 });

@@ -1,6 +1,7 @@
 // The catalog names a killer by its title. This finds the files that have such a test.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { isQuickFile } from "../../areas.ts";
 import { type Mutant, ROOT } from "./catalog.ts";
 
 /** What starts a killer that is a simulation run instead of a test. */
@@ -41,7 +42,7 @@ export function planSearch(titles: string[]): string[][] {
   function rankFile(file: string): "quoting" | "quick" | "other" {
     const source = readFileSync(join(ROOT, file), "utf8");
     if (quotes.some((quote) => source.includes(quote))) return "quoting";
-    return /\.(unit|smoke)\.test\.ts$/.test(file) ? "quick" : "other";
+    return isQuickFile(file) ? "quick" : "other";
   }
 
   const ranks = files.map(rankFile);
