@@ -17,7 +17,8 @@ interface UnconfirmedHandover {
 export async function createUnconfirmedHandover(): Promise<UnconfirmedHandover> {
   const all = await virtualQueue("listening", { renew: true });
   const holder = await all.process().locks.acquire("x", { ttl: "1m" });
-  const dies = all.process();
+  // Its requests time out, which it would otherwise log.
+  const dies = all.process({ onEvent() {} });
   await startInOrder(all.clock, [() => dies.locks.acquire("x", { owner: "second" })]);
   const next = all.process().locks.acquire("x");
   await all.clock.advance(500);
