@@ -86,7 +86,8 @@ const OTHER_HANDLERS = `
 test("in Cloudflare's Vite plugin, requests, a batch and a scheduled run share the module's locks", LONG, async () => {
   const project = await setUp("upstash");
   await startDev(project);
-  await project.install("npm install --save-dev vite @cloudflare/vite-plugin");
+  // Version 2 does not read wrangler.jsonc, and is covered by cf.long.test.ts.
+  await project.install("npm install --save-dev vite @cloudflare/vite-plugin@1");
   project.save("sync.ts", withWaiting(project.read("sync.ts")));
   project.save("worker.ts", project.read("worker.ts").replace(/async fetch\(.*/, OTHER_HANDLERS));
   const config = {
