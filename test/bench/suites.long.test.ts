@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { busySuite } from "../../bench/busy/suite.ts";
 import { databaseSuite } from "../../bench/database/suite.ts";
+import { OURS } from "../../bench/losses/libraries.ts";
 import { lossesSuite } from "../../bench/losses/suite.ts";
 import { overloadSuite } from "../../bench/overload/suite.ts";
 import { WORKLOADS } from "../../bench/suites.ts";
@@ -39,12 +40,12 @@ describe("every workload runs", () => {
     });
   });
 
-  test("multi-key: each of 500 names takes three requests", () => {
-    expect(column("multi-key", "requests per cycle")).toEqual({ holdfast: 1500 });
+  test("multi-key: 500 names take one script, and a read and a release each", () => {
+    expect(column("multi-key", "requests per cycle")).toEqual({ holdfast: 1001 });
   });
 
-  test("multi-key: an order of 24 seats takes three HTTP requests", () => {
-    expect(column("One order of 24 seats", "HTTP requests per order")["holdfast, over REST"]).toBe(3);
+  test("multi-key: an order of 24 seats takes two HTTP requests", () => {
+    expect(column("One order of 24 seats", "HTTP requests per order")["holdfast, over REST"]).toBe(2);
   });
 
   test("multi-key: overlapping orders never share a seat", () => {
@@ -113,7 +114,7 @@ async function runScenario(only: string): Promise<Record<string, number>[]> {
     results.push(...rows.map((row) => Object.fromEntries(head.map((title, column) => [title, Number(row[column])]))));
   }
 
-  expect(results).toHaveLength(2);
+  expect(results).toHaveLength(Object.keys(OURS).length);
   return results;
 }
 
@@ -125,7 +126,8 @@ test.each(["eviction", "failovers"])("%s: some jobs overlap, and exactly those r
 });
 
 test("connection resets cause no overlap and no report", async () => {
-  for (const result of await runScenario("reset")) expect(result).toMatchObject({ overlaps: 0, "false reports": 0 });
+  for (const result of await runScenario("False reports"))
+    expect(result).toMatchObject({ overlaps: 0, "false reports": 0 });
 });
 
 test("the overload benchmark runs both scenarios, and counts about two commands for a timely call", async () => {

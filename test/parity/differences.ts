@@ -54,10 +54,10 @@ export const INTENDED: Difference[] = [
     applies: ({ kind, situation }) => kind === "quorum" && situation === "silent forever",
   },
   {
-    reason: "On a quorum, storing the result is a separate request, which adds a command timeout in an outage.",
+    reason: "On a quorum, storing a result or a run is a separate request, which adds a command timeout in an outage.",
     fields: ["endedAt", "keptFor"],
     applies: ({ kind, entry, situation }) =>
-      kind === "quorum" && entry === "singleFlight" && situation === "down at the release",
+      kind === "quorum" && ["singleFlight", "runScheduled"].includes(entry) && situation === "down at the release",
   },
   {
     reason: 'A forced release removes a permit without replacing its holder, so it is "deleted" instead of "taken".',
