@@ -31,14 +31,14 @@ async function play({ name, owner, pace, source, key }: Extract<Order, { type: "
   await Promise.race([contend({ name, owner, pace, transport, resource, report, sleep }), lost]);
   close();
   await said;
-  process.disconnect();
+  process.disconnect?.();
 }
 
 process.on("message", (order: Order) => {
   if (order.type !== "prepare") return;
   play(order).catch(async (error: Error) => {
     await say({ type: "failed", message: error.message });
-    process.disconnect();
+    process.disconnect?.();
   });
 });
 

@@ -20,6 +20,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
+          # The oldest version on which a fresh clone must work. It installs Node.js 26 for the tests.
           node-version: 20
       - run: npm test
   area:
@@ -30,7 +31,7 @@ jobs:
         area: [lint, core, features, redis, sql, mongodb, workers, backends, cli, package, docs]
     runs-on: ubuntu-latest
     # The job runs as root on Debian, so the tests can install their servers.
-    container: node:24-bookworm
+    container: node:26-bookworm
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6

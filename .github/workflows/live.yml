@@ -27,7 +27,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       # A separate step, so that the secrets are not in the environment of any install script.
       - run: node scripts/setup.mjs
       - run: npm run test:live

@@ -8,7 +8,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    container: node:24-bookworm
+    container: node:26-bookworm
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
@@ -42,7 +42,7 @@ jobs:
           name: package
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       # This job runs no code from the repository or its dependencies, which is why the script is inline.
       # With trusted publishing, npm identifies this workflow by its ID token and adds provenance, so it needs no secret.
       - name: Publish the tested tarball, unless npm already has it
@@ -75,7 +75,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       # Deno resolves the optional peer dependency from node_modules.
       - run: npm ci --ignore-scripts
       - run: npm ci --ignore-scripts --prefix test/package/runtimes

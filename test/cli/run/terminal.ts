@@ -14,7 +14,7 @@ async function host(words: string[]): Promise<void> {
   await new Promise<void>((closed) => {
     const data = (_: unknown, bytes: Uint8Array) => void process.stdout.write(bytes);
     const { terminal, exited } = Bun.spawn(words, { terminal: { data, exit: closed } });
-    process.stdin.on("data", (bytes) => terminal.write(bytes));
+    process.stdin.on("data", (bytes: Buffer) => terminal.write(bytes));
     code = exited;
   });
   const ended = await code;

@@ -60,8 +60,8 @@ test.each([
   ["@libsql/client", "@libsql/client", DATABASE],
   ["@tursodatabase/database", "@tursodatabase/database", DATABASE],
   ["@tursodatabase/serverless", "@tursodatabase/serverless", DATABASE],
-])("the table has the only %s that the tests use", (row, name, folder) => {
-  expect(versionsOf(row)).toEqual([locked(folder, name), locked(folder, name)]);
+])("the table's newest %s is the only one that the tests use", (row, name, folder) => {
+  expect(versionsOf(row)[1]).toBe(locked(folder, name));
 });
 
 test("the tests use the same workerd as Wrangler, and its latest compatibility date", () => {

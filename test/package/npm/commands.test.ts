@@ -78,6 +78,23 @@ test.each<[string, Files]>([
   await expect(setUp(await checkoutWith(changes))).rejects.toThrow("installing dependencies");
 });
 
+/** Makes the process behave like one on a Linux without libatomic. */
+const WITHOUT_LIBATOMIC = `Object.defineProperty(process, "platform", { value: "linux" });
+process.dlopen = (_, file) => { throw new Error(file + ": cannot open shared object file"); };`;
+
+/** An npm that installs the version of Node.js in its arguments. */
+const NPM = `#!/bin/sh
+for word; do case $word in node@*) printf '#!/bin/sh\\necho v%s' "\${word#node@}" > node_modules/node/bin/node; esac; done`;
+
+test("installs Node.js 24 on a Linux that lacks a library for version 26, and then keeps it", async () => {
+  const folder = await checkoutWith({ "bin/npm": NPM, "linux.cjs": WITHOUT_LIBATOMIC });
+  const args = ["--require", "./linux.cjs", "scripts/setup.mjs"];
+  const setUpWithoutLibrary = () => run(folder, nodeBinary("20"), args, { PATH: join(folder, "bin") });
+
+  expect(await setUpWithoutLibrary()).toMatch(/installing dependencies.*up to date, Node v24\./s);
+  expect(await setUpWithoutLibrary()).not.toContain("installing");
+});
+
 test.each([
   ["--all", / install redis.* openssl curl\n0 passed, 1 failed\n/],
   ["workers", / install redis(-server)?\n0 passed, 1 failed\n/],

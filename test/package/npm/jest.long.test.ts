@@ -57,8 +57,8 @@ test("a default Jest project can use each client, with and without fair, and can
   await writeFile(join(folder, "lock.test.js"), TEST);
   await writeFile(join(folder, "mocked.test.js"), MOCKED);
   const env = { REDIS: inject("redisUrl"), PREFIX: `${inject("redisPrefix")}jest:` };
-  await run(folder, nodeBinary("24"), ["node_modules/jest/bin/jest.js", "--rootDir", "."], env);
-  expect(await run(folder, nodeBinary("24"), ["node_modules/jest/bin/jest.js", "--listTests"])).toMatch(
+  await run(folder, nodeBinary("26"), ["node_modules/jest/bin/jest.js", "--rootDir", "."], env);
+  expect(await run(folder, nodeBinary("26"), ["node_modules/jest/bin/jest.js", "--listTests"])).toMatch(
     /lock\.test\.js\n/,
   );
 });
@@ -100,7 +100,7 @@ describe("in Jest, the manual's", { timeout: 600_000 }, () => {
 
     const settings = JSON.stringify({ rootDir, setupFiles: ["./locks.setup.js"], ...config });
     const args = ["node_modules/jest/bin/jest.js", "--json", "--config", settings];
-    return JSON.parse(await run(folder, nodeBinary("24"), args));
+    return JSON.parse(await run(folder, nodeBinary("26"), args));
   }
 
   test("moduleNameMapper installs the mock for ES modules", async () => {
@@ -119,7 +119,7 @@ describe("in Jest, the manual's", { timeout: 600_000 }, () => {
 
     const args = ["--experimental-vm-modules", join(folder, "node_modules/jest/bin/jest.js"), "--json"];
 
-    expect(JSON.parse(await run(rootDir, nodeBinary("24"), args))).toMatchObject({ numPassedTests: 3 });
+    expect(JSON.parse(await run(rootDir, nodeBinary("26"), args))).toMatchObject({ numPassedTests: 3 });
   });
 
   test("mock works in hooks", async () => {

@@ -9,7 +9,7 @@ import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
 setUpConsumerTests();
 
 test("the README's commands work with npm 12", { timeout: INSTALL_TIMEOUT }, async () => {
-  await followFirstLock({ manager: NPM_12, version: "24" });
+  await followFirstLock({ manager: NPM_12, version: "26" });
 });
 
 test("an install from source fails with instructions if the build fails", async () => {
@@ -35,7 +35,7 @@ test("the setup does not override a user's ignore-scripts, but says which flag d
   const files = ["package-lock.json", "package.json", "scripts"];
   for (const name of files) await cp(join(root, name), join(folder, name), { recursive: true });
 
-  const setup = run(folder, nodeBinary("24"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
+  const setup = run(folder, nodeBinary("26"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
   await expect(setup).rejects.toThrow("Add `--ignore-scripts=false`");
   expect((await readdir(folder)).sort()).toEqual(files);
 });
@@ -47,7 +47,7 @@ test("npm run build only installs if the build's packages are missing", async ()
   const { prebuild } = JSON.parse(await readFile(join(root, "package.json"), "utf8")).scripts;
   // With this setting, an installation stops before it needs a registry.
   const prepareBuild = () =>
-    run(folder, nodeBinary("24"), prebuild.split(" ").slice(1), { npm_config_ignore_scripts: "true" });
+    run(folder, nodeBinary("26"), prebuild.split(" ").slice(1), { npm_config_ignore_scripts: "true" });
 
   await expect(prepareBuild()).rejects.toThrow("npm must run install scripts");
 
@@ -62,7 +62,7 @@ test("with ignore-scripts, the setup still installs a folder whose packages have
   await writeFile(join(folder, "local/package.json"), '{ "version": "1.0.0" }');
   await run(folder, "npm", ["install", "--package-lock-only", "--offline"]);
 
-  await run(root, nodeBinary("24"), ["scripts/setup.mjs", relative(root, folder)], {
+  await run(root, nodeBinary("26"), ["scripts/setup.mjs", relative(root, folder)], {
     npm_config_ignore_scripts: "true",
   });
   expect(await readdir(join(folder, "node_modules"))).toContain("local");

@@ -11,7 +11,7 @@ import {
 export const DOCUMENTED_DATE = "2026-07-01";
 
 /** The latest compatibility date that the installed workerd supports. */
-export const LATEST_DATE = "2026-12-08";
+export const LATEST_DATE = "2026-12-25";
 
 /** Turns off Node's modules and globals, which a Worker has by default from the compatibility date 2026-08-04. */
 export const WITHOUT_NODE: string[] = ["no_nodejs_compat", "no_nodejs_compat_v2"];

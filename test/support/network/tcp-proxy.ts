@@ -105,7 +105,7 @@ export async function startTcpProxy(
       flow();
     };
     flows.add(flow);
-    from.on("data", (bytes) => {
+    from.on("data", (bytes: Buffer) => {
       if (number <= doomed && direction === "requests") from.resetAndDestroy();
       if (number <= Math.max(forgotten, doomed)) return;
       enqueue(direction === "requests" ? rewriteRequest(bytes) : bytes);

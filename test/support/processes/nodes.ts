@@ -4,8 +4,8 @@ import { fileURLToPath } from "node:url";
 const packages: Record<string, string> = {
   20: "test/package/runtimes/node_modules/node20",
   22: "test/package/runtimes/node_modules/node22",
-  24: "node_modules/node",
-  26: "test/package/runtimes/node_modules/node26",
+  24: "test/package/runtimes/node_modules/node24",
+  26: "node_modules/node",
 };
 
 function repositoryUrl(path: string): URL {

@@ -46,7 +46,7 @@ export async function compile({ folder }: Project, tsc: string, name: string, un
   }
   // On two cores one thread is faster, because TypeScript 7 repeats some checks in each thread.
   const alone = tsc.includes("typescript7") ? ["--singleThreaded"] : [];
-  await run(folder, nodeBinary("24"), [tsc, "--build", "--verbose", ...alone, ...projects]);
+  await run(folder, nodeBinary("26"), [tsc, "--build", "--verbose", ...alone, ...projects]);
   return projects.map((own) => join(own, "out"));
 }
 

@@ -19,7 +19,7 @@ export const project: Project = await installedPackage();
 export const alone: { installed: string[]; missing: object } = {
   installed: (await readdir(join(project.folder, "node_modules"))).filter((name) => !name.startsWith(".")),
   missing: JSON.parse(
-    await run(project.folder, nodeBinary("24"), ["--input-type=module", "-e", IMPORTS, ...specifiers(project)]),
+    await run(project.folder, nodeBinary("26"), ["--input-type=module", "-e", IMPORTS, ...specifiers(project)]),
   ),
 };
 

@@ -24,5 +24,5 @@ async function run(share: Share): Promise<void> {
   });
   await Promise.all(sent);
   process.off("disconnect", orphaned);
-  process.disconnect();
+  process.disconnect?.();
 }
