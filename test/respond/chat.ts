@@ -17,10 +17,11 @@ const saves = new Map<string, boolean>();
 const UNDECODED = { decompress: false, encodeResponseBody: "manual" } as RequestInit;
 
 async function fetchUpstream({ searchParams }: URL): Promise<Response> {
-  const reply = await fetch(
-    `http://127.0.0.1:${searchParams.get("port")}`,
-    searchParams.has("undecoded") ? UNDECODED : {},
-  );
+  const reply = await fetch(`http://127.0.0.1:${searchParams.get("port")}`, {
+    // Miniflare decodes a reply, and removes its header, unless the Worker accepts its encoding.
+    headers: { "accept-encoding": "gzip, br" },
+    ...(searchParams.has("undecoded") ? UNDECODED : {}),
+  });
   return searchParams.has("copied") ? new Response(reply.body, reply) : reply;
 }
 

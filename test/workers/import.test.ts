@@ -1,6 +1,6 @@
 // Loading the library in an edge runtime: what it touches, and which runtime it detects.
 import { readFileSync } from "node:fs";
-import { createContext, runInContext } from "node:vm";
+import { constants, createContext, runInContext } from "node:vm";
 import { EdgeRuntime } from "edge-runtime";
 import { expect, onTestFinished, test } from "vitest";
 import { bundleWorker } from "../support/cloudflare/bundle.ts";
@@ -48,8 +48,10 @@ const FORBIDDEN =
 
 /** Creates a realm in which accessing any forbidden global throws. */
 function forbidding(): { found?: unknown[] } {
+  // An ordinary context swallows the errors of the getters below.
+  const realm = createContext(constants.DONT_CONTEXTIFY);
   // These are not part of the language, but every runtime has them and they are harmless.
-  const realm = createContext({ TextEncoder, URL });
+  Object.assign(realm, { TextEncoder, URL });
   runInContext(
     `for (const name of ${JSON.stringify(FORBIDDEN.split(" "))}) {
        Object.defineProperty(globalThis, name, { get() { throw new Error(name + " was touched at import"); } });

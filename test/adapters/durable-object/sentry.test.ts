@@ -59,7 +59,7 @@ test("Sentry's traces and error reports contain neither a lock token nor a resul
 test("a result is kept after an alarm that finds Sentry's key", async () => {
   const first = await fetchJson("/compute?name=kept");
 
-  expect(await fetchJson("/alarm?name=kept")).toContainEqual(expect.stringContaining("SENTRY"));
+  expect(await fetchJson("/alarm?name=kept")).toEqual({ hasSentryKey: true });
 
   expect(await fetchJson("/compute?name=kept")).toEqual(first);
 });

@@ -26,11 +26,11 @@ class ObservedObject extends NamedObject {
     return super.fetch(request);
   }
 
-  /** Responds with the keys that the alarm found. */
+  /** Responds with whether Sentry had stored its key, which it hides from `list`, before the alarm. */
   async #runAlarm(): Promise<Response> {
-    const keys = [...this.#state.storage.kv.list()].map(([key]) => key);
+    const hasSentryKey = this.#state.storage.kv.get("__SENTRY_TRACE_LINK__alarm") !== undefined;
     await this.alarm();
-    return Response.json(keys);
+    return Response.json({ hasSentryKey });
   }
 }
 
