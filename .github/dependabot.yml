@@ -28,6 +28,7 @@ updates:
       - dependency-name: "@biomejs/biome"
       - dependency-name: "@cloudflare/workers-types"
       - dependency-name: "@opentelemetry/api"
+      - dependency-name: deno
       # CI does not notice if a version has no macOS binaries.
       - dependency-name: node
       - dependency-name: "@babel/*"
@@ -37,6 +38,8 @@ updates:
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
       - dependency-name: commander
+        update-types: ["version-update:semver-major"]
+      - dependency-name: redis-semaphore
         update-types: ["version-update:semver-major"]
       - dependency-name: typescript
         update-types: ["version-update:semver-major"]
