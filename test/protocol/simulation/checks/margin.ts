@@ -41,7 +41,7 @@ export function watchMargin(witness: Witness, holding: Holding): void {
     }
 
     const when = `${left.toFixed(1)} ms before its lock expires, although its margin is ${margin} ms`;
-    const isTold = signal.aborted && holding.ended === "lost";
+    const isTold = signal.aborted && (holding.ended === "lost" || holding.isStopped);
     if (believes(holding) && !client.clock.stale) witness.fail("leaderMargin", `${token.label} still leads ${when}`);
     else if (!isTold && hasTimelySignal(holding))
       witness.fail("leaderMargin", `${token.label} has not been told ${when}`);
