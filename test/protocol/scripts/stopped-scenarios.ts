@@ -1,6 +1,6 @@
 // Uses of the locks that must work no matter after which write a script is stopped.
 import { expect } from "vitest";
-import type { Lease, Locks, LocksOptions } from "../../../src/index.ts";
+import type { Lease, LockEvent, Locks, LocksOptions } from "../../../src/index.ts";
 import { MAX_LISTED } from "../../../src/protocol/formats.ts";
 import { HOLDERS_PREFIX, RECORD_PREFIX, RESULT_PREFIX } from "../../../src/protocol/keys.ts";
 import { RESERVED } from "../../../src/protocol/token.ts";
@@ -86,10 +86,12 @@ async function extendAndRelease(run: Run, options: LocksOptions): Promise<void> 
 }
 
 async function steal(run: Run, victimOptions: LocksOptions): Promise<void> {
-  const victim = await run.locks(victimOptions).acquire("a");
+  const events: LockEvent[] = [];
+  const victim = await run.locks({ ...victimOptions, onEvent: (event) => void events.push(event) }).acquire("a");
   const thief = await run.locks().acquire("a", { steal: true });
   expect(thief.fence).toBeGreaterThan(victim.fence);
   expect(await victim.release(), "the victim's release").toBe(false);
+  expect(events.at(-1)).toMatchObject({ type: "lost", reason: "taken" });
   await run.expectHeld(thief);
 
   expect(await thief.release()).toBe(true);
