@@ -10,7 +10,7 @@ export const MONGODB_CLIENTS: Client<"mongodb">[] = [
     name: "MongoDB",
     server: "mongodb",
     needs: { silent: ["mongoClientOptions"] },
-    exempt: { lateStart: "The manual awaits connect(), which rejects. See adapters/mongodb/late-server.test.ts." },
+    exempt: { lateStart: "The manual awaits connect(), which rejects. See adapters/mongodb/connections.test.ts." },
     async open({ url, poolSize, responseTimeout, connectTimeout, isScaled }) {
       const { MongoClient } = await import("../../../support/drivers/mongodb.ts");
       const mongo = new MongoClient(url, {

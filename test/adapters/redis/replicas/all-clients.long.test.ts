@@ -2,4 +2,4 @@
 import "./confirmation.test.ts";
 import "./conformance.test.ts";
 import "./count.test.ts";
-import "./dead-sentinel.test.ts";
+import "./sentinels.test.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { expectBackendError } from "../../support/outcome.ts";
 import { sendOnce } from "../../support/redis/resp.ts";
 import { startsProcesses } from "../support.ts";
-import { countReplicaTwice, followRecoverySteps } from "./replica-counted-twice.ts";
+import { countReplicaTwice, followRecoverySteps } from "./replica-count.ts";
 
 startsProcesses();
 
