@@ -44,6 +44,20 @@ test("a leader that is cut off after a renewal has the same time to stop", async
   expect(terms[0]?.signal.aborted).toBe(true);
 });
 
+test("a saved signal aborts at the margin, although nothing reads the lease", async () => {
+  const { locks, clock, network } = virtualLocks();
+  const { terms } = candidate(locks);
+  await clock.advance(1);
+  const signal = terms[0]?.signal;
+
+  network.treat = () => BLACK_HOLE;
+  await clock.advance(25_000);
+  expect(signal?.aborted).toBe(false);
+
+  await clock.advance(950);
+  expect(signal?.aborted).toBe(true);
+});
+
 test("reading the signal finds the margin after the event loop was blocked", async () => {
   const { locks, clock } = virtualLocks();
   const { terms } = candidate(locks);
