@@ -3,7 +3,10 @@ import type { Lease, Locks } from "../../src/index.ts";
 import type { VirtualClock } from "../../src/testing.ts";
 import { type Outcome, outcome } from "../support/outcome.ts";
 
-export const [SECOND, MINUTE, HOUR, DAY] = [1000, 60_000, 3_600_000, 86_400_000] as const;
+export const SECOND = 1000;
+export const MINUTE = 60_000;
+export const HOUR = 3_600_000;
+export const DAY = 86_400_000;
 
 type Job = (lease: Lease) => unknown;
 
