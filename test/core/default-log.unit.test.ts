@@ -1,33 +1,24 @@
 // Without `onEvent`, failures and losses go to `console.error`.
 import * as fc from "fast-check";
-import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { backendError } from "../../src/backend/backend-error.ts";
 import { classify } from "../../src/backend/failures.ts";
 import { maskName, shortenName } from "../../src/core/mask-name.ts";
 import { createLocks, type LocksOptions, type Transport } from "../../src/index.ts";
-import { mockLocks, type VirtualClock, virtualClock } from "../../src/testing.ts";
+import { mockLocks, type VirtualClock } from "../../src/testing.ts";
 import { fuzz } from "../support/random/fuzz.ts";
+import { captureDefaultLog } from "../support/virtual/default-log.ts";
 import { sleep } from "../support/virtual/faults-and-timing.ts";
 
 const MINUTE = 60_000;
-const DAY = 86_400_000;
 const ignore = (): void => {};
 
 let clock: VirtualClock;
 let lines: string[];
-let testsStarted = 0;
 
 beforeEach(() => {
-  // The whole process shares the rate limit, so each test gets a time of its own.
-  clock = virtualClock();
-  clock.jumpWall(-++testsStarted * DAY);
-  lines = [];
-  // Another file's retries may still be printing.
-  const spy = vi.spyOn(console, "error").mockImplementation((line) => {
-    if (/"(logged[^"]*|…)"/.test(line)) lines.push(line);
-  });
-  onTestFinished(() => spy.mockRestore());
+  ({ clock, lines } = captureDefaultLog());
 });
 
 const printedNames = () => lines.map((line) => line.split('"')[1]);

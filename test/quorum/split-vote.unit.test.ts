@@ -3,20 +3,17 @@ import type { LockEvent, Locks } from "../../src/index.ts";
 import { singleFlight } from "../../src/single-flight.ts";
 import { outcome } from "../support/outcome.ts";
 import { DOWN } from "../support/virtual/faults-and-timing.ts";
-import { type Member, setTreatments, type VirtualQuorum, virtualQuorum } from "../support/virtual/quorum.ts";
+import {
+  createQuorumWithValues,
+  type Member,
+  setTreatments,
+  type VirtualQuorum,
+  virtualQuorum,
+} from "../support/virtual/quorum.ts";
 import { BLACK_HOLE, type Treatment } from "../support/virtual/wire.ts";
 
 const tokenOf = (letter: string) => `t${letter.repeat(22)}`;
 const [A, B, C] = ["a", "b", "c"].map(tokenOf) as [string, string, string];
-
-/** A quorum whose servers have these values for the lock. */
-async function withValues(...values: string[]): Promise<VirtualQuorum> {
-  const world = virtualQuorum({ stores: values.length });
-  for (const [index, value] of values.entries()) {
-    if (value) await world.members[index]?.set("lock:x", value, { nx: true, px: 600_000 });
-  }
-  return world;
-}
 
 const attemptsOf = ({ wires }: VirtualQuorum) => wires[0]?.sent("quorum-acquire");
 const failuresOf = ({ events }: VirtualQuorum): LockEvent[] => events.filter(({ type }) => type === "failed");
@@ -59,7 +56,7 @@ test.each([
   ["shares the servers with a contender", [B, A, A], 3],
   ["is another library", ["", "redlock", "redlock"], 4],
 ])("a single attempt neither sleeps nor repeats if the holder %s", async (_, values, requests) => {
-  const world = await withValues(...values);
+  const world = await createQuorumWithValues(...values);
 
   // Nothing advances the clock.
   expect(await world.locks.tryAcquire("x")).toBe(null);
@@ -68,14 +65,14 @@ test.each([
 });
 
 test("a caller that got no vote leaves the lock to those that did", async () => {
-  const world = await withValues(A, B, C);
+  const world = await createQuorumWithValues(A, B, C);
 
   expect(await world.locks.tryAcquire("x")).toBe(null);
   expect(world.wires.flatMap(({ calls }) => calls)).toHaveLength(3);
 });
 
 test("a minHold that is left on one server is not taken for a holder while all servers respond", async () => {
-  const world = await withValues("", B, `.${A}`);
+  const world = await createQuorumWithValues("", B, `.${A}`);
 
   expect(await world.clock.runUntilSettled(world.locks.tryAcquire("x"))).toBe(null);
   expect(attemptsOf(world)).toBe(4);
@@ -106,7 +103,7 @@ test.each([
 
 test("a leftover minHold token does not win the tie-break between two callers", async () => {
   // No random token sorts before this one.
-  const world = await withValues(`.${tokenOf("-")}`, "", "");
+  const world = await createQuorumWithValues(`.${tokenOf("-")}`, "", "");
   const [first, second] = [world.client(), world.client()];
   const [near, far] = [{ requestDelay: 1 }, { requestDelay: 2 }];
   setTreatments(first, near, near, far);
@@ -119,7 +116,7 @@ test("a leftover minHold token does not win the tie-break between two callers", 
 });
 
 test("a release with minHold that has reached one server counts together with the holder's other servers", async () => {
-  const world = await withValues("", "", "", A, `.${A}`);
+  const world = await createQuorumWithValues("", "", "", A, `.${A}`);
   setTreatments(world, undefined, DOWN);
 
   expect(await world.clock.runUntilSettled(world.locks.tryAcquire("x"))).toBe(null);
@@ -127,7 +124,7 @@ test("a release with minHold that has reached one server counts together with th
 });
 
 test("another library's value that starts with a dot is not taken for a holder", async () => {
-  const world = await withValues("", "", ".hidden");
+  const world = await createQuorumWithValues("", "", ".hidden");
   setTreatments(world, undefined, DOWN);
 
   expect(await world.clock.runUntilSettled(world.locks.tryAcquire("x"))).toBe(null);
@@ -158,7 +155,7 @@ describe("a single attempt waits for the vote that completes its majority", () =
     { commandTimeout: 1000, roundTrip: 390 },
     { commandTimeout: 5000, roundTrip: 1200 },
   ])("from $roundTrip ms away, with a commandTimeout of $commandTimeout", async ({ commandTimeout, roundTrip }) => {
-    const world = await withValues(A, "", "");
+    const world = await createQuorumWithValues(A, "", "");
     setTreatments(world, undefined, undefined, { responseDelay: roundTrip });
 
     expect(await world.clock.runUntilSettled(world.locks.tryAcquire("x", { commandTimeout }))).not.toBe(null);

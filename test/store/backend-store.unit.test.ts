@@ -1,12 +1,12 @@
 // The requests that the store of a single backend chooses for a forced release, a steal and a cleanup.
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../adapters/memory.ts";
-import { createLocks, type Lease, type LocksOptions, type Transport } from "../../src/index.ts";
+import { createLocks, type Lease, type Transport } from "../../src/index.ts";
 import { quorum } from "../../src/quorum.ts";
 import { failsWith, outcome } from "../support/outcome.ts";
-import { callsOf, startStopwatch } from "../support/virtual/inspect.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
-import { type Call, LOST_REPLY } from "../support/virtual/wire.ts";
+import { createTimedLocks } from "../support/virtual/timed-locks.ts";
+import { LOST_REPLY } from "../support/virtual/wire.ts";
 
 describe.each([
   ["on one server", 1],
@@ -91,21 +91,9 @@ test("a steal takes the lock from a holder that arrived after its query", async 
   expect(await second.verify()).toBe(false);
 });
 
-function setUp(connection?: Transport["connection"], options?: LocksOptions) {
-  const fixture = virtualLocks(options);
-  const { clock, network } = fixture;
-  network.connection = connection;
-
-  const startedAt = clock.monotonic();
-  /** When each request of this kind was sent, in whole seconds. */
-  const secondsOf = (command: Call["command"]) =>
-    callsOf(network, command).map(({ at }) => Math.floor((at - startedAt) / 1000));
-  return { ...fixture, elapsed: startStopwatch(clock), secondsOf };
-}
-
 describe("the cleanup of a request that was in flight when the wait ended", () => {
   test("takes two requests with fencing", async () => {
-    const { clock, locks, rival, network } = setUp();
+    const { clock, locks, rival, network } = createTimedLocks();
     network.deleteIf = vi.fn(async () => 0);
     await rival.acquire("x");
     network.treat = ({ nth }) => ({ responseDelay: nth === 1 ? 0 : 2000 });
@@ -118,7 +106,7 @@ describe("the cleanup of a request that was in flight when the wait ended", () =
   });
 
   test("only needs the lock's key without fencing", async () => {
-    const { clock, locks, network } = setUp(undefined, { fence: false });
+    const { clock, locks, network } = createTimedLocks(undefined, { fence: false });
     network.deleteIf = vi.fn(async () => 1);
     network.treat = () => LOST_REPLY;
     const controller = new AbortController();

@@ -2,31 +2,20 @@
 import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { AdapterError } from "../../../src/backend/adapter-error.ts";
-import { createLocks, type LocksOptions, type Transport } from "../../../src/index.ts";
+import { createLocks } from "../../../src/index.ts";
 import { faulty } from "../../../src/testing.ts";
 import { failsWith, outcome } from "../../support/outcome.ts";
-import { callsOf, startStopwatch, treatFirst } from "../../support/virtual/inspect.ts";
-import { lockKeys, virtualLocks } from "../../support/virtual/locks.ts";
-import { BLACK_HOLE, type Call, LOST_REPLY } from "../../support/virtual/wire.ts";
-
-function setUp(connection?: Transport["connection"], options?: LocksOptions) {
-  const fixture = virtualLocks(options);
-  const { clock, network } = fixture;
-  network.connection = connection;
-
-  const startedAt = clock.monotonic();
-  /** When each request of this kind was sent, in whole seconds. */
-  const secondsOf = (command: Call["command"]) =>
-    callsOf(network, command).map(({ at }) => Math.floor((at - startedAt) / 1000));
-  return { ...fixture, elapsed: startStopwatch(clock), secondsOf };
-}
+import { treatFirst } from "../../support/virtual/inspect.ts";
+import { lockKeys } from "../../support/virtual/locks.ts";
+import { createTimedLocks } from "../../support/virtual/timed-locks.ts";
+import { BLACK_HOLE, LOST_REPLY } from "../../support/virtual/wire.ts";
 
 describe.each([
   [undefined, 3],
   ["single", 2],
 ] as const)("with connection: %s", (connection, requests) => {
   test.each([7000, 12_000, 25_000, 60_000])(`a call costs ${requests} requests if each takes %i ms`, async (ms) => {
-    const { clock, locks, network } = setUp(connection);
+    const { clock, locks, network } = createTimedLocks(connection);
     network.treat = () => ({ requestDelay: ms });
 
     const call = outcome(locks.request("x", () => "ran"));
@@ -40,7 +29,7 @@ describe.each([
   test.each([7000, 12_000, 25_000, 60_000])(
     "a call frees its lock promptly if each request takes %i ms",
     async (ms) => {
-      const { clock, locks, network, store } = setUp(connection);
+      const { clock, locks, network, store } = createTimedLocks(connection);
       network.treat = () => ({ requestDelay: ms });
 
       void outcome(locks.request("x", () => "ran"));
@@ -51,7 +40,7 @@ describe.each([
   );
 
   test("a late grant counts from when it was requested", async () => {
-    const { clock, locks, network, elapsed } = setUp(connection);
+    const { clock, locks, network, elapsed } = createTimedLocks(connection);
     network.treat = () => ({ responseDelay: 7000 });
 
     const lease = await clock.runUntilSettled(locks.acquire("x"));
@@ -61,7 +50,7 @@ describe.each([
   });
 
   test("a lease that is not renewed gets most of its TTL after a long stall", async () => {
-    const { clock, locks, network, elapsed } = setUp(connection, { wait: "1m" });
+    const { clock, locks, network, elapsed } = createTimedLocks(connection, { wait: "1m" });
     network.treat = () => ({ requestDelay: 28_000 - elapsed() });
 
     const lease = await clock.runUntilSettled(locks.acquire("x"));
@@ -70,7 +59,7 @@ describe.each([
   });
 
   test.each([21_000, 29_500])("a lease has time for a renewal after a stall of %i ms", async (stall) => {
-    const { clock, locks, network, elapsed } = setUp(connection, { wait: "1m", renew: true });
+    const { clock, locks, network, elapsed } = createTimedLocks(connection, { wait: "1m", renew: true });
     network.treat = () => ({ requestDelay: stall - elapsed() });
 
     const lease = await clock.runUntilSettled(locks.acquire("x"));
@@ -79,7 +68,7 @@ describe.each([
   });
 
   test("a timely grant that leaves no time for a renewal is requested again", async () => {
-    const { clock, locks, network, elapsed } = setUp(connection, { ttl: "5s", wait: "1m", renew: true });
+    const { clock, locks, network, elapsed } = createTimedLocks(connection, { ttl: "5s", wait: "1m", renew: true });
     network.treat = () => ({ responseDelay: 4800 - elapsed() });
 
     const lease = await clock.runUntilSettled(locks.acquire("x"));
@@ -88,7 +77,7 @@ describe.each([
   });
 
   test("a stall is reported after one command timeout, and then every 30 seconds", async () => {
-    const { clock, locks, network, events } = setUp(connection, { wait: "70s", ttl: "1h" });
+    const { clock, locks, network, events } = createTimedLocks(connection, { wait: "70s", ttl: "1h" });
     network.treat = () => BLACK_HOLE;
 
     await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
@@ -97,7 +86,7 @@ describe.each([
   });
 
   test.each([{ wait: 0 }, { maxAttempts: 1 }])("a single attempt (%o) takes one command timeout", async (options) => {
-    const { clock, locks, network, elapsed } = setUp(connection, options);
+    const { clock, locks, network, elapsed } = createTimedLocks(connection, options);
     network.treat = () => BLACK_HOLE;
 
     await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
@@ -106,7 +95,7 @@ describe.each([
   });
 
   test("request waits one command timeout for its release", async () => {
-    const { clock, locks, network, elapsed } = setUp(connection);
+    const { clock, locks, network, elapsed } = createTimedLocks(connection);
     network.treat = ({ command }) => (command === "release" ? BLACK_HOLE : undefined);
 
     await clock.runUntilSettled(locks.request("x", () => {}));
@@ -115,7 +104,7 @@ describe.each([
   });
 
   test("an overdue release does not keep the process alive", async () => {
-    const { clock, locks, network } = setUp(connection);
+    const { clock, locks, network } = createTimedLocks(connection);
     network.treat = ({ command }) => (command === "release" ? BLACK_HOLE : undefined);
 
     await clock.runUntilSettled(locks.request("x", () => {}));
@@ -131,7 +120,7 @@ describe("an unanswered request", () => {
     ["single", [0, 30]],
     ["pool", [0, 5, 10, 15, 20, 25, 30, 35]],
   ] as const)("with connection: %s is sent after %j seconds", async (connection, seconds) => {
-    const { clock, locks, network, secondsOf } = setUp(connection, { wait: "40s", ttl: "1h" });
+    const { clock, locks, network, secondsOf } = createTimedLocks(connection, { wait: "40s", ttl: "1h" });
     network.treat = () => BLACK_HOLE;
 
     await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
@@ -144,7 +133,7 @@ describe("an unanswered request", () => {
   });
 
   test("that was lost costs the lease no time", async () => {
-    const { clock, locks, network } = setUp();
+    const { clock, locks, network } = createTimedLocks();
     network.treat = treatFirst(BLACK_HOLE);
 
     const lease = await clock.runUntilSettled(locks.acquire("x"));
@@ -153,7 +142,7 @@ describe("an unanswered request", () => {
   });
 
   test("to acquire leaves a lost release its early repeat", async () => {
-    const { clock, locks, network, secondsOf } = setUp();
+    const { clock, locks, network, secondsOf } = createTimedLocks();
     network.treat = ({ nth }) => (nth === 1 ? BLACK_HOLE : undefined);
     const lease = await clock.runUntilSettled(locks.acquire("x"));
 
@@ -164,7 +153,7 @@ describe("an unanswered request", () => {
   });
 
   test("is not repeated beyond maxAttempts if it is a SET, which needs a second request", async () => {
-    const { clock, locks, rival, network } = setUp(undefined, { fence: false, maxAttempts: 2 });
+    const { clock, locks, rival, network } = createTimedLocks(undefined, { fence: false, maxAttempts: 2 });
     await rival.acquire("x");
     network.treat = ({ command, nth }) => (command === "set" && nth === 1 ? BLACK_HOLE : undefined);
 
@@ -174,7 +163,7 @@ describe("an unanswered request", () => {
   });
 
   test("to renew leaves a lost release its early repeat", async () => {
-    const { clock, locks, network, secondsOf } = setUp();
+    const { clock, locks, network, secondsOf } = createTimedLocks();
     const lease = await locks.acquire("x", { renew: true });
     network.treat = ({ nth }) => (nth === 1 ? BLACK_HOLE : undefined);
     await clock.advance(14_000);
@@ -184,7 +173,7 @@ describe("an unanswered request", () => {
   });
 
   test("that fails later does not fail its repeat", async () => {
-    const { clock, locks, network } = setUp();
+    const { clock, locks, network } = createTimedLocks();
     network.treat = ({ nth }) =>
       nth === 1 ? { requestDelay: 6000, refuses: new Error("ECONNRESET") } : { requestDelay: 2000 };
 
@@ -194,7 +183,7 @@ describe("an unanswered request", () => {
   });
 
   test("is cleaned up if the original finds the lock held and the repeat is granted", async () => {
-    const { clock, locks, rival, network, store } = setUp(undefined, { fence: false, maxAttempts: 3 });
+    const { clock, locks, rival, network, store } = createTimedLocks(undefined, { fence: false, maxAttempts: 3 });
     await rival.acquire("x", { ttl: "2s" });
     const treatments = [{ responseDelay: 6000 }, LOST_REPLY];
     network.treat = ({ command, nth }) => (command === "acquire" ? treatments[nth - 1] : undefined);
@@ -206,7 +195,7 @@ describe("an unanswered request", () => {
   });
 
   test("is cleaned up again, once, if both copies arrive after the cleanup", async () => {
-    const { clock, locks, network, store, elapsed, secondsOf } = setUp(undefined, { fence: false });
+    const { clock, locks, network, store, elapsed, secondsOf } = createTimedLocks(undefined, { fence: false });
     network.treat = ({ command }) => ({ requestDelay: command === "release" ? 10 : 15_000 - elapsed() });
 
     await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
@@ -225,7 +214,7 @@ describe("a grant that arrives after its cleanup has given up", () => {
     ["failed late", { requestDelay: 35_000, refuses }],
     ["overtook it and responded late", { responseDelay: 35_000 }],
   ])("is released if the cleanup %s", async (_, cleanupTreatment) => {
-    const { clock, locks, network, store, elapsed } = setUp("single", { fence: false });
+    const { clock, locks, network, store, elapsed } = createTimedLocks("single", { fence: false });
     network.treat = ({ command }) => {
       if (command !== "release") return { requestDelay: 50_000 };
       return elapsed() < 50_000 ? cleanupTreatment : undefined;
@@ -238,7 +227,7 @@ describe("a grant that arrives after its cleanup has given up", () => {
   });
 
   test("costs no request if the adapter only stopped waiting for the cleanup", async () => {
-    const { clock, locks, network, secondsOf } = setUp("single");
+    const { clock, locks, network, secondsOf } = createTimedLocks("single");
     const aborted = { responseDelay: 5000, throws: new AdapterError("aborted", { kind: "unanswered" }) };
     network.treat = ({ command }) => (command === "release" ? aborted : { responseDelay: 50_000 });
 
@@ -249,7 +238,7 @@ describe("a grant that arrives after its cleanup has given up", () => {
   });
 
   test("starts one cleanup for both copies of its request while the outage lasts", async () => {
-    const { clock, locks, network, events } = setUp();
+    const { clock, locks, network, events } = createTimedLocks();
     network.treat = ({ command }) => (command === "release" ? { refuses } : { responseDelay: 50_000 });
 
     await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
@@ -261,7 +250,7 @@ describe("a grant that arrives after its cleanup has given up", () => {
 });
 
 test("a late release does not shorten the lease of the next waiter in its process", async () => {
-  const { clock, network, store } = setUp();
+  const { clock, network, store } = createTimedLocks();
   const locks = createLocks({ ...store, eval: network.eval, sharesProcess: true, connection: "single" }, { clock });
   const first = await locks.acquire("x");
   const second = locks.acquire("x", { wait: "1m" });
@@ -274,7 +263,7 @@ test("a late release does not shorten the lease of the next waiter in its proces
 });
 
 test("a response that missed a short wait repeats the cleanup that overtook it", async () => {
-  const { clock, locks, network, store } = setUp(undefined, { fence: false, wait: 50 });
+  const { clock, locks, network, store } = createTimedLocks(undefined, { fence: false, wait: 50 });
   network.treat = ({ command }) => (command === "release" ? { responseDelay: 100 } : { requestDelay: 100 });
 
   await clock.runUntilSettled(failsWith("BACKEND", locks.acquire("x")));
@@ -284,7 +273,7 @@ test("a response that missed a short wait repeats the cleanup that overtook it",
 });
 
 test("a wait ends immediately if an overloaded backend's delay would outlast it", async () => {
-  const { clock, locks, network, elapsed } = setUp(undefined, { wait: 500 });
+  const { clock, locks, network, elapsed } = createTimedLocks(undefined, { wait: 500 });
   const refuses = new AdapterError("overloaded", { definitive: true, retryAfter: 1000 });
   network.treat = ({ nth }) => (nth === 1 ? { refuses } : undefined);
 
@@ -295,7 +284,7 @@ test("a wait ends immediately if an overloaded backend's delay would outlast it"
 });
 
 test.each([{}, "replica", "constructor"])("an adapter's own member called connection is ignored: %o", async (own) => {
-  const [usual, custom] = [setUp(), setUp(own as never)];
+  const [usual, custom] = [createTimedLocks(), createTimedLocks(own as never)];
 
   for (const { clock, locks, network } of [usual, custom]) {
     network.treat = () => BLACK_HOLE;

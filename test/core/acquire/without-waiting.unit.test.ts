@@ -8,7 +8,7 @@ import { singleFlight } from "../../../src/single-flight.ts";
 import { failsWith, rejection } from "../../support/outcome.ts";
 import { DOWN } from "../../support/virtual/faults-and-timing.ts";
 import { lockKeys, virtualLocks } from "../../support/virtual/locks.ts";
-import { holdersOf, setTreatments, type VirtualQuorum, virtualQuorum } from "../../support/virtual/quorum.ts";
+import { createQuorumWithValues, holdersOf, setTreatments, type VirtualQuorum } from "../../support/virtual/quorum.ts";
 import { BLACK_HOLE } from "../../support/virtual/wire.ts";
 
 const SKIP = { skipIfHeld: true };
@@ -106,21 +106,12 @@ test("skipIfHeld cannot be a default, because the types of each call would hide 
 const tokenOf = (letter: string) => `t${letter.repeat(22)}`;
 const [A, B] = ["a", "b"].map(tokenOf) as [string, string];
 
-/** A quorum whose servers have these values for the lock. */
-async function withValues(...values: string[]): Promise<VirtualQuorum> {
-  const world = virtualQuorum({ stores: values.length });
-  for (const [index, value] of values.entries()) {
-    if (value) await world.members[index]?.set("lock:x", value, { nx: true, px: 600_000 });
-  }
-  return world;
-}
-
 const attemptsOf = ({ wires }: VirtualQuorum) => wires[0]?.sent("quorum-acquire");
 const failuresOf = ({ events }: VirtualQuorum): LockEvent[] => events.filter(({ type }) => type === "failed");
 
 describe("while the votes stay split, a single attempt", () => {
   test("gives up after four attempts, reports it, and leaves no vote behind", async () => {
-    const world = await withValues("", A, B);
+    const world = await createQuorumWithValues("", A, B);
 
     expect(await world.clock.runUntilSettled(world.locks.tryAcquire("x"))).toBe(null);
     expect(attemptsOf(world)).toBe(4);
@@ -131,14 +122,14 @@ describe("while the votes stay split, a single attempt", () => {
   });
 
   test("stops at maxAttempts, and reports it", async () => {
-    const world = await withValues("", A, B);
+    const world = await createQuorumWithValues("", A, B);
 
     expect(await world.locks.tryAcquire("x", { maxAttempts: 1 })).toBe(null);
     expect(failuresOf(world)).toHaveLength(1);
   });
 
   test("ends within the command timeout, even if a server hangs", async () => {
-    const world = await withValues("", A, "");
+    const world = await createQuorumWithValues("", A, "");
     setTreatments(world, undefined, undefined, BLACK_HOLE);
     const startedAt = world.clock.monotonic();
 
@@ -148,7 +139,7 @@ describe("while the votes stay split, a single attempt", () => {
   });
 
   test.each(["signal", "close()"])("is ended by %s", async (how) => {
-    const world = await withValues("", A, B);
+    const world = await createQuorumWithValues("", A, B);
     const controller = new AbortController();
     const call = rejection(world.locks.tryAcquire("x", { signal: controller.signal }));
     await world.clock.advance(1);
@@ -162,7 +153,7 @@ describe("while the votes stay split, a single attempt", () => {
   });
 
   test("reports an outage, and not a held lock, if the majority then fails", async () => {
-    const world = await withValues("", A, B);
+    const world = await createQuorumWithValues("", A, B);
     const call = rejection(world.locks.tryAcquire("x"));
     await world.clock.advance(1);
     setTreatments(world, DOWN, DOWN);

@@ -1,10 +1,10 @@
 // With default options, a lock lasts as long as its work.
-import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import { createLocks, type Lease, type Locks, type LocksOptions, type Transport } from "../../../src/index.ts";
-import { type VirtualClock, virtualClock } from "../../../src/testing.ts";
+import { createLocks, type Lease, type Locks } from "../../../src/index.ts";
 import { rejection } from "../../support/outcome.ts";
 import { CALLBACK_CALLS } from "../../support/virtual/callbacks.ts";
+import { captureDefaultLog } from "../../support/virtual/default-log.ts";
 import { DOWN, sleep } from "../../support/virtual/faults-and-timing.ts";
 import { eventsOf } from "../../support/virtual/inspect.ts";
 import { lockKeys, virtualLocks } from "../../support/virtual/locks.ts";
@@ -120,33 +120,11 @@ test.each(["20s", "15m"])("an explicit maxHold of %s frees the lock of a job tha
 });
 
 describe("the default log", () => {
-  const MINUTE = 60_000;
-  const DAY = 86_400_000;
-  const ignore = (): void => {};
-
-  let clock: VirtualClock;
-  let lines: string[];
-  let testsStarted = 0;
-
-  beforeEach(() => {
-    // The whole process shares the rate limit, so each test gets a time of its own.
-    clock = virtualClock();
-    clock.jumpWall(-++testsStarted * DAY);
-    lines = [];
-    // Another file's retries may still be printing.
-    const spy = vi.spyOn(console, "error").mockImplementation((line) => {
-      if (/"(logged[^"]*|…)"/.test(line)) lines.push(line);
-    });
-    onTestFinished(() => spy.mockRestore());
-  });
-
-  const openLocks = (options?: LocksOptions, backend: Transport = memory({ clock })) =>
-    createLocks(backend, { clock, ...options });
-
   test("a lock that is kept past maxHold repeats its line every 60 renewals, until its callback returns", async () => {
-    void openLocks()
+    const { clock, lines } = captureDefaultLog();
+    void createLocks(memory({ clock }), { clock })
       .request("logged:report", () => sleep(clock, 40 * MINUTE))
-      .catch(ignore);
+      .catch(() => {});
 
     await clock.advance("24m");
     expect(lines).toEqual([expect.stringContaining("blocks other callers")]);

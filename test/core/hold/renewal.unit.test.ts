@@ -3,12 +3,12 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { describe, expect, test } from "vitest";
-import type { LocksOptions, Transport } from "../../../src/index.ts";
 import { DOWN, recordAborts, sleep } from "../../support/virtual/faults-and-timing.ts";
-import { callsOf, eventsOf, lockEntry, startStopwatch, treatFirst } from "../../support/virtual/inspect.ts";
+import { callsOf, eventsOf, lockEntry, treatFirst } from "../../support/virtual/inspect.ts";
 import { virtualLocks } from "../../support/virtual/locks.ts";
+import { createTimedLocks } from "../../support/virtual/timed-locks.ts";
 import { createUnconfirmedHandover } from "../../support/virtual/unconfirmed-handover.ts";
-import { BLACK_HOLE, type Call, LOST_REPLY, type Treatment, type Wire } from "../../support/virtual/wire.ts";
+import { BLACK_HOLE, LOST_REPLY, type Treatment, type Wire } from "../../support/virtual/wire.ts";
 
 const MINUTE = 60_000;
 const HOUR = 3_600_000;
@@ -273,21 +273,9 @@ describe("a renewed lease expires while the machine sleeps", () => {
   });
 });
 
-function setUp(connection?: Transport["connection"], options?: LocksOptions) {
-  const fixture = virtualLocks(options);
-  const { clock, network } = fixture;
-  network.connection = connection;
-
-  const startedAt = clock.monotonic();
-  /** When each request of this kind was sent, in whole seconds. */
-  const secondsOf = (command: Call["command"]) =>
-    callsOf(network, command).map(({ at }) => Math.floor((at - startedAt) / 1000));
-  return { ...fixture, elapsed: startStopwatch(clock), secondsOf };
-}
-
 describe("a late renewal", () => {
   test.each([1, 2])("keeps a lock with a limit of %i, whose key outlasts the lease", async (limit) => {
-    const { clock, locks, network, store } = setUp();
+    const { clock, locks, network, store } = createTimedLocks();
     const lease = await locks.acquire("x", { renew: true, limit });
     network.treat = () => ({ responseDelay: 15_000 });
 
@@ -300,7 +288,7 @@ describe("a late renewal", () => {
   });
 
   test.each([1, 2])("emits renewed when it arrives, with a limit of %i", async (limit) => {
-    const { clock, locks, network, events } = setUp();
+    const { clock, locks, network, events } = createTimedLocks();
     await locks.acquire("x", { renew: true, limit });
     network.treat = () => ({ responseDelay: 15_000 });
 
@@ -310,7 +298,7 @@ describe("a late renewal", () => {
   });
 
   test("counts from when it was sent, and never shortens the lease", async () => {
-    const { clock, locks, network } = setUp();
+    const { clock, locks, network } = createTimedLocks();
     const lease = await locks.acquire("x", { renew: true });
     network.treat = ({ nth }) => [{ responseDelay: 12_000 }, { responseDelay: 6000 }][nth - 1] ?? BLACK_HOLE;
 
@@ -320,7 +308,7 @@ describe("a late renewal", () => {
   });
 
   test("does not revive a lease that expired during a stall", async () => {
-    const { clock, locks, network, events } = setUp();
+    const { clock, locks, network, events } = createTimedLocks();
     const lease = await locks.acquire("x", { renew: true });
     network.treat = () => ({ responseDelay: 7000 });
 
@@ -333,7 +321,7 @@ describe("a late renewal", () => {
   });
 
   test("does not hide that maxHold stopped the renewals", async () => {
-    const { clock, locks, network } = setUp();
+    const { clock, locks, network } = createTimedLocks();
     const lease = await locks.acquire("x", { renew: true, maxHold: "39s" });
     network.treat = ({ nth }) => (nth === 3 ? { responseDelay: 20_000 } : undefined);
 
@@ -345,7 +333,7 @@ describe("a late renewal", () => {
   });
 
   test("reports a loss", async () => {
-    const { clock, locks, rival, network } = setUp();
+    const { clock, locks, rival, network } = createTimedLocks();
     const lease = await locks.acquire("x", { renew: true });
     await rival.forceRelease("x");
     network.treat = () => ({ responseDelay: 7000 });
@@ -356,7 +344,7 @@ describe("a late renewal", () => {
   });
 
   test("reports a deleted key", async () => {
-    const { clock, locks, network } = setUp();
+    const { clock, locks, network } = createTimedLocks();
     const lease = await locks.acquire("x", { renew: true });
     network.treat = () => ({ responseDelay: 7000, replacementReply: ["gone", -1, "", "="] });
 
@@ -366,7 +354,7 @@ describe("a late renewal", () => {
   });
 
   test("that arrives after the release is not a loss", async () => {
-    const { clock, locks, network, events } = setUp();
+    const { clock, locks, network, events } = createTimedLocks();
     const lease = await locks.acquire("x", { renew: true, ttl: "1m" });
     network.treat = ({ command }) => (command === "extend" ? { requestDelay: 9000 } : undefined);
     await clock.advance(26_000);

@@ -1,31 +1,19 @@
 // When a request is repeated on a backend that is slow or refuses it.
 import { describe, expect, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import { createLocks, type LocksOptions, type Transport } from "../../../src/index.ts";
+import { createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
 import { virtualClock } from "../../../src/testing.ts";
 import { failsWith } from "../../support/outcome.ts";
-import { callsOf, startStopwatch } from "../../support/virtual/inspect.ts";
 import { virtualLocks } from "../../support/virtual/locks.ts";
-import { BLACK_HOLE, type Call, wire } from "../../support/virtual/wire.ts";
-
-function setUp(connection?: Transport["connection"], options?: LocksOptions) {
-  const fixture = virtualLocks(options);
-  const { clock, network } = fixture;
-  network.connection = connection;
-
-  const startedAt = clock.monotonic();
-  /** When each request of this kind was sent, in whole seconds. */
-  const secondsOf = (command: Call["command"]) =>
-    callsOf(network, command).map(({ at }) => Math.floor((at - startedAt) / 1000));
-  return { ...fixture, elapsed: startStopwatch(clock), secondsOf };
-}
+import { createTimedLocks } from "../../support/virtual/timed-locks.ts";
+import { BLACK_HOLE, wire } from "../../support/virtual/wire.ts";
 
 describe("a rate limit", () => {
   test.each(["HTTP 429: slow down", "Server error (HTTP status 429)", "HTTP error! status: 429", "Too Many Requests"])(
     "delays the next attempt by a second or more: %s",
     async (message) => {
-      const { clock, locks, network, secondsOf } = setUp();
+      const { clock, locks, network, secondsOf } = createTimedLocks();
       network.treat = ({ nth }) => (nth === 1 ? { refuses: new Error(message) } : undefined);
 
       await clock.runUntilSettled(locks.acquire("x"));
@@ -35,7 +23,7 @@ describe("a rate limit", () => {
   );
 
   test("leaves a short wait its last attempt, with time for the response", async () => {
-    const { clock, locks, network, elapsed } = setUp(undefined, { wait: 500 });
+    const { clock, locks, network, elapsed } = createTimedLocks(undefined, { wait: 500 });
     network.treat = ({ nth }) => ({ requestDelay: 40, refuses: nth === 1 ? new Error("HTTP 429") : undefined });
 
     await clock.runUntilSettled(locks.acquire("x"));
