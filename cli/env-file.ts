@@ -8,7 +8,7 @@ const MAX_FILE_BYTES = 4 * 1024 * 1024;
 /** How many of the files' variables go into the operating system's environment. */
 const MAX_NATIVE_VARIABLES = 1000;
 
-/** Parses the dotenv format. `util.parseEnv` needs Node 20.12, and its results differ between runtimes. */
+/** Parses the dotenv format. `util.parseEnv` would take a byte order mark for part of the first name. */
 export function parseEnv(text: string): Map<string, string> {
   // dotenv's default parser overflows the stack on a long value.
   return new Map(Object.entries(parse(text, { fast: true })));

@@ -52,7 +52,7 @@ export function assertExclusive(contender: string, acquisitions: readonly Acquis
 
 /** The time between the end of all earlier holds and each grant. It is negative if two holds overlapped. */
 function gapsOf(acquisitions: readonly Acquisition[]): number[] {
-  const inOrder = [...acquisitions].sort((a, b) => a.acquiredAt - b.acquiredAt);
+  const inOrder = acquisitions.toSorted((a, b) => a.acquiredAt - b.acquiredAt);
   let freeAt = inOrder[0]?.finishedAt ?? Number.NaN;
   return inOrder.slice(1).map(({ acquiredAt, finishedAt }) => {
     const gap = acquiredAt - freeAt;

@@ -76,7 +76,7 @@ function isSameBackend(first: Source, other: Source, env: NodeJS.ProcessEnv): bo
 }
 
 function hostOf(url: string): string | undefined {
-  return URL.canParse(url) ? new URL(url).hostname.toLowerCase() : undefined;
+  return URL.parse(url)?.hostname.toLowerCase();
 }
 
 /** The variable that has the token for a REST URL, if any. */

@@ -31,7 +31,7 @@ export function judgeClockSkew(ahead: number, trip: number): Finding {
 }
 
 export function judgeRoundTrip(trips: readonly number[], ttl: number): Finding {
-  const sorted = [...trips].sort((a, b) => a - b);
+  const sorted = trips.toSorted((a, b) => a - b);
   const [middle = 0, slowest = 0] = [sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
   const found = `median ${middle.toFixed(1)} ms, max ${slowest.toFixed(1)} ms (${sorted.length} samples)`;
   if (slowest < ttl / 10) return { check: "round trip", status: "ok", found };

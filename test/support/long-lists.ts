@@ -29,10 +29,7 @@ interface Caller extends AsyncDisposable {
 
 function createCaller(transport: Transport, prefix: string): Caller {
   const events: LockEvent[] = [];
-  let onWaiting = () => {};
-  const waiting = new Promise<void>((resolve) => {
-    onWaiting = resolve;
-  });
+  const { promise: waiting, resolve: onWaiting } = Promise.withResolvers<void>();
   const onEvent = (event: LockEvent): void => {
     events.push(event);
     if (event.type === "waiting") onWaiting();

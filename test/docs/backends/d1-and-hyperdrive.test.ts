@@ -61,10 +61,7 @@ test("the D1 example serves two concurrent requests one at a time", async () => 
 });
 
 test("the D1 example rejects the write of a stale holder", async () => {
-  let resume = (_rates: string) => {};
-  const stalled = new Promise((resolve) => {
-    resume = resolve;
-  });
+  const { promise: stalled, resolve: resume } = Promise.withResolvers<string>();
   const work = vi.fn().mockReturnValueOnce(stalled).mockReturnValue("current");
   // Each request steals the lock, so that the first lease is stale without waiting for its TTL.
   const { fetchText, rows } = await startD1Sample(work, (code) => code.replace('wait: "20s"', "steal: true"));

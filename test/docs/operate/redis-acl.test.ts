@@ -55,10 +55,7 @@ async function failures(rules: string[], kind: ClientKind = "ioredis"): Promise<
   clients.push(client);
   const failed: Record<string, string> = {};
   let refused = false;
-  let waits = () => {};
-  const waiting = new Promise<void>((resolve) => {
-    waits = resolve;
-  });
+  const { promise: waiting, resolve: waits } = Promise.withResolvers<void>();
   /** Waits for the operation's cleanups too, so that each failure is attributed to the right operation. */
   async function attempt(what: string, work: (locks: ReturnType<typeof createLocks>) => Promise<unknown>) {
     const errors: unknown[] = [];

@@ -153,10 +153,7 @@ test.each(["lock", "build"])("a run releases its lock if its %s step fails for g
 });
 
 test("a second run waits until the first has published", async () => {
-  let finishPublishing = (_succeeds: boolean) => {};
-  const published = new Promise<boolean>((resolve) => {
-    finishPublishing = resolve;
-  });
+  const { promise: published, resolve: finishPublishing } = Promise.withResolvers<boolean>();
   const { attempts, start, stateOf } = await startWorkflow((step) => step !== "publish" || published);
   await start("a");
   await expect.poll(() => attempts).toContain("a:publish");

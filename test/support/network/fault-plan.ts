@@ -80,9 +80,6 @@ function plan(kind: FaultKind, options: FaultOptions, times: number): Planned {
 
 /** A promise, and the function that resolves it. */
 export function latch(): { opened: Promise<void>; open(): void } {
-  let open = () => {};
-  const opened = new Promise<void>((resolve) => {
-    open = resolve;
-  });
+  const { promise: opened, resolve: open } = Promise.withResolvers<void>();
   return { opened, open };
 }
