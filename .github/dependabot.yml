@@ -2,11 +2,10 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    # Leaves out test/adapters/oldest and test/workers/frozen-workerd, the examples, which have no lock files, and
-    # bench, whose versions belong to the published results.
+    # Leaves out test/workers/frozen-workerd, the examples, which have no lock files, and bench, whose
+    # versions belong to the published results.
     directories:
       - /
-      - /demo
       - /docs/.vitepress
       - /test/adapters/database
       - /test/adapters/durable-object/sentry
@@ -25,21 +24,8 @@ updates:
       major:
         update-types: [major]
     ignore:
-      - dependency-name: "@biomejs/biome"
-      - dependency-name: "@cloudflare/workers-types"
-      - dependency-name: "@opentelemetry/api"
       - dependency-name: deno
-      # CI does not notice if a version has no macOS binaries.
-      - dependency-name: node
       - dependency-name: "@babel/*"
-        update-types: ["version-update:semver-major"]
-      - dependency-name: "@opentelemetry/*"
-        update-types: ["version-update:semver-major"]
-      - dependency-name: "@types/node"
-        update-types: ["version-update:semver-major"]
-      - dependency-name: commander
-        update-types: ["version-update:semver-major"]
-      - dependency-name: redis-semaphore
         update-types: ["version-update:semver-major"]
       - dependency-name: typescript
         update-types: ["version-update:semver-major"]

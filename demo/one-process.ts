@@ -16,20 +16,17 @@ export function oneProcess(pace: Pace): Stage {
   function contender(name: string, owner: string, report: Report): Contender {
     const clock = new StoppableClock();
     clocks.add(clock);
-    let end = () => {};
-    const killed = new Promise<void>((resolve) => {
-      end = resolve;
-    });
+    const killed = Promise.withResolvers<void>();
     return {
       owner,
       go: () =>
         Promise.race([
-          killed,
+          killed.promise,
           contend({ name, owner, pace, transport, resource, report, clock, sleep: (ms) => clock.sleep(ms) }),
         ]),
       kill() {
         clock.stop();
-        end();
+        killed.resolve();
       },
       stop: () => clock.stop(),
       wake: () => clock.wake(),

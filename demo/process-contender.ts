@@ -7,8 +7,7 @@ import { inRedis } from "./resource.ts";
 
 /** A message from the parent: first the configuration, then the signal to start. */
 export type Order =
-  | { type: "prepare"; name: string; owner: string; pace: Pace; source: Source; key: string }
-  | { type: "go" };
+  { type: "prepare"; name: string; owner: string; pace: Pace; source: Source; key: string } | { type: "go" };
 
 /** A message to the parent. */
 export type Message = { type: "ready" } | { type: "event"; event: DemoEvent } | { type: "failed"; message: string };

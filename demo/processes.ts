@@ -7,8 +7,7 @@ import type { Message, Order } from "./process-contender.ts";
 import { inRedis } from "./resource.ts";
 import type { Contender, Stage } from "./stage.ts";
 
-/** Built by build.mjs. */
-const PROGRAM = new URL("./process-contender.js", import.meta.url);
+const PROGRAM = new URL("./process-contender.ts", import.meta.url);
 
 /** Runs each contender in its own process, and kills or pauses it with signals. */
 export async function processes(source: Source, key: string, pace: Pace): Promise<Stage> {
@@ -29,20 +28,19 @@ export async function processes(source: Source, key: string, pace: Pace): Promis
     let failure: string | undefined;
     const early = () => failure ?? `${owner} exited before finishing its job (${child.signalCode ?? child.exitCode})`;
     let done = false;
-    const ready = new Promise<void>((resolve) => {
-      child.on("message", (message: Message) => {
-        if (message.type === "ready") return resolve();
-        if (message.type === "failed") {
-          failure = `${owner}: ${message.message}`;
-          return;
-        }
-        done ||= message.event.type === "finished";
-        report(message.event);
-      });
+    const ready = Promise.withResolvers<void>();
+    child.on("message", (message: Message) => {
+      if (message.type === "ready") return ready.resolve();
+      if (message.type === "failed") {
+        failure = `${owner}: ${message.message}`;
+        return;
+      }
+      done ||= message.event.type === "finished";
+      report(message.event);
     });
     const order = (what: Order) => child.send(what, () => {});
     order({ type: "prepare", name, owner, pace, source, key });
-    await Promise.race([ready, gone.then(() => Promise.reject(new Error(early())))]);
+    await Promise.race([ready.promise, gone.then(() => Promise.reject(new Error(early())))]);
     return {
       owner,
       async go() {

@@ -1,6 +1,6 @@
 import { type DemoEvent, now } from "./events.ts";
 import { type Grant, grantsOf } from "./history.ts";
-import type { Paint } from "./paint.ts";
+import { paint } from "./paint.ts";
 
 interface Screen {
   write(text: string): unknown;
@@ -10,7 +10,7 @@ interface Screen {
 const CLEAR = "\r\x1b[K";
 
 /** Shows a live status line in the terminal. Returns a function that removes it. */
-export function showProgress(screen: Screen, events: readonly DemoEvent[], paint: Paint): () => void {
+export function showProgress(screen: Screen, events: readonly DemoEvent[]): () => void {
   const timer = setInterval(() => {
     const line = progressLine(events, now()).slice(0, (screen.columns ?? 80) - 1);
     screen.write(CLEAR + paint("faint", line));

@@ -1,17 +1,17 @@
 import type { DemoEvent } from "./events.ts";
 import { grantsOf, type Verdict } from "./history.ts";
 import { narrate } from "./narration.ts";
-import type { Paint } from "./paint.ts";
+import { paint } from "./paint.ts";
 import type { Stage } from "./stage.ts";
 import { drawLegend, drawTimeline } from "./timeline.ts";
 
 /** The timeline, its legend, the narration and the fencing tokens. */
-export function drawReport(events: readonly DemoEvent[], stage: Stage, columns: number, paint: Paint): string {
+export function drawReport(events: readonly DemoEvent[], stage: Stage, columns: number): string {
   const fences = grantsOf(events).map(({ number, fence, who }) => `#${number}  ${fence}  ${who}`);
   return [
-    drawTimeline(events, columns, paint),
+    drawTimeline(events, columns),
     "",
-    drawLegend(paint),
+    drawLegend(),
     "",
     ...narrate(events, stage),
     "",

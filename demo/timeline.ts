@@ -1,6 +1,6 @@
 import type { DemoEvent } from "./events.ts";
 import { type Grant, grantsOf } from "./history.ts";
-import type { Look, Paint } from "./paint.ts";
+import { type Look, paint } from "./paint.ts";
 
 interface Cell {
   text: string;
@@ -17,7 +17,7 @@ const MARKS: { [type in DemoEvent["type"]]?: [text: string, look: Look] } = {
 };
 
 /** Draws one row per contender, in the order of their first acquisitions. */
-export function drawTimeline(events: readonly DemoEvent[], columns: number, paint: Paint): string {
+export function drawTimeline(events: readonly DemoEvent[], columns: number): string {
   const grants = grantsOf(events);
   const owners = [...new Set([...grants, ...events].map(({ who }) => who))];
   const label = Math.max(...owners.map((owner) => owner.length)) + 2;
@@ -32,9 +32,9 @@ export function drawTimeline(events: readonly DemoEvent[], columns: number, pain
       grants.filter(({ who }) => who === owner),
       { width, column },
     );
-    return owner.padEnd(label) + paintRow(cells, paint);
+    return owner.padEnd(label) + paintRow(cells);
   });
-  return [...rows, ...axis(end - begin, label, width, paint)].join("\n");
+  return [...rows, ...axis(end - begin, label, width)].join("\n");
 }
 
 /** Column ranges are half-open, so two acquisitions share a column only if they overlap. */
@@ -72,7 +72,7 @@ function draw(
 }
 
 /** Paints each run of cells with the same style in one call. */
-function paintRow(cells: Cell[], paint: Paint): string {
+function paintRow(cells: Cell[]): string {
   const strokes: Cell[] = [];
   const { length } = cells
     .map(({ text }) => text)
@@ -87,7 +87,7 @@ function paintRow(cells: Cell[], paint: Paint): string {
 }
 
 /** A tick every half second, a number every second. */
-function axis(length: number, label: number, width: number, paint: Paint): string[] {
+function axis(length: number, label: number, width: number): string[] {
   const ticks = Array.from({ length: width }, () => "─");
   const numbers = Array.from({ length: width }, () => " ");
   for (let ms = 0; ms < length; ms += 500) {
@@ -99,7 +99,7 @@ function axis(length: number, label: number, width: number, paint: Paint): strin
   return [ticks, numbers].map((line) => paint("faint", " ".repeat(label) + line.join("").trimEnd()));
 }
 
-export function drawLegend(paint: Paint): string {
+export function drawLegend(): string {
   const signs: [string, Look, string][][] = [
     [
       ["░", "faint", "waits"],

@@ -20,8 +20,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          # The oldest version on which a fresh clone must work. It installs Node.js 26 for the tests.
-          node-version: 20
+          node-version: 26
       - run: npm test
   area:
     strategy:

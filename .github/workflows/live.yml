@@ -29,7 +29,7 @@ jobs:
         with:
           node-version: 26
       # A separate step, so that the secrets are not in the environment of any install script.
-      - run: node scripts/setup.mjs
+      - run: node scripts/setup.ts
       - run: npm run test:live
         env:
           UPSTASH_REDIS_REST_URL: ${{ secrets.UPSTASH_REDIS_REST_URL }}

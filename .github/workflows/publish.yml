@@ -12,7 +12,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
-      - run: node scripts/release-check.mjs "$GITHUB_REF_NAME"
+      - run: node scripts/release-check.ts "$GITHUB_REF_NAME"
       # The tests get MongoDB from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
         with:

@@ -1,39 +1,33 @@
-import { execSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { beforeAll, expect, inject, test } from "vitest";
+import { expect, inject, onTestFinished, test } from "vitest";
 import { judge } from "../../demo/history.ts";
 import { startService } from "../support/processes/start.ts";
 import { replyText, respClient } from "../support/redis/resp.ts";
 import { startRedis } from "../support/servers/redis.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
-const NODE_20 = join(ROOT, "test/package/runtimes/node_modules/node20/bin/node");
 const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
-/** The script's last command starts the demo, and the others prepare it. */
-const [, PREPARATION = "", MAIN = ""] = /^(.*) && node (\S+)$/.exec(scripts.demo) ?? [];
+const [, MAIN = ""] = scripts.demo.split(" ");
 
-/** A copy of the repository without the root's packages. */
-let clone: string;
-beforeAll(() => {
-  clone = mkdtempSync(join(tmpdir(), "holdfast-demo-"));
-  for (const part of ["src", "adapters", "demo", "scripts", "package.json", "tsconfig.json"]) {
-    cpSync(join(ROOT, part), join(clone, part), {
-      recursive: true,
-      filter: (path) => path !== join(ROOT, "demo/dist"),
-    });
+/** Returns a copy of the repository without any packages. */
+function createClone(): string {
+  const clone = mkdtempSync(join(tmpdir(), "holdfast-demo-"));
+  onTestFinished(() => rmSync(clone, { recursive: true }));
+  for (const part of ["src", "adapters", "demo", "scripts", "package.json", "package-lock.json"]) {
+    cpSync(join(ROOT, part), join(clone, part), { recursive: true });
   }
-  execSync(PREPARATION, { cwd: clone, env: { ...process.env, PATH: `${dirname(NODE_20)}:${process.env.PATH}` } });
-  return () => rmSync(clone, { recursive: true });
-});
+  return clone;
+}
 
 /** Starts the demo as `npm run demo` does, without the environment variables that would change its behavior. */
-function start(args: string[], env: Record<string, string> = {}) {
+function start(args: string[], env: Record<string, string> = {}, cwd = ROOT) {
   const clean = Object.entries(process.env).filter(([key]) => !/REDIS|NODE_OPTIONS|VITEST|COLOR/.test(key));
-  const child = spawn(NODE_20, [MAIN, ...args], { cwd: clone, env: { ...Object.fromEntries(clean), ...env } });
+  const child = spawn(process.execPath, [MAIN, ...args], { cwd, env: { ...Object.fromEntries(clean), ...env } });
   const ended = Promise.all([once(child, "close"), child.stdout.toArray(), child.stderr.toArray()]);
   const run = ended.then(([[code], out, err]) => ({ code, out: out.join(""), err: err.join("") }));
   return { child, run };
@@ -59,22 +53,26 @@ function expectTheStory({ code, out, err }: Awaited<ReturnType<typeof start>["ru
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
 }
 
-test("the demo does not install the root's dependencies", () => {
-  expect(existsSync(join(clone, "node_modules"))).toBe(false);
-});
-
 test.each(["memory", "TCP", "REST"])(
-  "over %s, one worker crashes, one stalls, and no acquisitions overlap",
+  "in a fresh clone over %s, one worker crashes, one stalls, and no acquisitions overlap",
   async (wire) => {
-    if (wire === "memory") return expectTheStory(await start([]).run);
+    const clone = createClone();
+    async function expectDemo(args: string[], env?: Record<string, string>): Promise<void> {
+      expectTheStory(await start(args, env, clone).run);
+      // Only TCP needs a package.
+      expect(existsSync(join(clone, "node_modules"))).toBe(wire === "TCP");
+      expect(existsSync(join(clone, "node_modules/esbuild"))).toBe(false);
+    }
+
+    if (wire === "memory") return expectDemo([]);
     const name = `--name=${inject("redisPrefix")}demo-${wire}`;
-    if (wire === "TCP") return expectTheStory(await start(["--redis", inject("redisUrl"), name]).run);
+    if (wire === "TCP") return expectDemo(["--redis", inject("redisUrl"), name]);
     const token = crypto.randomUUID();
     const rest = await startService(ROOT, [process.execPath, "test/support/upstash/main.ts", "--token", token], {
       REDIS_URL: inject("redisUrl"),
     });
     const env = { UPSTASH_REDIS_REST_URL: rest.url, UPSTASH_REDIS_REST_TOKEN: token };
-    expectTheStory(await start(["--upstash", name], env).run);
+    await expectDemo(["--upstash", name], env);
     const refused = await start(["--upstash"], { ...env, UPSTASH_REDIS_REST_TOKEN: "secret" }).run;
     expect(refused).toMatchObject({
       code: 1,

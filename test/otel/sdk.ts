@@ -8,12 +8,7 @@ import {
   type MetricData,
   PeriodicExportingMetricReader,
 } from "@opentelemetry/sdk-metrics";
-import {
-  BasicTracerProvider,
-  InMemorySpanExporter,
-  type ReadableSpan,
-  SimpleSpanProcessor,
-} from "@opentelemetry/sdk-trace-base";
+import { InMemorySpanExporter, type ReadableSpan, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { type Clock, createLocks, type Locks, type LocksOptions } from "../../src/index.ts";
 import { type InstrumentOptions, instrument } from "../../src/otel.ts";
 import { type VirtualLocks, virtualLocks } from "../support/virtual/locks.ts";
@@ -33,7 +28,7 @@ export interface Point {
 export interface Watched extends VirtualLocks {
   tracer: Tracer;
   /** The SDK's providers, which an application would register globally. */
-  providers: { tracers: BasicTracerProvider; meters: MeterProvider };
+  providers: { tracers: TracerProvider; meters: MeterProvider };
   /** The traced locks. */
   traced: Locks;
   spans(): ReadableSpan[];
@@ -53,7 +48,7 @@ export function useContext(enabled = true): void {
 export function watched(options: LocksOptions = {}, instrumentation: InstrumentOptions = {}): Watched {
   const all = virtualLocks();
   const spanExporter = new InMemorySpanExporter();
-  const tracers = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spanExporter)] });
+  const tracers = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter: spanExporter })] });
   const metricExporter = new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE);
   const reader = new PeriodicExportingMetricReader({ exporter: metricExporter, exportIntervalMillis: 3_600_000 });
   const meters = new MeterProvider({ readers: [reader] });

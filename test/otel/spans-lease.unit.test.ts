@@ -1,6 +1,6 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { SpanStatusCode, trace } from "@opentelemetry/api";
-import { BasicTracerProvider, NoopSpanProcessor } from "@opentelemetry/sdk-trace-base";
+import { NoopSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { expect, onTestFinished, test } from "vitest";
 import { diagnostics } from "../../src/diagnostics.ts";
 import { rejection } from "../support/outcome.ts";
@@ -227,7 +227,7 @@ test.for([
     if (lockKeys(store).length > 0) throw bug;
   }
   const processor = Object.assign(new NoopSpanProcessor(), { [hook]: throwOnceAcquired });
-  const tracer = new BasicTracerProvider({ spanProcessors: [processor] }).getTracer("test");
+  const tracer = new TracerProvider({ spanProcessors: [processor] }).getTracer("test");
   const { traced, store, clock } = watching({}, { tracer });
 
   await expect(traced[method]("x", { renew: true })).rejects.toBe(bug);

@@ -2,7 +2,7 @@
 // process, so that a client that keeps reconnecting never gets DNS back.
 import "../no-dns.ts";
 import { inspect } from "node:util";
-import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-base";
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { Redis as UpstashRedis } from "@upstash/redis";
 import { Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis5";
@@ -73,7 +73,7 @@ async function outputOf({ create }: Client, address: string): Promise<string> {
   await Promise.resolve();
 
   const exporter = new InMemorySpanExporter();
-  const tracer = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).getTracer("test");
+  const tracer = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }).getTracer("test");
   const otel = instrument({ tracer });
   const events: LockEvent[] = [];
   function onEvent(event: LockEvent): void {

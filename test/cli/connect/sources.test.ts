@@ -4,8 +4,7 @@ import { readDatabaseServer } from "../../../cli/connect/database-address.ts";
 import { readRedisServers } from "../../../cli/connect/redis-address.ts";
 import type { Server } from "../../../cli/connect/servers.ts";
 import { loadEnvFiles, parseEnv } from "../../../cli/env-file.ts";
-import { BUN, DENO } from "../../support/processes/executables.ts";
-import { nodeBinary } from "../../support/processes/nodes.ts";
+import { BUN, DENO, NODE } from "../../support/processes/executables.ts";
 import { startRestServer } from "../../support/upstash/server.ts";
 import { SECRET } from "../project.ts";
 import {
@@ -47,7 +46,7 @@ test.each([
 });
 
 test.concurrent.for([
-  ["Node 20", nodeBinary("20")],
+  ["Node.js", NODE],
   ["Bun", BUN, "--no-env-file"],
   ["Deno", DENO, "run", "-A"],
 ])("%s: --env-file selects the server, and COMMAND inherits its variables", async ([, ...runtime]) => {

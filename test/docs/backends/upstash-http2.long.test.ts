@@ -11,8 +11,7 @@ import { startUpstash } from "../../support/docs/upstash-worker.ts";
 import { createCertificate } from "../../support/network/certificate.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { runCommand } from "../../support/processes/command.ts";
-import { DENO } from "../../support/processes/executables.ts";
-import { nodeBinary } from "../../support/processes/nodes.ts";
+import { DENO, NODE } from "../../support/processes/executables.ts";
 
 const WITH_TIMEOUT = "const locks = createLocks(upstash.fromEnv(process.env, { timeout: 3000 }));";
 /** Wrangler depends on undici. */
@@ -21,7 +20,7 @@ const FOLDER_WITH_UNDICI = join(root, "test/docs");
 const RUNTIMES = [
   {
     name: "Node.js 26",
-    command: [nodeBinary("26"), "--input-type=module", "--eval"],
+    command: [NODE, "--input-type=module", "--eval"],
     remedy: `import { Agent, fetch } from "undici"; ${sampleBody("locks.ts", "allowH2")}`,
   },
   { name: "Deno", command: [DENO, "eval", "--no-config"], remedy: sampleBody("locks.ts", "createHttpClient") },

@@ -16,7 +16,7 @@ const FILES = filesOf(DENO_PAGE);
 const CONFIG = JSON.parse(findSample(DENO_PAGE, '"imports"'));
 
 /** The packages that Deno may install. */
-const PACKAGES = ["node_modules/@opentelemetry/api", "test/package/runtimes/node_modules/types-node16"];
+const PACKAGES = ["node_modules/@opentelemetry/api"];
 
 function createProject(): string {
   const folder = mkdtempSync(join(tmpdir(), "holdfast-deno-"));
@@ -34,12 +34,12 @@ function copySources(folder: string): void {
 }
 
 /** Creates a project with these settings in its `deno.json`, and adds the page's files and JSON. */
-function createImportMapProject(settings: { imports?: object; compilerOptions?: object } = {}): string {
+function createImportMapProject(settings: { compilerOptions?: object } = {}): string {
   const folder = createProject();
   copySources(join(folder, "holdfast"));
   saveFiles(folder);
 
-  const config = { ...settings, ...CONFIG, imports: { ...settings.imports, ...CONFIG.imports } };
+  const config = { ...settings, ...CONFIG };
   writeFileSync(join(folder, "deno.json"), `${JSON.stringify(config, null, 2)}\n`);
   return folder;
 }
@@ -47,7 +47,7 @@ function createImportMapProject(settings: { imports?: object; compilerOptions?: 
 function createNpmProject(): string {
   const folder = createProject();
   saveFiles(folder);
-  writeFileSync(join(folder, "package.json"), '{ "dependencies": { "holdfast": "file:holdfast-0.3.0.tgz" } }');
+  writeFileSync(join(folder, "package.json"), '{ "dependencies": { "holdfast": "file:holdfast-0.4.0.tgz" } }');
   for (const name of ["package.json", "dist"]) {
     cpSync(join(root, name), join(folder, "node_modules/holdfast", name), { recursive: true });
   }
@@ -108,15 +108,6 @@ test("the sources type-check with the lib of Fresh", async () => {
   });
 
   expect(await installAndRun(folder, "check")).toMatch(/Check.*node-redis\.ts/);
-});
-
-test("the sources type-check alongside @types/node 16", async () => {
-  const folder = createImportMapProject({
-    imports: { "@types/node": "npm:@types/node@16" },
-    compilerOptions: { types: ["@types/node"] },
-  });
-
-  expect(await installAndRun(folder, "check")).toMatch(/Check.*scheduler\.ts/);
 });
 
 test("a Supabase function can import holdfast without the project's node_modules", async () => {

@@ -8,13 +8,13 @@ import express from "express";
 import { Hono } from "hono";
 import { bearerAuth } from "hono/bearer-auth";
 import { timeout } from "hono/timeout";
-import ts from "typescript";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
 import { type Clock, createLocks, isLockError } from "../../../src/index.ts";
 import { faulty, virtualClock } from "../../../src/testing.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findSample, sampleExports } from "../../support/docs/samples.ts";
+import { transpile } from "../../support/typescript.ts";
 
 const pathOf = (id: string) => `/shops/${id}/sync`;
 const OFTEN = { interval: 5 };
@@ -222,14 +222,7 @@ describe("the Express middleware that the docs warn against", () => {
 
 test("the example in docs/platforms/frameworks.md runs under Nest, and closes the locks after the workers and before the database", () => {
   const sample = findSample("locks.module.ts");
-  const { outputText } = ts.transpileModule(sample, {
-    compilerOptions: {
-      target: ts.ScriptTarget.ES2023,
-      module: ts.ModuleKind.ESNext,
-      experimentalDecorators: true,
-      emitDecoratorMetadata: true,
-    },
-  });
+  const outputText = transpile(sample, { experimentalDecorators: true, emitDecoratorMetadata: true });
   const folder = createNodeProject({ "invoices.mjs": outputText });
 
   const program = join(import.meta.dirname, "nestjs-application.ts");

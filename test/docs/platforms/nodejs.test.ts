@@ -3,15 +3,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { builtCli, MANUAL_REDIS_URL } from "../../support/docs/dev-server.ts";
 import { root } from "../../support/docs/markdown.ts";
 import { createNodeProject } from "../../support/docs/node-project.ts";
-import {
-  checkTypes,
-  runVitest,
-  sendTwoRequests,
-  TSX,
-  withWorkUntilRefusal,
-} from "../../support/docs/project-commands.ts";
+import { checkTypes, runVitest, sendTwoRequests, withWorkUntilRefusal } from "../../support/docs/project-commands.ts";
 import { findSample } from "../../support/docs/samples.ts";
 import { filesOf, NODE_PAGE, SYNC_PATH, withStartLog } from "../../support/docs/walkthroughs.ts";
+import { NODE } from "../../support/processes/executables.ts";
 import { startProcess, startService } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
 
@@ -27,13 +22,12 @@ async function startServer() {
     ...withWorkUntilRefusal({ ...FILES, "shop.ts": withStartLog(findSample(NODE_PAGE, "// shop.ts")) }),
     "server.ts": findSample(NODE_PAGE, "// server.ts").replace("app.listen(3000)", listen),
   });
-  const command = findSample(NODE_PAGE, "npx tsx")
+  const command = findSample(NODE_PAGE, "node server.ts")
     .replace(/^docker .*\n/, "")
-    .replace(MANUAL_REDIS_URL, redis.url)
-    .replace("npx tsx", `"${TSX}"`);
+    .replace(MANUAL_REDIS_URL, redis.url);
   expect(command).toMatch(/^REDIS_URL=/);
 
-  return { redis, server: await startService(folder, ["/bin/sh", "-ec", command], { TSX_DISABLE_CACHE: "1" }) };
+  return { redis, server: await startService(folder, ["/bin/sh", "-ec", command], {}) };
 }
 
 test("of two requests, one syncs and the other is refused", async () => {
@@ -65,9 +59,9 @@ test("while Redis is down, the route responds with 503 and the failure is logged
 test("a script that imports the locks exits", async () => {
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
-  const folder = createNodeProject({ ...FILES, "seed.ts": 'import "./locks.js"; console.log("seeded");' });
+  const folder = createNodeProject({ ...FILES, "seed.ts": 'import "./locks.ts"; console.log("seeded");' });
 
-  const script = startProcess(folder, [TSX, "seed.ts"], { REDIS_URL: redis.url, TSX_DISABLE_CACHE: "1" });
+  const script = startProcess(folder, [NODE, "seed.ts"], { REDIS_URL: redis.url });
 
   expect(await script.succeeds()).toBe("seeded\n");
 });

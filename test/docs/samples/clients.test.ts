@@ -1,7 +1,8 @@
 // Checks that every sample, docstring and example gives the locks a client of their own, with the exported options.
 import { globSync } from "node:fs";
-import ts from "typescript";
-import { expect, test } from "vitest";
+import * as ts from "typescript/ast";
+import { API } from "typescript/sync";
+import { afterAll, expect, test } from "vitest";
 import { type Block, blocksOf, docstringExamples, type Page, pages, read, root } from "../../support/docs/markdown.ts";
 
 const ADAPTER_WITH_OPTIONS = /^(ioredis|database|mongodb)$/;
@@ -17,13 +18,21 @@ const OPTIONS: Record<string, string> = {
   createConnection: "mongoClientOptions",
 };
 
+const compiler = new API();
+afterAll(() => compiler.close());
+
+function parseNodes(code: string): ts.Node[] {
+  using parsed = compiler.createSourceFile("/sample.ts", code);
+  return nodesIn(parsed.sourceFile);
+}
+
 function nodesIn(node: ts.Node): ts.Node[] {
   return [node, ...node.getChildren().flatMap(nodesIn)];
 }
 
 /** Returns the code that creates each adapter's client, including the variables that it uses. */
 function setupsIn(code: string): string[] {
-  const nodes = nodesIn(ts.createSourceFile("sample.ts", code, ts.ScriptTarget.Latest, true));
+  const nodes = parseNodes(code);
   const variables = nodes.filter(ts.isVariableDeclaration);
 
   function expand(node: ts.Node): string {
@@ -99,7 +108,7 @@ function isReference(node: ts.Node): boolean {
   if (ts.isImportSpecifier(node.parent)) return true;
   if (isExported(node.parent)) return true;
 
-  return (node.parent as ts.NamedDeclaration).name !== node;
+  return (node.parent as { name?: ts.Node }).name !== node;
 }
 
 function isExported(node: ts.Node): boolean {
@@ -108,7 +117,7 @@ function isExported(node: ts.Node): boolean {
 
 /** The code that uses a client of the locks for something else, or shares it with another module. Compares by name. */
 function sharedUses(code: string): string[] {
-  const nodes = nodesIn(ts.createSourceFile("sample.ts", code, ts.ScriptTarget.Latest, true));
+  const nodes = parseNodes(code);
   const clients = nodes
     .filter(ts.isCallExpression)
     .filter((call) => ADAPTER.test(call.expression.getText()))

@@ -15,8 +15,6 @@ const done = async () => {};
 // The examples that run here create database clients, but never connect them.
 const urls = { REDIS_URL, DATABASE_URL: "postgres://db.invalid/app", MONGODB_URI: "mongodb://db.invalid" };
 Object.assign(process.env, variables, urls, { MONGODB_DB: "app" });
-// Node 20 has no `navigator`.
-Reflect.deleteProperty(globalThis, "navigator");
 
 function inBase64(reply: unknown): unknown {
   if (Array.isArray(reply)) return reply.map(inBase64);

@@ -8,8 +8,7 @@ import { createNodeProject } from "../../support/docs/node-project.ts";
 import { checkTypes, runVitest } from "../../support/docs/project-commands.ts";
 import { findSample, samplesOf } from "../../support/docs/samples.ts";
 import { filesOf, NODE_LOCKS } from "../../support/docs/walkthroughs.ts";
-import { BUN, DENO } from "../../support/processes/executables.ts";
-import { NODE_VERSIONS, nodeBinary } from "../../support/processes/nodes.ts";
+import { BUN, DENO, NODE } from "../../support/processes/executables.ts";
 import { startProcess } from "../../support/processes/start.ts";
 
 const PAGE = "docs/start/testing.md";
@@ -103,11 +102,11 @@ test("a test that unmocks locks.ts gets the real file", async () => {
 });
 
 test.for([
-  ...NODE_VERSIONS.map(({ major, file }) => ({
-    runtime: `Node.js ${major}`,
-    command: [file, "--test"],
+  {
+    runtime: "Node.js",
+    command: [NODE, "--test"],
     imports: 'import { afterEach, beforeEach, test } from "node:test";',
-  })),
+  },
   { runtime: "Bun", command: [BUN, "test"], imports: 'import { afterEach, beforeEach, test } from "bun:test";' },
   // Deno cannot check the declarations of a linked package.
   {
@@ -161,18 +160,17 @@ function preloadFilesWith(extension: string): Record<string, string> {
   return Object.fromEntries(files);
 }
 
-test.for(NODE_VERSIONS)("the preload file mocks locks.ts in Node.js $major with tsx", async ({ file }) => {
-  const folder = createNodeProject(PRELOAD_FILES);
-  const command = [file, ...argumentsFor("locks.preload.ts")];
+test("the preload file mocks locks.ts in Node.js", async () => {
+  const folder = createNodeProject(preloadFilesWith(".ts"));
 
-  expect(await startProcess(folder, command, { TSX_DISABLE_CACHE: "1" }).succeeds()).toMatch(/pass 1\b/);
+  expect(await startProcess(folder, [NODE, ...argumentsFor("locks.preload.ts")]).succeeds()).toMatch(/pass 1\b/);
 });
 
-test.for(["22", "24", "26"])("the preload file mocks locks.ts in Node.js %s without tsx", async (major) => {
-  const folder = createNodeProject(preloadFilesWith(".ts"));
-  const command = [nodeBinary(major), ...argumentsFor("locks.preload.ts").slice(2)];
+test("with tsx, the preload file also mocks imports that end in .js", async () => {
+  const folder = createNodeProject(PRELOAD_FILES);
+  const command = [NODE, "--import", "tsx", ...argumentsFor("locks.preload.ts")];
 
-  expect(await startProcess(folder, command).succeeds()).toMatch(/pass 1\b/);
+  expect(await startProcess(folder, command, { TSX_DISABLE_CACHE: "1" }).succeeds()).toMatch(/pass 1\b/);
 });
 
 /** Like ts-node/register, this compiles TypeScript for `require` only, and does not map ".js" to ".ts". */
@@ -182,7 +180,7 @@ const { transformSync } = require(${JSON.stringify(join(root, "node_modules/esbu
 require.extensions[".ts"] = (module, file) =>
   module._compile(transformSync(readFileSync(file, "utf8"), { loader: "ts", format: "cjs" }).code, file);`;
 
-test.for(NODE_VERSIONS)("the CommonJS preload file mocks locks.ts in Node.js $major", async ({ file }) => {
+test("the CommonJS preload file mocks locks.ts", async () => {
   const folder = createNodeProject({
     ...preloadFilesWith(""),
     "package.json": "{}",
@@ -191,5 +189,5 @@ test.for(NODE_VERSIONS)("the CommonJS preload file mocks locks.ts in Node.js $ma
   });
   const args = argumentsFor("locks.preload.cjs").map((arg) => arg.replace("ts-node/register", "./register.cjs"));
 
-  expect(await startProcess(folder, [file, ...args]).succeeds()).toMatch(/pass 1\b/);
+  expect(await startProcess(folder, [NODE, ...args]).succeeds()).toMatch(/pass 1\b/);
 });

@@ -1,6 +1,5 @@
 // Runs the examples of docs/tasks/cron.md, with the real schedulers and in virtual time.
 import { pathToFileURL } from "node:url";
-import ts from "typescript";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { upstash } from "../../../adapters/upstash.ts";
 import { runScheduled } from "../../../src/cron.ts";
@@ -17,6 +16,7 @@ import { failsWith } from "../../support/outcome.ts";
 import { NODE } from "../../support/processes/executables.ts";
 import { startProcess } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
+import { transpile } from "../../support/typescript.ts";
 
 const PAGE = "docs/tasks/cron.md";
 
@@ -54,8 +54,9 @@ test.for([
 ])("with $name, one of three instances does each run", async ({ scheduler }) => {
   const report = findSample("report.ts").replace("runReport", "runQuietly") + PRINT_OUTCOME;
   const everyTwoSeconds = scheduler.replace('"0 * * * *"', '"*/2 * * * * *"').replace('"1h"', '"2s"');
-  const { outputText } = ts.transpileModule(PRELUDE + report + everyTwoSeconds, {
-    compilerOptions: { target: ts.ScriptTarget.ES2023, experimentalDecorators: true, emitDecoratorMetadata: true },
+  const outputText = transpile(PRELUDE + report + everyTwoSeconds, {
+    experimentalDecorators: true,
+    emitDecoratorMetadata: true,
   });
   const folder = createNodeProject({ "main.mjs": outputText });
   const redis = await startRedis();

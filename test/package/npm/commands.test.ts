@@ -1,10 +1,10 @@
-// A contributor's commands: which of their own installations scripts/setup.mjs keeps, and what `npm test` runs.
+// A contributor's commands: which of their own installations scripts/setup.ts keeps, and what `npm test` runs.
 import { globSync, readFileSync } from "node:fs";
 import { cp, mkdir, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { AREAS } from "../../areas.ts";
-import { nodeBinary } from "../../support/processes/nodes.ts";
+import { NODE } from "../../support/processes/executables.ts";
 import { root } from "./support/project.ts";
 import { emptyFolder, run, setUpConsumerTests } from "./support/run.ts";
 
@@ -17,20 +17,17 @@ const STAMP = "node_modules/.holdfast-setup";
 const NPM_RECORD = "node_modules/.package-lock.json";
 
 const version = "1.0.0";
-const devDependencies = { node: version, tool: version };
+const devDependencies = { tool: version };
 const packages = {
-  "node_modules/node": { version, hasInstallScript: true },
-  "node_modules/tool": { version },
+  "node_modules/tool": { version, hasInstallScript: true },
   "node_modules/native": { version, optional: true, os: [process.platform], cpu: [process.arch] },
   "node_modules/foreign": { version, optional: true, os: ["aix"], cpu: [process.arch] },
 };
 
 const INSTALLED: Files = {
-  "package.json": { devDependencies },
+  "package.json": { type: "module", devDependencies },
   "package-lock.json": { packages: { "": { devDependencies }, ...packages } },
-  "node_modules/node/bin/node": `#!/bin/sh\necho v${version}`,
-  "node_modules/.bin/node": "",
-  "node_modules/node/package.json": { version },
+  "node_modules/.bin/tool": "",
   "node_modules/tool/package.json": { version },
   "node_modules/native/package.json": { version },
   [NPM_RECORD]: { packages },
@@ -38,20 +35,19 @@ const INSTALLED: Files = {
 
 async function checkoutWith(changes: Files): Promise<string> {
   const folder = await emptyFolder();
-  await cp(join(root, "scripts/setup.mjs"), join(folder, "scripts/setup.mjs"));
+  await cp(join(root, "scripts/setup.ts"), join(folder, "scripts/setup.ts"));
 
   for (const [file, content] of Object.entries({ ...INSTALLED, ...changes })) {
     if (content === null) continue;
     const text = typeof content === "string" ? content : JSON.stringify(content);
     await mkdir(dirname(join(folder, file)), { recursive: true });
-    await writeFile(join(folder, file), text, { mode: 0o755 });
+    await writeFile(join(folder, file), text);
   }
   return folder;
 }
 
 /** With `ignore-scripts`, an installation fails before it needs a registry. */
-const setUp = (folder: string) =>
-  run(folder, nodeBinary("20"), ["scripts/setup.mjs"], { npm_config_ignore_scripts: "true" });
+const setUp = (folder: string) => run(folder, NODE, ["scripts/setup.ts"], { npm_config_ignore_scripts: "true" });
 
 test("keeps an installation that matches the lock file", async () => {
   expect(await setUp(await checkoutWith({}))).toContain("up to date");
@@ -70,29 +66,11 @@ test.each<[string, Files]>([
   ["lacks a package", { "node_modules/tool/package.json": null }],
   ["lacks this machine's native package", { "node_modules/native/package.json": null }],
   ["has a package that is not locked", { [NPM_RECORD]: { packages: { "node_modules/extra": { version } } } }],
-  ["is behind package.json", { "package.json": { devDependencies: { ...devDependencies, tool: "2.0.0" } } }],
-  ["has no links to its programs", { "node_modules/.bin/node": null }],
+  ["is behind package.json", { "package.json": { type: "module", devDependencies: { tool: "2.0.0" } } }],
+  ["has no links to its programs", { "node_modules/.bin/tool": null }],
   ["was interrupted", { [NPM_RECORD]: null }],
-  ["skipped the install scripts", { "node_modules/node/bin/node": null }],
 ])("replaces an installation that %s", async (_, changes) => {
   await expect(setUp(await checkoutWith(changes))).rejects.toThrow("installing dependencies");
-});
-
-/** Makes the process behave like one on a Linux without libatomic. */
-const WITHOUT_LIBATOMIC = `Object.defineProperty(process, "platform", { value: "linux" });
-process.dlopen = (_, file) => { throw new Error(file + ": cannot open shared object file"); };`;
-
-/** An npm that installs the version of Node.js in its arguments. */
-const NPM = `#!/bin/sh
-for word; do case $word in node@*) printf '#!/bin/sh\\necho v%s' "\${word#node@}" > node_modules/node/bin/node; esac; done`;
-
-test("installs Node.js 24 on a Linux that lacks a library for version 26, and then keeps it", async () => {
-  const folder = await checkoutWith({ "bin/npm": NPM, "linux.cjs": WITHOUT_LIBATOMIC });
-  const args = ["--require", "./linux.cjs", "scripts/setup.mjs"];
-  const setUpWithoutLibrary = () => run(folder, nodeBinary("20"), args, { PATH: join(folder, "bin") });
-
-  expect(await setUpWithoutLibrary()).toMatch(/installing dependencies.*up to date, Node v24\./s);
-  expect(await setUpWithoutLibrary()).not.toContain("installing");
 });
 
 test.each([
@@ -103,12 +81,12 @@ test.each([
   "%s fails before it installs or runs anything if a server is missing, and names those it needs",
   async (arg, end) => {
     const env = { PATH: await emptyFolder() };
-    await expect(run(root, process.execPath, ["scripts/test.mjs", arg], env)).rejects.toThrow(end);
+    await expect(run(root, process.execPath, ["scripts/test.ts", arg], env)).rejects.toThrow(end);
   },
 );
 
 test.each(["src/core", "test/core/missing", "cor"])("%s is refused, because it has no tests", async (arg) => {
-  await expect(run(root, process.execPath, ["scripts/test.mjs", arg])).rejects.toThrow(`no tests at "${arg}"`);
+  await expect(run(root, process.execPath, ["scripts/test.ts", arg])).rejects.toThrow(`no tests at "${arg}"`);
 });
 
 test("each test file belongs to exactly one area, and each area has a job in the workflow", async () => {

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, inject, test } from "vitest";
 import { MOCK_SUITE } from "../../support/docs/mock-suite.ts";
 import { findSample, sampleAsCommonJs, samplesOf } from "../../support/docs/samples.ts";
 import { NODE_PAGE } from "../../support/docs/walkthroughs.ts";
-import { nodeBinary } from "../../support/processes/nodes.ts";
+import { NODE } from "../../support/processes/executables.ts";
 import { installedPackage } from "./support/project.ts";
 import { run, setUpConsumerTests } from "./support/run.ts";
 
@@ -57,10 +57,8 @@ test("a default Jest project can use each client, with and without fair, and can
   await writeFile(join(folder, "lock.test.js"), TEST);
   await writeFile(join(folder, "mocked.test.js"), MOCKED);
   const env = { REDIS: inject("redisUrl"), PREFIX: `${inject("redisPrefix")}jest:` };
-  await run(folder, nodeBinary("26"), ["node_modules/jest/bin/jest.js", "--rootDir", "."], env);
-  expect(await run(folder, nodeBinary("26"), ["node_modules/jest/bin/jest.js", "--listTests"])).toMatch(
-    /lock\.test\.js\n/,
-  );
+  await run(folder, NODE, ["node_modules/jest/bin/jest.js", "--rootDir", "."], env);
+  expect(await run(folder, NODE, ["node_modules/jest/bin/jest.js", "--listTests"])).toMatch(/lock\.test\.js\n/);
 });
 
 /** The page's other tests, with the change that it names for Jest. */
@@ -100,7 +98,7 @@ describe("in Jest, the manual's", { timeout: 600_000 }, () => {
 
     const settings = JSON.stringify({ rootDir, setupFiles: ["./locks.setup.js"], ...config });
     const args = ["node_modules/jest/bin/jest.js", "--json", "--config", settings];
-    return JSON.parse(await run(folder, nodeBinary("26"), args));
+    return JSON.parse(await run(folder, NODE, args));
   }
 
   test("moduleNameMapper installs the mock for ES modules", async () => {
@@ -119,7 +117,7 @@ describe("in Jest, the manual's", { timeout: 600_000 }, () => {
 
     const args = ["--experimental-vm-modules", join(folder, "node_modules/jest/bin/jest.js"), "--json"];
 
-    expect(JSON.parse(await run(rootDir, nodeBinary("26"), args))).toMatchObject({ numPassedTests: 3 });
+    expect(JSON.parse(await run(rootDir, NODE, args))).toMatchObject({ numPassedTests: 3 });
   });
 
   test("mock works in hooks", async () => {

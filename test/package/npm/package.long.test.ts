@@ -1,25 +1,21 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
-import { DENO } from "../../support/processes/executables.ts";
-import { NODE_VERSIONS, nodeBinary } from "../../support/processes/nodes.ts";
+import { DENO, NODE } from "../../support/processes/executables.ts";
 import { bundledBy } from "./bundles.ts";
-import { inNode } from "./javascript.ts";
 import { compilers } from "./support/compilers.ts";
 import { project } from "./support/installed.ts";
 import { run, setUpConsumerTests } from "./support/run.ts";
-import { byOlderResolution, byTypeScript } from "./typescript.ts";
+import { byTypeScript } from "./typescript.ts";
 
 setUpConsumerTests();
 
-inNode(NODE_VERSIONS);
 byTypeScript(compilers);
-byOlderResolution(compilers.filter(({ claimed }) => claimed.startsWith("5.")));
 bundledBy(["esbuild", "rollup", "webpack"]);
 
-test.for(["24", "26"])("the TypeScript consumer runs with type stripping in Node %s", async (major) => {
+test("the TypeScript consumer runs with type stripping in Node.js", async () => {
   const code = `import(${JSON.stringify(join(project.folder, "program.mts"))}).then(({ main }) => main()).then(console.log)`;
-  expect(await run(project.folder, nodeBinary(major), ["-e", code])).toBe("done\n");
+  expect(await run(project.folder, NODE, ["-e", code])).toBe("done\n");
 });
 
 test("Deno finds the types of every subpath", async () => {

@@ -21,8 +21,8 @@ export async function runVitest(
 
 /** Resolves to the type errors, with the settings that the manual gives a Node.js project. */
 export async function checkTypes(folder: string): Promise<string> {
-  const tsc = [NODE, join(root, "node_modules/typescript7/bin/tsc")];
-  await startProcess(folder, [...tsc, "--init", "--types", "node"]).succeeds();
+  const tsc = [NODE, join(root, "node_modules/typescript/bin/tsc")];
+  await startProcess(folder, [...tsc, "--init", "--types", "node", "--rewriteRelativeImportExtensions"]).succeeds();
 
   // Declarations cannot name the types of a linked package.
   const check = [...tsc, "--noEmit", "--declaration", "false", "--declarationMap", "false"];

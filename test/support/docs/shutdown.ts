@@ -3,7 +3,7 @@ import { findSample } from "./samples.ts";
 
 /** The sample, followed by its call for a `server` with this value. */
 export function shutdownOf(server: string): string {
-  const sample = findSample("shutdown.ts", "shutDownOnSignal").replace(/^import .* from "\.\/locks\.js";\n/m, "");
+  const sample = findSample("shutdown.ts", "shutDownOnSignal").replace(/^import .* from "\.\/locks\.ts";\n/m, "");
 
   return `${sample}
     import { createServer } from "node:http";

@@ -79,8 +79,7 @@ export function typeCheck(samples: Block[], options: object = {}): string {
       include: [],
     };
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
-    // TypeScript 7 checks the same types five times faster than TypeScript 6.
-    const tsc = join(root, "node_modules/typescript7/bin/tsc");
+    const tsc = join(root, "node_modules/typescript/bin/tsc");
     return spawnSync(process.execPath, [tsc, "-p", folder, "--singleThreaded"], { encoding: "utf8" }).stdout;
   } finally {
     rmSync(folder, { recursive: true });

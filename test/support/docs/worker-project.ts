@@ -9,7 +9,7 @@ import { root } from "./markdown.ts";
 /** The packages that the manual tells a Worker's project to install, and where the repository has each. */
 const PACKAGES: Record<string, string> = {
   "@cloudflare/vitest-plugin": "test/docs/node_modules/@cloudflare/vitest-plugin",
-  typescript: "node_modules/typescript7",
+  typescript: "node_modules/typescript",
   vite: "node_modules/vite",
   vitest: "node_modules/vitest",
   wrangler: "test/docs/node_modules/wrangler",

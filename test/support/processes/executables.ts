@@ -4,6 +4,5 @@ import { fileURLToPath } from "node:url";
 const path = (file: string) => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
 export const NODE: string = process.execPath;
 export const DENO: string = path("test/package/runtimes/node_modules/.bin/deno");
-/** The native compiler, which starts ten times faster. */
-export const TSC: string = path("node_modules/typescript7/bin/tsc");
+export const TSC: string = path("node_modules/typescript/bin/tsc");
 export const BUN: string = path("test/node_modules/.bin/bun");

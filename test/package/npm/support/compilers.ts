@@ -1,15 +1,13 @@
 import { readFileSync } from "node:fs";
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { nodeBinary } from "../../../support/processes/nodes.ts";
+import { NODE, TSC } from "../../../support/processes/executables.ts";
 import { type Project, root } from "./project.ts";
 import { run } from "./run.ts";
 
 const packages: Record<string, string> = {
-  "5.4": "test/package/npm/node_modules/typescript54",
-  "5.9": "test/package/npm/node_modules/typescript59",
-  "6": "node_modules/typescript",
-  "7": "node_modules/typescript7",
+  "6": "test/package/npm/node_modules/typescript",
+  "7": "node_modules/typescript",
 };
 
 /** Each supported TypeScript release, with its installed version. */
@@ -45,8 +43,8 @@ export async function compile({ folder }: Project, tsc: string, name: string, un
     await writeFile(join(own, "tsconfig.json"), JSON.stringify(config));
   }
   // On two cores one thread is faster, because TypeScript 7 repeats some checks in each thread.
-  const alone = tsc.includes("typescript7") ? ["--singleThreaded"] : [];
-  await run(folder, nodeBinary("26"), [tsc, "--build", "--verbose", ...alone, ...projects]);
+  const alone = tsc === TSC ? ["--singleThreaded"] : [];
+  await run(folder, NODE, [tsc, "--build", "--verbose", ...alone, ...projects]);
   return projects.map((own) => join(own, "out"));
 }
 

@@ -1,6 +1,6 @@
 import { cp, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { nodeBinary } from "../../../support/processes/nodes.ts";
+import { NODE } from "../../../support/processes/executables.ts";
 import { installedPackage, type Project, root, specifiers } from "./project.ts";
 import { run } from "./run.ts";
 
@@ -18,9 +18,7 @@ export const project: Project = await installedPackage();
 /** The contents of `node_modules` and the imports that failed, before the optional peer was added. */
 export const alone: { installed: string[]; missing: object } = {
   installed: (await readdir(join(project.folder, "node_modules"))).filter((name) => !name.startsWith(".")),
-  missing: JSON.parse(
-    await run(project.folder, nodeBinary("26"), ["--input-type=module", "-e", IMPORTS, ...specifiers(project)]),
-  ),
+  missing: JSON.parse(await run(project.folder, NODE, ["--input-type=module", "-e", IMPORTS, ...specifiers(project)])),
 };
 
 // Copy the optional peer, so that it resolves from the project's location.

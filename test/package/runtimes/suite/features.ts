@@ -19,21 +19,11 @@ export function features(add: Add, place: Place, using: () => Promise<Using>): v
     });
   }
 
-  if (has("await using")) {
-    test("await using releases the lock", async (locks) => {
-      const lease = await (await using()).hold(locks.acquire("a"));
-      equal(lease.held, false, "held at the end of the block");
-      equal((await locks.query("a")).held, false, "held in the store");
-    });
-  } else {
-    test("await using is a syntax error, but Symbol.asyncDispose releases the lock", async (locks) => {
-      const error = await refusal(using, "importing the syntax");
-      ok(error instanceof SyntaxError, `it is a ${error.name}`);
-      const lease = await locks.acquire("a");
-      await lease[Symbol.asyncDispose]();
-      equal((await locks.query("a")).held, false, "held in the store");
-    });
-  }
+  test("await using releases the lock", async (locks) => {
+    const lease = await (await using()).hold(locks.acquire("a"));
+    equal(lease.held, false, "held at the end of the block");
+    equal((await locks.query("a")).held, false, "held in the store");
+  });
 
   test(`a signal aborts a wait ${has("AbortSignal.any") ? "with" : "without"} AbortSignal.any`, async (locks) => {
     equal("any" in AbortSignal, has("AbortSignal.any"), "whether AbortSignal.any is there");
@@ -43,11 +33,6 @@ export function features(add: Add, place: Place, using: () => Promise<Using>): v
     controller.abort("enough");
     equal(await waiting, "enough", "what the wait rejects with");
     equal(await holder.release(), true, "release()");
-  });
-
-  test(`locks work ${has("Promise.withResolvers") ? "with" : "without"} Promise.withResolvers`, async (locks) => {
-    equal("withResolvers" in Promise, has("Promise.withResolvers"), "whether Promise.withResolvers is there");
-    equal(await locks.request("a", async (lease) => lease.verify()), true, "verify()");
   });
 
   test("skipIfHeld does not run the callback while the lock is held", async (locks) => {

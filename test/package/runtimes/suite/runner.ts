@@ -38,7 +38,7 @@ export async function runAll(place: Place, given: Given): Promise<Result[]> {
 
 /** Spreads each group over the whole run, so that tests that wait overlap with tests that use the CPU. */
 function interleaved(tests: Test[]): Test[] {
-  const groups = [...new Set(tests.map(({ group }) => group))].map((one) => tests.filter(({ group }) => group === one));
+  const groups = [...Map.groupBy(tests, ({ group }) => group).values()];
   const placed = groups.flatMap((group) => group.map((test, index) => ({ test, at: index / group.length })));
   return placed.sort((one, two) => one.at - two.at).map(({ test }) => test);
 }

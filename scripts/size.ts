@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
-import { build } from "esbuild";
+import { build, type OutputFile } from "esbuild";
 
 /**
  * The maximum size in gzipped bytes of a bundle with `createLocks` and the Upstash adapter. It is the largest size that
@@ -22,13 +22,13 @@ const NODE_ONLY = {
   "`Buffer`": /\bBuffer\b/,
 };
 /** The optional peer, and the only bundle that may import it. */
-const PEERS = { "holdfast/otel alone": "@opentelemetry/api" };
+const PEERS: Record<string, string> = { "holdfast/otel alone": "@opentelemetry/api" };
 const NO_ADAPTERS = new Set([".", "./conformance", "./package.json"]);
 const root = new URL("..", import.meta.url);
-const problems = [];
+const problems: string[] = [];
 
 /** Bundles as for a Worker or a browser. Packages and Node.js modules stay external, and are reported as problems. */
-async function measure(label, contents, note = "") {
+async function measure(label: string, contents: string, note = "") {
   const { outputFiles, metafile } = await build({
     stdin: { contents, resolveDir: fileURLToPath(root), sourcefile: "entry.js" },
     bundle: true,
@@ -41,9 +41,9 @@ async function measure(label, contents, note = "") {
     target: "es2022",
     logLevel: "silent",
   });
-  const [{ contents: bytes, text }] = outputFiles;
+  const { contents: bytes, text } = outputFiles[0] as OutputFile;
   const gzipped = gzipSync(bytes, { level: 9 }).length;
-  const count = (size) => `${size.toLocaleString("en-US").padStart(7)} B`;
+  const count = (size: number) => `${size.toLocaleString("en-US").padStart(7)} B`;
   console.log(`${label.padEnd(32)} ${count(bytes.length)} minified ${count(gzipped)} gzipped${note}`);
   for (const { path } of Object.values(metafile.outputs).flatMap((output) => output.imports)) {
     if (path !== PEERS[label]) problems.push(`${label} imports ${path}`);
@@ -52,14 +52,15 @@ async function measure(label, contents, note = "") {
 }
 
 /** Wrangler does not minify by default, and keeps the docstrings of class members. */
-function checkComments() {
+function checkComments(): void {
   for (const file of readdirSync(new URL("dist", root)).filter((name) => /\.c?js$/.test(name)))
     if (/^ *\/\*\*/m.test(readFileSync(new URL(`dist/${file}`, root), "utf8")))
       problems.push(`${file} has a docstring`);
 }
 
-async function main() {
-  const { exports } = JSON.parse(readFileSync(new URL("package.json", root), "utf8"));
+async function main(): Promise<void> {
+  const manifest = readFileSync(new URL("package.json", root), "utf8");
+  const exports: Record<string, { import?: string }> = JSON.parse(manifest).exports;
   const targets = Object.values(exports).flatMap((target) => target.import ?? []);
   const missing = targets.filter((file) => !existsSync(new URL(file, root)));
   if (missing.length > 0) {

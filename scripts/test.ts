@@ -5,8 +5,8 @@
 import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { getPriority, setPriority, tmpdir } from "node:os";
-import { join, relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { dirname, join, relative, resolve } from "node:path";
+import type { JsonTestResults } from "vitest/node";
 import { AREAS, findAreasAt, isQuickFile } from "../test/areas.ts";
 import { readCatalog } from "../test/protocol/mutants/catalog.ts";
 import { withMissingKiller } from "../test/protocol/mutants/killers.ts";
@@ -15,7 +15,45 @@ import { missingPrograms } from "../test/support/install/prerequisites.ts";
 import { shareRedis } from "../test/support/servers/redis.ts";
 import { assertUndisturbed } from "../test/support/servers/shared-guard.ts";
 
-const root = fileURLToPath(new URL("..", import.meta.url));
+interface Counts {
+  passed: number;
+  failed: number;
+  notes?: string[];
+}
+
+/** A step runs one file with Node.js. */
+interface Step {
+  name: string;
+  /** The file, which is in node_modules unless it starts with `./`, and its arguments. */
+  run: [file: string, ...args: string[]];
+  /** The step runs only with this area. */
+  area?: string;
+  /** The name of a step that must succeed first. */
+  needs?: string;
+  /** The step waits for this promise. */
+  after?: Promise<unknown>;
+  /** Added to its environment. */
+  variables?: Record<string, string>;
+  /** The option that makes it write its `Counts` to a file. Without one, it counts as one test. */
+  report?: string;
+  /** Converts a report in Vitest's format. */
+  read?: (report: JsonTestResults) => Counts;
+  /** Whether its output is streamed. */
+  shown?: boolean;
+  /** Whether its output is printed even if it succeeds. */
+  print?: boolean;
+  /** Whether its tests depend on a real clock. The other steps get a lower priority. */
+  timed?: boolean;
+}
+
+interface Exit {
+  ok: boolean;
+  reason: string;
+  output: string;
+  seconds: number;
+}
+
+const root = dirname(import.meta.dirname);
 const args = process.argv.slice(2);
 const long = args.includes("--long");
 const words = args.filter((arg) => arg !== "--long" && arg !== "--all");
@@ -34,7 +72,7 @@ const isBare = short && paths.length === 0;
 const hasCoverage = vitestArgs.includes("--coverage");
 const scratch = mkdtempSync(join(tmpdir(), "holdfast-test-"));
 // Hundreds of processes run the same sources, so they share a compile cache.
-const env = {
+const env: NodeJS.ProcessEnv = {
   ...process.env,
   NODE_COMPILE_CACHE: join(scratch, "compiled"),
   HOLDFAST_LONG: long ? "1" : "",
@@ -42,7 +80,7 @@ const env = {
 };
 
 /** Returns the path from the root. Like vitest, it accepts a line number after a file's name. */
-function parsePath(word) {
+function parsePath(word: string): string {
   const path = relative(root, resolve(root, word));
   const exists = existsSync(join(root, path.replace(/:\d+$/, "")));
   if (exists && findAreasAt(path).length > 0) return path;
@@ -52,20 +90,14 @@ function parsePath(word) {
   process.exit(1);
 }
 
-const neededBy = (kind) => [...new Set(areas.flatMap((area) => AREAS[area][kind] ?? []))];
+const neededPrograms = [...new Set(areas.flatMap((area) => AREAS[area]?.programs ?? []))];
+const neededPackages = [...new Set(areas.flatMap((area) => AREAS[area]?.packages ?? []))];
+const wholeFolders = wholeAreas.flatMap((area) => AREAS[area]?.folders ?? []);
 /** vitest runs the files whose path contains one of these. */
-const filters = [...paths, ...wholeAreas.flatMap((area) => AREAS[area].folders.map((folder) => `test/${folder}/`))];
+const filters = [...paths, ...wholeFolders.map((folder) => `test/${folder}/`)];
 
-// A step runs one file with Node.js. `needs` names a step that must succeed first, and `shown` streams the output.
-// `report` is the option that makes it write { passed, failed, notes } to a file. Without one, it counts as one test.
-// `timed` steps have tests that depend on a real clock, so the other steps get a lower priority. A step with an `area`
-// runs only with that area. The output of a step is printed if it fails, or always with `print`.
-// `variables` are added to its environment, and `after` is a promise that it waits for.
-const build = {
-  name: "build",
-  run: ["tsup/dist/cli-default.js", "--silent", ...(neededBy("needsDeclarations").length > 0 ? [] : ["--no-dts"])],
-};
-const vitest = {
+const build: Step = { name: "build", run: ["tsup/dist/cli-default.js", "--silent"] };
+const vitest: Step = {
   name: "vitest",
   run: [
     "vitest/vitest.mjs",
@@ -81,41 +113,41 @@ const vitest = {
   shown: !isBare,
   timed: true,
 };
-const simulation = (name, ...args) => ({
+const simulation = (name: string, ...args: string[]): Step => ({
   name: `simulation, ${name}`,
   area: "core",
   run: ["./test/protocol/simulation/main.ts", "--quiet", ...args],
   report: "--report",
 });
-const extra = (file) => `./test/node_modules/${file}`;
+const extra = (file: string) => `./test/node_modules/${file}`;
 const SOURCE_FOLDERS = ["src", "adapters", "cli", "test", "demo", "bench", "scripts"];
 const attw = ["--pack", ".", "--profile", "node16", "--no-emoji", "--no-definitely-typed"];
 
-const lint = {
+const lint: Step = {
   name: "lint",
   area: "lint",
   run: ["@biomejs/biome/bin/biome", "check", "--error-on-warnings", "--max-diagnostics=none", "."],
 };
-const imports = {
+const imports: Step = {
   name: "imports",
   area: "lint",
   run: [extra("dependency-cruiser/bin/dependency-cruiser.mjs"), ...SOURCE_FOLDERS],
 };
-const size = { name: "size", area: "package", run: ["./scripts/size.mjs"], needs: "build", print: !short };
-const libraryTypes = {
+const size: Step = { name: "size", area: "package", run: ["./scripts/size.ts"], needs: "build", print: !short };
+const libraryTypes: Step = {
   name: "types, library",
   area: "lint",
-  run: ["typescript7/bin/tsc", "--project", "tsconfig.source.json"],
+  run: ["typescript/bin/tsc", "--project", "tsconfig.source.json"],
 };
-const SHORT_CHECKS = [
+const SHORT_CHECKS: Step[] = [
   lint,
   libraryTypes,
-  { name: "types, CLI", run: ["typescript7/bin/tsc", "--project", "tsconfig.cli.json"] },
+  { name: "types, CLI", run: ["typescript/bin/tsc", "--project", "tsconfig.cli.json"] },
   size,
 ];
-const CHECKS = [
+const CHECKS: Step[] = [
   libraryTypes,
-  { name: "types", area: "lint", run: ["typescript7/bin/tsc", "--noEmit", "--singleThreaded"] },
+  { name: "types", area: "lint", run: ["typescript/bin/tsc", "--noEmit", "--singleThreaded"] },
   lint,
   imports,
   { name: "simulation", area: "core", run: ["./test/protocol/simulation/short.ts"], report: "--report" },
@@ -123,12 +155,12 @@ const CHECKS = [
   {
     name: "package, attw",
     area: "package",
-    run: [extra("@arethetypeswrong/cli/dist/index.js"), ...attw],
+    run: ["./test/package/npm/node_modules/@arethetypeswrong/cli/dist/index.js", ...attw],
     needs: "build",
   },
   size,
 ];
-const TIMED = [
+const TIMED: Step[] = [
   {
     name: "runtimes",
     area: "package",
@@ -140,8 +172,7 @@ const TIMED = [
   },
   vitest,
 ];
-const LONG = [
-  { name: "types, TypeScript 6", area: "lint", run: ["typescript/bin/tsc", "--noEmit"] },
+const LONG: Step[] = [
   vitest,
   { ...vitest, name: "vitest, with pauses", variables: { HOLDFAST_LONG: "", PAUSE_EVERY_MS: "700" } },
   ...SEED_RANGES.map(({ name, from, seeds, stores }) =>
@@ -160,26 +191,26 @@ const LONG = [
   simulation("Workers", "--from", "5000000", "--seeds", "3000"),
   simulation("weights", "--sharing", "--from", "7000000", "--seeds", "6000"),
   { name: "soak, in which nothing grows", area: "redis", run: ["./test/protocol/soak/main.ts", "120"] },
-].map((step) => ({ ...step, shown: true }));
-const mutants = { name: "mutants", run: ["./test/protocol/mutants/main.ts"], report: "--report", shown: true };
+];
+const mutants: Step = { name: "mutants", run: ["./test/protocol/mutants/main.ts"], report: "--report", shown: true };
 
 /** The duration in seconds of each step and each vitest file, by name. */
-const times = { parts: new Map(), files: new Map() };
+const times = { parts: new Map<string, number>(), files: new Map<string, number>() };
 
-function printSlowest(kind, count) {
+function printSlowest(kind: keyof typeof times, count: number): void {
   const slowest = [...times[kind]].sort(([, one], [, other]) => other - one).slice(0, count);
   if (slowest.length > 0) console.log(`slowest ${kind}:`);
   for (const [name, seconds] of slowest) console.log(`${seconds.toFixed(0).padStart(6)} s  ${name}`);
 }
 
-function readVitest(report) {
+function readVitest(report: JsonTestResults): Counts {
   for (const { name, startTime, endTime } of report.testResults)
     times.files.set(relative(root, name), (endTime - startTime) / 1000);
   const passed = report.numPassedTests;
   const notes = report.testResults.flatMap((file) =>
     file.assertionResults
       .filter((test) => test.status === "failed")
-      .map((test) => `${test.fullName} (${file.name}): ${test.failureMessages[0]?.split("\n")[0]}`),
+      .map((test) => `${test.fullName} (${file.name}): ${test.failureMessages?.[0]?.split("\n")[0]}`),
   );
   let failed = report.numFailedTests;
   // If a file fails without a failing test, it could not be collected or one of its hooks threw.
@@ -207,7 +238,7 @@ function readVitest(report) {
 }
 
 /** A test that kills a mutant must not be renamed unnoticed, because only `npm run test:long` runs the mutants. */
-function describeMissingKillers(report) {
+function describeMissingKillers(report: JsonTestResults): string[] {
   // A killer may be in any file that `--all` runs, and vitest's options can leave files out.
   if (!isEverything || long || vitestArgs.length > 0) return [];
 
@@ -224,35 +255,38 @@ process.once("SIGTERM", () => {
   rmSync(scratch, { recursive: true, force: true });
   process.exit(1);
 });
-const ended = new Map();
+const ended = new Map<string, boolean>();
 
-function count({ name, report, read = (counts) => counts }, { ok, reason }) {
+function count({ name, report, read }: Step, { ok, reason }: Exit): Counts {
   if (!report) return { passed: Number(ok), failed: Number(!ok) };
   const file = join(scratch, name);
   if (!existsSync(file)) return { passed: 0, failed: 1, notes: [`it wrote no report: ${reason}`] };
-  const { passed, failed, notes = [] } = read(JSON.parse(readFileSync(file, "utf8")));
+  const written = JSON.parse(readFileSync(file, "utf8"));
+  const { passed, failed, notes = [] }: Counts = read ? read(written) : written;
   if (passed + failed === 0) return { passed, failed: 1, notes: ["no test was run"] };
   if (failed > 0 || ok) return { passed, failed, notes };
   return { passed, failed: 1, notes: [...notes, `it failed outside its tests, by an unhandled error: ${reason}`] };
 }
 
-async function run(step) {
+async function run(step: Step): Promise<void> {
   await step.after;
-  const need = ended.get(step.needs);
-  const exit = need === false ? { ok: false, reason: `needs ${step.needs}, which failed` } : await execute(step);
+  const isBlocked = step.needs !== undefined && !ended.get(step.needs);
+  const exit = isBlocked
+    ? { ok: false, reason: `needs ${step.needs}, which failed`, output: "", seconds: 0 }
+    : await execute(step);
   ended.set(step.name, exit.ok);
-  times.parts.set(step.name, exit.seconds ?? 0);
+  times.parts.set(step.name, exit.seconds);
   const { passed, failed, notes = [] } = count(step, exit);
   total.passed += passed;
   total.failed += failed;
-  const time = `${(exit.seconds ?? 0).toFixed(0)} s`;
+  const time = `${exit.seconds.toFixed(0)} s`;
   const counts = step.report ? `  ${passed} passed, ${failed} failed` : failed ? `  ${exit.reason}` : "";
   console.log(`${failed ? "FAIL" : "ok  "} ${step.name.padEnd(30)} ${time.padStart(6)}${counts}`);
   if (exit.output && (step.print || failed)) console.log(exit.output.trimEnd());
   for (const note of notes) console.log(`     ${note}`);
 }
 
-function execute({ name, run: [file, ...args], report, shown, timed, variables }) {
+function execute({ name, run: [file, ...args], report, shown, timed, variables }: Step): Promise<Exit> {
   const path = file.startsWith("./") ? file : join("node_modules", file);
   const started = performance.now();
   return new Promise((resolve) => {
@@ -286,19 +320,20 @@ function execute({ name, run: [file, ...args], report, shown, timed, variables }
 }
 
 /** Runs `atOnce` steps at a time, in the order of the list. A step waits for the step that it needs. */
-async function runAll(steps, atOnce) {
+async function runAll(steps: Step[], atOnce: number): Promise<void> {
   const waiting = [...steps];
-  const running = new Set();
+  const running = new Set<Promise<void>>();
   while (waiting.length + running.size > 0) {
-    const next = running.size < atOnce ? waiting.findIndex((step) => !step.needs || ended.has(step.needs)) : -1;
-    if (next >= 0) {
-      const [step] = waiting.splice(next, 1);
-      const task = run(step).finally(() => running.delete(task));
+    const isReady = ({ needs }: Step) => !needs || ended.has(needs);
+    const step = running.size < atOnce ? waiting.find(isReady) : undefined;
+    if (step) {
+      waiting.splice(waiting.indexOf(step), 1);
+      const task: Promise<void> = run(step).finally(() => running.delete(task));
       running.add(task);
     } else if (running.size > 0) {
       await Promise.race(running);
     } else {
-      throw new Error(`no step is called ${waiting[0].needs}`);
+      throw new Error(`no step is called ${waiting[0]?.needs}`);
     }
   }
 }
@@ -310,12 +345,12 @@ async function startSharedRedis() {
     env.REDIS_URL = redis.url;
     return redis;
   } catch (error) {
-    return error;
+    return error as Error;
   }
 }
 
 /** Runs what needs only the root's packages, on a real Redis if there is one. Returns what was left out. */
-async function runShort() {
+async function runShort(): Promise<string> {
   const rest = "To test more, name a folder, as in npm test -- test/core, or run npm test -- --all.";
 
   // The first run may have to download Redis, so the other steps do not wait for it.
@@ -341,24 +376,23 @@ async function runShort() {
   return rest;
 }
 
-function isChosen(step) {
+function isChosen(step: Step): boolean {
   if (step.run === vitest.run) return filters.length > 0;
-  return wholeAreas.includes(step.area);
+  return wholeAreas.some((area) => area === step.area);
 }
 
-async function runAreas() {
+async function runAreas(): Promise<void> {
   if (process.platform !== "linux" && areas.includes("cli"))
     console.log("The CLI tests will fail here, because they need Linux.");
-  const missing = await missingPrograms(neededBy("programs"));
+  const missing = await missingPrograms(neededPrograms);
   if (missing && !missing.canInstall) {
     console.log(missing.advice);
     total.failed = 1;
     return;
   }
-  const packages = [...neededBy("packages"), ...(long ? ["test/adapters/oldest"] : [])];
-  const preparation = [
-    { name: "servers", run: ["./scripts/install-servers.ts", ...neededBy("programs")], shown: true },
-    { name: "packages", run: ["./scripts/setup.mjs", ...packages] },
+  const preparation: Step[] = [
+    { name: "servers", run: ["./scripts/install-servers.ts", ...neededPrograms], shown: true },
+    { name: "packages", run: ["./scripts/setup.ts", ...neededPackages] },
   ];
   await runAll([...preparation, build], 3);
   // The preparation is not a test.
@@ -367,7 +401,7 @@ async function runAreas() {
   if (prepared < preparation.length) return;
   if (!long) await runAll(CHECKS.filter(isChosen), 2);
   // One at a time, because a starved test on a real clock can fail.
-  await runAll((long ? LONG : TIMED).filter(isChosen), 1);
+  await runAll((long ? LONG.map((step) => ({ ...step, shown: true })) : TIMED).filter(isChosen), 1);
   // Their killers are in every area.
   if (long && isEverything) await run(mutants);
   if (wholeAreas.length === 0) return;

@@ -1,11 +1,11 @@
-// Checks that the working tree can be released under a tag: `node scripts/release-check.mjs v1.2.3`. It runs before any
+// Checks that the working tree can be released under a tag: `node scripts/release-check.ts v1.2.3`. It runs before any
 // dependencies are installed.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 /** The optional second argument is the folder to check. */
 const [tag = "", folder = "."] = process.argv.slice(2);
-const read = (file) => readFileSync(join(folder, file), "utf8");
+const read = (file: string) => readFileSync(join(folder, file), "utf8");
 const { version, repository, files } = JSON.parse(read("package.json"));
 
 /** Text that is only right until the first release. CONTRIBUTING.md is shipped too, so it must not quote any of it. */
@@ -21,14 +21,14 @@ const STALE_TEXT = [
 ];
 
 /** Lists the published pages and manifests at or under a path. The entries of `files` are paths, not globs. */
-function pagesAt(path) {
+function pagesAt(path: string): string[] {
   if (path.endsWith("/node_modules")) return [];
   if (files.includes(`!${path}`) || !existsSync(join(folder, path))) return [];
   if (!statSync(join(folder, path)).isDirectory()) return /\.(md|txt)$|\/package\.json$/.test(path) ? [path] : [];
   return readdirSync(join(folder, path)).flatMap((name) => pagesAt(`${path}/${name}`));
 }
 
-function staleTextIn(file) {
+function staleTextIn(file: string): string[] {
   const text = read(file);
   return STALE_TEXT.flatMap(({ pattern, problem }) =>
     [...text.matchAll(pattern)].map((match) => {
@@ -38,7 +38,7 @@ function staleTextIn(file) {
   );
 }
 
-const problems = [];
+const problems: string[] = [];
 if (tag !== `v${version}`) problems.push(`the tag is ${tag || "missing"}, and package.json says ${version}`);
 // npm only accepts a prerelease under a dist-tag of its own, which the workflow does not set.
 if (!/^\d+\.\d+\.\d+$/.test(version)) {

@@ -1,4 +1,4 @@
-// Stops `npm run test:live` before it installs or contacts anything. It is plain JavaScript for that reason.
+// Stops `npm run test:live` before it installs or contacts anything.
 const NAMES = ["UPSTASH_REDIS_REST_URL", "UPSTASH_REDIS_REST_TOKEN"];
 
 const missing = NAMES.filter((name) => !process.env[name]?.trim());
