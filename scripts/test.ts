@@ -121,7 +121,7 @@ const simulation = (name: string, ...args: string[]): Step => ({
 });
 const extra = (file: string) => `./test/node_modules/${file}`;
 const SOURCE_FOLDERS = ["src", "adapters", "cli", "test", "demo", "bench", "scripts"];
-const attw = ["--pack", ".", "--profile", "node16", "--no-emoji", "--no-definitely-typed"];
+const attw = ["--pack", ".", "--no-emoji", "--no-definitely-typed"];
 
 const lint: Step = {
   name: "lint",
