@@ -2,8 +2,8 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    # Leaves out test/workers/frozen-workerd, the examples, which have no lock files, and bench, whose
-    # versions belong to the published results.
+    # Leaves out test/workers/frozen-workerd, the examples, which have no lock files, and bench, whose versions
+    # belong to the published results.
     directories:
       - /
       - /docs/.vitepress
