@@ -3,12 +3,14 @@
 import { BSON, MongoClient } from "mongodb";
 import { startMongo } from "../../support/servers/mongodb.ts";
 import { storeSampleLocks } from "../../support/stores/record.ts";
+import { storeAdditions } from "../../support/stores/record-additions.ts";
 import { atTime } from "./client.ts";
 
 const server = await startMongo();
 const client = new MongoClient(server.url);
 // In 2050, so that the documents have not expired when a test reads them.
 const { locks, held, release } = await storeSampleLocks(atTime(client.db(), Date.UTC(2050, 0)));
+const additions = await storeAdditions(locks);
 
 const collection = client.db().collection("holdfast_locks");
 const recorded = {
@@ -17,6 +19,7 @@ const recorded = {
   documents: await collection.find().toArray(),
   leases: { held: held.handOver() },
   release,
+  additions,
 };
 console.log(BSON.EJSON.stringify(recorded, undefined, 2));
 await locks.close();

@@ -122,44 +122,47 @@ test.for([0, 40])("a lost lock is reported after %i earlier holders", async (tur
   expect(await release()).toEqual({ wasHeld: false, outcome: "gone" });
 });
 
-describe.for(KINDS)("during a deployment, a release reports no loss: %j", (options) => {
-  const inDoubt = { wasHeld: true, outcome: options.fence === false ? "unrecorded" : "gone" };
+describe.for(KINDS)("during a deployment, a copy is recognized: %j", (options) => {
+  const DEPLOYMENTS = [
+    { order: "the release, and then this version", first: released, second: today },
+    { order: "this version, and then the release", first: today, second: released },
+  ];
 
-  test.for([0, 1])("if the older object has freed the lock, and %i holders follow", async (turns) => {
-    const object = virtualObject(released);
-    const release = await acquireDoubled(object, options, async () => {
-      await object.deploy(today);
-      await takeTurns(object, turns, options);
-      await object.deploy(today);
-    });
+  test.for(DEPLOYMENTS)("by $order", async ({ first, second }) => {
+    const object = virtualObject(first);
+    const release = await acquireDoubled(object, options, () => object.deploy(second));
 
-    expect(await release()).toEqual(inDoubt);
+    expect(await release()).toEqual({ wasHeld: true, outcome: "freed" });
   });
 
-  test("if the older object gets the second copy", async () => {
-    const object = virtualObject();
-    const release = await acquireDoubled(object, options, () => object.deploy(released));
-
-    expect(await release()).toEqual(inDoubt);
-  });
-
-  test("if the older object drops the receipt in between", async () => {
-    const object = virtualObject();
+  test.for(DEPLOYMENTS)("after a later holder, by $order", async ({ first, second }) => {
+    const object = virtualObject(first);
     const release = await acquireDoubled(object, options, async () => {
-      await object.deploy(released);
+      await object.deploy(second);
       await takeTurns(object, 1, options);
-      await object.deploy(today);
+      await object.deploy(first);
     });
 
-    expect(await release()).toEqual(inDoubt);
+    expect(await release()).toEqual({ wasHeld: true, outcome: "freed" });
   });
 });
 
-test("a lost lock is reported soon after a deployment", async () => {
-  const object = virtualObject(released);
+test("a lost lock is reported although its object restarts for the first release", async () => {
+  const object = virtualObject();
   const release = await acquireDoubled(object, {});
+  loseLock(object);
+
   await object.deploy(today);
-  await object.clock.advance(100);
+
+  expect(await release()).toEqual({ wasHeld: false, outcome: "gone" });
+});
+
+test("a lost lock is reported if the release has stored its receipts with `since`", async () => {
+  const object = virtualObject(released);
+  await object.clock.runUntilSettled(takeTurns(object, 1));
+  const release = await acquireDoubled(object, {});
+  expect(object.entries.get("lock:x")).toContainEqual({ list: expect.any(String), since: expect.any(Number) });
+  await object.deploy(today);
 
   loseLock(object);
 

@@ -4,12 +4,16 @@ import type { AcquireOptions, Locks } from "../../../src/index.ts";
 import { createDoublingVersion, expectTurnsWithoutLoss, SHARED_WORKLOADS } from "./doubled-releases.ts";
 import { PAIRS, released, type Version } from "./versions.ts";
 
+const QUORUM_WORKLOADS: AcquireOptions[] = [{}, { fence: false }];
+
 /** Runs the release and this version side by side. `createLocksOf` must connect both to one backend. */
 export function testRollingDeploy(
   backend: string,
   createLocksOf: (version: Version) => Locks,
-  workloads: AcquireOptions[] = SHARED_WORKLOADS,
+  { isQuorum = false }: { isQuorum?: boolean } = {},
 ): void {
+  const workloads = isQuorum ? QUORUM_WORKLOADS : SHARED_WORKLOADS;
+
   function openLocks(version: Version): Locks {
     const locks = createLocksOf(version);
     onTestFinished(() => locks.close());
@@ -64,6 +68,42 @@ export function testRollingDeploy(
 
       expect(await restored.release()).toBe(true);
       for (const fence of await Promise.all(waiters)) expect(fence).toBeGreaterThan(lease.fence);
+    });
+
+    if (!isQuorum) {
+      test("hand over a multi-key lease", async () => {
+        const [ours, theirs] = openBoth();
+        const names = [nameFor("seat 1"), nameFor("seat 2")];
+        const lease = await ours.acquire(names);
+        for (const name of names) expect(await theirs.tryAcquire(name)).toBeNull();
+
+        expect(await theirs.restore(lease.handOver()).release()).toBe(true);
+
+        expect(await ours.tryAcquire(names)).not.toBeNull();
+      });
+
+      test("count the permits of a weighted lease, and hand it over", async () => {
+        const [ours, theirs] = openBoth();
+        const name = nameFor("weight");
+        const heavy = await ours.acquire(name, { limit: 5, weight: 3, owner: "heavy" });
+        expect((await theirs.query(name)).holders).toMatchObject([{ owner: "heavy", weight: 3 }]);
+        expect(await theirs.tryAcquire(name, { limit: 5, weight: 3 })).toBeNull();
+
+        expect(await theirs.restore(heavy.handOver()).release()).toBe(true);
+
+        expect(await ours.tryAcquire(name, { limit: 5, weight: 5 })).not.toBeNull();
+      });
+    }
+
+    test("run a scheduled job once", async () => {
+      const [ours, theirs] = openBoth();
+      const name = nameFor("job");
+      const at = new Date(new Date().setMilliseconds(0));
+
+      expect(await versions.ours.runScheduled(ours, name, { at, owner: "worker 7" }, () => {})).toBe(true);
+
+      expect(await versions.theirs.runScheduled(theirs, name, { at }, () => {})).toBe(false);
+      expect(await versions.theirs.lastRun(theirs, name)).toMatchObject({ owner: "worker 7" });
     });
 
     test("notice a forced release, and leave the next holder alone", async () => {

@@ -1,14 +1,13 @@
-import { expect, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { memory } from "../../../adapters/memory.ts";
-import { lastRun, runScheduled } from "../../../src/cron.ts";
+import { lastRun, runScheduled, type ScheduledOptions } from "../../../src/cron.ts";
 import { createLocks } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing.ts";
-import { failsWith } from "../../support/outcome.ts";
-import { sleep } from "../../support/virtual/faults-and-timing.ts";
 import { virtualObject } from "../../support/virtual/object.ts";
 import recorded from "./released/history-1.json" with { type: "json" };
-import { released, today } from "./versions.ts";
+import { PAIRS, type Version } from "./versions.ts";
 
+const HOUR = 3_600_000;
 const KEY = "result.qdb:lock:report";
 const [FINISHED, INTERRUPTED] = [new Date(1793487600000), new Date(1793491200000)];
 
@@ -44,42 +43,50 @@ test("a history is still written in format 1", async () => {
   expect(JSON.parse(text).runs[1][1]).toBe(Number(fence));
 });
 
-test("an older Durable Object refuses before any job runs, and the lock is freed", async () => {
-  const { clock, connect } = virtualObject(released);
-  const locks = createLocks(connect({}, today).transport, { clock, onEvent() {} });
-  const job = vi.fn();
+describe.each(PAIRS)("a run of $holder", ({ ours, theirs }) => {
+  /** Both versions share a Durable Object, a minute after the scheduled time. */
+  async function setUp() {
+    const { clock, connect } = virtualObject();
+    const at = new Date(clock.now() + HOUR - (clock.now() % HOUR));
+    await clock.advance(at.getTime() + 60_000 - clock.now());
 
-  const error = await clock.runUntilSettled(failsWith("BACKEND", runScheduled(locks, "x", { every: "1h" }, job)));
-
-  expect(error.message).toMatch(/older version of holdfast.*Deploy the Worker that exports LocksObject/);
-  expect(job).not.toHaveBeenCalled();
-  await clock.advance(100);
-  expect(await clock.runUntilSettled(locks.query("x"))).toMatchObject({ held: false });
-});
-
-test("both deploys of the upgrade from the claim of 0.2.0 run each time once", async () => {
-  const { clock, connect } = virtualObject(today);
-  const ours = createLocks(connect({}, today).transport, { clock });
-  const theirs = released.createLocks(connect({}, released).transport, { clock });
-  const job = vi.fn(() => sleep(clock, 1000));
-
-  const claimOptions = { skipIfHeld: true, minHold: "24h", maxOutage: "20s" } as const;
-  const claim = (locks: typeof theirs, at: Date) => locks.request(`cron:${at.toISOString()}`, claimOptions, () => true);
-  const before = async (at: Date) => (await claim(theirs, at)) && theirs.request("report", { wait: "1m" }, job);
-  const after = (at: Date) => runScheduled(ours, "report", { at }, job);
-  const between = async (at: Date) => (await claim(ours, at)) && after(at);
-
-  const rollout = [
-    [before, between],
-    [between, before],
-    [between, after],
-    [after, between],
-  ];
-  for (const [index, instances] of rollout.entries()) {
-    await clock.advance(3_600_000 - (clock.now() % 3_600_000));
-    const at = new Date(clock.now());
-
-    for (const instance of instances) await clock.runUntilSettled<unknown>(instance(at));
-    expect(job).toHaveBeenCalledTimes(index + 1);
+    function openInstance(version: Version) {
+      const locks = version.createLocks(connect({}, version).transport, { clock });
+      return (options: ScheduledOptions, job = () => {}) =>
+        clock.runUntilSettled(version.runScheduled(locks, "report", options, job));
+    }
+    return { clock, at, runOurs: openInstance(ours), runTheirs: openInstance(theirs) };
   }
+
+  test("with `at` counts for the other version, which runs the next one", async () => {
+    const { clock, at, runOurs, runTheirs } = await setUp();
+
+    expect([await runOurs({ at }), await runTheirs({ at })]).toEqual([true, false]);
+
+    await clock.advance(HOUR);
+    const next = { at: new Date(at.getTime() + HOUR) };
+    expect([await runTheirs(next), await runOurs(next)]).toEqual([true, false]);
+  });
+
+  test("with `every` counts for the other version, which runs the next one", async () => {
+    const { clock, runOurs, runTheirs } = await setUp();
+    const hourly = { every: "1h" } as const;
+
+    expect([await runOurs(hourly), await runTheirs(hourly)]).toEqual([true, false]);
+
+    await clock.advance(HOUR);
+    expect([await runTheirs(hourly), await runOurs(hourly)]).toEqual([true, false]);
+  });
+
+  test("that fails is finished by the other version if it is repeatable", async () => {
+    const { at, runOurs, runTheirs } = await setUp();
+    const options = { at, repeatable: true };
+    function fail(): never {
+      throw new Error("no report");
+    }
+
+    await expect(runOurs(options, fail)).rejects.toThrow("no report");
+
+    expect([await runTheirs(options), await runOurs(options)]).toEqual([true, false]);
+  });
 });

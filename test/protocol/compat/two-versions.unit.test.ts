@@ -65,14 +65,6 @@ describe.each(PAIRS)("createLocks of $holder, with $other", ({ ours, theirs }) =
   });
 });
 
-test("the release refuses a multi-key lease, of which it would restore only one name", async () => {
-  await using locks = today.createLocks(today.memory());
-  await using receiver = released.createLocks(released.memory());
-  const serialized = (await locks.acquire(["a", "b"])).handOver();
-
-  expect(() => receiver.restore(serialized)).toThrow(expect.objectContaining({ code: "OPTIONS" }));
-});
-
 test("singleFlight and guard refuse the objects of the release", async () => {
   await using locks = released.createLocks(released.memory());
   const lease = await locks.acquire("x");

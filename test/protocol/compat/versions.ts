@@ -4,24 +4,28 @@ import { ioredis } from "../../../adapters/ioredis.ts";
 import { memory } from "../../../adapters/memory.ts";
 import { mongodb } from "../../../adapters/mongodb.ts";
 import { upstash } from "../../../adapters/upstash.ts";
+import { lastRun, runScheduled } from "../../../src/cron.ts";
 import { type AcquireOptions, createLocks } from "../../../src/index.ts";
 import { quorum } from "../../../src/quorum.ts";
-import { singleFlight } from "../../../src/single-flight.ts";
-import * as f29e504b from "./released/f29e504b.js";
+import { deleteResult, singleFlight } from "../../../src/single-flight.ts";
+import * as c636f073 from "./released/c636f073.js";
 
 /** The exports that the tests need from each version. */
-export type Version = typeof f29e504b;
+export type Version = typeof c636f073;
 
-export const released: Version = f29e504b;
+export const released: Version = c636f073;
 export const today: Version = {
   createLocks,
   database,
+  deleteResult,
   durableObject,
   LocksObject,
   ioredis,
+  lastRun,
   memory,
   mongodb,
   quorum,
+  runScheduled,
   singleFlight,
   upstash,
 };

@@ -1,5 +1,6 @@
+import { lastRun, runScheduled } from "../../../../src/cron.ts";
 import { createLocks, type Transport } from "../../../../src/index.ts";
-import { singleFlight } from "../../../../src/single-flight.ts";
+import { deleteResult, singleFlight } from "../../../../src/single-flight.ts";
 import { withDoubledReleases } from "../../../support/stores/doubled-releases.ts";
 
 /** Exercises every operation of a Durable Object, in each state that it can be in. */
@@ -56,6 +57,12 @@ export async function scenario(transport: Transport): Promise<void> {
     await singleFlight(each, "flight", { keep: "1m" }, () => "a result");
     await singleFlight(each, "flight", { keep: "1m" }, () => "another");
     await singleFlight(each, "flight", { keep: "1m", fresh: true }, () => "a later result");
+    await deleteResult(each, "flight");
+
+    await lastRun(each, "report");
+    await runScheduled(each, "report", { every: "1h" }, () => {});
+    await runScheduled(each, "report", { every: "1h" }, () => {});
+    await lastRun(each, "report");
   }
 
   const doubling = createLocks(withDoubledReleases(transport), { ...options, prefix: "c:" });
