@@ -11,8 +11,6 @@ type Entry = [value: string, expires: number, receipts?: Receipts];
 /** A lock's receipts are part of its own entry, because another key would be another billed row. */
 interface Receipts {
   list: string;
-  /** An older version may have freed the lock without a receipt until this time, in milliseconds since 1970. */
-  since: number;
 }
 
 /** A wrapper of the class, such as Sentry's, can keep its own values in the same storage. */
@@ -27,8 +25,8 @@ function isEntry(stored: unknown): stored is Entry {
 const EMPTY_OBJECT_TTL = 300_000;
 
 /**
- * A freed lock's entry stays for its receipts, as if it had expired this many milliseconds earlier. Every version then
- * finds the lock free, even on a clock that is behind, and keeps the object until the receipts are no longer needed.
+ * A freed lock's entry stays for its receipts, as if it had expired this many milliseconds earlier. The lock is then
+ * free even on a clock that is behind, and the object stays until the receipts are no longer needed.
  */
 const FREED_ENTRY_AGE = EMPTY_OBJECT_TTL - RECEIPT_TTL;
 
@@ -40,8 +38,7 @@ const SOCKET_OPEN = 1;
 export class ObjectStore implements Keyspace {
   readonly receiptLists: ReceiptLists = {
     get: (lock) => this.#receiptsOf(lock)?.list ?? "",
-    set: (lock, list) => void this.#unsavedReceipts.set(lock, { list, since: this.#receiptsKeptSince(lock) }),
-    keptSince: (lock) => this.#receiptsKeptSince(lock),
+    set: (lock, list) => void this.#unsavedReceipts.set(lock, { list }),
   };
   readonly #state: ObjectState;
   /**
@@ -50,8 +47,6 @@ export class ObjectStore implements Keyspace {
   #messages: [socket: Socket, message: string][] = [];
   /** The new receipts of the current transaction, which wait for its write to the lock so that it is billed once. */
   readonly #unsavedReceipts = new Map<string, Receipts>();
-  /** Until when an older version may have run this object, or 0 if the object was empty when this instance started. */
-  #inheritedAt = 0;
   #lastTime = 0;
   /** When the next alarm fires. */
   #alarm = 0;
@@ -61,8 +56,6 @@ export class ObjectStore implements Keyspace {
     this.#state = state;
     void state.blockConcurrencyWhile(async () => {
       this.#alarm = (await state.storage.getAlarm()) ?? 0;
-      // Only an empty object has no alarm. Its keys would not tell, because an older version's release may leave none.
-      if (this.#alarm) this.#inheritedAt = Date.now();
     });
   }
 
@@ -125,11 +118,6 @@ export class ObjectStore implements Keyspace {
     return this.#unsavedReceipts.get(key) ?? this.#storedEntry(key)?.[2];
   }
 
-  /** An older version drops the receipts whenever it writes or deletes the lock's entry. */
-  #receiptsKeptSince(lock: string): number {
-    return this.#receiptsOf(lock)?.since ?? this.#inheritedAt;
-  }
-
   /** Saves the receipts of a release that has not written its lock's entry. */
   #saveReceipts(): void {
     for (const lock of this.#unsavedReceipts.keys()) {
@@ -182,9 +170,9 @@ export class ObjectStore implements Keyspace {
     return sockets.length;
   }
 
-  /** Whether a message that starts with this token ID is about to be sent. */
+  /** Whether the notification with this token ID is about to be sent. */
   isNotified(id: string): boolean {
-    return this.#messages.some(([, message]) => message.startsWith(id));
+    return this.#messages.some(([, message]) => message === id);
   }
 
   /** Sets the alarm unless it already fires by `latest`, because every change is billed. */

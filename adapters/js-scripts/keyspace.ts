@@ -6,8 +6,6 @@ export interface ReceiptLists {
   get(lock: string): string;
   /** Keeps the list for at least `RECEIPT_TTL`, whatever happens to the lock. */
   set(lock: string, list: string): void;
-  /** For a keyspace that once ignored receipts: since when it has kept the lock's, in milliseconds since 1970. */
-  keptSince?(lock: string): number;
 }
 
 /** The keys that the scripts work on: the few Redis commands that the protocol needs, with Redis semantics. */

@@ -67,7 +67,7 @@ function openListed({ data, lock, key }: Release, lists: ReceiptLists): PortRece
       data.delete(lock);
     },
     exists,
-    reach: () => measureReach(lists.get(lock), lists.keptSince?.(lock) ?? 0, now()),
+    reach: () => measureReach(lists.get(lock), now()),
   };
 }
 
@@ -85,8 +85,9 @@ function includesReceipt(list: string, id: string): boolean {
 }
 
 /** A full list has dropped whatever preceded its oldest item. */
-function measureReach(list: string, keptSince: number, now: number): number {
-  const isFull = list.length >= FULL_RECEIPTS_LENGTH;
-  const startsAt = isFull ? Number(list.slice(RECEIPT_ID_LENGTH - RECEIPT_ITEM_LENGTH)) : keptSince;
-  return Math.max(0, Math.min(RECEIPT_TTL, now - startsAt));
+function measureReach(list: string, now: number): number {
+  if (list.length < FULL_RECEIPTS_LENGTH) return RECEIPT_TTL;
+
+  const oldestAt = Number(list.slice(RECEIPT_ID_LENGTH - RECEIPT_ITEM_LENGTH));
+  return Math.max(0, Math.min(RECEIPT_TTL, now - oldestAt));
 }

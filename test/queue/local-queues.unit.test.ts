@@ -52,8 +52,8 @@ test("all waiters share one subscription, which ends with all timers when the la
 
 test("a notification wakes only the waiter that it names", async () => {
   const { a, b, publish, wokenAfter } = await waiting();
-  publish("stranger 7");
-  publish("b 8");
+  publish("stranger");
+  publish("b");
   expect(await wokenAfter(0)).toBe("b");
   expect([a.wasNotified, b.wasNotified]).toEqual([false, true]);
 });
