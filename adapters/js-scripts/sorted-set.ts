@@ -9,7 +9,7 @@ export class SortedSet {
 
   constructor(json = "[]") {
     // A permit can outlive a deploy, so stored holders may still be in the order in which they arrived.
-    this.#members = (JSON.parse(json) as Member[]).sort(compareMembers);
+    this.#members = (JSON.parse(json) as Member[]).toSorted(compareMembers);
     this.#scores = new Map(this.#members);
   }
 
