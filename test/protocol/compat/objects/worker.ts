@@ -1,5 +1,6 @@
 import { NamedObject } from "../../../../adapters/durable-object/object.ts";
 import { durableObject, type LocksNamespace } from "../../../../adapters/durable-object.ts";
+import { today } from "../versions.ts";
 import { scenario } from "./scenario.ts";
 
 type Entries = [key: string, entry: unknown][];
@@ -56,7 +57,7 @@ export default {
   async fetch(request: Request, { LOCKS }: { LOCKS: LocksNamespace }): Promise<unknown> {
     const { searchParams } = new URL(request.url);
     if (searchParams.has("record")) {
-      await scenario(durableObject(LOCKS));
+      await scenario(today, durableObject(LOCKS));
       return Response.json(recorded);
     }
     const init = { method: request.method, headers: Object.fromEntries(request.headers), body: request.body as never };
