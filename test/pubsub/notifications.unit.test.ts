@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from "vitest";
 import { createLocks, type Lease, type Transport, type Wakeups } from "../../src/index.ts";
+import { idOf } from "../../src/protocol/token.ts";
 import { faulty } from "../../src/testing.ts";
 import { failsWith } from "../support/outcome.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
@@ -75,8 +76,7 @@ describe.each(LISTENING)("%s", (way) => {
       granted = true;
     });
     const others = ["", " ", "1", "{}", "null", ` ${token} 5`, `t${"a".repeat(22)} 9007199254740991`];
-    const fences = ["", "0", "-1", "1e30", "0x7fffffffffffff", "NaN", "5 5", holder.fence, holder.fence - 1];
-    for (const message of [...others, token, ...fences.map((fence) => `${token} ${fence}`)]) {
+    for (const message of [...others, token, idOf(token)]) {
       waiter.publish(message);
       await all.clock.advance(1);
     }
@@ -94,8 +94,7 @@ describe.each(LISTENING)("%s", (way) => {
     await holder.release();
     const lease = await wait;
     expect(lease.token).toBe(token);
-    waiter.publish(`${token} ${lease.fence}`);
-    waiter.publish(`${token} ${lease.fence + 1}`);
+    waiter.publish(idOf(token));
     expect(await lease.release()).toBe(true);
     await all.expectNoKeys();
     expect(all.clock.pending.count).toBe(0);

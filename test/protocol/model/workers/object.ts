@@ -29,7 +29,7 @@ export class LocksObject extends NamedObject {
     const states = await runPorts(
       {
         set: (key, value, { px }) => this.#ask("set/1", [key], [value, `${px}`]),
-        eval: (script, keys, args) => this.#ask(findOperation(script, args[0]), keys, args),
+        eval: (script, keys, args) => this.#ask(findOperation(script), keys, args),
         entries: () =>
           [...this.#state.storage.kv.list()].flatMap(([key, [value, expires]]) =>
             Date.now() <= expires ? { key, value, pttl: expires - Date.now() } : [],
