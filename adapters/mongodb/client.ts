@@ -3,7 +3,7 @@ import { AdapterError } from "../../src/backend/adapter-error.ts";
 import { clientAdvice } from "../../src/backend/client-errors.ts";
 import { formatError } from "../../src/backend/redact.ts";
 import { withTimeLimit } from "../support/timers.ts";
-import { type DatabaseInternals, driverClientOf } from "./driver-client.ts";
+import { driverClientOf } from "./driver-client.ts";
 import { withAdvice } from "./errors.ts";
 import { abortIfStuck } from "./late-commands.ts";
 
@@ -100,7 +100,7 @@ export class Client {
 
     // Over a direct connection, the driver ignores the read preference and lets a secondary respond. It also
     // stays on a former primary after a switchover, which only replacing the application's client would fix.
-    const isDirect = (db as DatabaseInternals).client?.options?.directConnection;
+    const isDirect = driverClientOf(db)?.options?.directConnection;
     if ("aggregate" in command && isDirect && !this.#isStandalone) {
       const hello = (await db.command({ hello: 1 }, options)) as ServerResponse;
       const hint = 'Connect to the whole replica set, without "directConnection"';

@@ -1,16 +1,12 @@
-/** The members of a `Db` that the adapter reads. They are not in the public type, so that any database still matches it. */
-export interface DatabaseInternals {
-  client?: DriverClient;
-  /** Older drivers have no public `client`. */
-  s?: { client?: DriverClient };
-}
-
+/** The members of a `MongoClient` that the adapter reads. */
 export interface DriverClient {
   options?: { directConnection?: boolean; maxPoolSize?: number; socketTimeoutMS?: number };
 }
 
-/** Returns the `MongoClient` of a `Db` or a Mongoose connection. Mongoose has none until it has been given a URL. */
+/**
+ * Returns the `MongoClient` of a `Db` or a Mongoose connection. It is not in the public types, because a wrapper may
+ * hide it, and Mongoose has none until it has been given a URL.
+ */
 export function driverClientOf(db: object): DriverClient | undefined {
-  const internals = db as DatabaseInternals;
-  return internals.client ?? internals.s?.client;
+  return (db as { client?: DriverClient }).client;
 }

@@ -1,6 +1,6 @@
 import { Code, codeOf, isDenied } from "./errors.ts";
 
-/** The part of a BSON timestamp that every driver has. */
+/** The part of a BSON timestamp that the adapter uses. */
 export interface ClusterTime {
   greaterThan(other: ClusterTime): boolean;
 }

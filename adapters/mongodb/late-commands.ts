@@ -1,6 +1,5 @@
-// From version 6.5, the driver waits forever for a socket to drain if it was closed just before a write. Its own
-// `socketTimeoutMS` does not fire then, and only aborting the command returns that connection to the pool. Up to
-// version 6.12, the driver cannot abort a command, so only patching it would recover that connection.
+// The driver waits forever for a socket to drain if it was closed just before a write. Its own `socketTimeoutMS` does
+// not fire then, and only aborting the command returns that connection to the pool.
 import { withTimeLimit } from "../support/timers.ts";
 import type { DriverClient } from "./driver-client.ts";
 

@@ -23,7 +23,7 @@ interface SilentServer {
   aborts(): boolean[];
 }
 
-/** Like drivers before 6.13, its client ignores the signal. */
+/** Its client ignores the signal, so a command only settles if the test fails it. */
 function createSilentServer(socketTimeoutMS: number | undefined): SilentServer {
   const commands: SentCommand[] = [];
   const client = { options: { socketTimeoutMS } };
