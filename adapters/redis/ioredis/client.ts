@@ -21,16 +21,6 @@ export interface IoredisClient {
 export interface IoredisCluster extends IoredisClient {
   /** Returns one client per primary. Used by `list()` and to pick a node for pub/sub. */
   nodes(role: "master"): IoredisClient[];
-  /** Starts a pipeline. */
-  pipeline(): IoredisPipeline;
-}
-
-/** The members of an ioredis pipeline that the adapter uses. */
-export interface IoredisPipeline {
-  /** Adds a command to the pipeline. */
-  call(command: string, ...args: string[]): unknown;
-  /** Sends the commands and resolves to an error or a response for each. */
-  exec(): Promise<[error: Error | null, reply: unknown][] | null>;
 }
 
 /** The client's options that the adapter reads. They are not in the public type, so that any client still matches it. */

@@ -13,23 +13,10 @@ interface Cluster extends IoredisCluster {
  */
 export async function callOnCluster(cluster: Cluster, command: [string]): Promise<unknown> {
   try {
-    return await (cluster.options?.enableAutoPipelining
-      ? callInOwnPipeline(cluster, command)
-      : cluster.call(...command));
+    return await cluster.call(...command);
   } catch (error) {
     // Before Redis 7, the script's location comes first.
     if (/\bREADONLY\b/.test(Object(error).message)) cluster.refreshSlotsCache?.();
-    throw error;
+    throw translateRedirection(error);
   }
-}
-
-/** Before ioredis 5.11, auto-pipelining on a cluster mistakes a script's hash for a key and picks the wrong node. */
-async function callInOwnPipeline(cluster: IoredisCluster, command: [string]): Promise<unknown> {
-  const pipeline = cluster.pipeline();
-  pipeline.call(...command);
-
-  const results = await pipeline.exec();
-  const [error, reply] = results?.[0] ?? [new Error("the cluster did not respond")];
-  if (error) throw translateRedirection(error);
-  return reply;
 }

@@ -79,16 +79,7 @@ const TEMPORARY: [string, Transport, advice?: string][] = [
   ["a client's TypeError", pg(new TypeError("bad value"))],
   ["a bad gateway in @libsql/client 0.17", pg(new TypeError("resp.body?.cancel is not a function")), "its version"],
   ["a cluster's redirections", nodeRedis({ masters: [], nodeClient() {}, sendCommand: respond(MOVED) }), "later"],
-  [
-    "redirections in a pipeline",
-    ioredis({
-      options: { enableAutoPipelining: true },
-      call: respond(MOVED),
-      nodes: () => [],
-      pipeline: () => ({ call() {}, exec: async () => [[MOVED, null]] }),
-    }),
-    "later",
-  ],
+  ["redirections in a pipeline", ioredis({ call: respond(MOVED), nodes: () => [] }), "later"],
   ["a closing WebSocket", pg(new Error("WebSocket is not open: readyState 2 (CLOSING)"))],
   ["a pooler's unknown tenant", postgres("XX000", "Tenant or user not found"), "username"],
   ["a pooler's failed lookup", postgres("08P01", "bouncer config error"), "pooler's settings"],
