@@ -26,7 +26,7 @@ export interface NodeRedisCluster {
     id: string;
   }[];
   /** Returns the client for a primary node, or a promise of it. */
-  // biome-ignore lint/suspicious/noExplicitAny: the versions disagree on the types of a node, and of its client
+  // biome-ignore lint/suspicious/noExplicitAny: the types of a node and of its client depend on the cluster's modules
   nodeClient(node: any): any;
 }
 
@@ -80,16 +80,10 @@ interface UncheckedClient {
   multi?: unknown;
   /** Only promise-based clients have it. */
   isOpen?: boolean;
-  /** Version 4.0 lacks it. */
-  isReady?: boolean;
-  options?: { legacyMode?: boolean; database?: number; disableOfflineQueue?: boolean };
-  masters?: { client?: UncheckedClient }[];
+  /** Every release has this command, which a wrapper or a test double has no reason to offer. */
+  PFMERGE?: unknown;
   /** Came with version 6. */
   clientUnblock?: unknown;
-  /** Private to node-redis. It came with version 5. */
-  _self?: unknown;
-  /** Private to node-redis. The options of a cluster, which early releases of version 5 hide. */
-  _options?: { defaults?: UncheckedClient["options"] };
   /** Private to node-redis. */
   _keyPrefix?: unknown;
   /** Private to node-redis. It identifies clients such as those from `createMultiDbClient()`. */
@@ -98,19 +92,16 @@ interface UncheckedClient {
 
 /** Throws if locks cannot work with this client. */
 export function assertUsable(client: object): void {
-  const { sendCommand, isOpen, multi, options, then, _keyPrefix, _mgr }: UncheckedClient = client ?? {};
+  const { sendCommand, then, _keyPrefix, _mgr }: UncheckedClient = client ?? {};
   if (then) throw new TypeError("nodeRedis() expects a client but got a promise. Add await before connect().");
   if (typeof sendCommand !== "function" || "call" in client) {
     throw new TypeError(
       `nodeRedis() expects a client, pool, cluster or sentinel from the redis package. ${wrongClientAdvice(client)}`,
     );
   }
-  if ("getMasters" in client && !("masters" in client)) {
-    throw new TypeError("nodeRedis(): a cluster needs redis 4.6 or later. Upgrade the redis package.");
-  }
-  if (options?.legacyMode || (multi && isOpen === undefined)) {
+  if (isOldOrLegacy(client)) {
     throw new TypeError(
-      "nodeRedis(): this client uses callbacks. Use createClient() from redis 4 or later, without legacyMode or legacy().",
+      'nodeRedis() needs redis 6 or later, without legacy(). Older versions can grant a lock that is held. If your application needs one, run "npm install redis6@npm:redis@6", and import the locks\' client from "redis6".',
     );
   }
   if (_mgr) {
@@ -119,39 +110,14 @@ export function assertUsable(client: object): void {
     );
   }
   if (_keyPrefix) throw new TypeError(`nodeRedis(): ${KEY_PREFIX_UNSUPPORTED}`);
-
-  assertSafeVersion(client);
-}
-
-/** Throws for the clients that can grant a lock that is held. They do not report their version. */
-function assertSafeVersion(client: UncheckedClient): void {
-  // It writes its queue to a socket that has been reset, and on the next one each command gets another's response.
-  if (isVersion5(client) && !hasNoOfflineQueue(client)) {
-    throw new TypeError(
-      'nodeRedis(): redis 5 can mix up its responses after a reconnection, so two callers could hold the same lock. Upgrade to redis 6, or give the locks a client with "disableOfflineQueue: true". A cluster takes that option in "defaults", and a pool or a Sentinel client has to be upgraded.',
-    );
-  }
-
-  // Without `isReady`, nothing shows that Redis has refused the SELECT of a new connection.
-  const isVersion40 = !!client.multi && !client._self && client.isReady === undefined;
-  if (isVersion40 && client.options?.database) {
-    throw new TypeError(
-      "nodeRedis(): with a database number, redis 4.0 can lock in database 0 instead, so two callers could hold the same lock. Upgrade to redis 4.7 or 6.",
-    );
-  }
 }
 
 /**
- * Only the commands that 6.0.0 added tell it from version 5 on a client, a pool, a cluster and a Sentinel client alike.
- * The fix itself is in a socket class behind a `#private` field, and the version is only sent to Redis, in an optional
- * `CLIENT SETINFO`. New defaults such as the command timeout are no sign, because version 5 can be given the same values.
- * A 5.x release that gained this command without the fix would be accepted. None up to 5.12.5 has it.
+ * A client does not report its version, and only its commands tell it on a client, a pool, a cluster and a Sentinel
+ * client alike. A 5.x release that gained `clientUnblock` would be accepted. None up to 5.12.5 has it.
  */
-function isVersion5({ _self, clientUnblock }: UncheckedClient): boolean {
-  return !!_self && !clientUnblock;
-}
-
-function hasNoOfflineQueue({ options, masters, _options }: UncheckedClient): boolean {
-  if (!masters) return !!options?.disableOfflineQueue;
-  return !!(_options?.defaults ?? masters[0]?.client?.options)?.disableOfflineQueue;
+function isOldOrLegacy({ PFMERGE, clientUnblock, multi, isOpen }: UncheckedClient): boolean {
+  const isOld = !!PFMERGE && !clientUnblock;
+  const usesCallbacks = !!multi && isOpen === undefined;
+  return isOld || usesCallbacks;
 }

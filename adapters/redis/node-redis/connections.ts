@@ -28,8 +28,7 @@ interface DuplicateClient extends NodeRedisClient {
   subscribe(channel: string, listener: (message: string, channel: string) => void): Promise<unknown>;
   unsubscribe(channel: string): Promise<unknown>;
   unref(): void;
-  destroy?(): void;
-  disconnect(): Promise<unknown>;
+  destroy(): void;
   on(event: string, listener: (error?: unknown) => void): unknown;
 }
 
@@ -59,7 +58,6 @@ function duplicateClient(client: OriginalClient): DuplicateClient {
     commandOptions: undefined,
     clientSideCache: undefined,
     emitInvalidate: false,
-    isolationPoolOptions: undefined,
     // Pings need a timer and maintenance notifications need a second connection. Both would keep the process alive.
     pingInterval: undefined,
     maintNotifications: "disabled",
@@ -80,18 +78,18 @@ function openConnection(createDuplicate: CreateDuplicate, onEnded: SubscriberEve
     connection.on("error", onEnded);
     connection.on("end", () => onEnded());
     await connection.connect();
-    if (closed) await close();
+    if (closed) close();
   }
 
-  async function close(): Promise<void> {
+  function close(): void {
     closed = true;
-    // Both throw if the connection is already closed.
+    // This throws if the connection is already closed.
     try {
-      await (connection?.destroy ? connection.destroy() : connection?.disconnect());
+      connection?.destroy();
     } catch {}
   }
 
-  return { connection: () => connection, opened: open(), close: () => void close() };
+  return { connection: () => connection, opened: open(), close };
 }
 
 export function openDedicatedConnection(

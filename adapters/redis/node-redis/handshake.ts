@@ -10,7 +10,7 @@ import { isSentinel, type NodeRedisClient, type NodeRedisSentinel, STRING_REPLIE
 declare function setImmediate(callback: () => void): unknown;
 
 interface Client extends NodeRedisClient {
-  /** node-redis 4.0 lacks it. */
+  /** A wrapper or a test double may lack it. */
   isReady?: boolean;
 }
 

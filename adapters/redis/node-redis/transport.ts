@@ -6,7 +6,6 @@ import type { SendCommand } from "../../support/command.ts";
 import { Backlog } from "../backlog.ts";
 import { clientClosedError, translateRedirection } from "../errors.ts";
 import { withReplicas } from "../replicas.ts";
-import { routingKey } from "../slot.ts";
 import { createRedisTransport, primariesOrPlaceholder } from "../transport.ts";
 import {
   type AnyNodeRedisClient,
@@ -29,7 +28,7 @@ export function createClientTransport(client: AnyNodeRedisClient): Transport {
 function createClusterTransport(cluster: NodeRedisCluster): Transport {
   const send: SendCommand = async ({ words, key }) => {
     try {
-      return await cluster.sendCommand(key === undefined ? undefined : routingKey(key), false, words, STRING_REPLIES);
+      return await cluster.sendCommand(key, false, words, STRING_REPLIES);
     } catch (error) {
       const { name, message } = Object(error);
       // The client throws a `TypeError` while it does not know which node owns the slot.
@@ -42,7 +41,7 @@ function createClusterTransport(cluster: NodeRedisCluster): Transport {
     nodes: () => {
       // This omits a shard that the client has not discovered, because `nodes` is synchronous and cannot ask Redis.
       const transports = cluster.masters.map((node) => {
-        // `nodeClient` returns the client or a promise, and always a promise in version 6. It connects on first use.
+        // `nodeClient` connects on first use.
         const getNodeClient = async () => cluster.nodeClient(node) as Promise<NodeRedisClient>;
         return createRedisTransport(node, async ({ words }) =>
           (await getNodeClient()).sendCommand(words, STRING_REPLIES),
@@ -53,7 +52,7 @@ function createClusterTransport(cluster: NodeRedisCluster): Transport {
   };
 }
 
-/** Rejects commands while the client is closed, because some versions would fail with a misleading error. */
+/** Rejects commands while the client is closed, because some kinds of client would fail with a misleading error. */
 function withClosedCheck(client: { isOpen?: boolean }, send: SendCommand): SendCommand {
   return (command) => (client.isOpen === false ? Promise.reject(clientClosedError()) : send(command));
 }

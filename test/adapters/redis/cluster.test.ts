@@ -2,17 +2,15 @@ import { once } from "node:events";
 import { Cluster } from "ioredis";
 import { Cluster as Cluster5 } from "ioredis5";
 import { createCluster } from "redis";
-import { createCluster as createCluster4 } from "redis4";
-import { createCluster as createCluster5 } from "redis5";
 import { afterAll, describe, expect, inject, onTestFinished, test, vi } from "vitest";
 import { command } from "../../../adapters/command.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../adapters/node-redis.ts";
-import { routingKey, slotOf } from "../../../adapters/redis/slot.ts";
 import { createLocks, type Transport, type Wakeups } from "../../../src/index.ts";
 import { virtualClock } from "../../../src/testing/virtual-clock.ts";
 import { rejection } from "../../support/outcome.ts";
 import { respClient, sendOnce } from "../../support/redis/resp.ts";
+import { slotOf } from "../../support/redis/slot.ts";
 import { listLockNames } from "../../support/stores/store.ts";
 
 const nodes = inject("clusterNodes");
@@ -21,8 +19,6 @@ const rootNodes = nodes.map(({ host, port }) => ({ url: `redis://${host}:${port}
 const UNCONNECTED: [string, () => Transport][] = [
   ["ioredis 5", () => ioredis(new Cluster5(nodes, { lazyConnect: true }))],
   ["ioredis 6", () => ioredis(new Cluster(nodes, { lazyConnect: true }))],
-  ["node-redis 4", () => nodeRedis(createCluster4({ rootNodes }))],
-  ["node-redis 5", () => nodeRedis(createCluster5({ rootNodes, defaults: { disableOfflineQueue: true } }))],
   ["node-redis 6", () => nodeRedis(createCluster({ rootNodes }))],
 ];
 
@@ -153,17 +149,4 @@ test("a lock's auxiliary keys hash to the same slot as the lock key, whatever br
   // Show that this check can fail: wrapping the keys in a hash tag changes the slot of many of them.
   const tagged = await keySlots(keys.map((key) => `{${key}}:fence`));
   expect(alone.filter((slot, index) => slot !== tagged[index]).length).toBeGreaterThan(250);
-});
-
-test.each(["lock:a", "{lock}:a", "lock:{user:42}:cart", "{a}{}", "a{"])("%s is its own routing key", (key) => {
-  expect(routingKey(key)).toBe(key);
-});
-
-test("a key with an empty hash tag gets a routing key in the same slot, without a long search", async () => {
-  const keys = new Map<number, string>();
-  for (let n = 0; keys.size < 16_384; n++) keys.set(slotOf(`{}${n}}`), `{}${n}}`);
-  const routed = [...keys.values()].map(routingKey);
-  expect(await keySlots(routed)).toEqual([...keys.keys()]);
-  // The number of attempts, then two ASCII characters, which cannot form a hash tag.
-  expect(routed.filter((key) => !/^\d{1,2}\p{ASCII}{2}$/u.test(key))).toEqual([]);
 });

@@ -20,8 +20,7 @@ const IOREDIS = findSample(PAGE, "ioredis(redis)");
 
 describe.each([
   ["ioredis", IOREDIS],
-  ["node-redis 6", findSample(PAGE, "nodeRedis(")],
-  ["node-redis 5", findSample(PAGE, "disableOfflineQueue").replace('from "redis"', 'from "redis5"')],
+  ["node-redis", findSample(PAGE, "nodeRedis(")],
 ])("locks.ts with %s", (_, locksFile) => {
   test("lets three processes take turns and exit", async () => {
     const server = await startRedis();

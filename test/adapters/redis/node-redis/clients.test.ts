@@ -1,7 +1,5 @@
 import * as redis from "redis";
 import { createClient, createClientPool, createCluster, createSentinel, RESP_TYPES } from "redis";
-import { createClient as createClient4 } from "redis4";
-import { createClient as createClient5, RESP_TYPES as RESP_TYPES5 } from "redis5";
 import { describe, expect, inject, onTestFinished, test, vi } from "vitest";
 import { nodeRedis } from "../../../../adapters/node-redis.ts";
 import { createLocks, type Transport } from "../../../../src/index.ts";
@@ -30,20 +28,15 @@ async function works(transport: Transport): Promise<void> {
 }
 
 test("works with a client that maps replies to Buffers", async () => {
-  const six = {
+  const options = {
     url,
     commandOptions: { typeMapping: { [RESP_TYPES.BLOB_STRING]: Buffer, [RESP_TYPES.NUMBER]: String } },
   };
-  const five = {
-    url,
-    disableOfflineQueue: true,
-    commandOptions: { typeMapping: { [RESP_TYPES5.BLOB_STRING]: Buffer } },
-  };
-  const pool = createClientPool(six);
+  const pool = createClientPool(options);
   const plain = createClient({ url });
-  const clients = [createClient(six), createClient5(five), pool, plain];
+  const clients = [createClient(options), pool, plain];
   for (const client of clients) await client.connect();
-  const mapped = plain.withTypeMapping(six.commandOptions.typeMapping);
+  const mapped = plain.withTypeMapping(options.commandOptions.typeMapping);
   for (const client of [...clients, mapped]) await works(nodeRedis(client));
   for (const client of clients) client.destroy();
 });
@@ -146,38 +139,9 @@ test("a client that gives up after a refused SELECT is not granted a lock in dat
   await expect(locks.tryAcquire("job")).rejects.toThrow("handshake failed");
 });
 
-test("a cluster of version 5 works without an offline queue, even if it hides its options", async () => {
-  const rootNodes = inject("clusterNodes").map((socket) => ({ socket }));
-  for (const name of ["redis50", "redis5"]) {
-    const { createCluster }: typeof redis = await import(name);
-    const cluster = createCluster({ rootNodes, defaults: { disableOfflineQueue: true } });
-    await cluster.connect();
-    onTestFinished(() => cluster.destroy());
-
-    await works(nodeRedis(cluster));
-  }
-});
-
 describe("creating the adapter throws with advice for an unsupported client:", () => {
   const sentinel = { name: "it", sentinelRootNodes: [{ host: "127.0.0.1", port: 1 }] };
   const keyPrefix = "staging:";
-  const method = () => {};
-
-  test.each([
-    ["legacyMode of redis 4", () => createClient4({ url, legacyMode: true })],
-    ["legacy() of redis 5", () => createClient5({ url }).legacy()],
-    ["legacy() of redis 6", () => createClient({ url }).legacy()],
-    ["a redis 3 client", () => ({ sendCommand: method, send_command: method, multi: method })],
-  ])("a callback API, such as %s", (_, make) => {
-    expect(() => nodeRedis(make() as never)).toThrow(/callbacks.* redis 4 or later, without legacyMode/);
-  });
-
-  test("the promise API of a legacyMode client is accepted", async () => {
-    const client = createClient4({ url, legacyMode: true });
-    await client.connect();
-    await works(nodeRedis(client.v4 as never));
-    await client.disconnect();
-  });
 
   test.each([
     ["client", () => createClient({ url, keyPrefix })],
