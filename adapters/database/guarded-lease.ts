@@ -33,5 +33,5 @@ export function toGuardedLease(lease: SharedLease): GuardedLease {
 
   const { name, names = [name], fence } = lease;
   const prefix = state.keys.lock.slice(0, -state.keys.name.length);
-  return { keys: names.map((each) => rowKeyOf(prefix + each)).sort(), name, names, fence, ttl: state.ttl };
+  return { keys: names.map((each) => rowKeyOf(prefix + each)).toSorted(), name, names, fence, ttl: state.ttl };
 }

@@ -2,8 +2,6 @@ import { Redis as Upstash } from "@upstash/redis";
 import { Cluster, Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis5";
 import { createClient, createClientPool, createCluster } from "redis";
-import { createClient as createClient4 } from "redis4";
-import { createClient as createClient5 } from "redis5";
 import { describe, expect, test } from "vitest";
 import { command } from "../../adapters/command.ts";
 import { ioredis } from "../../adapters/ioredis.ts";
@@ -52,8 +50,6 @@ describe.each<[string, string, () => object]>([
   ["redis 6 client", "holdfast/node-redis", () => createClient()],
   ["redis 6 pool", "holdfast/node-redis", () => createClientPool()],
   ["redis 6 cluster", "holdfast/node-redis", () => createCluster({ rootNodes: [{ url: "redis://127.0.0.1:1" }] })],
-  ["redis 5 client", "holdfast/node-redis", () => createClient5()],
-  ["redis 4 client", "holdfast/node-redis", () => createClient4()],
   ["one like Valkey GLIDE's", "holdfast/command", () => ({ set: method, get: method, customCommand: method })],
   ["one like Bun's", "holdfast/command", () => ({ set: method, get: method, eval: method, send: method })],
   ["one like Deno's", "holdfast/command", () => ({ set: method, get: method, eval: method, sendCommand: method })],

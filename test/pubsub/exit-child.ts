@@ -15,10 +15,10 @@ async function connect() {
     const redis = sentinel ? new Redis({ sentinels, name: "it", failoverDetector: true }) : new Redis(url);
     return { transport: ioredis(redis), close: () => redis.disconnect() };
   }
-  const { createClient } = (await import(client)) as typeof import("redis");
+  const { createClient } = await import("redis");
   // `pingInterval` starts a timer, which the pub/sub connection must not inherit.
-  const redis = await createClient({ url, pingInterval: 1000, disableOfflineQueue: client === "redis5" }).connect();
-  return { transport: nodeRedis(redis), close: () => redis.disconnect() };
+  const redis = await createClient({ url, pingInterval: 1000 }).connect();
+  return { transport: nodeRedis(redis), close: () => redis.destroy() };
 }
 
 const { transport, close } = await connect();

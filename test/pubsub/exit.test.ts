@@ -29,7 +29,7 @@ async function run(client: string, ...sentinel: string[]): Promise<unknown> {
   return { printed, ended: signal ?? code };
 }
 
-test.each(["ioredis5", "ioredis", "redis4", "redis5", "redis"])(
+test.each(["ioredis5", "ioredis", "redis"])(
   "an idle subscription does not keep the process alive with %s",
   async (client) => {
     expect(await run(client)).toEqual({ printed: "done", ended: 0 });

@@ -77,12 +77,8 @@ const ALL_TRIALS: Trial[] = (["reset", "cut"] as const).flatMap((drop) =>
   ),
 );
 
-/** The trials in which node-redis 5 with an offline queue mixes up its responses, or never works again. */
-export const WORST_TRIALS: Trial[] = [
-  { drop: "reset", moment: "just before the drop", otherCall: "none" },
-  { drop: "reset", moment: "just after the drop", otherCall: "at the same time" },
-  { drop: "reset", moment: "in the next timers phase", otherCall: "in the next turn" },
-];
+/** The trial of a short run. It catches a client that writes its queue to a socket that has just been reset. */
+const WORST_TRIAL: Trial = { drop: "reset", moment: "just before the drop", otherCall: "none" };
 
 /** Blocks until the timer is due, so that it fires before the event loop next polls. */
 function sleepWithoutPolling(): Promise<void> {
@@ -100,7 +96,7 @@ async function waitForPoll(): Promise<void> {
 }
 
 /** Rejects if the held lock is granted, or if the client does not work afterward. */
-export async function runTrial({ locks, proxy, holder }: Contest, trial: Trial): Promise<void> {
+async function runTrial({ locks, proxy, holder }: Contest, trial: Trial): Promise<void> {
   const { drop, moment, otherCall } = trial;
   const calls: Promise<unknown>[] = [];
   const granted: string[] = [];
@@ -142,7 +138,7 @@ export async function callBesideDrop(cell: Cell): Promise<void> {
   acceptClientInfo(proxy);
   await rival.locks.acquire("held", { ttl: "10m", wait: "1m" });
 
-  const trials = scale.isLong ? ALL_TRIALS : WORST_TRIALS.slice(0, 1);
+  const trials = scale.isLong ? ALL_TRIALS : [WORST_TRIAL];
   for (const trial of trials) {
     await fixture.warm(POOL_SIZE);
     await runTrial({ locks, proxy, holder: rival.locks }, trial);

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, test } from "vitest";
 import { mongoClientOptions, mongodb } from "../../../adapters/mongodb.ts";
-import { requireOldest } from "../../support/drivers/oldest.ts";
+import { loadMongoose } from "../../support/drivers/mongodb.ts";
 import { getWithConda } from "../../support/install/conda.ts";
 import { SERVERS } from "../../support/install/server-versions.ts";
 import { type MongoServer, startMongoFrom } from "../../support/servers/mongodb.ts";
@@ -13,7 +13,6 @@ import type { Connection } from "../../support/stores/store.ts";
 import { until } from "../../support/until.ts";
 import { connect } from "../mongodb/client.ts";
 import { expectOwnWrites } from "../mongodb/own-writes.ts";
-import { countSlots } from "../mongodb/slots.ts";
 import { PASSWORD, withLogin } from "./login.ts";
 
 // A replica set that requires a password also requires a key for its members.
@@ -27,12 +26,8 @@ const SETUPS = {
 };
 
 const CLIENTS: Record<string, (url: string) => Promise<Connection>> = {
-  "the oldest driver": async (url) => {
-    const client = await requireOldest("mongodb").MongoClient.connect(url, mongoClientOptions);
-    return { transport: mongodb(client.db()), close: () => client.close() };
-  },
-  "the oldest Mongoose": async (url) => {
-    const connection = requireOldest("mongoose").createConnection(url, mongoClientOptions);
+  "Mongoose, on the oldest driver": async (url) => {
+    const connection = loadMongoose().createConnection(url, mongoClientOptions);
     return { transport: mongodb(connection), close: () => connection.close() };
   },
   "the newest driver": async (url) => connect(url, mongoClientOptions),
@@ -53,24 +48,10 @@ describe.each(SERVERS.MongoDB)("MongoDB %s", (version) => {
       testStoreConformance(() => open(`${withLogin(server.url, "app")}?authSource=admin`), { only: SHORT_SUITE }),
     );
 
-    test("the slots follow the pool size of the oldest driver and Mongoose", async ({ onTestFinished }) => {
-      const url = `${withLogin(server.url, "app")}?authSource=admin&maxPoolSize=2`;
-      const client = await requireOldest("mongodb").MongoClient.connect(url);
-      onTestFinished(() => client.close());
-      const db = client.db();
-      expect(await countSlots(mongodb(db), db)).toBe(16);
-
-      const connection = requireOldest("mongoose").createConnection(url);
-      onTestFinished(() => connection.close());
-      const transport = mongodb(connection);
-      await connection.asPromise();
-      expect(await countSlots(transport, connection.db)).toBe(16);
-    });
-
     if (args.includes("--replSet"))
-      test("the oldest driver reads its own writes", async () => {
+      test("a holder reads its own writes", async () => {
         const url = `${withLogin(server.url, "app")}?authSource=admin`;
-        await expectOwnWrites(await requireOldest("mongodb").MongoClient.connect(url));
+        await expectOwnWrites(connect(url).client);
       });
   });
 });

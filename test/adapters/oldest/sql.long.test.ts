@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { Pool } from "pg";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type DatabaseTransport, database, mysql2Options, pgOptions } from "../../../adapters/database.ts";
-import { createPool, type PoolOptions } from "../../support/drivers/mysql.ts";
-import { type Client, requireOldest } from "../../support/drivers/oldest.ts";
+import { createPool, type Pool as MysqlPool, type PoolOptions } from "../../support/drivers/mysql.ts";
+import { postgres3 } from "../../support/drivers/sql.ts";
 import { getWithConda } from "../../support/install/conda.ts";
 import { SERVERS } from "../../support/install/server-versions.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
@@ -21,6 +21,11 @@ import { receivesMessages } from "./notifications.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "holdfast-oldest-"));
 afterAll(() => rmSync(folder, { recursive: true }));
+
+type Client = Pool | MysqlPool | ReturnType<typeof postgres3>;
+
+/** The `tx` of pg or postgres.js. */
+type Transaction = Partial<Record<"query" | "unsafe", (sql: string) => Promise<unknown>>>;
 
 function over(client: Client): { transport: DatabaseTransport; close(): Promise<void> } {
   return { transport: database(client), close: () => client.end() };
@@ -42,11 +47,11 @@ describe.each(SERVERS.PostgreSQL)("PostgreSQL %s", async (version) => {
   const url = withLogin(server.url, "app");
 
   const CLIENTS = {
-    pg: (): Client => new (requireOldest("pg").Pool)({ ...pgOptions, connectionString: url }),
-    "postgres.js": (): Client => requireOldest("postgres")(url, { max: 2, onnotice() {} }),
+    pg: () => new Pool({ ...pgOptions, connectionString: url }),
+    "postgres.js 3": () => postgres3(url, { max: 2, onnotice() {} }),
   };
 
-  describe.each(Object.entries(CLIENTS))("with the oldest %s", (name, open) => {
+  describe.each(Object.entries(CLIENTS))("with %s", (name, open) => {
     testConformanceOver(open);
     receivesMessages(
       () => over(open()),
@@ -57,7 +62,7 @@ describe.each(SERVERS.PostgreSQL)("PostgreSQL %s", async (version) => {
       const [connection, db] = [over(open()), open()];
       onTestFinished(() => db.end());
       const lease = await locksOver(connection).acquire(name);
-      const write = (tx: Client) => (tx.unsafe ?? tx.query)(`INSERT INTO notes VALUES ('${name}')`);
+      const write = (tx: Transaction) => (tx.unsafe ?? tx.query)!(`INSERT INTO notes VALUES ('${name}')`);
       const ended = await connection.transport.transaction(db, lease, (tx) => write(tx).then(() => ({ tx })));
       await expect(write(ended.tx)).rejects.toMatchObject({ code: "HF002" });
       await admin.query("DELETE FROM holdfast.locks");
@@ -66,54 +71,48 @@ describe.each(SERVERS.PostgreSQL)("PostgreSQL %s", async (version) => {
     });
   });
 
-  // Only this version hangs if the rollback is sent to the failed socket.
-  test("a reset during a cursor rejects a guarded transaction of the oldest postgres.js", async () => {
+  test("a reset during a cursor rejects a guarded transaction of postgres.js 3", async () => {
     const ROWS = "SELECT generate_series(1, 3)";
     const { host, hostname, port } = new URL(url);
     const proxy = await startTcpProxy(Number(port), hostname, (bytes) => {
       if (bytes.includes(ROWS)) proxy.reset();
     });
     onTestFinished(proxy.close);
-    const db: Client = requireOldest("postgres")(url.replace(host, `127.0.0.1:${proxy.port}`), { max: 1 });
+    const db = postgres3(url.replace(host, `127.0.0.1:${proxy.port}`), { max: 1 });
     onTestFinished(() => db.end({ timeout: 0 }));
     const connection = over(CLIENTS.pg());
     const lease = await locksOver(connection).acquire("cursor");
 
-    const call = connection.transport.transaction(db, lease, (tx: Client) => tx.unsafe(ROWS).cursor(2, () => {}));
+    const call = connection.transport.transaction(db, lease, (tx) => tx.unsafe(ROWS).cursor(2, () => {}));
 
     await expect(call).rejects.toMatchObject({ code: "ECONNRESET" });
   });
 
-  describe("with the oldest Neon driver", () => {
+  describe("with Neon's driver", () => {
     const endpoint = new Pool({ connectionString: url });
     afterAll(() => endpoint.end());
-    const connect = () => database(neonOver(endpoint, {}, requireOldest("@neondatabase/serverless")));
+    const connect = () => database(neonOver(endpoint));
     testStoreConformance(() => ({ transport: connect(), close: async () => {} }), { only: SHORT_SUITE });
   });
 });
 
 describe.each([`MySQL ${SERVERS.MySQL[0]}`, "MySQL", "MariaDB"] as const)("%s with its default login", (flavor) => {
   const { server } = serverOf(flavor);
-  const CLIENTS = {
-    oldest: (options: PoolOptions): Client => requireOldest("mysql2/promise").createPool(options),
-    // Without TLS, it sends a password only if it may ask for the server's key.
-    newest: (options: PoolOptions): Client => createPool({ ...options, allowPublicKeyRetrieval: true }),
-  };
+  // Without TLS, mysql2 sends a password only if it may ask for the server's key.
+  const open = (options: PoolOptions) =>
+    createPool({ ...options, uri: withLogin(server().url, "app"), allowPublicKeyRetrieval: true });
 
-  // A user for each client, because caching_sha2_password has a different handshake for a user's first login.
-  describe.each(Object.entries(CLIENTS))("and the %s mysql2", (user, open) => {
-    beforeAll(async () => {
-      const account = `${user}@'${server().host}'`;
-      await server().admin(`CREATE USER ${account} IDENTIFIED BY '${PASSWORD}'; GRANT ALL ON test.* TO ${account}`);
-    });
-    testConformanceOver(() => open({ ...mysql2Options, uri: withLogin(server().url, user) }));
+  beforeAll(async () => {
+    const account = `app@'${server().host}'`;
+    await server().admin(`CREATE USER ${account} IDENTIFIED BY '${PASSWORD}'; GRANT ALL ON test.* TO ${account}`);
+  });
+  testConformanceOver(() => open(mysql2Options));
 
-    test("a connection that the application returned with an open transaction is refused", async () => {
-      const pool = open({ uri: withLogin(server().url, user), connectionLimit: 1 });
-      const locks = locksOver(over(pool));
-      await locks.request("a", () => {});
-      await pool.query("BEGIN");
-      await expectBackendError(locks.acquire("a"), /open transaction/, /pool of their own/);
-    });
+  test("a connection that the application returned with an open transaction is refused", async () => {
+    const pool = open({ connectionLimit: 1 });
+    const locks = locksOver(over(pool));
+    await locks.request("a", () => {});
+    await pool.query("BEGIN");
+    await expectBackendError(locks.acquire("a"), /open transaction/, /pool of their own/);
   });
 });

@@ -2,8 +2,6 @@ import { randomUUID } from "node:crypto";
 import { Cluster, Redis } from "ioredis";
 import { Redis as Redis5 } from "ioredis5";
 import { createClient, createClientPool, createCluster, createSentinel } from "redis";
-import { createClient as createClient4, createCluster as createCluster4 } from "redis4";
-import { createClient as createClient5 } from "redis5";
 import { afterAll, beforeAll, expect, inject, onTestFinished, test, vi } from "vitest";
 import { command } from "../../../adapters/command.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
@@ -165,11 +163,8 @@ async function refuses(transport: Transport, [says, hint]: readonly [RegExp, Reg
 }
 
 test.each([
-  ["redis 4", () => createClient4({ url })],
-  ["redis 5", () => createClient5({ url, disableOfflineQueue: true })],
   ["redis 6", () => createClient({ url })],
   ["a pool of redis 6", () => createClientPool({ url })],
-  ["a cluster of redis 4", () => createCluster4({ rootNodes })],
   ["a cluster of redis 6", () => createCluster({ rootNodes })],
   ["a sentinel of redis 6", () => createSentinel(sentinel)],
 ])("a client that was never connected fails immediately with advice: %s", async (_, make) => {
@@ -189,13 +184,11 @@ test("a client in subscriber mode, which cannot run other commands, fails immedi
     await refuses(ioredis(client), SUBSCRIBED);
     client.disconnect();
   }
-  const node4 = await createClient4({ url }).connect();
-  const node6 = await createClient({ url, RESP: 2 }).connect();
-  for (const client of [node4, node6]) {
-    await client.subscribe("news", () => {});
-    await refuses(nodeRedis(client), SUBSCRIBED);
-    await client.disconnect();
-  }
+
+  const client = await createClient({ url, RESP: 2 }).connect();
+  onTestFinished(() => client.destroy());
+  await client.subscribe("news", () => {});
+  await refuses(nodeRedis(client), SUBSCRIBED);
 });
 
 test("a listener that an earlier one stops does not receive the same message", async () => {

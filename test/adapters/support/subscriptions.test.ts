@@ -3,11 +3,10 @@ import { once } from "node:events";
 import { inspect } from "node:util";
 import { Redis } from "ioredis";
 import { createClient } from "redis";
-import { createClient as createClient4 } from "redis4";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, type TestContext, test, vi } from "vitest";
 import { command } from "../../../adapters/command.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
-import { type NodeRedisClient, nodeRedis } from "../../../adapters/node-redis.ts";
+import { nodeRedis } from "../../../adapters/node-redis.ts";
 import { redisSubscriptions } from "../../../adapters/redis/subscriptions.ts";
 import { createLocks, type Transport, type Wakeups } from "../../../src/index.ts";
 import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
@@ -527,20 +526,18 @@ test("the pub/sub connection only subscribes, regardless of the client's options
   const proxy = await startTcpProxy(Number(port), hostname, (bytes, direction) => {
     if (direction === "requests") sent += bytes;
   });
-  const options = { url: proxy.url, isolationPoolOptions: { min: 2 }, emitInvalidate: true };
-  for (const client of [createClient4(options), createClient(options)]) {
-    await client.on("error", () => {}).connect();
-    // Give the node-redis 4 pool time to open its minimum number of connections.
-    await client.ping();
-    const before = proxy.accepted;
-    sent = "";
-    const stop = await nodeRedis(client as NodeRedisClient).wakeups?.listen("holdfast:it", () => {});
-    expect(sent).toMatch(/subscribe/i);
-    expect(sent).not.toMatch(/TRACKING|MAINT_NOTIFICATIONS/);
-    expect(proxy.accepted - before).toBe(1);
-    stop?.();
-    await client.disconnect();
-  }
+  const client = createClient({ url: proxy.url, emitInvalidate: true });
+  await client.on("error", () => {}).connect();
+  const before = proxy.accepted;
+  sent = "";
+
+  const stop = await nodeRedis(client).wakeups?.listen("holdfast:it", () => {});
+
+  expect(sent).toMatch(/subscribe/i);
+  expect(sent).not.toMatch(/TRACKING|MAINT_NOTIFICATIONS/);
+  expect(proxy.accepted - before).toBe(1);
+  stop?.();
+  client.destroy();
   await proxy.close();
 });
 

@@ -1,6 +1,5 @@
 // Upstash's size limit applies to a whole batch of `@upstash/redis`, and to its response.
-import { Redis as CurrentRedis, Redis } from "@upstash/redis";
-import { Redis as Redis34 } from "upstash34";
+import { Redis } from "@upstash/redis";
 import { describe, expect, inject, onTestFinished, test } from "vitest";
 import { upstash } from "../../../adapters/upstash.ts";
 import { createLocks, type Transport } from "../../../src/index.ts";
@@ -25,7 +24,6 @@ const SDK_CLIENTS: Record<string, Connect> = {
   "@upstash/redis without retries": (credentials) => upstash(new Redis({ ...credentials, retry: false })),
   "@upstash/redis without pipelining": (credentials) =>
     upstash(new Redis({ ...credentials, retry, enableAutoPipelining: false })),
-  "@upstash/redis 1.34": (credentials) => upstash(new Redis34({ ...credentials, retry })),
 };
 
 describe.each(Object.entries(SDK_CLIENTS))("%s", (_, connect) => {
@@ -51,13 +49,12 @@ test("a large command of @upstash/redis is still refused for its own size", asyn
   await expect(sent).rejects.toThrow(TOO_LARGE);
 });
 
-// In @upstash/redis 1.33.0 to 1.35.1, `client.exec` executes the automatic pipeline, with the application's commands.
-test("locks do not disturb the commands that the application pipelines through @upstash/redis 1.34", async () => {
-  const prefix = `${inject("redisPrefix")}older-upstash:`;
+test("locks do not disturb the commands that the application pipelines through the same client", async () => {
+  const prefix = `${inject("redisPrefix")}shared-upstash:`;
   const [counter, greeting] = [`${prefix}counter`, `${prefix}greeting`];
   const { server, redis, close } = await restFixture(prefix, { redisUrl: inject("redisUrl") });
   onTestFinished(() => redis.send("DEL", counter, greeting).then(close));
-  const client = new Redis34({ url: server.url, token: server.token, enableAutoPipelining: true });
+  const client = new Redis({ url: server.url, token: server.token, enableAutoPipelining: true });
   await using locks = createLocks(upstash(client), { prefix });
   await client.set(greeting, "hello");
 
@@ -70,11 +67,7 @@ test("locks do not disturb the commands that the application pipelines through @
   expect(server.requests.filter(({ path }) => path !== "/pipeline")).toEqual([]);
 });
 
-// Before 1.41.1, such a value shifts the responses of the client's next batch.
-test.each([
-  { remedy: "a shared, current client", Client: CurrentRedis, isShared: true },
-  { remedy: "a separate, older client", Client: Redis34, isShared: false },
-])("with $remedy, a value that cannot be serialized does not mix up results", async ({ Client, isShared }) => {
+test("on a shared client, a value that cannot be serialized does not mix up results", async () => {
   const prefix = `${inject("redisPrefix")}${crypto.randomUUID()}:`;
   const { server, redis, close } = await restFixture(prefix, { redisUrl: inject("redisUrl") });
   onTestFinished(async () => {
@@ -82,55 +75,33 @@ test.each([
     await redis.send("DEL", ...keys.map(String));
     await close();
   });
-  const connect = () => new Client({ url: server.url, token: server.token, enableAutoPipelining: true });
-  const application = connect();
-  await using locks = createLocks(upstash(isShared ? application : connect()), { prefix });
+  const client = new Redis({ url: server.url, token: server.token, enableAutoPipelining: true });
+  await using locks = createLocks(upstash(client), { prefix });
   const users = ["ann", "bob", "cy"];
   const lookUpAll = () => Promise.all(users.map((user) => singleFlight(locks, user, { keep: "1m" }, () => user)));
   await lookUpAll();
 
-  await expect(application.set(`${prefix}row`, { id: 1n })).rejects.toThrow(TypeError);
+  await expect(client.set(`${prefix}row`, { id: 1n })).rejects.toThrow(TypeError);
 
   expect(await lookUpAll()).toEqual(users);
 });
 
-describe("after a value that cannot be serialized has shifted the responses of @upstash/redis 1.34", () => {
-  async function openSharedClient() {
-    const prefix = `${inject("redisPrefix")}${crypto.randomUUID()}:`;
-    const { server, redis, close } = await restFixture(prefix, { redisUrl: inject("redisUrl") });
-    const client = new Redis34({ url: server.url, token: server.token, enableAutoPipelining: true });
-    const locks = createLocks(upstash(client), { prefix });
-    onTestFinished(async () => {
-      await locks.close();
-      const keys = (await redis.send("KEYS", `*${prefix}*`)) as Buffer[];
-      await redis.send("DEL", ...keys.map(String));
-      await close();
-    });
+test.each([true, false])("another command's response does not grant a held lock with fence: %s", async (fence) => {
+  const { credentials } = await openServer();
+  const client = new Redis(credentials);
+  const options = { prefix: `${inject("redisPrefix")}${crypto.randomUUID()}:`, ttl: "1m", fence } as const;
+  await using locks = createLocks(upstash(client), options);
+  let grant: Promise<unknown> | undefined;
+  const repeatsGrant = {
+    set: client.set,
+    eval: (...args: Parameters<Redis["eval"]>) => (grant ??= client.eval(...args)),
+  };
+  await using misled = createLocks(upstash(repeatsGrant), { ...options, onEvent() {} });
+  const lease = await locks.acquire("held");
+  await misled.acquire("free").then((free) => locks.restore(free.handOver()).release());
 
-    const shift = () => expect(client.set(`${prefix}row`, { id: 1n })).rejects.toThrow(TypeError);
-    return { locks, shift };
-  }
+  const { error } = await outcome(misled.tryAcquire("held"));
 
-  test("no call gets the result of another", async () => {
-    const { locks, shift } = await openSharedClient();
-    const users = ["ann", "bob", "cy"];
-    const lookUp = (user: string) => singleFlight(locks, user, { keep: "1m" }, () => user);
-    await Promise.all(users.map(lookUp));
-
-    await shift();
-    const outcomes = await Promise.all(users.map((user) => outcome(lookUp(user))));
-
-    // The client itself throws for the last command of that batch.
-    expect(outcomes.slice(0, 2)).toEqual([{ value: "ann" }, { value: "bob" }]);
-  });
-
-  test.each([true, false])("a held lock is not granted with fence: %s", async (fence) => {
-    const { locks, shift } = await openSharedClient();
-    await locks.acquire("held", { ttl: "1m" });
-
-    await shift();
-    const [held] = await Promise.all(["held", "free"].map((name) => outcome(locks.tryAcquire(name, { fence }))));
-
-    expect(held?.error).toMatchObject({ code: "BACKEND", message: expect.stringContaining("1.41.1") });
-  });
+  await lease.release();
+  expect(error).toMatchObject({ code: "BACKEND", message: expect.stringContaining("does not belong") });
 });

@@ -20,29 +20,24 @@ function locked(folder: string, name: string): string {
   return version.split(".", 2).join(".");
 }
 
-const OLDEST = "test/adapters/oldest";
 const DATABASE = "test/adapters/database";
+const MONGODB = "test/adapters/mongodb";
 
 test.each([
-  ["ioredis", "ioredis", "."],
-  ["node-redis", "redis", "."],
-  ["@upstash/redis", "@upstash/redis", "."],
-  ["pg", "pg", "."],
-  ["postgres.js", "postgres", "."],
-  ["Neon", "@neondatabase/serverless", DATABASE],
-  ["mysql2", "mysql2", DATABASE],
-  ["MongoDB driver", "mongodb", "test/adapters/mongodb"],
-  ["Mongoose", "mongoose", "test/adapters/mongodb"],
-])("the table has the oldest and the newest %s that the tests use", (row, name, newest) => {
-  expect(versionsOf(row)).toEqual([locked(OLDEST, name), locked(newest, name)]);
+  ["ioredis", locked("test/extras", "ioredis5"), locked(".", "ioredis")],
+  ["postgres.js", locked(DATABASE, "postgres3"), locked(".", "postgres")],
+  ["Kysely", locked(DATABASE, "kysely27"), locked(DATABASE, "kysely")],
+])("the table has the oldest and the newest %s that the tests use", (row, oldest, newest) => {
+  expect(versionsOf(row)).toEqual([oldest, newest]);
 });
 
-test("the table has the oldest and the newest Kysely that the tests use", () => {
-  expect(versionsOf("Kysely")).toEqual([locked(DATABASE, "kysely27"), locked(DATABASE, "kysely")]);
+test("the table's oldest MongoDB driver is the major version that Mongoose brings", () => {
+  const [major] = locked(MONGODB, "mongoose/node_modules/mongodb").split(".");
+  expect(versionsOf("MongoDB driver")[0]).toBe(major);
 });
 
 test("the table has the oldest and the newest TypeScript that the tests use", () => {
-  expect(versionsOf("TypeScript")).toEqual([locked("test/package/npm", "typescript54"), locked(".", "typescript7")]);
+  expect(versionsOf("TypeScript")).toEqual([locked("test/package/npm", "typescript"), locked(".", "typescript")]);
 });
 
 test.each(Object.entries(SERVERS))("the table has the oldest %s that the tests use", (row, [version]) => {
@@ -54,13 +49,20 @@ test("the table has the newest PostgreSQL that the tests use", () => {
 });
 
 test.each([
+  ["node-redis", "redis", "."],
+  ["@upstash/redis", "@upstash/redis", "."],
+  ["pg", "pg", "."],
+  ["Neon", "@neondatabase/serverless", DATABASE],
+  ["mysql2", "mysql2", DATABASE],
+  ["MongoDB driver", "mongodb", MONGODB],
+  ["Mongoose", "mongoose", MONGODB],
   ["Valkey GLIDE", "@valkey/valkey-glide", "test/extras"],
   ["better-sqlite3", "better-sqlite3", DATABASE],
   ["libsql", "libsql", DATABASE],
   ["@libsql/client", "@libsql/client", DATABASE],
   ["@tursodatabase/database", "@tursodatabase/database", DATABASE],
   ["@tursodatabase/serverless", "@tursodatabase/serverless", DATABASE],
-])("the table's newest %s is the only one that the tests use", (row, name, folder) => {
+])("the table has the newest %s that the tests use", (row, name, folder) => {
   expect(versionsOf(row)[1]).toBe(locked(folder, name));
 });
 

@@ -38,16 +38,14 @@ async function glide() {
 interface Connectable {
   on(event: "error", listener: () => void): unknown;
   connect(): Promise<unknown>;
-  /** Version 4 has `disconnect` instead. */
-  destroy?(): unknown;
-  disconnect?(): unknown;
+  destroy(): unknown;
 }
 
 async function overNodeRedis(client: Parameters<typeof nodeRedis>[0] & Connectable): Promise<ConnectedTransport> {
   client.on("error", quiet);
   await client.connect();
   const again = () => nodeRedis(client);
-  return { transport: again(), again, close: () => (client.destroy ? client.destroy() : client.disconnect?.()) };
+  return { transport: again(), again, close: () => client.destroy() };
 }
 
 function overIoredis(
@@ -57,9 +55,6 @@ function overIoredis(
   const again = () => ioredis(client);
   return { transport: again(), again, close: () => client.disconnect() };
 }
-
-/** The adapter requires this of node-redis 5. */
-const NO_QUEUE = { disableOfflineQueue: true };
 
 /** A small pool. Each command borrows one connection. */
 const POOL = { minimum: 1, maximum: 4, acquireTimeout: 30_000 };
@@ -71,8 +66,6 @@ const POOL = { minimum: 1, maximum: 4, acquireTimeout: 30_000 };
 export const PUBSUB_CLIENTS: Record<string, Connect> & { "ioredis 6": Connect } = {
   "ioredis 5": async (url, name) => overIoredis(new (await import("ioredis5")).Redis(url, { connectionName: name })),
   "ioredis 6": async (url, name) => overIoredis(new (await import("ioredis")).Redis(url, { connectionName: name })),
-  "node-redis 4": async (url, name) => overNodeRedis((await import("redis4")).createClient({ url, name })),
-  "node-redis 5": async (url, name) => overNodeRedis((await import("redis5")).createClient({ url, name, ...NO_QUEUE })),
   "node-redis 6": async (url, name) => overNodeRedis((await import("redis")).createClient({ url, name })),
   "a pool of node-redis 6": async (url, name) =>
     overNodeRedis((await import("redis")).createClientPool({ url, name }, POOL)),
@@ -97,9 +90,6 @@ export const CLUSTER_CLIENTS: Record<string, ConnectCluster> & { "ioredis 6": Co
   "ioredis 6": async (roots) => overIoredis(new (await import("ioredis")).Cluster(roots)),
   "ioredis 6 with auto-pipelining": async (roots) =>
     overIoredis(new (await import("ioredis")).Cluster(roots, { enableAutoPipelining: true })),
-  "node-redis 4": async (roots) => overNodeRedis((await import("redis4")).createCluster(rootNodes(roots))),
-  "node-redis 5": async (roots) =>
-    overNodeRedis((await import("redis5")).createCluster({ ...rootNodes(roots), defaults: NO_QUEUE })),
   "node-redis 6": async (roots) => overNodeRedis((await import("redis")).createCluster(rootNodes(roots))),
   "Valkey GLIDE": async (addresses) => {
     const { GlideClusterClient } = await glide();

@@ -1,16 +1,11 @@
 import type { ClusterOptions } from "ioredis";
+import { createCluster } from "redis";
 import { command } from "../../../../adapters/command.ts";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../../adapters/node-redis.ts";
 import type { ClusterNode } from "../../../support/servers/redis.ts";
 import { type Connection, ignore } from "../entries.ts";
-import {
-  closeNodeRedis,
-  IOREDIS_RELEASES,
-  type IoredisRelease,
-  NODE_REDIS_RELEASES,
-  type NodeRedisRelease,
-} from "./redis-versions.ts";
+import { IOREDIS_RELEASES, type IoredisRelease } from "./redis-versions.ts";
 
 export interface ClusterClient {
   name: string;
@@ -29,17 +24,14 @@ function overIoredis(release: IoredisRelease, suffix: string, options: ClusterOp
   };
 }
 
-function overNodeRedis(release: NodeRedisRelease): ClusterClient {
-  return {
-    name: release.name,
-    async open(socket, login) {
-      const defaults = { ...login, ...release.options };
-      const cluster = release.load().createCluster({ rootNodes: [{ socket }], defaults, useReplicas: true });
-      await cluster.on("error", ignore).connect();
-      return { transport: nodeRedis(cluster), close: () => closeNodeRedis(cluster) };
-    },
-  };
-}
+const NODE_REDIS: ClusterClient = {
+  name: "node-redis 6",
+  async open(socket, login) {
+    const cluster = createCluster({ rootNodes: [{ socket }], defaults: login, useReplicas: true });
+    await cluster.on("error", ignore).connect();
+    return { transport: nodeRedis(cluster), close: () => cluster.destroy() };
+  },
+};
 
 const GLIDE: ClusterClient = {
   name: "Valkey GLIDE",
@@ -62,6 +54,6 @@ export const CLUSTER_CLIENTS: ClusterClient[] = [
     overIoredis(release, " with clientOptions", { redisOptions: clientOptions }),
     overIoredis(release, " with auto-pipelining", { enableAutoPipelining: true }),
   ]),
-  ...NODE_REDIS_RELEASES.map(overNodeRedis),
+  NODE_REDIS,
   GLIDE,
 ];

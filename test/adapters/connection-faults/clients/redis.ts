@@ -11,9 +11,10 @@ type Entry = Client<"redis" | "upstash">;
 interface Variant {
   replicas?: number;
   isLongOnly?: boolean;
+  options?: RedisOptions;
 }
 
-function overIoredis(name: string, from: string, variant: Variant & { options?: RedisOptions } = {}): Entry {
+function overIoredis(name: string, from: string, variant: Variant = {}): Entry {
   const { replicas, isLongOnly, options } = variant;
   return {
     name,
@@ -38,38 +39,29 @@ function overIoredis(name: string, from: string, variant: Variant & { options?: 
   };
 }
 
-/** A function, because node-redis 4 writes the address into `socket`. */
-function nodeRedisOptions(): { socket: { reconnectStrategy(): number } } {
-  return { socket: { reconnectStrategy: () => Math.random() * 1000 } };
-}
-
 export const NODE_REDIS_SENTINEL_OPTIONS: object = {
   maxCommandRediscovers: Infinity,
   sentinelClientOptions: { socket: { socketTimeout: 5000 }, pingInterval: 2000 },
 };
 
-function overNodeRedis(name: string, from: string, variant: Variant & { isPool?: boolean } = {}): Entry {
-  const { replicas, isLongOnly, isPool } = variant;
+function overNodeRedis(name: string, { replicas, isPool }: { replicas?: number; isPool?: boolean } = {}): Entry {
   return {
     name,
     server: "redis",
-    isLongOnly,
     // Only a pool and `replicas` open another connection when one does not respond.
     ...(!isPool && !replicas && { row: "node-redis", limits: STAYS_ON_SILENT_CONNECTION }),
     // A pool's commands only report that no connection became available.
     ...(isPool && { limits: { wrongPassword: KEEPS_WAITING } }),
     async open({ url, connectTimeout, isScaled }) {
-      const { createClient, createClientPool } = (await import(from)) as typeof import("redis");
+      const { createClient, createClientPool } = await import("redis");
       // As with the defaults, a pool closes its idle connections well before a command is repeated on one of them.
       const poolOptions = isScaled ? { cleanupDelay: connectTimeout / 4 } : {};
-      const { socket } = nodeRedisOptions();
+      const socket = { reconnectStrategy: () => Math.random() * 1000 };
       const redis = isPool ? createClientPool({ url, socket }, poolOptions) : createClient({ url, socket });
       redis.on("error", ignore);
       // Not awaited, because with a wrong password it never settles.
       redis.connect().catch(ignore);
-      // Version 4 has `disconnect` instead.
-      const close = () => (redis.destroy ?? Object(redis).disconnect).call(redis);
-      return { transport: nodeRedis(redis, { replicas }), close };
+      return { transport: nodeRedis(redis, { replicas }), close: () => redis.destroy() };
     },
   };
 }
@@ -83,10 +75,9 @@ export const REDIS_CLIENTS: Entry[] = [
   overIoredis("ioredis with BullMQ's options", "ioredis", { options: { maxRetriesPerRequest: null } }),
   overIoredis("ioredis with replicas", "ioredis", { replicas: 1 }),
   overIoredis("ioredis 5", "ioredis5", { isLongOnly: true }),
-  overNodeRedis("node-redis", "redis"),
-  overNodeRedis("node-redis pool", "redis", { isPool: true }),
-  overNodeRedis("node-redis with replicas", "redis", { replicas: 1 }),
-  overNodeRedis("node-redis 4", "redis4", { isLongOnly: true }),
+  overNodeRedis("node-redis"),
+  overNodeRedis("node-redis pool", { isPool: true }),
+  overNodeRedis("node-redis with replicas", { replicas: 1 }),
   {
     name: "Valkey GLIDE",
     server: "redis",

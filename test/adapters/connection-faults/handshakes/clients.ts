@@ -1,18 +1,13 @@
 // Every Redis client that can select a database.
 import type { RedisOptions } from "ioredis";
+import { createClient, createClientPool, createSentinel } from "redis";
 import { command } from "../../../../adapters/command.ts";
 import { clientOptions, ioredis } from "../../../../adapters/ioredis.ts";
 import { nodeRedis } from "../../../../adapters/node-redis.ts";
 import type { Transport } from "../../../../src/index.ts";
 import { bunTransport } from "../../../support/redis/bun.ts";
 import { NODE_REDIS_SENTINEL_OPTIONS } from "../clients/redis.ts";
-import {
-  closeNodeRedis,
-  IOREDIS_RELEASES,
-  type IoredisRelease,
-  NODE_REDIS_RELEASES,
-  type NodeRedisRelease,
-} from "../clients/redis-versions.ts";
+import { IOREDIS_RELEASES, type IoredisRelease } from "../clients/redis-versions.ts";
 import { ignore, SECRET } from "../entries.ts";
 
 export type SituationName =
@@ -92,52 +87,48 @@ function createNodeRedisOptions(database: number, address?: object): object {
   return { ...LOGIN, database, name: "locks", socket: { ...address, reconnectStrategy: () => RECONNECT_DELAY } };
 }
 
-function overNodeRedis(release: NodeRedisRelease, suffix: string, variant: Variant = {}): HandshakeClient {
+function overNodeRedis(name: string, variant: Variant = {}): HandshakeClient {
   return {
-    name: release.name + suffix,
+    name,
     async open(address, database) {
-      const redis = release.load().createClient({ ...createNodeRedisOptions(database, address), ...release.options });
+      const redis = createClient(createNodeRedisOptions(database, address));
       await redis.on("error", ignore).connect();
 
       return {
         createTransport: () => nodeRedis(redis, { replicas: variant.replicas }),
         select: (database) => redis.select(database),
-        close: () => closeNodeRedis(redis),
+        close: () => redis.destroy(),
       };
     },
   };
 }
 
-function overNodeRedisPool(release: NodeRedisRelease): HandshakeClient {
-  return {
-    name: `${release.name} pool`,
-    exempt: CANNOT_SELECT,
-    async open(address, database) {
-      const fixedSize = { minimum: 2, maximum: 2 };
-      const pool = release.load().createClientPool(createNodeRedisOptions(database, address), fixedSize);
-      await pool.on("error", ignore).connect();
-      return { createTransport: () => nodeRedis(pool), close: () => pool.destroy() };
-    },
-  };
-}
+const NODE_REDIS_POOL: HandshakeClient = {
+  name: "node-redis 6 pool",
+  exempt: CANNOT_SELECT,
+  async open(address, database) {
+    const fixedSize = { minimum: 2, maximum: 2 };
+    const pool = createClientPool(createNodeRedisOptions(database, address), fixedSize);
+    await pool.on("error", ignore).connect();
+    return { createTransport: () => nodeRedis(pool), close: () => pool.destroy() };
+  },
+};
 
-function overNodeRedisSentinel(release: NodeRedisRelease): HandshakeClient {
-  return {
-    name: `${release.name} with Sentinel`,
-    hasSentinel: true,
-    exempt: CANNOT_SELECT,
-    async open(address, database) {
-      const sentinel = release.load().createSentinel({
-        ...NODE_REDIS_SENTINEL_OPTIONS,
-        name: "it",
-        sentinelRootNodes: [address],
-        nodeClientOptions: createNodeRedisOptions(database),
-      });
-      await sentinel.on("error", ignore).connect();
-      return { createTransport: () => nodeRedis(sentinel), close: () => sentinel.destroy() };
-    },
-  };
-}
+const NODE_REDIS_SENTINEL: HandshakeClient = {
+  name: "node-redis 6 with Sentinel",
+  hasSentinel: true,
+  exempt: CANNOT_SELECT,
+  async open(address, database) {
+    const sentinel = createSentinel({
+      ...NODE_REDIS_SENTINEL_OPTIONS,
+      name: "it",
+      sentinelRootNodes: [address],
+      nodeClientOptions: createNodeRedisOptions(database),
+    });
+    await sentinel.on("error", ignore).connect();
+    return { createTransport: () => nodeRedis(sentinel), close: () => sentinel.destroy() };
+  },
+};
 
 const GLIDE: HandshakeClient = {
   name: "Valkey GLIDE",
@@ -179,18 +170,14 @@ export const HANDSHAKE_CLIENTS: HandshakeClient[] = [
     overIoredis(release, ""),
     // ioredis 5 then sends its queue before it knows the outcome of its handshake.
     overIoredis(release, " without a ready check", { options: { enableReadyCheck: false, disableClientInfo: true } }),
-    // With auto-pipelining, `call()` in ioredis 5.0.0 drops the name of every command.
-    ...(release.isOldest
-      ? []
-      : [overIoredis(release, " with auto-pipelining", { options: { enableAutoPipelining: true } })]),
+    overIoredis(release, " with auto-pipelining", { options: { enableAutoPipelining: true } }),
     overIoredis(release, " with replicas", { replicas: "all" }),
     overIoredis(release, " with Sentinel", { hasSentinel: true }),
   ]),
-  ...NODE_REDIS_RELEASES.flatMap((release) => [
-    overNodeRedis(release, ""),
-    overNodeRedis(release, " with replicas", { replicas: "all" }),
-    ...(release.major >= 6 ? [overNodeRedisPool(release), overNodeRedisSentinel(release)] : []),
-  ]),
+  overNodeRedis("node-redis 6"),
+  overNodeRedis("node-redis 6 with replicas", { replicas: "all" }),
+  NODE_REDIS_POOL,
+  NODE_REDIS_SENTINEL,
   GLIDE,
   BUN,
 ];

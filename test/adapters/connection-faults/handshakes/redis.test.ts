@@ -13,4 +13,4 @@ const SAMPLE = [
 ];
 
 testHandshakes(HANDSHAKE_CLIENTS.filter(({ name }) => SAMPLE.includes(name)));
-testSelectTimeouts(IOREDIS_RELEASES.filter(({ isOldest }) => !isOldest));
+testSelectTimeouts(IOREDIS_RELEASES);

@@ -91,18 +91,14 @@ export function testSelectTimeouts(releases: IoredisRelease[]): void {
       await untilHeld(scene.locks);
     });
 
-    // With auto-pipelining, `call()` in ioredis 5.0.0 drops the name of every command.
-    describe.for(release.isOldest ? [false] : [false, true])(
-      "with enableAutoPipelining: %s",
-      (enableAutoPipelining) => {
-        test.concurrent("a grant from before the next SELECT does not count", async () => {
-          await using scene = await openScene(release, { enableAutoPipelining });
-          scene.proxy.rewriteOnce(SELECT, RESPOND_WITH_BUSY);
+    describe.for([false, true])("with enableAutoPipelining: %s", (enableAutoPipelining) => {
+      test.concurrent("a grant from before the next SELECT does not count", async () => {
+        await using scene = await openScene(release, { enableAutoPipelining });
+        scene.proxy.rewriteOnce(SELECT, RESPOND_WITH_BUSY);
 
-          await callBeforeTimeout(scene, () => untilHeld(scene.locks));
-        });
-      },
-    );
+        await callBeforeTimeout(scene, () => untilHeld(scene.locks));
+      });
+    });
 
     test.concurrent("a single attempt succeeds if that SELECT was only slow", async () => {
       await using scene = await openScene(release);

@@ -1,15 +1,14 @@
 import { afterAll } from "vitest";
 import { mongoClientOptions, mongodb } from "../../../../adapters/mongodb.ts";
-import { MongoClient } from "../../../support/drivers/mongodb.ts";
-import { type Client, requireOldest } from "../../../support/drivers/oldest.ts";
+import { loadMongoose, MongoClient } from "../../../support/drivers/mongodb.ts";
 import { startMongo } from "../../../support/servers/mongodb.ts";
 import { testIdleConnections } from "./nat.ts";
 
 const server = await startMongo();
 afterAll(() => server.stop());
 
-const over = (Driver: Client, options: object) => async (url: string) => {
-  const client = await new Driver(url, options).connect();
+const over = (options: object) => async (url: string) => {
+  const client = await new MongoClient(url, options).connect();
   return { transport: mongodb(client.db()), close: () => client.close() };
 };
 
@@ -17,14 +16,14 @@ const withoutIdleTimeout = { ...mongoClientOptions, maxIdleTimeMS: 0 };
 
 testIdleConnections(server.url, {
   recommended: {
-    "the oldest driver": over(requireOldest("mongodb").MongoClient, mongoClientOptions),
-    "the newest driver": over(MongoClient, mongoClientOptions),
-    async "the oldest Mongoose"(url) {
-      const connection = await requireOldest("mongoose").createConnection(url, mongoClientOptions).asPromise();
+    "the driver": over(mongoClientOptions),
+    async Mongoose(url) {
+      const connection = loadMongoose().createConnection(url, mongoClientOptions);
+      await connection.asPromise();
       return { transport: mongodb(connection), close: () => connection.close() };
     },
   },
   unprotected: {
-    "the newest driver without an idle timeout": over(MongoClient, withoutIdleTimeout),
+    "the driver without an idle timeout": over(withoutIdleTimeout),
   },
 });

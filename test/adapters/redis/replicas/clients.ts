@@ -8,7 +8,7 @@ export interface Client {
   close(): unknown;
 }
 
-export type Kind = `ioredis ${5 | 6}` | `node-redis ${4 | 5 | 6}`;
+export type Kind = `ioredis ${5 | 6}` | "node-redis 6";
 
 const quiet = () => {};
 
@@ -24,27 +24,21 @@ const overIoredis =
     };
   };
 
-const overNodeRedis =
-  (name: string, clientOptions?: { disableOfflineQueue: true }) =>
-  async (url: string): Promise<Client> => {
-    const { createClient } = (await import(name)) as typeof import("redis");
-    const client = await createClient({ url, ...clientOptions })
-      .on("error", quiet)
-      .connect();
-    return {
-      adapter: (options = { replicas: 1 }) => nodeRedis(client, options),
-      select: (database) => client.select(database),
-      close: () => client.isOpen && client.disconnect(),
-    };
+async function overNodeRedis(url: string): Promise<Client> {
+  const { createClient } = await import("redis");
+  const client = await createClient({ url }).on("error", quiet).connect();
+  return {
+    adapter: (options = { replicas: 1 }) => nodeRedis(client, options),
+    select: (database) => client.select(database),
+    close: () => client.isOpen && client.destroy(),
   };
+}
 
 /** The clients that support the `replicas` option. Their adapters wait for one replica by default. */
 export const CLIENTS: Record<Kind, (url: string) => Promise<Client>> = {
   "ioredis 5": overIoredis("ioredis5"),
   "ioredis 6": overIoredis("ioredis"),
-  "node-redis 4": overNodeRedis("redis4"),
-  "node-redis 5": overNodeRedis("redis5", { disableOfflineQueue: true }),
-  "node-redis 6": overNodeRedis("redis"),
+  "node-redis 6": overNodeRedis,
 };
 
 /** `npm test -- --all` uses the latest version of each client, and `npm run test:long` all of them. */
