@@ -3,12 +3,6 @@ import type { Redis as Upstash } from "@upstash/redis";
 import type { Cluster, Redis } from "ioredis";
 import type { Cluster as Cluster5, Redis as Redis5 } from "ioredis5";
 import { createClient, createClientPool, createCluster } from "redis";
-import { createClient as createClient4, createCluster as createCluster4 } from "redis4";
-import {
-  createClient as createClient5,
-  createCluster as createCluster5,
-  createClientPool as createPool5,
-} from "redis5";
 import { expectTypeOf } from "vitest";
 import { command } from "../../../adapters/command.ts";
 import { ioredis } from "../../../adapters/ioredis.ts";
@@ -30,13 +24,6 @@ export const transports: Transport[] = [
   nodeRedis(createClient({ RESP: 3 })),
   nodeRedis(createClientPool()),
   nodeRedis(createCluster(nodes)),
-  nodeRedis(createClient5(), { wakeups: false }),
-  nodeRedis(createClient5({ RESP: 3 })),
-  nodeRedis(createPool5()),
-  nodeRedis(createCluster5(nodes)),
-  nodeRedis(createClient4()),
-  nodeRedis(createClient4({ url: "redis://127.0.0.1" })),
-  nodeRedis(createCluster4(nodes)),
   upstash(clients.upstash),
   upstash({ url: "https://example.upstash.io", token: "x" }),
   upstash({ url: "https://example.upstash.io", token: "x", subscribe }),

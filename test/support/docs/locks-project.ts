@@ -12,7 +12,6 @@ type Env = Record<string, string>;
 /** The clients that only these projects import, and the folder that installs each. */
 const CLIENTS: Record<string, string> = {
   redis: ".",
-  redis5: "test/extras",
   mysql2: "test/adapters/database",
   libsql: "test/adapters/database",
   "better-sqlite3": "test/adapters/database",
