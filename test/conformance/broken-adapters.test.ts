@@ -22,7 +22,7 @@ async function failures(transport: () => Transport, only = /^/): Promise<string[
   return failed;
 }
 
-const exactly = (name: string) => new RegExp(`^${name.replace(/\W/g, "\\$&")}$`);
+const exactly = (name: string) => new RegExp(`^${RegExp.escape(name)}$`);
 
 type Wrong = (inner: MemoryTransport) => Partial<Transport>;
 

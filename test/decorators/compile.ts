@@ -1,16 +1,15 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { transform } from "esbuild";
-import ts from "typescript";
+import { ModuleKind, ScriptTarget } from "typescript/sync";
 import * as decorators from "../../src/decorators.ts";
+import { transpile } from "../support/typescript.ts";
 import type { Invoices } from "./invoices.ts";
 
 const source = await readFile(fileURLToPath(new URL("invoices.ts", import.meta.url)), "utf8");
 
 const byTypeScript = (experimentalDecorators: boolean) => () =>
-  ts.transpileModule(source, {
-    compilerOptions: { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022, experimentalDecorators },
-  }).outputText;
+  transpile(source, { module: ModuleKind.CommonJS, target: ScriptTarget.ES2022, experimentalDecorators });
 
 const byEsbuild = (experimentalDecorators: boolean) => async () =>
   (

@@ -380,10 +380,7 @@ test("close() leaves no timers from JOIN requests", async () => {
 test("close() ends a call while its JOIN requests are in flight", async () => {
   const store = memory();
   let pauses = 0;
-  let joins = () => {};
-  const joining = new Promise<void>((resolve) => {
-    joins = resolve;
-  });
+  const { promise: joining, resolve: joins } = Promise.withResolvers<void>();
   const transport: Transport = {
     set: store.set,
     eval(script, keys, args) {

@@ -29,7 +29,7 @@ export async function runCronJob(caller: Caller, { between }: Choices, schedule:
   const plain = { name: CRON, minHold: commandTimeout + MARGIN };
   const retried = { name: RETRIED_CRON, maxOutage: MAX_OUTAGE, minHold: MAX_OUTAGE + MARGIN };
 
-  for (let run = 0; ; ) {
+  for (let run = 0; ;) {
     run = Math.max(run + 1, Math.ceil(now() / interval));
     await sleep(Math.max(0, run * interval + between(0, MAX_SKEW) - now()));
 

@@ -13,7 +13,7 @@ const { outputFiles } = await build({
   globalName: "program",
 });
 
-/** Hides the symbols of `using`, as in a context of Node.js 22. They cannot be deleted. */
+/** Hides the symbols of `using`, as in a runtime that lacks them. They cannot be deleted. */
 const HIDE_DISPOSE = `globalThis.Symbol = ((real) => new Proxy((text) => real(text), {
   get: (_, key) => (/dispose/i.test(key) ? undefined : real[key]),
 }))(Symbol)`;

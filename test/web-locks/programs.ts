@@ -14,10 +14,7 @@ const told = <T>(promise: Promise<T>) => promise.then((value) => ({ value }), na
 
 /** Acquires a lock and holds it until `release` is called. */
 async function held(locks: LockManager, name: string, options: LockOptions = {}) {
-  let release = () => {};
-  const released = new Promise<void>((resolve) => {
-    release = resolve;
-  });
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   let over: Promise<unknown> = Promise.resolve();
   await new Promise<void>((granted) => {
     over = told(

@@ -53,7 +53,7 @@ function startCheck(): Promise<number> {
 /** Lets the clock advance to the real time, and resolves to the time after its last jump. */
 async function catchUpClock(): Promise<number> {
   let jumpedAt = NEVER;
-  for (let quietSteps = 0; quietSteps < STEPS_WITHOUT_JUMP; ) {
+  for (let quietSteps = 0; quietSteps < STEPS_WITHOUT_JUMP;) {
     const before = platformClock.monotonic();
     await scheduler.wait(0);
 

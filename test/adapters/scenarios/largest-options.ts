@@ -89,10 +89,7 @@ const WITHOUT_A_QUORUM: Record<string, Scenario> = {
 };
 
 async function run(scenario: Scenario, backend: Transport | Quorum, largest: number): Promise<void> {
-  let onWaiting = () => {};
-  const waiting = new Promise<void>((resolve) => {
-    onWaiting = resolve;
-  });
+  const { promise: waiting, resolve: onWaiting } = Promise.withResolvers<void>();
   const locks = createLocks(backend, {
     onEvent({ type }) {
       if (type === "waiting") onWaiting();

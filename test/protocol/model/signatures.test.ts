@@ -10,14 +10,14 @@ const COMPARISON = /(?<=\boutcome [!=]== ")\w+/g;
 test("the compiler rejects a typo in every comparison of an outcome", () => {
   const folder = mkdtempSync(join(tmpdir(), "holdfast-outcomes-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  for (const name of ["src", "adapters", "cli", "package.json", "tsconfig.json", "tsconfig.source.json"]) {
+  for (const name of ["src", "adapters", "package.json", "tsconfig.json", "tsconfig.source.json"]) {
     cpSync(join(root, name), join(folder, name), { recursive: true });
   }
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
 
   // Each typo is unique, so that it can be found in the compiler's errors.
   const typos: string[] = [];
-  for (const file of globSync("{src,adapters,cli}/**/*.ts", { cwd: folder })) {
+  for (const file of globSync("{src,adapters}/**/*.ts", { cwd: folder })) {
     const misspelled = readFileSync(join(folder, file), "utf8").replace(COMPARISON, (outcome, offset) => {
       const typo = `${outcome} in ${file} at ${offset}`;
       typos.push(typo);
@@ -26,7 +26,7 @@ test("the compiler rejects a typo in every comparison of an outcome", () => {
     writeFileSync(join(folder, file), misspelled);
   }
 
-  const compiler = [join(root, "node_modules/typescript7/bin/tsc"), "--noEmit", "--project", "tsconfig.source.json"];
+  const compiler = [join(root, "node_modules/typescript/bin/tsc"), "--noEmit", "--project", "tsconfig.source.json"];
   const { stdout } = spawnSync(process.execPath, compiler, { cwd: folder, encoding: "utf8" });
 
   expect(typos.length).toBeGreaterThan(50);

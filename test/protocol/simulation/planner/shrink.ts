@@ -62,7 +62,7 @@ const RUNS = 3000;
 export async function shrink(plan: Plan, invariant: number): Promise<Plan> {
   let best = plan;
   let left = RUNS;
-  for (let progress = true; progress && left > 0; ) {
+  for (let progress = true; progress && left > 0;) {
     progress = false;
     for (const candidate of smaller(best)) {
       if (left-- <= 0) break;
