@@ -1,6 +1,6 @@
 import { LockOptionsError } from "../../src/api/errors.ts";
 import type { SharedLease } from "../../src/api/lease.ts";
-import { stateOf } from "../../src/core/hold/lease-state.ts";
+import { holdOf } from "../../src/core/hold/hold-of.ts";
 import { rejectOption } from "../../src/core/validation.ts";
 import { termsOf } from "../../src/protocol/token.ts";
 import { USE_ONE_VERSION } from "../../src/protocol/version.ts";
@@ -9,21 +9,22 @@ import { rowKeyOf } from "./row-key.ts";
 
 /** Reads what a guard needs from a lease, or throws if it cannot be guarded. */
 export function toGuardedLease(lease: SharedLease): GuardedLease {
-  const state = stateOf(lease);
+  const hold = holdOf(lease);
   if (typeof lease?.release !== "function") rejectOption("lease", lease, "a lease from request, acquire or restore");
-  if (!state) {
+  if (!hold) {
     throw new LockOptionsError(`This lease was created by another version of holdfast. ${USE_ONE_VERSION}.`);
   }
 
   // The other backends of the quorum can grant the lock without this one.
-  if (state.isOfQuorum) {
+  if (hold.context.store.servers) {
     throw new LockOptionsError("A quorum lease cannot be guarded. Acquire the lock in this database alone.", {
       lockName: lease.name,
     });
   }
 
   // All holders share one fencing token, so a stale holder would pass even after its permit went to another.
-  const { isShared, limit } = termsOf(state.token);
+  const { keys, claim, ttl } = hold.first;
+  const { isShared, limit } = termsOf(claim.token);
   if (isShared && limit < Infinity) {
     throw new LockOptionsError(
       'A lease with a "limit" cannot be guarded. Acquire the lock exclusively, or with mode: "shared" and no limit.',
@@ -32,6 +33,6 @@ export function toGuardedLease(lease: SharedLease): GuardedLease {
   }
 
   const { name, names = [name], fence } = lease;
-  const prefix = state.keys.lock.slice(0, -state.keys.name.length);
-  return { keys: names.map((each) => rowKeyOf(prefix + each)).toSorted(), name, names, fence, ttl: state.ttl };
+  const prefix = keys.lock.slice(0, -keys.name.length);
+  return { keys: names.map((each) => rowKeyOf(prefix + each)).toSorted(), name, names, fence, ttl };
 }

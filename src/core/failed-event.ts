@@ -8,7 +8,7 @@ interface Details extends Pick<LockFailureEvent, "during" | "error" | "retrying"
   attempts?: number;
 }
 
-/** Emits a `failed` event for a caller that has no lease. A lease has its own owner and start, so it uses `Hold.emit`. */
+/** Emits a `failed` event for a caller that has no lease. A lease has its own owner and start, so it uses `HeldLock.emit`. */
 export function emitFailure(
   { emit, clock }: Pick<Context, "emit" | "clock">,
   { keys, settings }: LockTarget,

@@ -159,17 +159,17 @@ export class ScheduledRun {
     // The job has released its lease or handed it over.
     if (hold.hasEnded) return;
 
-    const fence = hold.fence as number;
+    const fence = hold.first.fence as number;
     const text = this.#encodeHistoryWith({ ...(this.#starts.get(fence) as Run), finishedAt: this.#now() });
     const finish: ResultToStore = {
       ...toResult(fence, text),
-      refused: (failure) => reportRefusal(this.#context, hold, failure),
+      refused: (failure) => reportRefusal(this.#context, hold.first, failure),
     };
 
     // A job may return early when its signal aborts.
-    const storage = await this.#results.storeByRelease(hold, () => (hold.signal().aborted ? undefined : finish));
+    const storage = await this.#results.storeByRelease(hold.first, () => (hold.signal().aborted ? undefined : finish));
     // Otherwise, the start already prevents a repeat.
-    hold.needsTimelyRelease = this.#occasion.repeatable && storage !== "done";
+    hold.first.needsTimelyRelease = this.#occasion.repeatable && storage !== "done";
   }
 
   #encodeHistoryWith(run: Run): string {

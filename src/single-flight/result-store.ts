@@ -4,7 +4,7 @@ import { backendError } from "../backend/backend-error.ts";
 import type { Failure } from "../backend/failures.ts";
 import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";
 import type { Context } from "../core/context.ts";
-import type { Hold } from "../core/hold/hold.ts";
+import type { HeldLock } from "../core/hold/held-lock.ts";
 
 export interface ResultStore {
   /** Whether the script that grants the lock also reads the result, so that a grant rules out an acceptable one. */
@@ -24,7 +24,7 @@ export interface ResultStore {
    * Stores what `toStore` returns before the next holder can acquire the lock. The caller must then release it. Never
    * rejects, but reports a failure as an event.
    */
-  storeByRelease(hold: Hold, toStore: () => ResultToStore | undefined): Promise<Storage>;
+  storeByRelease(lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<Storage>;
 }
 
 /**
@@ -35,7 +35,7 @@ export interface ResultStore {
 export type Storage = "done" | "with release" | "failed";
 
 /** For the `refused` callback of a result. */
-export function reportRefusal({ store }: Context, hold: Hold, failure: Failure): void {
-  const error = backendError(store, hold.keys.name, "store the result of", failure);
-  hold.emit({ type: "failed", during: "release", error });
+export function reportRefusal({ store }: Context, lock: HeldLock, failure: Failure): void {
+  const error = backendError(store, lock.keys.name, "store the result of", failure);
+  lock.emit({ type: "failed", during: "release", error });
 }

@@ -1,5 +1,5 @@
 import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";
-import type { Hold } from "../core/hold/hold.ts";
+import type { HeldLock } from "../core/hold/held-lock.ts";
 import { flightKeysOf } from "../protocol/keys.ts";
 import type { BackendStore } from "../store/backend-store.ts";
 import type { Flight } from "./flight.ts";
@@ -39,9 +39,9 @@ export class ServerFlight implements ResultStore {
     return reply.outcome === "held";
   }
 
-  async storeByRelease(hold: Hold, toStore: () => ResultToStore | undefined): Promise<Storage> {
+  async storeByRelease(lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<Storage> {
     // This is evaluated for each request, so that nothing is stored if the lease is lost during the release.
-    hold.result = toStore;
+    lock.result = toStore;
     return toStore() ? "with release" : "done";
   }
 }

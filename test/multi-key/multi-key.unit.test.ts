@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { platformClock } from "../../src/api/clock.ts";
-import { Hold } from "../../src/core/hold/hold.ts";
-import { createLocks, type Transport } from "../../src/index.ts";
+import { HeldLock } from "../../src/core/hold/held-lock.ts";
+import { createLocks, type Lease, type Transport } from "../../src/index.ts";
 import { JOIN } from "../../src/protocol/lock-scripts.ts";
 import { quorum } from "../../src/quorum.ts";
 import { failsWith, rejection } from "../support/outcome.ts";
@@ -49,13 +49,18 @@ test("a read of the signal notices a suspend after the clock was set back", asyn
   expect(lease.signal.aborted).toBe(true);
 });
 
-test("reading the signal again does not check every lock", async () => {
+test.each([
+  ["signal", (lease: Lease) => !lease.signal.aborted],
+  ["held", (lease: Lease) => lease.held],
+  ["remaining()", (lease: Lease) => lease.remaining() > 0],
+])("reading %s again does not check every lock", async (_, isHeld) => {
   const { locks, clock } = virtualLocks();
   const lease = await locks.acquire(Array.from({ length: 100 }, (_, index) => `name:${index}`));
-  expect(lease.signal.aborted).toBe(false);
+  await clock.advance("1m");
+  expect(isHeld(lease)).toBe(true);
   const readClock = vi.spyOn(clock, "monotonic");
 
-  expect(lease.signal.aborted).toBe(false);
+  expect(isHeld(lease)).toBe(true);
 
   expect(readClock.mock.calls.length).toBeLessThan(10);
 });
@@ -464,7 +469,7 @@ test("a multi-key lock takes two requests and one release per key, which visits 
   const { locks, store, network } = virtualLocks();
   let requests = 0;
   network.treat = () => void requests++;
-  const stopRenewing = vi.spyOn(Hold.prototype, "stopRenewing");
+  const stopRenewing = vi.spyOn(HeldLock.prototype, "stopRenewing");
   onTestFinished(() => stopRenewing.mockRestore());
   await locks.request(
     Array.from({ length: KEYS }, (_, index) => `key:${index}`),

@@ -2,14 +2,14 @@
 import { LockOptionsError } from "../../api/errors.ts";
 import type { Lease } from "../../api/lease.ts";
 import { withErrorsIgnored } from "../ignore-errors.ts";
+import type { Hold } from "./hold.ts";
 import { createLease } from "./lease-handle.ts";
-import type { LeaseState } from "./lease-state.ts";
 import { lossOf, lostErrorWithResult, restoreAbortReason } from "./lost-error.ts";
 import { carriesUnreadResponse, isEventStream, lazyKindOf } from "./work-shapes.ts";
 
 /** Runs the callback, and then releases the lock. `onSuccess` runs in between, unless the callback has failed. */
 export async function runAndRelease<T>(
-  hold: LeaseState,
+  hold: Hold,
   callback: (lease: Lease) => T | PromiseLike<T>,
   onSuccess?: () => Promise<void>,
 ): Promise<T> {
@@ -33,32 +33,32 @@ export async function runAndRelease<T>(
 }
 
 /** Stops the tasks that a failed callback has left running, as after a rejected `Promise.all`. */
-export function abortFailedWork(hold: LeaseState, thrown: unknown): void {
+export function abortFailedWork(hold: Hold, thrown: unknown): void {
   // Aborting a `fetch` destroys its body, which whoever catches the error may still read.
   if (carriesUnreadResponse(thrown)) return;
 
-  const message = `Aborted the work under lock ${JSON.stringify(hold.keys.name)} because its callback threw. Await or catch every task that has the signal.`;
+  const message = `Aborted the work under lock ${JSON.stringify(hold.first.keys.name)} because its callback threw. Await or catch every task that has the signal.`;
   hold.abort(new DOMException(message, "AbortError"));
 }
 
 /** A callback that has released its lock or handed it over does not expect `request` to protect what follows. */
-function wasEndedByCallback(hold: LeaseState): boolean {
+function wasEndedByCallback(hold: Hold): boolean {
   return hold.left() === 0 && !lossOf(hold.signal());
 }
 
 /** An async callback may have finished its work before it returns such a value, so only a direct one is refused. */
-function rejectLazyWork(hold: LeaseState, returned: unknown): void {
+function rejectLazyWork(hold: Hold, returned: unknown): void {
   const kind = lazyKindOf(returned);
   if (!kind) return;
   if (wasEndedByCallback(hold)) return;
 
   throw new LockOptionsError(
     `The callback returned ${kind}, whose work would only run after the lock is released. Finish the work in an async callback, or stream it with respond() from "holdfast/respond".`,
-    { lockName: hold.keys.name },
+    { lockName: hold.first.keys.name },
   );
 }
 
-function rejectEventStream(hold: LeaseState, result: unknown): void {
+function rejectEventStream(hold: Hold, result: unknown): void {
   if (!isEventStream(result)) return;
   if (wasEndedByCallback(hold)) return;
 
@@ -66,6 +66,6 @@ function rejectEventStream(hold: LeaseState, result: unknown): void {
   withErrorsIgnored(() => result.body?.cancel())();
   throw new LockOptionsError(
     'The callback returned an event stream, which would continue after the lock is released. Use respond() from "holdfast/respond", or return { response } if the stream needs no lock.',
-    { lockName: hold.keys.name },
+    { lockName: hold.first.keys.name },
   );
 }

@@ -7,13 +7,13 @@ import { NO_RETRIES, type RetryLimits, withRetries } from "../send/retry.ts";
 import { RequestOrder } from "./request-order.ts";
 import { UnconfirmedExtensions } from "./unconfirmed-extensions.ts";
 
-/** What the extensions need from their lease. */
+/** What the extensions need from their lock. */
 interface Extendable {
   readonly claim: Claim;
   readonly fence: number | undefined;
   readonly ttl: number;
   readonly deadline: Readonly<Pick<LeaseDeadline, "mono">>;
-  /** Whether the backend has confirmed the lease, and it has not ended since. */
+  /** Whether the backend has confirmed the lock, and it has not ended since. */
   readonly isHeld: boolean;
   left(): number;
   usable(): boolean;
@@ -21,13 +21,13 @@ interface Extendable {
 }
 
 /**
- * The requests of one lease before its release: renewals, `extend`, and the checks of `verify`. It decides their order
- * and whether a response may count, but only the lease changes its own state. Each resolves to whether the lease is held.
+ * The requests of one lock before its release: renewals, `extend`, and the checks of `verify`. It decides their order
+ * and whether a response may count, but only the lock changes its own state. Each resolves to whether the lock is held.
  */
 export class Extensions {
   readonly #context: Context;
-  readonly #lease: Extendable;
-  /** The lease's release uses these two as well. */
+  readonly #lock: Extendable;
+  /** The lock's release uses these two as well. */
   readonly #requests: RequestOrder;
   readonly #pace: Pace;
   /** Lets one check at a time join `#requests`, so that a renewal never waits for more than one. */
@@ -35,40 +35,40 @@ export class Extensions {
   readonly #unconfirmed: UnconfirmedExtensions = new UnconfirmedExtensions();
   readonly #renewalCancellation: Cancellation = new Cancellation();
 
-  constructor(context: Context, lease: Extendable, requests: RequestOrder, pace: Pace) {
+  constructor(context: Context, lock: Extendable, requests: RequestOrder, pace: Pace) {
     this.#context = context;
-    this.#lease = lease;
+    this.#lock = lock;
     this.#requests = requests;
     this.#pace = pace;
-    this.#checks = new RequestOrder(lease.claim.settings.commandTimeout);
+    this.#checks = new RequestOrder(lock.claim.settings.commandTimeout);
   }
 
   /** Sends a single request without retries, because the next renewal is the retry. */
   renew(onLate: OnLate<ExtendReply>): Promise<boolean> {
-    const lease = this.#lease;
+    const lock = this.#lock;
     const limits = {
       clock: this.#context.background,
-      commandTimeout: Math.min(lease.claim.settings.commandTimeout, lease.ttl / 3),
+      commandTimeout: Math.min(lock.claim.settings.commandTimeout, lock.ttl / 3),
       until: NO_RETRIES,
-      usefulUntil: lease.deadline.mono,
+      usefulUntil: lock.deadline.mono,
       cancellation: this.#renewalCancellation,
       pace: this.#pace,
     };
 
-    // With a short TTL, the timeout of an unanswered `verify` or `extend` would outlast the lease.
-    const send = () => this.#sendRefresh("renew lock", lease.ttl, limits, onLate);
-    return this.#requests.take(limits.clock, send, lease.ttl / 3);
+    // With a short TTL, the timeout of an unanswered `verify` or `extend` would outlast the lock.
+    const send = () => this.#sendRefresh("renew lock", lock.ttl, limits, onLate);
+    return this.#requests.take(limits.clock, send, lock.ttl / 3);
   }
 
-  /** Stops waiting for the renewal in flight, once the lease has ended. */
+  /** Stops waiting for the renewal in flight, once the lock has ended. */
   cancelRenewal(): void {
     this.#renewalCancellation.cancel(interruptedError());
   }
 
-  /** Extends the lease, or without a TTL only checks that it is held. */
+  /** Extends the lock, or without a TTL only checks that it is held. */
   refresh(verb: string, ttl?: number): Promise<boolean> {
     const { clock } = this.#context;
-    const { commandTimeout } = this.#lease.claim.settings;
+    const { commandTimeout } = this.#lock.claim.settings;
     const send = () => this.#requests.take(clock, () => this.#sendRefresh(verb, ttl, { clock, commandTimeout }));
     if (ttl !== undefined) return send();
 
@@ -81,11 +81,11 @@ export class Extensions {
     limits: Omit<RetryLimits, "store" | "name">,
     onLate?: OnLate<ExtendReply>,
   ): Promise<boolean> {
-    if (!this.#lease.usable()) return false;
+    if (!this.#lock.usable()) return false;
 
     const { store } = this.#context;
-    const { claim, fence } = this.#lease;
-    const request = { claim, ttl, fence, isActive: () => this.#lease.usable(), onLate };
+    const { claim, fence } = this.#lock;
+    const request = { claim, ttl, fence, isActive: () => this.#lock.usable(), onLate };
     const isExtension = ttl !== undefined;
     let reply: ExtendReply;
     if (isExtension) this.#unconfirmed.begin(ttl);
@@ -99,12 +99,12 @@ export class Extensions {
 
     if (isExtension) this.#onExtensionConfirmed(reply, ttl);
     else this.#onCheckReply(reply);
-    return this.#lease.left() > 0;
+    return this.#lock.left() > 0;
   }
 
   #onExtensionConfirmed(reply: ExtendReply, ttl: number): void {
     this.#unconfirmed.confirm(ttl);
-    this.#lease.onExtendReply(reply);
+    this.#lock.onExtendReply(reply);
   }
 
   /**
@@ -112,8 +112,8 @@ export class Extensions {
    * An expiry that is too late to be ours comes from another process.
    */
   #onCheckReply(reply: ExtendReply): void {
-    const wouldProlong = this.#lease.isHeld && reply.outcome === "held";
+    const wouldProlong = this.#lock.isHeld && reply.outcome === "held";
     if (wouldProlong && reply.left <= this.#unconfirmed.longestTtl) return;
-    this.#lease.onExtendReply(reply);
+    this.#lock.onExtendReply(reply);
   }
 }

@@ -1,16 +1,16 @@
-import type { Context } from "../context.ts";
 import { keepAlive } from "../keep-alive.ts";
 import type { Work } from "../pending-work.ts";
 import { Cancellation, cancelledError } from "../send/cancellation.ts";
 import { withTimeout } from "../send/timers.ts";
-import type { LeaseState } from "./lease-state.ts";
+import type { Hold } from "./hold.ts";
 
 /** In milliseconds. Without a limit, a forgotten lease would keep a cron trigger or a Vercel function running. */
 const MAX_COVERED_TIME = 30_000;
 
 /** Asks the runtime to let the work under a new lease continue until its release, even if the client disconnects. */
-export function keepLeaseAlive({ background, cleanUps }: Context, hold: LeaseState): void {
-  const { waitUntil, renew } = hold.settings;
+export function keepLeaseAlive(hold: Hold): void {
+  const { background, cleanUps } = hold.context;
+  const { waitUntil, renew } = hold.first.settings;
   if (!waitUntil) return;
   // A lease that is not renewed may be a cooldown, which nobody releases.
   if (!renew) return;

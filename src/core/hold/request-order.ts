@@ -1,7 +1,7 @@
 import type { Clock } from "../../api/clock.ts";
 import { withTimeout } from "../send/timers.ts";
 
-/** Sends the requests of one lease sequentially. */
+/** Sends the requests of one lock sequentially. */
 export class RequestOrder {
   readonly #commandTimeout: number;
   /** The most recent request, while any is in flight. */

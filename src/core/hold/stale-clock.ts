@@ -4,7 +4,7 @@ import { platformClock } from "../../api/clock.ts";
 import { isLockError } from "../../api/errors.ts";
 import { withTimeout } from "../send/timers.ts";
 import { isWorkerd } from "../workerd.ts";
-import type { LeaseState } from "./lease-state.ts";
+import type { Hold } from "./hold.ts";
 
 declare const scheduler: { wait(ms: number): Promise<void> };
 
@@ -24,7 +24,8 @@ const NEVER = -Infinity;
 let currentCheck: Promise<number> | undefined;
 
 /** Sends a lease's request, and once more if it has failed because the clock was behind. */
-export function sendDespiteStaleClock<T>({ clock, settings }: LeaseState, send: () => Promise<T>): Promise<T> {
+export function sendDespiteStaleClock<T>({ context, first }: Hold, send: () => Promise<T>): Promise<T> {
+  const { clock } = context;
   if (clock !== platformClock || !isWorkerd()) return send();
 
   // This has to start first, because a failure moves the clock too.
@@ -33,7 +34,7 @@ export function sendDespiteStaleClock<T>({ clock, settings }: LeaseState, send: 
     if (!isLockError(error, "BACKEND")) throw error;
 
     // The two requests share one timeout, so that an outage takes no longer to report than anywhere else.
-    const timeLeft = (await jumpedAt) + settings.commandTimeout - clock.monotonic();
+    const timeLeft = (await jumpedAt) + first.settings.commandTimeout - clock.monotonic();
     if (timeLeft <= 0) throw error;
 
     return withTimeout(clock, timeLeft, send()).catch((thrown) => {

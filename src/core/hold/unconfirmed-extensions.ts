@@ -1,4 +1,4 @@
-/** Knows which expiry a lease's own extensions and renewals may have set without the backend confirming it. */
+/** Knows which expiry a lock's own extensions and renewals may have set without the backend confirming it. */
 export class UnconfirmedExtensions {
   /** The longest TTL that was sent without being confirmed since, in milliseconds, or 0. */
   longestTtl = 0;

@@ -1,6 +1,6 @@
 // What a timeout says about its cause.
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { PendingWork } from "../../../src/core/pending-work.ts";
+import { HeldLock } from "../../../src/core/hold/held-lock.ts";
 import { type AcquireOptions, createLocks, type Locks, type LocksOptions, type Transport } from "../../../src/index.ts";
 import { singleFlight } from "../../../src/single-flight.ts";
 import type { VirtualClock } from "../../../src/testing.ts";
@@ -70,16 +70,22 @@ describe("a timeout", () => {
     }
   });
 
-  test("does not scan thousands of leases", async () => {
-    const { clock, store } = virtualLocks();
+  const DEVICES = Array.from({ length: 2000 }, (_, device) => `device:${device}`);
+
+  test.each([
+    ["thousands of leases", DEVICES],
+    ["a lease of thousands of names", [DEVICES]],
+  ])("does not scan %s", async (_, leases) => {
+    const { clock, store, rival } = virtualLocks();
     const locks = createLocks(store, { clock });
-    for (let device = 0; device < 2000; device++) await locks.acquire(`device:${device}`);
-    const scan = vi.spyOn(PendingWork.prototype, Symbol.iterator);
-    onTestFinished(() => scan.mockRestore());
+    for (const names of leases) await locks.acquire(names);
+    await rival.acquire("other");
+    const visit = vi.spyOn(HeldLock.prototype, "keys", "get");
+    onTestFinished(() => visit.mockRestore());
 
-    await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire("device:100", { wait: "1s" })));
+    await clock.runUntilSettled(failsWith("TIMEOUT", locks.acquire("other", { wait: "1s" })));
 
-    expect(scan).not.toHaveBeenCalled();
+    expect(visit.mock.calls.length).toBeLessThan(DEVICES.length);
   });
 });
 
