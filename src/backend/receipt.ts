@@ -2,11 +2,13 @@
 import type { Clock } from "../api/clock.ts";
 import { classify } from "./failures.ts";
 import { isSlotMoving, isUnrecognized, lacksPermission } from "./redis-errors.ts";
-import { elapsedSince, type Reply } from "./reply.ts";
-import type { Receipt, ReleaseOutcome } from "./store.ts";
+import { elapsedSince } from "./reply.ts";
+import type { Receipt, ReleaseOutcome, ReleaseReply } from "./store.ts";
 
-/** A script's response. Only the client can tell that a lock is `missing`. */
-export type ReleaseReply = Reply<Exclude<ReleaseOutcome, "missing">>;
+/** A receipt follows the script's own keys. */
+export function withReceiptKey(keys: string[], receipt: Receipt | undefined): string[] {
+  return receipt ? [...keys, receipt.key] : keys;
+}
 
 /** Sends a release with its receipt, and again without it if the backend may have refused that key. */
 export function sendWithReceipt<T>(

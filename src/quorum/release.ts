@@ -1,5 +1,5 @@
-import { judgeRelease, type ReleaseReply } from "../backend/receipt.ts";
-import type { ReleaseOutcome, ReleaseRequest, SendRequest } from "../backend/store.ts";
+import { judgeRelease } from "../backend/receipt.ts";
+import type { ReleaseOutcome, ReleaseReply, ReleaseRequest, SendRequest } from "../backend/store.ts";
 import { limitsLeavingTimeFor } from "./force.ts";
 import type { OpenQuorum, VoteRule } from "./open-quorum.ts";
 import type { Server } from "./server.ts";

@@ -5,6 +5,7 @@ import type { BackendStore } from "../store/backend-store.ts";
 import type { Flight } from "./flight.ts";
 import { createFlightRunner } from "./flight-runner.ts";
 import { endWithoutLock, FlightWaiter } from "./flight-waiter.ts";
+import { releaseWithResult } from "./result-release.ts";
 import type { ResultStore, Storage } from "./result-store.ts";
 
 /** The results on a single server, where an attempt reads and a release stores in the same script. */
@@ -41,7 +42,10 @@ export class ServerFlight implements ResultStore {
 
   async storeByRelease(lock: HeldLock, toStore: () => ResultToStore | undefined): Promise<Storage> {
     // This is evaluated for each request, so that nothing is stored if the lease is lost during the release.
-    lock.result = toStore;
+    lock.sendWithResult = (command) => {
+      const result = toStore();
+      return result && releaseWithResult(createFlightRunner(this.#store.runner), command, result);
+    };
     return toStore() ? "with release" : "done";
   }
 }

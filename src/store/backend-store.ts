@@ -3,7 +3,7 @@ import type { LockEvent } from "../api/events.ts";
 import type { Transport } from "../api/transport.ts";
 import { classifyForTransport } from "../backend/backend-error.ts";
 import { FailureError } from "../backend/failures.ts";
-import { judgeRelease, sendWithReceipt } from "../backend/receipt.ts";
+import { judgeRelease, sendWithReceipt, withReceiptKey } from "../backend/receipt.ts";
 import { isSlotMoving } from "../backend/redis-errors.ts";
 import type { Reply } from "../backend/reply.ts";
 import { malformedReplyError } from "../backend/reply.ts";
@@ -28,7 +28,7 @@ import type {
 } from "../backend/store.ts";
 import { CORE_SCRIPTS } from "../protocol/all.ts";
 import { HOLDERS_PREFIX, type Keys, queueKeysOf, sharedKeysOf } from "../protocol/keys.ts";
-import { SIGNATURES } from "../protocol/signatures.ts";
+import { listArguments, SIGNATURES } from "../protocol/signatures.ts";
 import { isKeptValue, isTagged, type Tag, termsOf } from "../protocol/token.ts";
 import { Channels } from "../pubsub/channel.ts";
 import { Queues } from "../queue/queues.ts";
@@ -118,13 +118,10 @@ export class BackendStore implements LockStore {
       if (isDeleted) return "freed";
     }
 
-    const values = { token, keepFor, recordTtl: settings.fence ? settings.recordTtl : undefined };
-    const answer = await this.runner.release(
-      "release",
-      request,
-      { keys: [keys.lock, keys.record], values, receipt },
-      send,
-    );
+    const recordTtl = settings.fence ? settings.recordTtl : undefined;
+    const args = listArguments("release", { token, keepFor, recordTtl, receiptMode: receipt?.mode });
+    const allKeys = withReceiptKey([keys.lock, keys.record], receipt);
+    const answer = await this.runner.release(request, { name: "release", keys: allKeys, args, send });
     return judgeRelease(this.runner.clock, answer, receipt);
   }
 
@@ -220,8 +217,8 @@ export class BackendStore implements LockStore {
 }
 
 /** Whether a release has more to do than `deleteIf` can. */
-function needsScript({ claim, purpose, result }: ReleaseRequest): boolean {
-  if (result) return true;
+function needsScript({ claim, purpose, sendWithResult }: ReleaseRequest): boolean {
+  if (sendWithResult) return true;
   if (purpose === "overdue cleanup") return true;
 
   // A cleanup with fencing records its token as spent. Without fencing, `deleteIf` may be all that works, because the

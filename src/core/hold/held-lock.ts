@@ -1,14 +1,6 @@
 import type { LockLostError, LostReason } from "../../api/errors.ts";
 import type { Instant } from "../../backend/reply.ts";
-import type {
-  Claim,
-  ExtendReply,
-  Granted,
-  OnLate,
-  Receipt,
-  ReleaseRequest,
-  ResultToStore,
-} from "../../backend/store.ts";
+import type { Claim, ExtendReply, Granted, OnLate, Receipt, ReleaseRequest } from "../../backend/store.ts";
 import type { Keys } from "../../protocol/keys.ts";
 import { ownerOf } from "../../protocol/token.ts";
 import type { Context, OwnLock } from "../context.ts";
@@ -70,8 +62,8 @@ export class HeldLock implements OwnLock {
   isKept = false;
   /** Tells the lease of a new deadline, state or loss. */
   onChange: ((lock: HeldLock, previous: LockState) => void) | undefined;
-  /** Returns the single-flight result to store on release. */
-  result: (() => ResultToStore | undefined) | undefined;
+  /** Set if the release also stores a single-flight result. */
+  sendWithResult: ReleaseRequest["sendWithResult"];
   /** Whether a release that arrives after the expiry is a loss, as when it has to store a result. */
   needsTimelyRelease = false;
   #state: LockState = "unconfirmed";
@@ -282,9 +274,9 @@ export class HeldLock implements OwnLock {
   }
 
   toReleaseRequest(receipt: Receipt): ReleaseRequest {
-    const { claim, wasQueued, result } = this;
+    const { claim, wasQueued, sendWithResult } = this;
     const keepFor = () => this.keepFor();
-    return { claim, purpose: "release", wasQueued, address: this.#address, receipt, keepFor, result };
+    return { claim, purpose: "release", wasQueued, address: this.#address, receipt, keepFor, sendWithResult };
   }
 
   /** Ends the lock, and returns its one release, which the caller has to run. */
