@@ -47,8 +47,6 @@ export class ScheduledRun {
   #unstoredStarts = 0;
   /** Whether the last attempt has released its grant. */
   #hasReleased = false;
-  /** An error about the history. Within an attempt, it would count as the backend's. */
-  #refusal: unknown;
 
   constructor(context: Context, keys: Keys, settings: Settings, occasion: Occasion) {
     this.#context = context;
@@ -58,15 +56,18 @@ export class ScheduledRun {
     this.#scheduledAt = occasion.time;
     this.#results = openResultStore(context, this.#flight);
 
-    const store = { begin: (caller: Caller) => this.#beginWait(caller) };
-    this.#acquisition = new Acquisition(context, keys, settings, { store, rejectsFair: true });
+    const beginWait = (caller: Caller) => this.#beginWait(caller);
+    this.#acquisition = new Acquisition(context, keys, settings, { beginWait, rejectsFair: true });
   }
 
   /** Resolves to whether the job has run. */
   async run(job: (lease: Lease) => unknown): Promise<boolean> {
     const ending = await acquire(this.#acquisition);
-    if (this.#refusal) throw this.#refusal;
-    if (ending?.outcome !== "granted") return false;
+    if (ending?.outcome !== "granted") {
+      // This throws if the history is why the wait has ended.
+      this.#readOwnRun();
+      return false;
+    }
 
     const hold = Hold.granted(this.#context, this.#acquisition, ending);
     await runAndRelease(hold, job, () => this.#storeFinish(hold));
@@ -103,16 +104,20 @@ export class ScheduledRun {
   }
 
   #isStillDue(): boolean {
-    const { name } = this.#keys;
     try {
-      this.#history = readHistory(name, this.#flight.known);
-      const run = findRun(name, this.#history, this.#occasion);
+      const run = this.#readOwnRun();
       this.#scheduledAt = run?.scheduledAt ?? this.#occasion.time;
       return !run || this.#mayStartAgain(run);
-    } catch (error) {
-      this.#refusal = error;
+    } catch {
+      // Within an attempt, an error about the history would count as the backend's.
       return false;
     }
+  }
+
+  #readOwnRun(): Run | undefined {
+    const { name } = this.#keys;
+    this.#history = readHistory(name, this.#flight.known);
+    return findRun(name, this.#history, this.#occasion);
   }
 
   #mayStartAgain({ fence, finishedAt }: Run): boolean {

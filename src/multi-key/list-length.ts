@@ -25,17 +25,13 @@ export class ListLength {
   }
 
   /** A list of this length has failed. Upstash stops a script that takes too long, so a shorter one gets one chance. */
-  split(failedLength: number): void {
-    if (this.#hasSplit) {
-      this.distrust();
+  shorten(obstacle: "split" | "distrust", failedLength: number): void {
+    if (obstacle === "split" && !this.#hasSplit) {
+      this.#hasSplit = true;
+      this.current = Math.ceil(failedLength / 2);
       return;
     }
 
-    this.#hasSplit = true;
-    this.current = Math.ceil(failedLength / 2);
-  }
-
-  distrust(): void {
     this.current = 1;
     this.#store.oneByOneUntil = this.#context.clock.monotonic() + DISTRUST_DURATION;
   }

@@ -1,6 +1,7 @@
 import { classify, type Failure } from "../backend/failures.ts";
 import { concernsSlots, isTooLarge, isUnrecognized, lacksPermission } from "../backend/redis-errors.ts";
-import type { Attempt, AttemptRequest, Busy, Caller, Claim, Served, StoreWait } from "../backend/store.ts";
+import type { Attempt, AttemptRequest, Busy, Caller, Claim, Granted, Served, StoreWait } from "../backend/store.ts";
+import { acquire } from "../core/acquire/acquire.ts";
 import { Acquisition, type EnclosingCall } from "../core/acquire/acquisition.ts";
 import type { Context } from "../core/context.ts";
 import { withTimeout } from "../core/send/timers.ts";
@@ -25,6 +26,13 @@ export type BusyName = Busy & { keys: Keys };
  */
 export type Obstacle = BusyName | "split" | "distrust";
 
+/** How a wait ends at an obstacle. */
+export interface Obstructed extends Served {
+  obstacle: Obstacle;
+  /** The failure that has caused the obstacle, if any. */
+  failure: Failure | undefined;
+}
+
 interface ListOptions {
   names: readonly Keys[];
   settings: Settings;
@@ -32,12 +40,9 @@ interface ListOptions {
   pollsUntil: number;
 }
 
-/** The attempts to acquire a list of names with one script. Its `acquisition` is served if they meet an obstacle. */
+/** The attempts to acquire a list of names with one script. */
 export class ListWait implements StoreWait {
   readonly acquisition: Acquisition;
-  obstacle: Obstacle | undefined;
-  /** The failure that has caused the obstacle, if any. */
-  failure: Failure | undefined;
   readonly #context: Context;
   readonly #store: BackendStore;
   readonly #options: ListOptions;
@@ -50,14 +55,16 @@ export class ListWait implements StoreWait {
     this.#store = context.store as BackendStore;
     this.#options = options;
 
-    const begin = (caller: Caller) => {
+    const beginWait = (caller: Caller) => {
       this.#caller = caller;
       return this;
     };
-    this.acquisition = new Acquisition(context, options.names[0] as Keys, options.settings, {
-      ...call,
-      store: { begin },
-    });
+    this.acquisition = new Acquisition(context, options.names[0] as Keys, options.settings, { ...call, beginWait });
+  }
+
+  /** Resolves to `undefined` if `ifAvailable` is set and a lock is held. */
+  run(): Promise<Granted | Obstructed | undefined> {
+    return acquire(this.acquisition) as Promise<Granted | Obstructed | undefined>;
   }
 
   /** The requests with the current tokens. */
@@ -107,13 +114,10 @@ export class ListWait implements StoreWait {
   }
 
   /** Without an obstacle, `thrown` is an ordinary failure. */
-  #endAt(obstacle: Obstacle | undefined, thrown?: unknown): Served {
+  #endAt(obstacle: Obstacle | undefined, thrown?: unknown): Obstructed {
     this.acquisition.wait.cancellation.throwIfCancelled();
     if (!obstacle) throw thrown;
-
-    this.obstacle = obstacle;
-    if (thrown) this.failure = classify(thrown);
-    return { outcome: "served" };
+    return { outcome: "served", obstacle, failure: thrown ? classify(thrown) : undefined };
   }
 
   /** One name's shard may be down, and retrying would keep the other names for the whole wait. */
