@@ -222,7 +222,7 @@ export function testFairness(add: Scenario, addTimed: TimedScenario): void {
 
       await holder.release();
       await Promise.all(waits);
-      equal(fences.join(), [...fences].sort((a, b) => a - b).join(), "fencing tokens in acquisition order");
+      equal(fences.join(), fences.toSorted((a, b) => a - b).join(), "fencing tokens in acquisition order");
       await unlessSlowerThan(ENTRY_TTL - elapsed(), () => equal(served.join(), "0,1,2,3", "the acquisition order"));
     });
   }

@@ -35,7 +35,7 @@ export function testFencing(scenario: Scenario): void {
       (index % 2 ? locks : otherLocks).request("a", { wait: "1m" }, ({ fence }) => void fences.push(fence)),
     );
     await Promise.all(callers);
-    equal(fences.join(), [...fences].sort((a, b) => a - b).join(), "fencing tokens in acquisition order");
+    equal(fences.join(), fences.toSorted((a, b) => a - b).join(), "fencing tokens in acquisition order");
     equal(new Set(fences).size, 8, "distinct fencing tokens");
   });
 

@@ -21,7 +21,7 @@ const MANGLERS: Record<string, (reply: unknown) => unknown> = {
   "only the first entry": (reply) => [(reply as unknown[])[0]],
   "all entries but the last": (reply) => (reply as unknown[]).slice(0, -1),
   "an extra entry": (reply) => [...(reply as unknown[]), 1],
-  "entries in reverse": (reply) => [...(reply as unknown[])].reverse(),
+  "entries in reverse": (reply) => (reply as unknown[]).toReversed(),
   "null entries": (reply) => (reply as unknown[]).map(() => null),
   "uppercase strings": (reply) => JSON.parse(JSON.stringify(reply).toUpperCase()),
 };

@@ -65,7 +65,7 @@ export function testReplays(scenario: Scenario): void {
       }
 
       const next = await otherLocks.acquire("a", { ttl: "2m", fence });
-      for (const request of [...requests, ...[...requests].reverse(), ...requests]) await request();
+      for (const request of [...requests, ...requests.toReversed(), ...requests]) await request();
 
       equal(await next.verify(), true, "verify() of the next holder");
       const { holders, remaining } = await otherLocks.query("a");
@@ -83,7 +83,7 @@ export function testReplays(scenario: Scenario): void {
       await lease.extend("90s");
       await lease.release();
 
-      for (const request of [...tapped.requests, ...[...tapped.requests].reverse()]) {
+      for (const request of [...tapped.requests, ...tapped.requests.toReversed()]) {
         await request();
         equal((await otherLocks.query("a")).held, false, "held after a late duplicate");
       }
@@ -104,7 +104,7 @@ export function testReplays(scenario: Scenario): void {
         await lease.release();
       }
 
-      for (const request of [...tapped.requests].reverse()) await request();
+      for (const request of tapped.requests.toReversed()) await request();
       await assertFree("a", "after the late duplicates");
       const next = await locks.acquire("a");
       ok(next.fence > last, "the fencing token did not increase after the late duplicates");
@@ -119,7 +119,7 @@ export function testReplays(scenario: Scenario): void {
       equal(await open(tapped.transport).forceRelease("a"), true, "forceRelease()");
 
       const next = await locks.acquire("a");
-      for (const request of [...tapped.requests, ...[...tapped.requests].reverse()]) await request();
+      for (const request of [...tapped.requests, ...tapped.requests.toReversed()]) await request();
       equal(await next.verify(), true, "verify() of the next holder");
       equal((await otherLocks.query("a")).holders[0]?.fence, next.fence, "the next holder's fencing token");
     },

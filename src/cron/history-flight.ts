@@ -37,6 +37,6 @@ export class NewerHistory extends AnyResult {
   override chooseCopy(copies: readonly Reply[]): Reply | undefined {
     const numberOf = ({ fence = 0 }: Reply) => fence;
     const writerOf = ({ result = "" }: Reply) => findLastRun(decodeHistory(result) ?? NO_RUNS)?.fence ?? 0;
-    return [...copies].sort((a, b) => numberOf(b) - numberOf(a) || writerOf(b) - writerOf(a))[0];
+    return copies.toSorted((a, b) => numberOf(b) - numberOf(a) || writerOf(b) - writerOf(a))[0];
   }
 }

@@ -39,7 +39,7 @@ export function findRun(name: string, { runs }: History, { time, every }: Occasi
 
 function findNearRun(name: string, runs: readonly Run[], time: number, every: number): Run | undefined {
   const distanceTo = (run: Run) => Math.abs(run.scheduledAt - time);
-  const [nearest] = [...runs].sort((a, b) => distanceTo(a) - distanceTo(b));
+  const [nearest] = runs.toSorted((a, b) => distanceTo(a) - distanceTo(b));
   if (!nearest) return undefined;
 
   const distance = distanceTo(nearest);
@@ -53,7 +53,7 @@ function findNearRun(name: string, runs: readonly Run[], time: number, every: nu
 
 /** Returns the run that started last. */
 export function findLastRun({ runs }: History): Run | undefined {
-  return [...runs].sort((a, b) => b.fence - a.fence)[0];
+  return runs.toSorted((a, b) => b.fence - a.fence)[0];
 }
 
 /** Adds a run, or replaces the one with the same scheduled time. */

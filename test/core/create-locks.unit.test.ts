@@ -1,5 +1,5 @@
 import { isAsyncFunction } from "node:util/types";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { memory } from "../../adapters/memory.ts";
 import { createLocks, type Locks } from "../../src/index.ts";
 import { instrument } from "../../src/otel.ts";
@@ -234,4 +234,20 @@ describe.for([
     expect(isAsyncFunction(hook)).toBe(true);
     expect(hook.constructor.name).toBe("AsyncFunction");
   });
+});
+
+test("locks work if the global Promise lacks withResolvers, as Bluebird does", async () => {
+  class OlderPromise extends Promise<unknown> {}
+  vi.stubGlobal("Promise", Object.assign(OlderPromise, { withResolvers: undefined }));
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const locks = createLocks(memory(), { waitUntil() {} });
+  const compute = () => singleFlight(locks, "price", { keep: "1m" }, () => 5);
+
+  const prices = await Promise.all([compute(), compute()]);
+  const lease = await locks.acquire("job");
+  const closed = locks.close({ grace: "1s" });
+
+  expect(prices).toEqual([5, 5]);
+  expect(await lease.release()).toBe(true);
+  await closed;
 });
