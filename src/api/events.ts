@@ -82,8 +82,8 @@ export interface LockFailureEvent extends LockEventBase {
  * - `renewed`: the lock was renewed automatically. Calling `extend` does not emit an event.
  * - `released`: the lock was released after being held for `ms` milliseconds.
  * - `lost`: the lease was lost after `ms` milliseconds, and `reason` and `error` say why. A `released` event may
- *   follow, because the lock still has to be released after `max-hold` and `closed`. After the default `maxHold`, a
- *   callback's lock also keeps emitting `renewed`.
+ *   follow, because the lock still has to be released after `max-hold` and `closed`. After the default `maxHold`, the
+ *   lock of a callback or an `await using` block also keeps emitting `renewed`.
  * - `failed`: a request to the backend failed. `during` names the operation, and `error` says why. A call that keeps
  *   waiting emits it with `retrying` at its first failure and then at most every 30 seconds. It emits one more, without
  *   `retrying`, if it rejects with a `LockBackendError`. On a quorum, a call that does not wait also emits it if it

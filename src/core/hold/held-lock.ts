@@ -14,6 +14,7 @@ import { KEPT_AFTER_MAX_HOLD, lostError } from "./lost-error.ts";
 import { Release } from "./release.ts";
 import { Renewal } from "./renewal.ts";
 import { RequestOrder } from "./request-order.ts";
+import type { Scope } from "./scope.ts";
 
 /** How often the default log repeats that a kept lock blocks others. With the default TTL, that is every ten minutes. */
 const RENEWALS_PER_REMINDER = 60;
@@ -60,6 +61,8 @@ export class HeldLock implements OwnLock {
   /** Why the lock itself has ended, in the "lost" state. */
   lostBecause: LostReason | undefined;
   isKept = false;
+  /** Set once an `await using` declaration has taken its lease. */
+  scope: Scope | undefined;
   /** Tells the lease of a new deadline, state or loss. */
   onChange: ((lock: HeldLock, previous: LockState) => void) | undefined;
   /** Set if the release also stores a single-flight result. */
@@ -135,7 +138,13 @@ export class HeldLock implements OwnLock {
   /** When `maxHold` runs out, on the monotonic clock. */
   get maxHoldEndsAt(): number {
     const { renew, maxHold } = this.settings;
-    return renew && !this.isKept ? this.#began + maxHold : Infinity;
+    return renew ? this.#began + maxHold : Infinity;
+  }
+
+  /** Whether the lock stays held when its lease ends at `maxHold`, because a callback or a block is going to release it. */
+  get outlastsMaxHold(): boolean {
+    const { isMaxHoldDefault, heldBy } = this.settings;
+    return isMaxHoldDefault && (heldBy === "callback" || this.scope?.getDisposal() !== undefined);
   }
 
   /** Milliseconds until the lock ends. If its deadline has passed, this call ends it, which runs listeners. */
@@ -180,6 +189,7 @@ export class HeldLock implements OwnLock {
   }
 
   renew(onLate: OnLate<ExtendReply>): Promise<boolean> {
+    this.scope?.weaken();
     return this.#getExtensions().renew(onLate);
   }
 
@@ -224,7 +234,7 @@ export class HeldLock implements OwnLock {
   }
 
   reachMaxHold(): void {
-    if (!this.isHeld || !this.settings.outlastsMaxHold) {
+    if (!this.isHeld || !this.outlastsMaxHold) {
       this.lose("max-hold");
       return;
     }

@@ -12,7 +12,7 @@ const EXPLANATIONS: Record<LostReason, string> = {
 };
 
 export const KEPT_AFTER_MAX_HOLD: string =
-  'it was held for longer than the default "maxHold". The job blocks other callers until its callback returns, so make it stop when its signal aborts, or set "maxHold"';
+  'it was held for longer than the default "maxHold". The job blocks other callers until it ends, so make it stop when its signal aborts, or set "maxHold"';
 
 interface Details {
   result?: unknown;

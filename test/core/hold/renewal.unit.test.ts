@@ -1,8 +1,6 @@
 // A lease is renewed every third of its TTL, which is 30 seconds by default.
-import { setImmediate as nextTurn } from "node:timers/promises";
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
 import { describe, expect, test } from "vitest";
+import { collectGarbage } from "../../support/garbage.ts";
 import { DOWN, recordAborts, sleep } from "../../support/virtual/faults-and-timing.ts";
 import { callsOf, eventsOf, lockEntry, treatFirst } from "../../support/virtual/inspect.ts";
 import { virtualLocks } from "../../support/virtual/locks.ts";
@@ -365,17 +363,6 @@ describe("a late renewal", () => {
     expect(events.map(({ type }) => type)).toEqual(["acquired", "failed", "released"]);
   });
 });
-
-setFlagsFromString("--expose-gc");
-const gc: () => void = runInNewContext("gc");
-
-async function collectGarbage(): Promise<void> {
-  await nextTurn();
-  gc();
-  // Finalizers run in a later turn.
-  await nextTurn();
-  await nextTurn();
-}
 
 test("a lease that was garbage collected is still renewed until maxHold", async () => {
   const { clock, locks, rival } = virtualLocks({ ttl: "9s", maxHold: "1m" });

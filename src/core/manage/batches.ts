@@ -1,0 +1,28 @@
+import type { LockStore } from "../../backend/store.ts";
+import { settleAll } from "../settle-all.ts";
+
+/** More requests at once would time out while they wait for one of a distant database's connections. */
+const BATCH_SIZE = 64;
+
+/**
+ * Runs a request for each name of a list, and rejects with the first error once they have settled. One name's failure
+ * does not stop the others, but a batch that fails entirely shows an outage, which each further one would only prolong.
+ */
+export async function requestEach<Name, Result>(
+  { transport }: LockStore,
+  names: readonly Name[],
+  request: (name: Name) => Promise<Result>,
+): Promise<Result[]> {
+  // An adapter with `getMany` sends concurrent requests together.
+  const size = transport?.getMany ? names.length : BATCH_SIZE;
+  const requests: Promise<Result>[] = [];
+
+  while (requests.length < names.length) {
+    const batch = names.slice(requests.length, requests.length + size).map((name) => request(name));
+    requests.push(...batch);
+
+    const outcomes = await Promise.allSettled(batch);
+    if (outcomes.every(({ status }) => status === "rejected")) break;
+  }
+  return settleAll(requests);
+}
