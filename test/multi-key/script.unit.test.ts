@@ -301,3 +301,17 @@ describe("an error from the script", () => {
     expect(lockKeys(store)).toEqual([]);
   });
 });
+
+test("an outage between the script and its proof does not make a call wait behind its own tokens", async () => {
+  const endings = new Set<string>();
+  for (let outage = 5000; outage <= 12_000; outage += 250) {
+    const { clock, locks, network } = virtualLocks();
+    const recoversAt = clock.monotonic() + outage;
+    network.treat = () => (network.calls.length > 1 && clock.monotonic() < recoversAt ? DOWN : undefined);
+
+    const call = locks.request(["a", "b"], () => "acquired").catch(({ code }) => code);
+    endings.add(await clock.runUntilSettled(call));
+  }
+
+  expect(endings).toEqual(new Set(["acquired", "BACKEND"]));
+});
