@@ -5,14 +5,12 @@ export interface Happening {
   run: (() => void) | undefined;
 }
 
-/** More events than any single-server run needs. Exceeding it means that something is in a busy loop. */
-const MANY = 500_000;
-
 /** The simulation time in milliseconds, and the queue of scheduled events. */
 export class Timeline {
   now = 0;
   happened = 0;
-  most: number = MANY;
+  /** More events than this mean that something is in a busy loop. */
+  most: number = Infinity;
   #order = 0;
   /** A binary min-heap, ordered by time and then by insertion. */
   readonly #heap: Happening[] = [];

@@ -40,7 +40,7 @@ export class World {
     this.plan = plan;
     this.history = new History(this.timeline, recorded);
     this.broken = brokenIn(plan);
-    this.timeline.most *= plan.servers.length;
+    this.timeline.most = mostEventsIn(plan);
     this.longest = longestIn(plan);
     this.majority = plan.quorum?.quorum ?? Math.floor(plan.servers.length / 2) + 1;
     const journal = plan.mishaps.some(({ kind }) => kind === "failover");
@@ -101,4 +101,10 @@ function longestIn({ clients }: Plan): number {
     }
   }
   return longest;
+}
+
+/** A crowd needs more, because each of its programs may poll every few milliseconds throughout a long wait. */
+function mostEventsIn({ clients, servers }: Plan): number {
+  const programs = clients.reduce((sum, client) => sum + client.programs.length, 0);
+  return Math.max(500_000, 25_000 * programs) * servers.length;
 }
