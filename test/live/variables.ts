@@ -6,3 +6,5 @@ if (missing.length > 0) {
   console.error(`Set ${missing.join(" and ")}, from the REST API section of a database in the Upstash console.`);
   process.exit(1);
 }
+
+export {};
