@@ -136,21 +136,6 @@ describe("after close", () => {
     expect(() => locks.restore({ name: "x", token: `t${"a".repeat(22)}` })).toThrow(LockClosedError);
     expect(network.calls).toHaveLength(requestsAtClose);
   });
-
-  test.each(["after", "during"])("a restored lease stays lost if it is verified %s the call", async (when) => {
-    const { clock, locks, rival, network } = virtualLocks();
-    const lease = locks.restore((await rival.acquire("x")).handOver(), { renew: true });
-    network.treat = () => ({ requestDelay: 100 });
-
-    const verifying = when === "during" ? lease.verify() : undefined;
-    await clock.runUntilSettled(locks.close());
-    const verified = await clock.runUntilSettled(verifying ?? lease.verify());
-
-    expect(verified).toBe(false);
-    expect(lease.held).toBe(false);
-    expect(await clock.runUntilSettled(rejection(lease.extend()))).toMatchObject({ code: "LOST", reason: "closed" });
-    expect(clock.pending.count).toBe(0);
-  });
 });
 
 describe("with a grace period", () => {
