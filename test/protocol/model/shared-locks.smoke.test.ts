@@ -197,3 +197,28 @@ test("a query lists a limited number of holders", async () => {
 
   expect(holders).toHaveLength(MAX_LISTED);
 });
+
+test("a query appends the holders after its first 1,000 members, but no expired or released one", async () => {
+  const tokens = Array.from({ length: 27 }, (_, index) => tokenOf(index, ":3000*100"));
+  const [expired = "", released = "", ...holders] = tokens;
+  // With equal scores, all tokens would come before the further permits.
+  const acquisitions = [released, ...holders].map((token, index) => acquirePermit(token, { ttl: TTL + index }));
+  const history = [acquirePermit(expired), passTime(TTL - 1000), ...acquisitions, passTime(1000)];
+
+  const effects = await compareExactly(redis, [...history, releasePermit(released), runScript("shared-query", "")]);
+
+  const members = ((effects.at(-1) as Effect).response as string[]).map((text) => text.split(" ")[1]);
+  expect(members.filter((member) => member?.startsWith("t")).toSorted()).toEqual(holders.toSorted());
+});
+
+test("a query's limit counts holders, however many further permits they have", async () => {
+  const { lock, keys } = await addHolders(MAX_LISTED + 1);
+  const later = `${Date.now() + 2 * Number(LONG_TTL)}`;
+  const further = Array.from({ length: 1.5 * MAX_LISTED }, (_, index) => [later, `.${idOf(tokenOf(index))}#2`]);
+  await redis.send("ZADD", HOLDERS_PREFIX + lock, ...further.flat());
+
+  const members = decodeReply(await redis.send("EVAL", SHARED_QUERY, `${keys.length}`, ...keys, "")) as string[];
+
+  expect(members).toHaveLength(2 * MAX_LISTED);
+  expect(members.at(-1)).toContain(tokenOf(1, ":*"));
+});

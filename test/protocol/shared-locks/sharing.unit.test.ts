@@ -367,14 +367,27 @@ describe("a heavy holder beside a light one", () => {
   });
 });
 
-test("query stops at 1,000 permits", async () => {
-  const { clock, locks } = virtualLocks({ limit: 2000, weight: 100 });
-  for (let count = 0; count < 11; count++) {
-    await locks.acquire("x");
-    await clock.advance(1);
-  }
+describe("with more than 1,000 permits", () => {
+  test("query, list and forceRelease find every weighted holder", async () => {
+    const { clock, locks } = virtualLocks({ limit: 3000, weight: 100 });
+    for (let job = 0; job < 30; job++) {
+      await locks.acquire("x", { owner: `job-${job}` });
+      await clock.advance(1);
+    }
 
-  expect((await locks.query("x")).holders).toHaveLength(10);
+    expect((await locks.query("x")).holders).toHaveLength(30);
+    expect((await Array.fromAsync(locks.list()))[0]?.holders).toHaveLength(30);
+    expect(await locks.forceRelease("x", { owner: "job-0" })).toBe(true);
+    expect((await locks.query("x")).holders).toHaveLength(29);
+  });
+
+  test("those that minHold keeps do not hide a holder", async () => {
+    const { locks } = virtualLocks({ limit: 2000, weight: 100 });
+    await locks.acquire("x", { owner: "job" });
+    for (let count = 0; count < 10; count++) await locks.request("x", { minHold: "1h" }, () => {});
+
+    expect(await locks.query("x")).toMatchObject({ held: true, kept: false, holders: [{ owner: "job" }] });
+  });
 });
 
 describe.each(MODES)("%s", (mode) => {
