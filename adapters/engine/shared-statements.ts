@@ -3,7 +3,10 @@
 import type { Slot } from "./limiter.ts";
 import type { FastPath, FastPaths, Found } from "./store.ts";
 
-/** Each grant takes an advisory lock, and by default PostgreSQL has room for 64 locks per connection. */
+/**
+ * Each grant takes an advisory lock, and by default PostgreSQL has room for 64 locks per connection. This must also stay
+ * within the range of 1,000 steps with which `severalSteps` keeps the planner from scanning the table.
+ */
 const MAX_ROWS = 48;
 
 /** Enough steps to fill the next statements, and few enough that an overload still reaches the limiter's queues. */

@@ -47,8 +47,11 @@ const WHERE_TO_CREATE: Record<string, string> = {
   42501: "as a role that has permission",
 };
 
-/** Whether PostgreSQL has ended the statement with this error. Poolers use class 08 when they give up on one. */
-export const hasFinalSqlState = (error: unknown): boolean => /^(?!08)\d\w{4}$/.test(codeOf(error));
+/**
+ * Whether PostgreSQL has ended the statement with this error. A pooler's own error leaves the outcome unknown, and has
+ * class 08 in PgBouncer, 58000 in Hyperdrive and XX000 in Supavisor.
+ */
+export const hasFinalSqlState = (error: unknown): boolean => /^(?!08|58000)\d\w{4}$/.test(codeOf(error));
 
 export const errors: DialectErrors = {
   // A shutdown can end a session after its commit.

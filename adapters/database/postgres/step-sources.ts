@@ -28,9 +28,12 @@ export function severalSteps(parameters: number): StepSource {
   const values = numbersUpTo(parameters).map((number) => `value_${number}`);
   // The subquery hides the length of an array, or PostgreSQL would plan a prepared statement again for each one.
   const arrays = numbersUpTo(parameters).map((number) => `(SELECT $${number}::text::text[])`);
+  const steps = `unnest(${arrays.join(", ")}) WITH ORDINALITY AS steps (${values.join(", ")}, place)`;
   return {
     values,
-    join: `CROSS JOIN unnest(${arrays.join(", ")}) WITH ORDINALITY AS steps (${values.join(", ")}, place)`,
+    // Every step is in this range, but it makes the planner expect one instead of ten. For ten, it would scan a new or
+    // small table, and a prepared statement keeps that plan while the table grows.
+    join: `JOIN ${steps} ON place BETWEEN 1 AND 1000`,
     columns: "steps.*,",
     order: "ORDER BY place",
     mayWrite: (table) => `EXISTS (SELECT FROM ${table} AS own WHERE own.key = value_1 FOR NO KEY UPDATE SKIP LOCKED)`,

@@ -199,6 +199,43 @@ test("a release whose response is lost finds its receipt, although its lock has 
   expect(wereHeld).toEqual([true, true, true]);
 });
 
+test.each(["08P01", "58000", "XX000"])("a grant that a pooler hides behind %s is cleaned up", async (code) => {
+  // The second error is definitive, so only the first one calls for a cleanup.
+  const { locks, whileBusy } = createBusyLocks(async (text, values) => {
+    const isAcquisition = text.startsWith("WITH seen");
+    if (isAcquisition && !isShared(text)) throw Object.assign(new Error("permission denied"), { code: "42501" });
+
+    const result = await runOnPool(text, values);
+    if (isAcquisition) throw Object.assign(new Error("Internal error."), { code });
+    return result;
+  });
+
+  const outcomes = await whileBusy(() => ["a", "b"].map((name) => outcome(locks.acquire(name))));
+
+  expect(outcomes.map(({ error }) => Object(error).code)).toEqual(["BACKEND", "BACKEND"]);
+  await expect.poll(listHeld, { timeout: 5000 }).toEqual([]);
+});
+
+test("shared statements that were planned for a new table do not scan it", async () => {
+  const client = await pool.connect();
+  onTestFinished(() => client.release(true));
+  await client.query("SET plan_cache_mode = force_generic_plan");
+  const plans: string[] = [];
+  const { whileBusy, acquireAll } = createBusyLocks(async (text, values) => {
+    if (isShared(text)) {
+      await client.query(`DEALLOCATE ALL; PREPARE shared AS ${text}`);
+      const { rows } = await client.query(`EXPLAIN (FORMAT JSON) EXECUTE shared(${values.map(() => "NULL")})`);
+      plans.push(JSON.stringify(rows));
+    }
+    return runOnPool(text, values);
+  });
+
+  const leases = await acquireAll(["a", "b"]);
+  await whileBusy(() => releaseAll(leases));
+
+  expect(plans.map((plan) => plan.includes("Seq Scan"))).toEqual([false, false]);
+});
+
 test("shared acquisitions wait for a synchronous standby", async () => {
   const { acquireAll } = createBusyLocks();
   const resume = await hangCommits(pool);
