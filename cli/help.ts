@@ -56,6 +56,8 @@ if you increase --grace. With --replicas, keep --ttl at 18s or more.
 run forwards signals, except SIGINT on a terminal, where Ctrl-C reaches COMMAND
 directly. When COMMAND exits, run terminates the processes that it has left
 behind, and then releases the lock. Outside Linux, it needs ps to find them.
+After a success on Linux, it first waits up to a minute for any that is reading
+the rest of a pipe, such as the xz in tee >(xz > backup.xz).
 
 Put nohup inside the lock, as in -- nohup COMMAND. Under make -j or xargs -P,
 give each run its own log file, because a waiting run makes its output pipe

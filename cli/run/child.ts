@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Lease } from "holdfast";
 import { tryRelease } from "../release.ts";
-import { onEverySignal, TERMINAL_SIGNALS } from "../signals.ts";
+import { onEverySignal, TERMINAL_SIGNALS, TERMINATING_SIGNALS } from "../signals.ts";
 import { type Group, groupOf } from "./group.ts";
 import { findOwnProcess, inForeground } from "./processes.ts";
 import {
@@ -23,6 +23,10 @@ import { startWatchdog, type WatchdogClient } from "./watchdog-client.ts";
 const POLL_INTERVAL = 500;
 /** How long the leftovers of a successful command have to exit on their own, in milliseconds. */
 const SETTLE_TIME = 250;
+/** How long they have while one of them is draining a pipe. It is bounded, because a helper may ignore its input. */
+const MAX_DRAIN_TIME = 60_000;
+/** How often to check on a leftover that is draining a pipe, in milliseconds. */
+const DRAIN_POLL_INTERVAL = 50;
 
 /** How the command exited. */
 export interface CommandResult {
@@ -115,6 +119,10 @@ class Supervisor {
   #deadline: Deadline;
   #deadlineTimer: NodeJS.Timeout | undefined;
   #hasExited = false;
+  /** Whether a leftover is still working through the command's output, which counts as part of the command. */
+  #isDraining = false;
+  /** The signal that has cut that work short. */
+  #drainInterruption: NodeJS.Signals | undefined;
   /** Why the lock was lost, and whether the command had already exited by then. */
   #loss: { reason: string; isDetectedAfterExit: boolean } | undefined;
   /** Set once termination has begun. Resolves to whether all of the command's processes are gone. */
@@ -135,11 +143,14 @@ class Supervisor {
     const stopWatchingMembers = this.#group.watchMembers();
 
     try {
-      const status = await this.#exited;
+      let status = await this.#exited;
       this.#checkDeadline();
       this.#hasExited = true;
       const wasHeldAtExit = !this.#loss && this.#lease.held;
+
       if (status.code === 0) await this.#waitForLeftovers();
+      if (this.#drainInterruption) status = { code: null, signal: this.#drainInterruption };
+      const wasLostDuringWork = this.#loss?.isDetectedAfterExit === false;
 
       // Leftover processes must not keep running without the lock. If a signal has killed a script, the job that it
       // started is among them, and so only has the grace period to shut down.
@@ -147,7 +158,7 @@ class Supervisor {
       let areAllGone = true;
       if (this.#termination || this.#group.hasRunningMembers()) areAllGone = await this.#terminate("exited");
 
-      if (wasHeldAtExit) return await this.#releaseHeld(status);
+      if (wasHeldAtExit && !wasLostDuringWork) return await this.#releaseHeld(status);
       if (areAllGone) await this.#releaseLost();
       return {
         ...status,
@@ -162,11 +173,33 @@ class Supervisor {
     }
   }
 
-  /** Waits briefly for processes that end with the command, such as the `tee` of `exec > >(tee log)`. */
+  get #isWorking(): boolean {
+    return !this.#hasExited || this.#isDraining;
+  }
+
+  /**
+   * Waits briefly for processes that end with the command, and longer for one that is draining a pipe, because a shell
+   * does not wait for the `xz` of `tee >(xz > backup.xz)`.
+   */
   async #waitForLeftovers(): Promise<void> {
     const { grace } = this.#options;
-    const end = deadlineIn(Math.min(SETTLE_TIME, grace, this.#timeUntilKill() - grace));
-    while (!this.#loss && timeUntil(end) > 0 && this.#group.hasRunningMembers()) await sleep(10);
+    const drainEnd = deadlineIn(MAX_DRAIN_TIME);
+    let settleEnd = deadlineIn(Math.min(SETTLE_TIME, grace));
+
+    while (!this.#loss && !this.#drainInterruption && this.#group.hasRunningMembers()) {
+      this.#isDraining = timeUntil(drainEnd) > 0 && this.#group.hasDrainingMembers();
+      if (this.#isDraining) {
+        this.#checkDeadline();
+        await sleep(DRAIN_POLL_INTERVAL);
+        // One stage of a pipeline may close its input a moment before the next one's input ends.
+        settleEnd = deadlineIn(SETTLE_TIME);
+        continue;
+      }
+
+      if (Math.min(timeUntil(settleEnd), this.#timeUntilKill() - grace) <= 0) break;
+      await sleep(10);
+    }
+    this.#isDraining = false;
   }
 
   /** Watches for the loss of the lock until the returned function is called. */
@@ -189,6 +222,8 @@ class Supervisor {
   #forwardSignals(): () => void {
     const { leads, interruptListener } = this.#options;
     const stopForwarding = onEverySignal(leads, (received) => {
+      if (this.#isDraining && TERMINATING_SIGNALS.includes(received)) this.#drainInterruption ??= received;
+
       // A command that shares our foreground process group already gets the terminal's signals.
       const isFromTerminal = !leads && TERMINAL_SIGNALS.has(received) && inForeground();
       // The sender is unknown, so a `kill -INT` is not forwarded there either, unless the command has its own group.
@@ -219,7 +254,7 @@ class Supervisor {
    */
   #checkDeadline(): void {
     clearTimeout(this.#deadlineTimer);
-    if (this.#loss || this.#hasExited) return;
+    if (this.#loss || !this.#isWorking) return;
 
     const timeUntilGrace = this.#timeUntilKill() - this.#options.grace;
     if (timeUntilGrace <= 0) this.#onLost("expired");
@@ -232,8 +267,8 @@ class Supervisor {
 
   #onLost(reason: string): void {
     if (this.#loss) return;
-    this.#loss = { reason, isDetectedAfterExit: this.#hasExited };
-    if (this.#hasExited) return;
+    this.#loss = { reason, isDetectedAfterExit: !this.#isWorking };
+    if (!this.#isWorking) return;
 
     this.#options.onLost(reason);
     void this.#terminate("lost");

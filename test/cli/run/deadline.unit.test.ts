@@ -42,11 +42,14 @@ const advanceTo = (time: number) => vi.advanceTimersByTimeAsync(time - Date.now(
 
 /** The latest command. If a test makes it emit "exit", its group stays behind. */
 let child: EventEmitter;
+/** Until when one of its processes is draining a pipe. */
+let drainsUntil: number;
 
 /** Mocks a command that only exits on SIGKILL. Returns the time at which it first receives each signal. */
 function mockCommand(): Partial<Record<NodeJS.Signals, number>> {
   const received: Partial<Record<NodeJS.Signals, number>> = {};
   child = Object.assign(new EventEmitter(), { pid: PID });
+  drainsUntil = 0;
   function send(signal: NodeJS.Signals): void {
     if ("SIGKILL" in received || signal === "SIGCONT") return;
     received[signal] ??= Date.now();
@@ -56,6 +59,7 @@ function mockCommand(): Partial<Record<NodeJS.Signals, number>> {
     signalProcessGroup: send,
     signalAllMembers: send,
     hasRunningMembers: () => !("SIGKILL" in received),
+    hasDrainingMembers: () => Date.now() < drainsUntil,
     signalIfInOwnGroup: () => {},
     hasStrays: () => false,
     terminateOnce: () => send("SIGTERM"),
@@ -215,6 +219,55 @@ describe("run", () => {
     vi.setSystemTime(REMAINING - 2000);
     await run.finish();
     expect(run.received).toEqual({ SIGTERM: REMAINING - 1500, SIGKILL: REMAINING - MARGIN });
+  });
+});
+
+describe("a leftover that is draining a pipe", () => {
+  async function startDraining({ until = Infinity, code = 0 } = {}) {
+    const run = await startRun();
+    drainsUntil = until;
+    child.emit("exit", code, null);
+    return run;
+  }
+
+  test.each([
+    ["until 250 ms after it has finished", { until: 10_000 }, 10_250],
+    ["for at most a minute", {}, 60_250],
+    ["only if the command has succeeded", { code: 1 }, 0],
+  ])("delays the termination %s", async (_, options, expected) => {
+    const run = await startDraining(options);
+    for (const time of [20_000, 40_000, 60_000]) {
+      await advanceTo(time);
+      run.renew();
+    }
+
+    expect(await run.finish()).not.toHaveProperty("lossReason");
+    expect(run.received).toEqual({ SIGTERM: expected, SIGKILL: expected + GRACE });
+  });
+
+  test("is terminated before the lease expires, which counts as a loss", async () => {
+    const run = await startDraining();
+
+    expect(await run.finish()).toMatchObject({ lossReason: "expired", isLossDetectedAfterExit: false });
+    expect(run.received).toEqual({ SIGTERM: REMAINING - MARGIN - GRACE, SIGKILL: REMAINING - MARGIN });
+  });
+
+  test("is terminated as soon as the lock is lost", async () => {
+    const run = await startDraining();
+    await advanceTo(1234);
+    run.lose("max-hold");
+
+    expect(await run.finish()).toMatchObject({ lossReason: "max-hold" });
+    expect(run.received).toEqual({ SIGTERM: 1234, SIGKILL: 1234 + GRACE });
+  });
+
+  test("makes run report a signal that cuts it off", async () => {
+    const run = await startDraining();
+    await advanceTo(1000);
+    process.listeners("SIGTERM").at(-1)?.("SIGTERM");
+
+    expect(await run.finish()).toEqual({ code: null, signal: "SIGTERM" });
+    expect(run.received.SIGKILL).toBeLessThan(1100 + GRACE);
   });
 });
 

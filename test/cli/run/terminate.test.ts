@@ -80,6 +80,7 @@ function fakeGroup(endsAt: NodeJS.Signals, strays = false): { group: Group; rece
     signalProcessGroup: send,
     signalAllMembers: send,
     hasRunningMembers: () => !received.includes(endsAt),
+    hasDrainingMembers: () => false,
     signalIfInOwnGroup: () => {},
     hasStrays: () => strays,
     terminateOnce: () => send("SIGTERM"),
