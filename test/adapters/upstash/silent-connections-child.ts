@@ -1,0 +1,40 @@
+// Reads the key on each line of its input with a new adapter, and prints the outcome. It runs in Node.js, Deno and Bun.
+import process from "node:process";
+import { createInterface } from "node:readline";
+import { upstash } from "../../../adapters/upstash.ts";
+
+/** Longer than the adapter takes to suspect a connection. */
+const PATIENCE = 3500;
+
+const { REST_URL: url = "", WRAPPER_PROXY, REFUSES_DISPATCHER } = process.env;
+
+if (WRAPPER_PROXY) {
+  // Deno would resolve a literal. Miniflare depends on this package.
+  const packageName = "undici";
+  const dispatcher = new (await import(packageName)).ProxyAgent(WRAPPER_PROXY);
+  const original = fetch;
+  globalThis.fetch = (target, init) => original(target, { dispatcher, ...init });
+}
+
+if (REFUSES_DISPATCHER) {
+  // Like the `fetch` of undici 6 and 7.
+  const original = fetch;
+  globalThis.fetch = async (target, init = {}) => {
+    if ("dispatcher" in init) throw new TypeError("fetch failed");
+    return await original(target, init);
+  };
+}
+
+async function read(key: string): Promise<unknown> {
+  const timeout = key === "impatient" ? 100 : undefined;
+  return await upstash({ url, token: "token", timeout }).getMany?.([key], 60_000);
+}
+
+for await (const key of createInterface({ input: process.stdin })) {
+  const timer = setTimeout(() => console.log("silent"), PATIENCE);
+  const reads = Array.from({ length: key === "fill-pool" ? 4 : 1 }, () => read(key));
+  Promise.all(reads)
+    .then(([values]) => console.log(`${values}`))
+    .catch((error) => console.log(error.message))
+    .finally(() => clearTimeout(timer));
+}
