@@ -2,10 +2,8 @@
 import { once } from "node:events";
 import { createSecureServer } from "node:http2";
 import type { AddressInfo } from "node:net";
-import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { root } from "../../support/docs/markdown.ts";
 import { sampleBody } from "../../support/docs/samples.ts";
 import { startUpstash } from "../../support/docs/upstash-worker.ts";
 import { createCertificate } from "../../support/network/certificate.ts";
@@ -13,29 +11,16 @@ import { startTcpProxy } from "../../support/network/tcp-proxy.ts";
 import { runCommand } from "../../support/processes/command.ts";
 import { DENO, NODE } from "../../support/processes/executables.ts";
 
-const WITH_TIMEOUT = "const locks = createLocks(upstash.fromEnv(process.env, { timeout: 3000 }));";
-/** Wrangler depends on undici. */
-const FOLDER_WITH_UNDICI = join(root, "test/docs");
-
 const RUNTIMES = [
-  {
-    name: "Node.js 26",
-    command: [NODE, "--input-type=module", "--eval"],
-    remedy: `import { Agent, fetch } from "undici"; ${sampleBody("locks.ts", "allowH2")}`,
-  },
-  { name: "Deno", command: [DENO, "eval", "--no-config"], remedy: sampleBody("locks.ts", "createHttpClient") },
+  { name: "Node.js", command: [NODE, "--input-type=module", "--eval"], page: "docs/backends/upstash.md" },
+  { name: "Deno", command: [DENO, "eval", "--no-config"], page: "docs/platforms/deno.md" },
 ];
 
 /** Uses a lock, silences the open connections, and reports the outcome of the next call. */
-async function callAfterSilence(
-  [executable = "", ...args]: string[],
-  setup: string,
-): Promise<{ outcome: string | undefined; versions: string[] }> {
+async function callAfterSilence([executable = "", ...args]: string[], setup: string): Promise<string | undefined> {
   const { url, token } = await startUpstash();
   const { file, ...credentials } = await createCertificate();
-  const versions = new Set<string>();
   const gateway = createSecureServer({ ...credentials, allowHTTP1: true }, async (request, response) => {
-    versions.add(request.httpVersion);
     const headers = { authorization: `Bearer ${token}` };
     const reply = await fetch(url + request.url, { method: "POST", headers, body: await text(request) });
     response.writeHead(reply.status).end(await reply.text());
@@ -65,20 +50,16 @@ async function callAfterSilence(
     DENO_CERT: file,
     DENO_NO_UPDATE_CHECK: "1",
   };
-  const running = runCommand(executable, [...args, program], { cwd: FOLDER_WITH_UNDICI, env, timeout: 60_000 });
+  const running = runCommand(executable, [...args, program], { env, timeout: 60_000 });
   running.child.stdout?.once("data", () => {
     proxy.forget();
     running.child.stdin?.end("continue");
   });
 
   const { stdout } = await running;
-  return { outcome: stdout.trim().split("\n").at(-1), versions: [...versions] };
+  return stdout.trim().split("\n").at(-1);
 }
 
-test.for(RUNTIMES)("$name keeps a silent HTTP/2 connection despite a timeout", { timeout: 90_000 }, async (runtime) => {
-  expect(await callAfterSilence(runtime.command, WITH_TIMEOUT)).toEqual({ outcome: "BACKEND", versions: ["2.0"] });
-});
-
-test.for(RUNTIMES)("$name replaces a silent connection without HTTP/2", { timeout: 90_000 }, async (runtime) => {
-  expect(await callAfterSilence(runtime.command, runtime.remedy)).toEqual({ outcome: "acquired", versions: ["1.1"] });
+test.for(RUNTIMES)("$name acquires a lock despite a silent connection", { timeout: 90_000 }, async (runtime) => {
+  expect(await callAfterSilence(runtime.command, sampleBody(runtime.page, "// locks.ts"))).toBe("acquired");
 });

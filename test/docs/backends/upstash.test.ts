@@ -180,7 +180,10 @@ test.each([
 test("the page's locks.ts for Node.js excludes the Worker, and lets its process exit", async () => {
   const { variables } = await startDevServer();
   const { request } = await startIsolates(1, variables, workerModule("upstash"));
-  const service = await startHolder(findSample("locks.ts", "allowH2"), { ...variables, ...WORKER_VARS });
+  const service = await startHolder(findSample("docs/backends/upstash.md", "// locks.ts"), {
+    ...variables,
+    ...WORKER_VARS,
+  });
   expect(await request(0)).toBe("409 Already syncing\n");
 
   service.kill("SIGUSR2");
@@ -191,14 +194,17 @@ test("the page's locks.ts for Node.js excludes the Worker, and lets its process 
 
 test("the page's locks.ts for Node.js does not load without a prefix", async () => {
   const { variables } = await startUpstash();
-  const folder = createNodeProject({ "locks.ts": findSample("locks.ts", "allowH2") });
+  const folder = createNodeProject({ "locks.ts": findSample("docs/backends/upstash.md", "// locks.ts") });
 
   await expect(startProcess(folder, [NODE, "locks.ts"], variables).succeeds()).rejects.toThrow("Set LOCK_PREFIX");
 });
 
 test("the page's locks.ts for Node.js reports a lock that was evicted during the work", async () => {
   const { variables } = await startUpstash();
-  const folder = createNodeProject({ "locks.ts": findSample("locks.ts", "allowH2"), "main.ts": EVICTED_HOLDER });
+  const folder = createNodeProject({
+    "locks.ts": findSample("docs/backends/upstash.md", "// locks.ts"),
+    "main.ts": EVICTED_HOLDER,
+  });
 
   const holder = startProcess(folder, [NODE, "main.ts"], { ...variables, ...WORKER_VARS });
 
