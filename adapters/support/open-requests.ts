@@ -80,7 +80,12 @@ export function overtakenByReleaseError(): Error {
   });
 }
 
-/** Replaces an error after which an overtaken request would be resent. The request may have been executed. */
+/**
+ * Replaces an error after which an overtaken request would be resent. The request may have been executed.
+ *
+ * Only declining to resend it would pass on the connection's error. A quorum, which releases without waiting for its
+ * slowest server, would then report that server as failed, although it had merely lost an idle connection.
+ */
 export function preventResendIfOvertaken(error: unknown, requests: TokenRequests | undefined): unknown {
   if (!requests?.isOvertaken) return error;
   if (!isDroppedConnection(error)) return error;
