@@ -1,4 +1,4 @@
-// Reads the key on each line of its input with a new adapter, and prints the outcome. It runs in Node.js, Deno and Bun.
+// Reads each key on a line of input with a new adapter, and prints the line's outcome. It runs in Node.js, Deno and Bun.
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { upstash } from "../../../adapters/upstash.ts";
@@ -30,10 +30,9 @@ async function read(key: string): Promise<unknown> {
   return await upstash({ url, token: "token", timeout }).getMany?.([key], 60_000);
 }
 
-for await (const key of createInterface({ input: process.stdin })) {
+for await (const line of createInterface({ input: process.stdin })) {
   const timer = setTimeout(() => console.log("silent"), PATIENCE);
-  const reads = Array.from({ length: key === "fill-pool" ? 4 : 1 }, () => read(key));
-  Promise.all(reads)
+  Promise.all(line.split(" ").map(read))
     .then(([values]) => console.log(`${values}`))
     .catch((error) => console.log(error.message))
     .finally(() => clearTimeout(timer));

@@ -83,28 +83,32 @@ function startApplication(runtime: keyof typeof COMMANDS, gateway: Gateway, vari
 const OPTIONS = { timeout: 60_000 };
 
 test.for([
-  { runtime: "Node.js", before: "2.0", after: "1.1" },
-  { runtime: "Deno", before: "2.0", after: "2.0" },
-] as const)("$runtime gets past a silent HTTP/2 connection", OPTIONS, async ({ runtime, before, after }) => {
+  ["Node.js", "1.1"],
+  ["Deno", "2.0"],
+] as const)("%s gets past a silent HTTP/2 connection", OPTIONS, async ([runtime, versionAfter]) => {
   const gateway = await startGateway();
   const application = startApplication(runtime, gateway);
-  expect(await application.read()).toBe(before);
+  expect(await application.read()).toBe("2.0");
 
   gateway.network.forget();
   expect(await application.read()).toBe("silent");
 
-  for (let request = 0; request < 3; request++) expect(await application.read()).toBe(after);
+  for (let request = 0; request < 3; request++) expect(await application.read()).toBe(versionAfter);
 });
 
 test("Bun skips its other silent connections until a response arrives", OPTIONS, async () => {
   const gateway = await startGateway();
   const application = startApplication("Bun", gateway);
-  expect(await application.read("fill-pool")).toMatch(/^\d/);
+  const burst = application.read("slow slow slow");
+  await expect.poll(() => gateway.network.connections, { timeout: 30_000 }).toBe(3);
+  gateway.respondToSlow();
+  await burst;
 
+  // In three seconds, Bun would discard its idle connections because of this server's keep-alive timeout.
   gateway.network.forget();
-  expect(await application.read()).toBe("silent");
+  expect(await application.read("impatient")).toMatch(/no response/);
 
-  expect(await application.read()).toMatch(/^\d/);
+  expect(await application.read()).toBe("1.1");
 });
 
 test("Deno replaces a silent detour, whose slow request still gets its response", OPTIONS, async () => {
