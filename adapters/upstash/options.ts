@@ -15,6 +15,8 @@ export type Fetch = (
 ) => Promise<{
   /** The HTTP status code. */
   status: number;
+  /** A `Headers` object. Without one, a lagging replica can make a multi-key lock take its names one by one. */
+  headers?: unknown;
   /** Resolves to the response body. */
   text(): Promise<string>;
 }>;
@@ -28,8 +30,8 @@ export interface UpstashOptions {
   /** The value of `UPSTASH_REDIS_REST_TOKEN`. The read-only token does not work. */
   token: string;
   /**
-   * A custom `fetch` implementation. It may resend a release unnoticed, so a release that finds no lock is then not
-   * reported as a loss. End your work with `lease.verify()` if you need to know.
+   * A custom `fetch` implementation. The adapter only works around a dead connection with the global one, so on Node.js
+   * and Deno, turn off HTTP/2 in yours. Otherwise, one dead connection can fail every lock for minutes.
    * @default the global `fetch`, looked up on each request
    */
   fetch?: Fetch | undefined;

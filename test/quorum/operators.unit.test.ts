@@ -53,7 +53,7 @@ test("list rejects with each server's error and a hint if a majority is down", a
   const error = (await all.clock.runUntilSettled(rejection(collect(all.locks)))) as LockBackendError;
   expect(error).toMatchObject({ code: "BACKEND", errors: [{ position: 0 }, { position: 2 }] });
   expect(error.message).toMatch(/"lock:".*2 of 3.*\[0\] connect ECONNREFUSED.*\[2\] NOPERM/);
-  expect(error.message).toContain("eval evalsha set get del rename pttl pexpire time scan @sortedset");
+  expect(error.message).toContain("eval evalsha set get mget del rename pttl pexpire time scan @sortedset");
   expect(error.message).toMatch(/fence\.7t5:\* queue\.b0v5:\* shared\.nla:\*.*result\.qdb:\*/);
 });
 

@@ -19,8 +19,8 @@ const DOCUMENTED_RULES = findSample("docs/operate/redis.md", "ACL SETUSER")
   .trim()
   .split(/\s+/)
   .slice(3);
-/** What only a quorum, a database number, `replicas` or a Cluster needs. */
-const FOR_SOME_SETUPS = ["+info", "+select", "+wait", "+client|info", "+cluster|slots", "+cluster|info"];
+/** What only a quorum, a database number, `replicas`, a Cluster or Upstash needs. */
+const FOR_SOME_SETUPS = ["+info", "+select", "+wait", "+client|info", "+cluster|slots", "+cluster|info", "+mget"];
 const RULES = DOCUMENTED_RULES.filter((rule) => !FOR_SOME_SETUPS.includes(rule));
 const permissions = RULES.filter((each) => /^[+~&]/.test(each));
 /** The pub/sub permissions. Without them, waiters only fall back to polling. */
