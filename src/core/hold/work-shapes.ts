@@ -15,7 +15,7 @@ function readIfPresent(value: unknown, name: PropertyKey): unknown {
   }
 }
 
-function hasMethod(value: unknown, name: PropertyKey): boolean {
+export function hasMethod(value: unknown, name: PropertyKey): boolean {
   return typeof readIfPresent(value, name) === "function";
 }
 
@@ -32,7 +32,7 @@ function isGenerator(value: unknown): boolean {
   return isIterable && hasMethod(value, "throw");
 }
 
-function isResponse(value: unknown): value is Response {
+export function isResponse(value: unknown): value is Response {
   return hasMethod(value, "arrayBuffer") && typeof readIfPresent(value, "status") === "number";
 }
 
