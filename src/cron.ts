@@ -3,129 +3,155 @@
  *
  * @module holdfast/cron
  */
-import type { Lease } from "./api/lease.ts";
+import { LockOptionsError } from "./api/errors.ts";
 import type { Locks } from "./api/locks.ts";
-import type { AcquireOptions } from "./api/options.ts";
 import { internalsOf } from "./core/context.ts";
-import { keepAlive } from "./core/keep-alive.ts";
-import { retryBriefly } from "./core/send/retry.ts";
-import { rejectOption } from "./core/validation.ts";
-import { NewerHistory } from "./cron/history-flight.ts";
-import {
-  type AtOption,
-  type EveryOption,
-  type JobOptions,
-  readScheduledOptions,
-  type ScheduledOptions,
-} from "./cron/options.ts";
-import { findLastRun, readHistory } from "./cron/runs.ts";
+import { isWorkerd } from "./core/workerd.ts";
+import { createJob } from "./cron/job.ts";
+import { fetchHistory } from "./cron/last-run.ts";
+import { ScheduleLoop } from "./cron/loop.ts";
+import { occasionAt, occasionByCron } from "./cron/occasion.ts";
+import { readLoopOptions, readOverdueOptions, readTriggerOptions } from "./cron/options.ts";
+import { hasFinishedSince } from "./cron/runs.ts";
 import { ScheduledRun } from "./cron/scheduled-run.ts";
-import { openResultStore } from "./single-flight/open-result-store.ts";
+import { MAX_AGE } from "./cron/time.ts";
+import type {
+  AtOption,
+  CronOption,
+  JobOptions,
+  LastRun,
+  OverdueOptions,
+  ScheduledLease,
+  ScheduledOptions,
+  ScheduleOptions,
+} from "./cron/types.ts";
 
-export type { AtOption, EveryOption, JobOptions, ScheduledOptions };
-
-/** These override the instance's defaults, which could skip a run, delay the next one or let two overlap. */
-const FIXED_OPTIONS: AcquireOptions = {
-  maxOutage: Infinity,
-  maxAttempts: Infinity,
-  // Steep, because every instance waits, perhaps for many minutes.
-  retry: { min: 200, max: 45_000, factor: 1.5, jitter: 0.5 },
-  minHold: 0,
-  renew: true,
-  fence: true,
-  // Polls without pub/sub or the wait queue.
-  fair: false,
-  mode: "exclusive",
-  limit: 1,
-  steal: false,
+export { lastRun } from "./cron/last-run.ts";
+export type {
+  AtOption,
+  CronOption,
+  JobOptions,
+  LastRun,
+  OverdueOptions,
+  ScheduledLease,
+  ScheduledOptions,
+  ScheduleOptions,
 };
 
-/** The run of a scheduled job that started last. */
-export interface LastRun {
-  /** On the clock of the instance that ran it. */
-  readonly startedAt: Date;
-  /** `undefined` while it is running, and if it failed or was interrupted. */
-  readonly finishedAt: Date | undefined;
-  /** The `owner` option of the call that ran it. */
-  readonly owner: string | undefined;
-}
-
 /**
- * Runs a scheduled job, unless another call has run it for the same scheduled time. The job runs under the lock `name`,
- * so it never overlaps another run, or a `request` with that name.
+ * Runs a job on one instance whenever `cron` is due, until `close()` is called or the signal aborts. Its timer keeps the
+ * process alive. The job runs under the lock `name`, so it never overlaps another run, or a `request` with that name.
+ *
+ * A run waits for the lock and through outages until the next one is due, which then replaces it. If the job has run
+ * before, a new process makes up for the latest due time, provided that it was within five minutes or the job is
+ * `repeatable`. New processes start one run at most five times, in case it is what crashes them.
  *
  * The last 20 runs are stored on the backend for 35 days, as the lock's single-flight result. `deleteResult` forgets them.
  * Of the instance's defaults, only those apply that this function also accepts, apart from `wait`.
  *
  * @param locks An instance from `createLocks`.
  * @param name The lock name (1 to 1024 bytes of UTF-8).
- * @param options Which run this is, and whether it may be repeated.
+ * @param options When the job is due, and whether a run may be repeated.
  * @param job Receives the lease, whose `signal` you should pass on to your work. Its run has finished if it returns while
- *   it holds the lock and that signal has not aborted. If it throws, the call rejects with that error.
+ *   it holds the lock and that signal has not aborted, unless it returns a `Response` with a status of 400 or above, an
+ *   event stream, a generator or an Observable that has not started.
+ * @returns Resolves once the schedule has stopped, and its last run has ended or lost its lock.
+ * @throws {LockOptionsError} immediately, if an argument is invalid, or in a Cloudflare Worker or the Edge runtime. Any
+ *   other error goes to `onError`.
+ * @example
+ * ```ts
+ * import { schedule } from "holdfast/cron";
+ *
+ * export function startReports(): Promise<void> {
+ *   const options = { cron: "0 8 * * *", timeZone: "Europe/Berlin" };
+ *   return schedule(locks, "report", options, ({ signal }) => sendReport({ signal }));
+ * }
+ * ```
+ */
+export async function schedule(
+  locks: Locks,
+  name: string,
+  options: ScheduleOptions,
+  job: (lease: ScheduledLease) => unknown,
+): Promise<void> {
+  const { context } = internalsOf(locks, "schedule");
+  if (isWorkerd() || "EdgeRuntime" in globalThis) {
+    throw new LockOptionsError(
+      "schedule() needs a process that keeps running, which this runtime does not have. Call runScheduled() from the platform's cron trigger.",
+    );
+  }
+
+  const loopSettings = readLoopOptions(options, context.clock.now());
+  // A shutdown can begin before the application has finished starting.
+  if (context.closing) return;
+
+  await new ScheduleLoop(createJob(locks, "schedule", name, loopSettings.lockOptions, job), loopSettings).run();
+}
+
+/**
+ * Runs a job for a platform's trigger, unless another call has run it for the same scheduled time. It uses the same lock
+ * and history as {@link schedule}, and the same defaults of the instance.
+ *
+ * With `cron`, a call is for the latest due time, or for the next one if it is slightly early. It is skipped once a later
+ * run has started, or if a slow run keeps it waiting until the next due time. It rejects if its run started over a quarter
+ * of the interval ago (at least a minute, at most 61), because the trigger then does not match `cron`.
+ *
+ * @param locks An instance from `createLocks`.
+ * @param name The lock name (1 to 1024 bytes of UTF-8).
+ * @param options Which run this is, and whether it may be repeated.
+ * @param job As for {@link schedule}. If it throws, the call rejects with that error.
  * @returns Whether this call ran the job.
  * @throws {LockTimeoutError} if the lock was still held when `wait` ran out.
  * @throws {LockLostError} if the lock was lost while the job ran, or before a `repeatable` job's finish was stored.
  * @throws {LockBackendError} if the backend did not respond within `wait`, or rejected the command. The job has not run,
  *   but its start may be recorded, so that only a `repeatable` call runs it.
- * @throws {LockOptionsError} if the name or an option is invalid, if the history contradicts `every` or does not reach back
- *   to `at`, or if `singleFlight` has stored a result under this name.
+ * @throws {LockClosedError} if `close()` was called before the run began to start, even with a `grace`.
+ * @throws {LockOptionsError} if the name, an option or the job's result is invalid, if the history contradicts `cron` or
+ *   does not reach back to the scheduled time, or if `singleFlight` has stored a result under this name.
  * @example
  * ```ts
  * import { runScheduled } from "holdfast/cron";
  *
- * await runScheduled(locks, "report", { every: "1h" }, ({ signal }) => sendReport({ signal }));
+ * await runScheduled(locks, "report", { cron: "0 * * * *" }, ({ signal }) => sendReport({ signal }));
  * ```
  */
 export async function runScheduled(
   locks: Locks,
   name: string,
   options: ScheduledOptions,
-  job: (lease: Lease) => unknown,
+  job: (lease: ScheduledLease) => unknown,
 ): Promise<boolean> {
-  const { context, settingsFor, keysFor, watch } = internalsOf(locks, "runScheduled");
-  const { occasion, lockOptions } = readScheduledOptions(options, context.clock.now());
-  if (typeof job !== "function") rejectOption("job", job, "a function");
+  const now = internalsOf(locks, "runScheduled").context.clock.now();
+  const { when, repeatable, wait, lockOptions } = readTriggerOptions(options, now);
+  const scheduledJob = createJob(locks, "runScheduled", name, lockOptions, job);
 
-  const given = settingsFor({ ...lockOptions, ...FIXED_OPTIONS }, { heldBy: "callback" });
-  const settings = { ...given, defaultRetry: given.retry };
-  const call = new ScheduledRun(context, keysFor(name), settings, occasion);
-
-  const ran = watch ? watch(name, job, (watched) => call.run(watched), "busy", settings) : call.run(job);
-  return await keepAlive(settings.waitUntil, ran);
+  const trigger = { now, repeatable, wait, settings: scheduledJob.settings };
+  const occasion = typeof when === "number" ? occasionAt(when, trigger) : occasionByCron(when.periodAt, trigger);
+  return await new ScheduledRun(scheduledJob, occasion).run();
 }
 
 /**
- * Returns the run of a scheduled job that started last, or `undefined` if none has started for 35 days.
+ * Checks whether a job has failed or was missed. It takes the latest due time that is at least `grace` old, and resolves
+ * to `true` unless a run for that time or a later one has finished. A new job is therefore overdue until its first run. A
+ * due time that is over 32 days old gives `false`, because its run may no longer be on record.
  *
  * @param locks An instance from `createLocks`.
- * @param name The name that was passed to `runScheduled`.
+ * @param name The name that was passed to `schedule` or `runScheduled`.
+ * @param options The job's schedule, and how long a run may take.
  * @throws {LockBackendError} if the backend did not respond or rejected the command.
- * @throws {LockOptionsError} if the name is invalid, or `singleFlight` has stored a result under it.
+ * @throws {LockOptionsError} if the name or an option is invalid, or `singleFlight` has stored a result under this name.
  * @example
  * ```ts
- * import { lastRun } from "holdfast/cron";
+ * import { isOverdue } from "holdfast/cron";
  *
- * const run = await lastRun(locks, "report");
- * if (run && !run.finishedAt) console.log(`The run of ${run.startedAt} has not finished`);
+ * if (await isOverdue(locks, "report", { cron: "0 8 * * *" })) console.error("The report is overdue");
  * ```
  */
-export async function lastRun(locks: Locks, name: string): Promise<LastRun | undefined> {
-  const { context, settingsFor, keysFor } = internalsOf(locks, "lastRun");
-  const target = { keys: keysFor(name), settings: settingsFor(FIXED_OPTIONS, { heldBy: "callback" }) };
+export async function isOverdue(locks: Locks, name: string, options: OverdueOptions): Promise<boolean> {
+  const now = internalsOf(locks, "isOverdue").context.clock.now();
+  const { expression, grace } = readOverdueOptions(options, now);
+  const history = await fetchHistory(locks, "isOverdue", name);
 
-  const results = openResultStore(context, new NewerHistory());
-  const stored = await retryBriefly(context, target.settings, name, "read the last run of", (send) =>
-    results.read(target, send),
-  );
-
-  const history = readHistory(name, stored?.result);
-  const run = findLastRun(history);
-  if (!run) return undefined;
-
-  const { startedAt, finishedAt } = run;
-  return {
-    startedAt: new Date(startedAt),
-    finishedAt: finishedAt === undefined ? undefined : new Date(finishedAt),
-    owner: history.owner,
-  };
+  const dueAt = expression.periodAt(now - grace).start;
+  return dueAt >= now - MAX_AGE && !hasFinishedSince(history, dueAt, now);
 }

@@ -1,27 +1,43 @@
-import { lastRun, runScheduled } from "../cron.ts";
-import { deleteResult } from "../single-flight.ts";
+import type { Locks } from "../api/locks.ts";
+import { createJob } from "../cron/job.ts";
+import { lastRun } from "../cron/last-run.ts";
+import { ScheduledRun } from "../cron/scheduled-run.ts";
+import { deleteResult, singleFlight } from "../single-flight.ts";
 import { equal, ok } from "./assert.ts";
 import type { Scenario } from "./fixture.ts";
 
 const MINUTE = 60_000;
+
+/** Does what `runScheduled` does with `at`. That function would bring the cron parser into this entry point. */
+function runAt(
+  locks: Locks,
+  { time, repeatable = false }: { time: number; repeatable?: boolean },
+  work: () => unknown,
+) {
+  const job = createJob(locks, "runScheduled", "x", { owner: "web" }, work);
+  return new ScheduledRun(job, { time, repeatable, wait: MINUTE }).run();
+}
 
 /** A scheduled job runs once for each time. */
 export function testScheduledRuns(scenario: Scenario): void {
   scenario("one call runs each scheduled time, and only a repeatable one repeats a failure", async (fixture) => {
     const { locks, otherLocks } = fixture;
     const minute = Math.floor(Date.now() / MINUTE) * MINUTE;
-    const [earlier, later] = [{ at: new Date(minute - MINUTE) }, { at: new Date(minute), owner: "web" }];
+    const [earlier, later] = [{ time: minute - MINUTE }, { time: minute }];
     const succeed = () => {};
     const fail = () => Promise.reject(new Error("failed"));
 
     try {
-      const ran = await Promise.all([locks, otherLocks].map((each) => runScheduled(each, "x", earlier, succeed)));
+      const ran = await Promise.all([locks, otherLocks].map((each) => runAt(each, earlier, succeed)));
       equal(ran.sort().join(), "false,true", "which calls ran the job");
 
-      await runScheduled(locks, "x", later, fail).catch(() => {});
+      await runAt(locks, later, fail).catch(() => {});
       equal((await lastRun(otherLocks, "x"))?.finishedAt, undefined, "the finish of a failed run");
-      equal(await runScheduled(otherLocks, "x", later, succeed), false, "a duplicate of the failed run");
-      equal(await runScheduled(otherLocks, "x", { ...later, repeatable: true }, succeed), true, "its repeat");
+      equal(await runAt(otherLocks, later, succeed), false, "a duplicate of the failed run");
+      equal(await runAt(otherLocks, { ...later, repeatable: true }, succeed), true, "its repeat");
+
+      // This must leave the history alone.
+      await singleFlight(locks, "x", { fresh: true, keep: "10s" }, succeed);
 
       const last = await lastRun(locks, "x");
       ok(last?.finishedAt, "the repeat has no finish");

@@ -2,7 +2,7 @@ import type { Reply } from "../backend/reply.ts";
 import type { Served } from "../backend/store.ts";
 import { decodeHistory } from "../protocol/history.ts";
 import { ANY_RESULT, Flight } from "../single-flight/flight.ts";
-import { findLastRun, NO_RUNS } from "./runs.ts";
+import { findLastStart, NO_RUNS } from "./runs.ts";
 
 /** Accepts the first result that a server or the majority of a quorum has. */
 export class AnyResult extends Flight {
@@ -36,7 +36,7 @@ export class NewerHistory extends AnyResult {
   /** Skipping a run whose start was never confirmed is safer than repeating one that was. */
   override chooseCopy(copies: readonly Reply[]): Reply | undefined {
     const numberOf = ({ fence = 0 }: Reply) => fence;
-    const writerOf = ({ result = "" }: Reply) => findLastRun(decodeHistory(result) ?? NO_RUNS)?.fence ?? 0;
+    const writerOf = ({ result = "" }: Reply) => findLastStart(decodeHistory(result) ?? NO_RUNS)?.fence ?? 0;
     return copies.toSorted((a, b) => numberOf(b) - numberOf(a) || writerOf(b) - writerOf(a))[0];
   }
 }

@@ -1,110 +1,78 @@
+// Validates the options, apart from those that every lock has. Times and durations are in milliseconds.
 import { LockOptionsError } from "../api/errors.ts";
-import type { AcquireOptions, Duration } from "../api/options.ts";
 import { DAY } from "../core/duration.ts";
-import { readDuration, readObject, rejectIfSeconds, rejectOption } from "../core/validation.ts";
+import { readDuration, readObject, rejectIfSeconds, rejectOption, rejectUnsupported } from "../core/validation.ts";
+import { type Expression, readExpression } from "./expression.ts";
+import { formatTime, MAX_AGE, MAX_LEAD, MINUTE, SECOND, toDate } from "./time.ts";
 
-type LockOption = "ttl" | "maxHold" | "commandTimeout" | "owner" | "signal" | "waitUntil";
+const CRON_OPTIONS = ["cron", "timeZone"];
+const JOB_OPTIONS = [...CRON_OPTIONS, "repeatable", "wait", "ttl", "maxHold", "commandTimeout", "owner", "signal"];
 
-/** The options of `runScheduled`. Pass exactly one of `at` and `every`. */
-export type ScheduledOptions = JobOptions & (AtOption | EveryOption);
+const INSTEAD_OF_EVERY = 'Pass your schedule as "cron", such as "0 * * * *", and add "timeZone" unless it is in UTC.';
+const SAME_ON_EVERY_INSTANCE = 'Pass the time for which the run was scheduled, or use "cron" if you do not know it.';
 
-/** For a scheduler that tells you which run this is. */
-export interface AtOption {
-  /**
-   * The time for which this run was scheduled, which must be the same on every instance: a `Date` in whole seconds, or
-   * the controller of a Cloudflare cron trigger, whose time is rounded down to the minute. With `setInterval`, pass the
-   * start of the current period. It may be up to a minute ahead and up to 32 days old.
-   */
-  at: Date | { readonly scheduledTime: number };
-  every?: undefined;
-}
-
-/** For a scheduler that only calls you. */
-export interface EveryOption {
-  /**
-   * The shortest interval of the schedule, from 1 second to 31 days. The clock, rounded down to the minute or to a
-   * shorter `every`, is compared with the nearest recorded run:
-   *
-   * - Less than a quarter of `every` and less than an hour apart, the call is a duplicate of that run.
-   * - At least half of `every` apart, it is a new run.
-   * - In between, it rejects, because the interval is probably wrong.
-   */
-  every: Duration;
-  at?: undefined;
-}
-
-/** The options of `runScheduled` that do not describe the schedule. */
-export interface JobOptions extends Pick<AcquireOptions, LockOption> {
-  /**
-   * Whether only a finished run counts. Other calls then wait for the job, and one of them, or a later call, starts it
-   * again after a crash, a deploy or an error. Otherwise, a run counts once it has started.
-   * @default false
-   */
-  repeatable?: boolean | undefined;
-  /**
-   * How long to wait for another run, or through an outage. At least 1 second.
-   * @default "1m", or "16m" if `repeatable`
-   */
-  wait?: Duration | undefined;
-}
-
-/** Which run a call is for. Times and durations are in milliseconds. */
-export interface Occasion {
-  /** The scheduled time, or with `every`, the rounded clock. */
-  readonly time: number;
-  readonly every: number | undefined;
+interface JobSettings {
   readonly repeatable: boolean;
+  readonly wait: number | undefined;
+  readonly lockOptions: object;
 }
 
-const LOCK_OPTIONS: readonly LockOption[] = ["ttl", "maxHold", "commandTimeout", "owner", "signal", "waitUntil"];
-const OPTION_NAMES = ["at", "every", "repeatable", "wait", ...LOCK_OPTIONS];
+export interface TriggerSettings extends JobSettings {
+  /** The scheduled time, or the expression that gives it. */
+  readonly when: number | Expression;
+}
 
-const SECOND = 1000;
-const MINUTE = 60 * SECOND;
+export interface LoopSettings extends JobSettings {
+  readonly expression: Expression;
+  readonly onError: ((error: unknown) => unknown) | undefined;
+}
 
-/** The default `maxHold` of another instance's run, and the TTL after it. */
-const REPEATABLE_WAIT = 16 * MINUTE;
-
-/** A run that is older may have expired with its history. */
-const MAX_AGE = 32 * DAY;
-
-/** A timer can fire before the minute for which it was set. */
-const MAX_EARLINESS = 250;
-
-const SAME_ON_EVERY_INSTANCE = 'Pass the time for which the run was scheduled, or use "every" if you do not know it.';
-
-/** Validates the options, apart from those that every lock has. `now` is in milliseconds since 1970. */
-export function readScheduledOptions(options: unknown, now: number): { occasion: Occasion; lockOptions: object } {
-  if (typeof options === "function") {
-    throw new LockOptionsError('Options go before the job: runScheduled(locks, name, { every: "1h" }, job).');
-  }
-
-  const given = readObject(options, "options", OPTION_NAMES) as Record<string, unknown>;
-  const { at, every, repeatable = false, wait = repeatable ? REPEATABLE_WAIT : MINUTE, ...lockOptions } = given;
-  if (typeof repeatable !== "boolean") rejectOption("repeatable", repeatable, "a boolean");
-  if ((at === undefined) === (every === undefined)) {
+export function readTriggerOptions(options: unknown, now: number): TriggerSettings {
+  const { at, cron, timeZone, ...others } = readOptions("runScheduled", options, ["at", ...JOB_OPTIONS, "waitUntil"]);
+  if ((at === undefined) === (cron === undefined)) {
     throw new LockOptionsError(
-      'runScheduled() needs exactly one of "at", the scheduled time, and "every", the shortest interval of the schedule.',
+      'runScheduled() needs exactly one of "at", the scheduled time, and "cron", the expression of the schedule.',
     );
   }
+  if (at !== undefined && timeZone !== undefined) {
+    throw new LockOptionsError('"timeZone" only applies to "cron". Remove it, because "at" is an exact time.');
+  }
 
-  const schedule = at === undefined ? readEvery(every, now) : { time: readAt(at, now), every: undefined };
-  return {
-    occasion: { ...schedule, repeatable },
-    lockOptions: { ...lockOptions, wait: readDuration("wait", wait, SECOND, Infinity) },
-  };
+  const when = at === undefined ? readExpression({ cron, timeZone }, now) : readAt(at, now);
+  return { when, ...readJobOptions(others) };
 }
 
-function readEvery(given: unknown, now: number): Pick<Occasion, "time" | "every"> {
-  rejectIfSeconds("every", given);
-  const every = readDuration("every", given, SECOND, 31 * DAY);
-  return { time: roundDown(now + MAX_EARLINESS, Math.min(every, MINUTE)), every };
+export function readLoopOptions(options: unknown, now: number): LoopSettings {
+  const { cron, timeZone, onError, ...others } = readOptions("schedule", options, [...JOB_OPTIONS, "onError"]);
+  if (onError !== undefined && typeof onError !== "function") rejectOption("onError", onError, "a function");
+
+  const expression = readExpression({ cron, timeZone }, now);
+  return { expression, onError: onError as LoopSettings["onError"], ...readJobOptions(others) };
+}
+
+export function readOverdueOptions(options: unknown, now: number): { expression: Expression; grace: number } {
+  const { grace = "1h", ...others } = readObject(options, "options", [...CRON_OPTIONS, "grace"]) as { grace?: unknown };
+  rejectIfSeconds("grace", grace);
+  return { expression: readExpression(others, now), grace: readDuration("grace", grace, 0, 31 * DAY) };
+}
+
+function readOptions(caller: string, options: unknown, known: readonly string[]): Record<string, unknown> {
+  if (typeof options === "function") {
+    throw new LockOptionsError(`Options go before the job: ${caller}(locks, name, { cron: "0 * * * *" }, job).`);
+  }
+  rejectUnsupported(caller, options, ["every"], INSTEAD_OF_EVERY);
+  return readObject(options, "options", known) as Record<string, unknown>;
+}
+
+function readJobOptions({ repeatable = false, wait, ...lockOptions }: Record<string, unknown>): JobSettings {
+  if (typeof repeatable !== "boolean") rejectOption("repeatable", repeatable, "a boolean");
+  return { repeatable, wait: wait === undefined ? wait : readDuration("wait", wait, SECOND, Infinity), lockOptions };
 }
 
 function readAt(at: unknown, now: number): number {
-  const time = timeOf(at);
+  const time = toDate(timeOf(at)).getTime();
   if (Number.isNaN(time)) {
-    rejectOption("at", at, "a valid Date, or the controller of a Cloudflare cron trigger");
+    rejectOption("at", at, "a valid Date, Instant or ZonedDateTime, or the controller of a Cloudflare cron trigger");
   }
 
   const subject = `"at" is ${formatTime(time)}`;
@@ -113,22 +81,19 @@ function readAt(at: unknown, now: number): number {
       `${subject}, which has milliseconds, so it differs between instances. ${SAME_ON_EVERY_INSTANCE}`,
     );
   }
-  if (time > now + MINUTE) throw new LockOptionsError(`${subject}, over a minute ahead. ${SAME_ON_EVERY_INSTANCE}`);
+  if (time > now + MAX_LEAD) throw new LockOptionsError(`${subject}, over a minute ahead. ${SAME_ON_EVERY_INSTANCE}`);
   if (time < now - MAX_AGE) throw new LockOptionsError(`${subject}, over 32 days ago. ${SAME_ON_EVERY_INSTANCE}`);
   return time;
 }
 
-/** Returns `NaN` for an invalid value. */
+/** Returns `NaN` for a value without a time. */
 function timeOf(at: unknown): number {
   // Jest runs tests with their own `Date`.
-  if (Object.prototype.toString.call(at) === "[object Date]") return (at as Date).getTime();
+  if (Object.prototype.toString.call(at) === "[object Date]") return Number(at);
 
-  const { scheduledTime } = Object(at);
-  if (typeof scheduledTime !== "number") return Number.NaN;
+  const { epochMilliseconds, scheduledTime } = Object(at);
+  if (typeof epochMilliseconds === "number") return epochMilliseconds;
   // Two deliveries of one event can differ by up to 59 seconds.
-  return new Date(roundDown(scheduledTime, MINUTE)).getTime();
+  if (typeof scheduledTime === "number") return Math.floor(scheduledTime / MINUTE) * MINUTE;
+  return Number.NaN;
 }
-
-export const formatTime = (time: number): string => new Date(time).toISOString();
-
-const roundDown = (time: number, unit: number): number => Math.floor(time / unit) * unit;

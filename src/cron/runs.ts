@@ -1,15 +1,30 @@
 // What a job's history says about a call, and how a run changes it. Times and durations are in milliseconds.
 import { LockOptionsError } from "../api/errors.ts";
-import { formatDuration } from "../core/duration.ts";
 import { decodeHistory, type History, type Run } from "../protocol/history.ts";
-import { formatTime, type Occasion } from "./options.ts";
+import type { Occasion } from "./occasion.ts";
+import { duplicateWindowOf, formatTime, isWithin, MAX_LEAD } from "./time.ts";
 
 const MAX_RUNS = 20;
 
-/** No scheduler is later than this, so a call after that time belongs to another schedule. */
-const MAX_LATENESS = 3_600_000;
+/** Without a limit, a job that crashes its process would start again with every restart. */
+const MAX_RESUMES = 5;
 
 export const NO_RUNS: History = { runs: [] };
+
+/** What a call records if it gets the lock. */
+export interface Plan {
+  /** That of the interrupted run, if the call repeats one. */
+  readonly scheduledAt: number;
+  readonly resumes: number;
+}
+
+interface Call {
+  readonly name: string;
+  readonly occasion: Occasion;
+  readonly now: number;
+  /** Whether this call has sent that start itself, in which case no job has run under it. */
+  isOwn(run: Run): boolean;
+}
 
 /** Decodes the lock's result. Throws if the name is used for another kind of result. */
 export function readHistory(name: string, result: string | undefined): History {
@@ -23,42 +38,109 @@ export function readHistory(name: string, result: string | undefined): History {
   );
 }
 
-/** Returns the recorded run that this call is for, if there is one. Throws if the history cannot tell. */
-export function findRun(name: string, { runs }: History, { time, every }: Occasion): Run | undefined {
-  const run =
-    every === undefined ? runs.find((each) => each.scheduledAt === time) : findNearRun(name, runs, time, every);
-  if (run) return run;
+/** Returns the occasion that a call is for, which is the next one if the history shows that its trigger was early. */
+export function correctOccasion(history: History, occasion: Occasion): Occasion {
+  const run = findRun(history, occasion);
+  if (!run || !isStray(occasion, run)) return occasion;
+  return occasion.next ?? occasion;
+}
 
-  const oldestKnown = runs.length < MAX_RUNS ? -Infinity : (runs[0] as Run).scheduledAt;
-  if (time > oldestKnown) return undefined;
-  throw new LockOptionsError(
-    `The run of ${JSON.stringify(name)} at ${formatTime(time)} precedes the ${MAX_RUNS} runs on record, so it may have happened already. Check this instance's clock, or run the job with request().`,
+/** Returns `undefined` if the call has nothing to do. Throws if the history contradicts it or cannot tell. */
+export function planStart(history: History, call: Call): Plan | undefined {
+  const { occasion } = call;
+  const run = findRun(history, occasion);
+  if (run && !mayStartAgain(run, call)) {
+    if (isStray(occasion, run)) throw strayError(call, run);
+    return undefined;
+  }
+
+  if (isSuperseded(history, call)) return undefined;
+  if (!run) rejectIfForgotten(history, call);
+  return { scheduledAt: run?.scheduledAt ?? occasion.time, resumes: countResumes(history, run, call) };
+}
+
+function findRun({ runs }: History, { time, period }: Occasion): Run | undefined {
+  return runs.findLast(({ scheduledAt }) => (period ? isWithin(period, scheduledAt) : scheduledAt === time));
+}
+
+function mayStartAgain(run: Run, { occasion, isOwn }: Call): boolean {
+  if (run.finishedAt !== undefined) return false;
+  return occasion.repeatable || isOwn(run);
+}
+
+/** Whether a call is too late to be another delivery of the trigger that has started this run. */
+function isStray({ period, triggeredAt }: Occasion, { startedAt }: Run): boolean {
+  if (!period || triggeredAt === undefined) return false;
+  return triggeredAt - startedAt > duplicateWindowOf(period);
+}
+
+/** Skipping such calls would hide a schedule that was made more frequent in only one place. */
+function strayError({ name }: Call, { scheduledAt }: Run): LockOptionsError {
+  return new LockOptionsError(
+    `The run of ${JSON.stringify(name)} at ${formatTime(scheduledAt)} has already happened, and "cron" is not due again yet. Check that "cron" and "timeZone" match the trigger. To run the job by hand, use request().`,
     { lockName: name },
   );
 }
 
-function findNearRun(name: string, runs: readonly Run[], time: number, every: number): Run | undefined {
-  const distanceTo = (run: Run) => Math.abs(run.scheduledAt - time);
-  const [nearest] = runs.toSorted((a, b) => distanceTo(a) - distanceTo(b));
-  if (!nearest) return undefined;
+/** With `cron`, a run never starts after a later one. With `at`, the caller may be catching up on purpose. */
+function isSuperseded(history: History, { occasion: { period }, now }: Call): boolean {
+  return !!period && pastRunsOf(history, now).some(({ scheduledAt }) => scheduledAt >= period.end);
+}
 
-  const distance = distanceTo(nearest);
-  if (distance >= every / 2) return undefined;
-  if (distance < Math.min(every / 4, MAX_LATENESS)) return nearest;
+/** Leaves out what a clock that was ahead has recorded. */
+function pastRunsOf({ runs }: History, now: number): Run[] {
+  return runs.filter(({ scheduledAt }) => scheduledAt <= now + MAX_LEAD);
+}
+
+function rejectIfForgotten({ runs }: History, { name, occasion: { time }, now }: Call): void {
+  if (runs.length < MAX_RUNS) return;
+  const { scheduledAt: oldestKnown } = runs[0] as Run;
+  if (time > oldestKnown) return;
+
+  const advice =
+    oldestKnown > now
+      ? "All of them lie in the future. If this instance's clock is right, another was ahead, so forget them with deleteResult()."
+      : "Run the job with request() if you are sure that it has not.";
   throw new LockOptionsError(
-    `This call is ${formatDuration(distance)} away from the run of ${JSON.stringify(name)} at ${formatTime(nearest.scheduledAt)}, but "every" is ${formatDuration(every)}. Set "every" to the shortest interval of the schedule. To run the job by hand, use request().`,
+    `The run of ${JSON.stringify(name)} at ${formatTime(time)} precedes the ${MAX_RUNS} runs on record, so it may have happened already. ${advice}`,
     { lockName: name },
+  );
+}
+
+/** Returns how many starts of the run will have come from startups, including this call's. Throws above the limit. */
+function countResumes(history: History, run: Run | undefined, { name, occasion, isOwn }: Call): number {
+  const resumes = run === findLastStart(history) ? (history.resumes ?? 0) : 0;
+  if (!occasion.isStartup) return resumes;
+  if (run && isOwn(run)) return resumes;
+  if (resumes < MAX_RESUMES) return resumes + 1;
+
+  throw new Error(
+    `The run of ${JSON.stringify(name)} at ${formatTime(occasion.time)} is not resumed, because ${MAX_RESUMES} new processes have already started it. Check whether the job crashes its process.`,
   );
 }
 
 /** Returns the run that started last. */
-export function findLastRun({ runs }: History): Run | undefined {
+export function findLastStart({ runs }: History): Run | undefined {
   return runs.toSorted((a, b) => b.fence - a.fence)[0];
 }
 
+/** Whether the lock's holder is probably a run that is only slow, and neither a hung one nor another caller. */
+export function isRunInProgress(history: History, now: number, maxHold: number): boolean {
+  const run = findLastStart(history);
+  if (!run || run.finishedAt !== undefined) return false;
+  return run.startedAt <= now + MAX_LEAD && now - run.startedAt < maxHold;
+}
+
+/** Whether a run for this time or a later one has finished. */
+export function hasFinishedSince(history: History, time: number, now: number): boolean {
+  return pastRunsOf(history, now).some(
+    ({ scheduledAt, finishedAt }) => scheduledAt >= time && finishedAt !== undefined,
+  );
+}
+
 /** Adds a run, or replaces the one with the same scheduled time. */
-export function withRun({ runs }: History, run: Run, owner: string | undefined): History {
+export function withRun(runs: readonly Run[], run: Run): Run[] {
   const others = runs.filter(({ scheduledAt }) => scheduledAt !== run.scheduledAt);
   const sorted = [...others, run].sort((a, b) => a.scheduledAt - b.scheduledAt);
-  return { owner: owner || undefined, runs: sorted.slice(-MAX_RUNS) };
+  return sorted.slice(-MAX_RUNS);
 }

@@ -1,29 +1,43 @@
-// One call to `runScheduled`. See "Scheduled runs" in docs/internals/protocol.md for the interleavings.
+// One call for one scheduled run. See "Scheduled runs" in docs/internals/protocol.md for the interleavings.
+import { isLockError, type LockBackendError, type LockLostError } from "../api/errors.ts";
 import type { Lease } from "../api/lease.ts";
 import { AdapterError } from "../backend/adapter-error.ts";
-import type { Attempt, AttemptRequest, Caller, Granted, ResultToStore, StoreWait } from "../backend/store.ts";
+import { backendError } from "../backend/backend-error.ts";
+import { classify } from "../backend/failures.ts";
+import type { Attempt, AttemptRequest, Caller, Granted, ResultToStore, Served, StoreWait } from "../backend/store.ts";
 import { acquire } from "../core/acquire/acquire.ts";
 import { Acquisition } from "../core/acquire/acquisition.ts";
 import type { Context } from "../core/context.ts";
 import { DAY } from "../core/duration.ts";
+import { emitFailure } from "../core/failed-event.ts";
 import { runAndRelease } from "../core/hold/callback.ts";
 import { Hold } from "../core/hold/hold.ts";
-import type { Settings } from "../core/settings.ts";
+import { keepAlive } from "../core/keep-alive.ts";
 import { encodeHistory, type History, type Run } from "../protocol/history.ts";
-import type { Keys } from "../protocol/keys.ts";
 import { resultValueOf } from "../protocol/stored-result.ts";
 import { ANY_RESULT } from "../single-flight/flight.ts";
 import { openResultStore } from "../single-flight/open-result-store.ts";
 import { type ResultStore, reportRefusal } from "../single-flight/result-store.ts";
 import { AnyResult, NewerHistory } from "./history-flight.ts";
-import type { Occasion } from "./options.ts";
-import { findRun, NO_RUNS, readHistory, withRun } from "./runs.ts";
+import { type Job, type JobFunction, rejectUnfinishedWork } from "./job.ts";
+import type { Occasion } from "./occasion.ts";
+import { correctOccasion, isRunInProgress, NO_RUNS, type Plan, planStart, readHistory, withRun } from "./runs.ts";
+import { StopGuard } from "./stop-guard.ts";
+import { toDate } from "./time.ts";
+import type { ScheduledLease } from "./types.ts";
 
 /** Outlasts the longest interval, and the oldest `at`. */
 const HISTORY_TTL = 35 * DAY;
 
 /** How often a start that was not stored is tried again without a delay. */
 const PROMPT_RETRIES = 2;
+
+interface Listeners {
+  /** The call was stopped after it had sent a start, so no other will run the job. By default, this emits an event. */
+  onUsedUp?(error: LockBackendError): void;
+  /** The lease has ended with a loss, although the job may never return. */
+  onLost?(error: LockLostError): void;
+}
 
 /**
  * Waits until the history shows that the run is another call's, or until this call holds the lock and has recorded its
@@ -32,46 +46,115 @@ const PROMPT_RETRIES = 2;
  * The finish is numbered with the lease's fencing token, as every result is, and the start with one less.
  */
 export class ScheduledRun {
+  /** Whether the call has rejected because `close` or the signal ended its wait. */
+  wasStopped = false;
+  readonly #job: Job;
   readonly #context: Context;
-  readonly #keys: Keys;
-  readonly #settings: Settings;
-  readonly #occasion: Occasion;
+  readonly #listeners: Listeners;
   readonly #flight = new NewerHistory();
   readonly #results: ResultStore;
   readonly #acquisition: Acquisition;
+  readonly #guard: StopGuard;
+  /** When `wait` runs out, on the wall clock. */
+  readonly #waitEndsAt: number;
+  #occasion: Occasion;
   #history: History = NO_RUNS;
-  /** The scheduled time to record, which is that of an interrupted run if this call repeats one. */
-  #scheduledAt: number;
+  #plan: Plan;
+  /** Set if the history has ended the wait with an error. */
+  #refusal: unknown;
   /** The starts that this call has sent, by their fencing tokens. The job has run under none of them. */
   readonly #starts = new Map<number, Run>();
   #unstoredStarts = 0;
   /** Whether the last attempt has released its grant. */
   #hasReleased = false;
 
-  constructor(context: Context, keys: Keys, settings: Settings, occasion: Occasion) {
+  constructor(job: Job, occasion: Occasion, listeners: Listeners = {}) {
+    const { context, keys } = job;
+    this.#job = job;
     this.#context = context;
-    this.#keys = keys;
-    this.#settings = settings;
+    this.#listeners = listeners;
     this.#occasion = occasion;
-    this.#scheduledAt = occasion.time;
+    this.#waitEndsAt = context.clock.now() + occasion.wait;
+    this.#plan = { scheduledAt: occasion.time, resumes: 0 };
     this.#results = openResultStore(context, this.#flight);
 
+    const settings = { ...job.settings, wait: occasion.wait, signal: undefined };
     const beginWait = (caller: Caller) => this.#beginWait(caller);
     this.#acquisition = new Acquisition(context, keys, settings, { beginWait, rejectsFair: true });
+    this.#guard = new StopGuard(job, this.#acquisition);
   }
 
   /** Resolves to whether the job has run. */
-  async run(job: (lease: Lease) => unknown): Promise<boolean> {
-    const ending = await acquire(this.#acquisition);
-    if (ending?.outcome !== "granted") {
-      // This throws if the history is why the wait has ended.
-      this.#readOwnRun();
+  run(): Promise<boolean> {
+    const { keys, settings, work, watch } = this.#job;
+    const run = (watched: JobFunction) => this.#waitAndRun(watched);
+    const ran = watch ? watch(keys.name, work as (lease: Lease) => unknown, run, "busy", settings) : run(work);
+    return keepAlive(settings.waitUntil, ran);
+  }
+
+  async #waitAndRun(work: JobFunction): Promise<boolean> {
+    const hold = await this.#waitForStart();
+    if (!hold) {
+      this.#guard.end();
       return false;
     }
 
-    const hold = Hold.granted(this.#context, this.#acquisition, ending);
-    await runAndRelease(hold, job, () => this.#storeFinish(hold));
+    void hold.settled().then(() => this.#guard.end());
+    hold.onEnd = () => {
+      if (hold.loss) this.#listeners.onLost?.(hold.loss);
+    };
+
+    const runJob = async (lease: Lease) => {
+      const at = toDate(this.#plan.scheduledAt);
+      const result = await work(Object.defineProperty(lease, "at", { value: at }) as ScheduledLease);
+      rejectUnfinishedWork(lease.name, result);
+      // The checks of every callback come next.
+      return result;
+    };
+    await runAndRelease(hold, runJob, () => this.#storeFinish(hold));
     return true;
+  }
+
+  /** Resolves to `undefined` if the run is not this call's to start. */
+  async #waitForStart(): Promise<Hold | undefined> {
+    this.#guard.listen();
+    try {
+      const ending = await acquire(this.#acquisition);
+      if (ending?.outcome === "granted") return Hold.granted(this.#context, this.#acquisition, ending);
+      if (this.#refusal) throw this.#refusal;
+      return undefined;
+    } catch (error) {
+      if (this.#isCrowdedOut(error)) return undefined;
+
+      this.#guard.end();
+      this.wasStopped = !!this.#acquisition.wait.cancellation.cancelled;
+      if (this.#guard.hasBrokenCommitment) this.#reportUsedUp();
+      throw error;
+    } finally {
+      this.#guard.stopListening();
+    }
+  }
+
+  /** Whether a slow run has taken up the rest of the period, in which case the next run replaces this one. */
+  #isCrowdedOut(error: unknown): boolean {
+    const { period } = this.#occasion;
+    // A timeout with a cause has ended in an outage.
+    if (!isLockError(error, "TIMEOUT") || error.cause) return false;
+    if (!period || this.#waitEndsAt < period.end) return false;
+    return isRunInProgress(this.#history, this.#now(), this.#job.settings.maxHold);
+  }
+
+  #reportUsedUp(): void {
+    if (this.#occasion.repeatable) return;
+
+    const error = backendError(this.#context.store, this.#job.keys.name, "start the run of", {
+      ...classify("the call was stopped while its start was being recorded, so other instances may skip the run"),
+      hint: 'Give close() a "grace", or make the job "repeatable"',
+    });
+    const { onUsedUp } = this.#listeners;
+    const since = this.#acquisition.schedule.calledAt;
+    if (onUsedUp) onUsedUp(error);
+    else emitFailure(this.#context, this.#job, { during: "acquire", error, since });
   }
 
   #beginWait(caller: Caller): StoreWait {
@@ -89,6 +172,12 @@ export class ScheduledRun {
     const wantsTimeLeft = schedule.attempts === 1;
     this.#hasReleased = false;
 
+    // A job without a history is new, and has missed nothing.
+    if (this.#occasion.isStartup && this.#history === NO_RUNS) {
+      const stored = await this.#results.read(request.claim, request.send);
+      if (!stored || !this.#learnHistory(stored)) return { outcome: "served" };
+    }
+
     for (;;) {
       const reply = await lock.attempt({ ...request, wantsTimeLeft });
       // The last attempt of a wait only leaves time for one request.
@@ -96,44 +185,42 @@ export class ScheduledRun {
       if (reply.outcome === "granted") return this.#storeStart(request, reply);
       if (reply.outcome !== "served") return reply;
 
-      this.#flight.learn(reply);
-      if (!this.#isStillDue()) return reply;
+      if (!this.#learnHistory(reply)) return reply;
       // A quorum reads again after its grant, and gives the lock back if it finds a newer history.
       if (lock.hasReleased?.()) return { outcome: "spent" };
     }
   }
 
-  #isStillDue(): boolean {
+  /** Returns whether the call still has a run to start. */
+  #learnHistory(served: Served): boolean {
+    const { name } = this.#job.keys;
+    const isOwn = ({ fence }: Run) => this.#starts.has(fence);
+    this.#flight.learn(served);
+
     try {
-      const run = this.#readOwnRun();
-      this.#scheduledAt = run?.scheduledAt ?? this.#occasion.time;
-      return !run || this.#mayStartAgain(run);
-    } catch {
+      this.#history = readHistory(name, served.result);
+      this.#occasion = correctOccasion(this.#history, this.#occasion);
+      const plan = planStart(this.#history, { name, occasion: this.#occasion, now: this.#now(), isOwn });
+      if (plan) this.#plan = plan;
+      return !!plan;
+    } catch (error) {
       // Within an attempt, an error about the history would count as the backend's.
+      this.#refusal = error;
       return false;
     }
   }
 
-  #readOwnRun(): Run | undefined {
-    const { name } = this.#keys;
-    this.#history = readHistory(name, this.#flight.known);
-    return findRun(name, this.#history, this.#occasion);
-  }
-
-  #mayStartAgain({ fence, finishedAt }: Run): boolean {
-    if (finishedAt !== undefined) return false;
-    return this.#occasion.repeatable || this.#starts.has(fence);
-  }
-
   async #storeStart(request: AttemptRequest, grant: Granted): Promise<Attempt> {
     const { claim, send } = request;
+    const { scheduledAt, resumes } = this.#plan;
     const fence = grant.fence as number;
+    this.#guard.commit();
 
     // A retry must send the same record, because the backend keeps the first one with each number.
-    const start = this.#starts.get(fence) ?? { scheduledAt: this.#scheduledAt, fence, startedAt: this.#now() };
+    const start = this.#starts.get(fence) ?? { scheduledAt, fence, startedAt: this.#now() };
     this.#starts.set(fence, start);
 
-    const text = this.#encodeHistoryWith(start);
+    const text = this.#encodeHistoryWith(start, resumes);
     const isAccepted = await this.#results.store(claim, toResult(fence - 1, text), send);
     if (isAccepted && (await this.#confirmStart(request, fence - 1, text))) return grant;
 
@@ -177,8 +264,8 @@ export class ScheduledRun {
     hold.first.needsTimelyRelease = this.#occasion.repeatable && storage !== "done";
   }
 
-  #encodeHistoryWith(run: Run): string {
-    return encodeHistory(withRun(this.#history, run, this.#settings.owner));
+  #encodeHistoryWith(run: Run, resumes = 0): string {
+    return encodeHistory({ owner: this.#job.settings.owner, resumes, runs: withRun(this.#history.runs, run) });
   }
 
   #now(): number {

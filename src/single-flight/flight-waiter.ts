@@ -6,6 +6,7 @@ import type { FlightScript } from "../protocol/all.ts";
 import { FLIGHT_ENDED } from "../protocol/formats.ts";
 import { flightChannelOf, flightKeysOf } from "../protocol/keys.ts";
 import type { OutcomeOf } from "../protocol/signatures.ts";
+import { HISTORY_LABEL } from "../protocol/stored-result.ts";
 import type { Tag } from "../protocol/token.ts";
 import type { Channel } from "../pubsub/channel.ts";
 import type { BackendStore } from "../store/backend-store.ts";
@@ -117,6 +118,7 @@ export class FlightWaiter implements StoreWait {
 
     if (outcome === "kept" || outcome === "failed") return endWithoutLock(answer);
     if (outcome === "granted" && !fence) throw malformedReplyError([outcome]);
+    if (outcome === "granted") this.#flight.hasFoundHistory = answer.owner === HISTORY_LABEL;
     if (outcome === "granted" || outcome === "spent") return { ...answer, outcome };
     return this.#onBusy(answer, { wantsTimeLeft });
   }

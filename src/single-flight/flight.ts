@@ -24,6 +24,8 @@ export class Flight {
   callsAtLastRead: number | undefined;
   /** How many calls had started when this caller sent its last request that found the lock held. */
   callsAtLastBusy: number | undefined;
+  /** Whether the lock's result was the history of a scheduled job when this caller was granted the lock. */
+  hasFoundHistory = false;
   readonly #calls: () => number;
 
   constructor({ sharesFailures, longestPause, endsAtFirstFence, resultsAfter, calls }: FlightOptions) {

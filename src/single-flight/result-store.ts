@@ -1,5 +1,5 @@
 // Reads a lock's result, acquires the lock and stores the next result, on one server or on a quorum. `singleFlight` and
-// `runScheduled` are both built on this.
+// scheduled runs are both built on this.
 import { backendError } from "../backend/backend-error.ts";
 import type { Failure } from "../backend/failures.ts";
 import type { Caller, Claim, LockTarget, ResultToStore, SendRequest, Served, StoreWait } from "../backend/store.ts";

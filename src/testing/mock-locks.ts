@@ -29,8 +29,8 @@ export interface MockLocks {
   readonly locks: Locks;
   /**
    * Switches to a new, empty backend, and returns it so that the test can inject faults. It closes the previous locks,
-   * which ends their waiters, leases and leaders. In workerd, it only clears their faults, because ending another
-   * request's work would fail the test run. Stop your own loops first, because their next call uses the new backend.
+   * which ends their waiters, leases, leaders and schedules. In workerd, it only clears their faults, because ending
+   * another request's work would fail the test run. Stop your own loops first, because their next call uses the new backend.
    * Also reset any storage that checks fencing tokens, because those of two backends are not comparable.
    *
    * `overrides` are options for `createLocks`, and last until the next reset. The options of `withOptions` and of each

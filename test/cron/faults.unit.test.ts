@@ -6,12 +6,10 @@ import { DOWN, LOADING, sleep } from "../support/virtual/faults-and-timing.ts";
 import { lockKeys, virtualLocks } from "../support/virtual/locks.ts";
 import { holdersOf, onlyForCommand, setTreatments, virtualQuorum } from "../support/virtual/quorum.ts";
 import { BLACK_HOLE, LOST_REPLY, type Treatment, wire } from "../support/virtual/wire.ts";
-import { MINUTE, Schedule, SECOND, untilAborted } from "./support.ts";
+import { FAILURE, fail, MINUTE, Schedule, SECOND, untilAborted } from "./support.ts";
 
 const RESET: Treatment = { throws: new Error("read ECONNRESET") };
 const FULL: Treatment = { refuses: new Error("OOM command not allowed when used memory > 'maxmemory'.") };
-const FAILURE = new Error("failed");
-const fail = () => Promise.reject(FAILURE);
 
 function setUp(...options: Parameters<typeof virtualLocks>) {
   const all = virtualLocks(...options);
@@ -81,13 +79,6 @@ test("the signal of a job that throws aborts before the lock is released", async
   });
 
   expect([outcome, heldAtAbort, lockKeys(store)]).toEqual([FAILURE, ["lock:x"], []]);
-});
-
-test("a generator is refused, and has not finished", async () => {
-  const { schedule } = setUp();
-
-  expect(await schedule.call({}, async function* () {})).toBe("OPTIONS");
-  expect(await schedule.isFinished()).toBe(false);
 });
 
 test("a lock that is freed just before the end of the wait is still used", async () => {
@@ -187,39 +178,12 @@ test("a backend that refuses the start frees the lock, and the job does not run"
   expect(lockKeys(store)).toEqual([]);
 });
 
-test("a caller that gives up after its grant frees the lock", async () => {
-  const { clock, network, store, schedule } = setUp();
-  const controller = new AbortController();
-  network.treat = onlyForCommand("flight-store", LOADING);
-  const call = schedule.start({ signal: controller.signal });
-  await clock.advance(SECOND);
-
-  controller.abort(FAILURE);
-  await clock.advance(SECOND);
-
-  expect([await call, schedule.starts, lockKeys(store)]).toEqual([{ error: FAILURE }, 0, []]);
-});
-
-test("close() while the start is being recorded frees the lock, and leaves the run to a repeatable call", async () => {
-  const { clock, locks, rival, network, store, schedule } = setUp();
-  network.treat = onlyForCommand("flight-store", { responseDelay: 100 });
-  const call = schedule.call();
-  clock.timer(50, () => void locks.close());
-
-  expect(await call).toBe("CLOSED");
-  await clock.advance(SECOND);
-
-  expect([schedule.starts, lockKeys(store)]).toEqual([0, []]);
-  expect(await schedule.call({}, undefined, rival)).toBe(false);
-  expect(await schedule.call({ repeatable: true }, undefined, rival)).toBe(true);
-});
-
 test("of a day's attempts, only those up to the first success run a repeatable job", async () => {
   const { clock, schedule } = setUp();
   const outcomes: unknown[] = [];
 
   for (const job of [fail, undefined, undefined]) {
-    outcomes.push(await schedule.call({ every: "1d", repeatable: true }, job));
+    outcomes.push(await schedule.call({ cron: "0 0 * * *", repeatable: true }, job));
     await clock.advance(20 * MINUTE);
   }
 

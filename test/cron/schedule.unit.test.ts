@@ -1,255 +1,426 @@
-// Which call of `runScheduled` is for which run, and what it refuses.
-import { describe, expect, test, vi } from "vitest";
-import { lastRun, runScheduled } from "../../src/cron.ts";
-import { deleteResult, singleFlight } from "../../src/single-flight.ts";
+// When `schedule` starts a run, and what it reports.
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { lastRun, schedule } from "../../src/cron.ts";
 import { failsWith } from "../support/outcome.ts";
-import { sleep } from "../support/virtual/faults-and-timing.ts";
+import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
-import { virtualQuorum } from "../support/virtual/quorum.ts";
-import { DAY, HOUR, MINUTE, Schedule, SECOND } from "./support.ts";
+import { BLACK_HOLE, LOST_REPLY } from "../support/virtual/wire.ts";
+import { Fleet } from "./fleet.ts";
+import { DAY, FAILURE, fail, HOUR, MINUTE, MONDAY, SECOND } from "./support.ts";
 
-/** The clock starts at a whole minute. */
-async function setUp(...options: Parameters<typeof virtualLocks>) {
-  const all = virtualLocks(...options);
-  await all.clock.advance(MINUTE - (all.clock.now() % MINUTE));
-  return { ...all, schedule: new Schedule(all) };
+const EVERY_MINUTE = { cron: "* * * * *" };
+const HOURLY = { cron: "0 * * * *" };
+
+const hang = () => new Promise(() => {});
+
+/** The job has run after 60 minutes, and its only instance has stopped. */
+async function createFleetWithHistory(options: object = {}): Promise<Fleet> {
+  const fleet = new Fleet({ ...HOURLY, ...options });
+  const first = fleet.add();
+  await fleet.advanceTo(HOUR + SECOND);
+  await fleet.stop(first);
+  return fleet;
 }
 
-describe("with at", () => {
-  test("one of ten simultaneous calls runs the job, and the others do not wait for it", async () => {
-    const { clock, schedule } = await setUp();
-    const ended: unknown[] = [];
+async function isFinished({ rival }: Fleet): Promise<boolean> {
+  return !!(await lastRun(rival, "x"))?.finishedAt;
+}
 
-    const calls = Array.from({ length: 10 }, () => schedule.start({}, () => sleep(clock, 30 * SECOND)));
-    for (const call of calls) void call.then(({ value }) => ended.push(value));
-    await clock.advance(SECOND);
-    expect(ended).toEqual(Array(9).fill(false));
+test("one instance runs each due time, and an error does not end the schedule", async () => {
+  const fleet = new Fleet(EVERY_MINUTE);
+  fleet.addMany(3, () => fleet.starts.length === 2 && fail());
 
-    await clock.runUntilSettled(Promise.all(calls));
-    expect([ended.at(-1), schedule.starts]).toEqual([true, 1]);
-  });
+  await fleet.advanceTo(4.5 * MINUTE);
 
-  test("a duplicate is skipped for 32 days, after which it is refused", async () => {
-    const { clock, schedule } = await setUp();
-    await schedule.call();
-
-    await clock.advance(32 * DAY - SECOND);
-    expect(await schedule.call()).toBe(false);
-    await clock.advance(MINUTE);
-    expect(await schedule.call()).toBe("OPTIONS");
-  });
-
-  test("runs can start out of order, and each starts once", async () => {
-    const { schedule } = await setUp();
-    const outcomes = [];
-
-    for (const age of [0, 2, 1, 2, 0, 1]) outcomes.push(await schedule.call(schedule.before(age * SECOND)));
-
-    expect(outcomes).toEqual([true, true, true, false, false, false]);
-  });
-
-  test("a time that precedes a full history is refused, because it may have run", async () => {
-    const { schedule } = await setUp();
-    for (let age = 21; age > 0; age--) await schedule.call(schedule.before(age * MINUTE));
-
-    const { error } = await schedule.start(schedule.before(21 * MINUTE));
-
-    expect(error).toMatchObject({ code: "OPTIONS", message: expect.stringContaining("precedes the 20 runs") });
-    expect(await schedule.call(schedule.before(20 * MINUTE))).toBe(false);
-    expect(await schedule.call(schedule.before(19.5 * MINUTE))).toBe(true);
-  });
-
-  test("the time of Cloudflare's controller is rounded down to the minute", async () => {
-    const { schedule } = await setUp();
-    const deliver = (ms: number) => schedule.call({ at: { scheduledTime: schedule.at.getTime() + ms } });
-
-    expect([await deliver(4321), await deliver(59_999), await deliver(60_000)]).toEqual([true, false, true]);
-  });
+  expect([fleet.starts, fleet.errors]).toEqual([[1, 2, 3, 4], [FAILURE]]);
 });
 
-describe("with every", () => {
-  test.for([
-    { every: "1d", after: 59 * MINUTE, expected: false },
-    { every: "1d", after: HOUR, expected: "OPTIONS" },
-    { every: "1d", after: 12 * HOUR - SECOND, expected: "OPTIONS" },
-    { every: "1d", after: 12 * HOUR, expected: true },
-    // The day on which summer time begins.
-    { every: "1d", after: 23 * HOUR, expected: true },
-    { every: "1h", after: 15 * MINUTE - SECOND, expected: false },
-    { every: "1h", after: 15 * MINUTE, expected: "OPTIONS" },
-    { every: "1m", after: 59 * SECOND, expected: false },
-    { every: "1m", after: MINUTE - 251, expected: false },
-    { every: "1m", after: MINUTE - 250, expected: true },
-    { every: "10s", after: 9 * SECOND, expected: false },
-    { every: "10s", after: 10 * SECOND, expected: true },
-    { every: "31d", after: 31 * DAY, expected: true },
-  ])("a call $after ms after a run of every $every: $expected", async ({ every, after, expected }) => {
-    const { clock, schedule } = await setUp();
-    await schedule.call({ every });
+test("a run starts at its due time, and the timer keeps the process alive", async () => {
+  const fleet = new Fleet({ cron: "0 0 1 3 *" });
+  fleet.add();
 
-    await clock.advance(after);
+  await fleet.advanceTo(56 * DAY - 1);
+  expect([fleet.starts, fleet.clock.pending.referenced]).toEqual([[], 1]);
 
-    expect(await schedule.call({ every })).toBe(expected);
-  });
-
-  test("a call is compared with the nearest run, and not with the last", async () => {
-    const { schedule } = await setUp();
-    await schedule.call(schedule.before(MINUTE));
-    await schedule.call(schedule.before(HOUR));
-
-    expect(await schedule.call({ every: "1h" })).toBe(false);
-  });
-
-  test("the error for a wrong interval names both", async () => {
-    const { clock, schedule } = await setUp();
-    await schedule.call({ every: "1d" });
-    await clock.advance(2 * HOUR);
-
-    const { error } = await schedule.start({ every: "1d" });
-
-    expect(`${error}`).toMatch(/2h away .* "every" is 24h\. Set "every" to the shortest interval/);
-  });
-
-  test("a late repeat finishes the interrupted run, and does not add one", async () => {
-    const { clock, schedule } = await setUp();
-    const options = { every: "1h", repeatable: true };
-    await schedule.call(options, () => Promise.reject(new Error("failed")));
-
-    await clock.advance(10 * MINUTE);
-
-    expect([await schedule.call(options), await schedule.call({ repeatable: true })]).toEqual([true, false]);
-  });
+  await fleet.advanceTo(56 * DAY);
+  expect(fleet.starts).toEqual([56 * 24 * 60]);
 });
 
-describe("options", () => {
-  const now = () => virtualLocks().clock.now();
-  const second = Math.floor(now() / SECOND) * SECOND;
+describe("behind a holder", () => {
+  test("the due times of a slow run are dropped without errors", async () => {
+    const fleet = new Fleet({ ...EVERY_MINUTE, maxHold: "2h" });
+    fleet.addMany(3, () => fleet.starts.length === 1 && sleep(fleet.clock, 63.2 * MINUTE));
 
-  test.for<[unknown, RegExp]>([
-    [undefined, /"options" must be an object/],
-    [() => {}, /Options go before the job/],
-    [{}, /exactly one of "at".* and "every"/],
-    [{ at: new Date(second), every: "1h" }, /exactly one of/],
-    [{ at: second }, /"at" must be a valid Date/],
-    [{ at: new Date(Number.NaN) }, /"at" must be a valid Date/],
-    [{ at: { scheduledTime: Infinity } }, /"at" must be a valid Date/],
-    [{ at: new Date(second + 1) }, /has milliseconds/],
-    [{ at: new Date(second + 62 * SECOND) }, /over a minute ahead/],
-    [{ at: new Date(second - 33 * DAY) }, /over 32 days ago/],
-    [{ every: 3600 }, /looks like seconds/],
-    [{ every: "999ms" }, /"every" must be .* from 1s to 31d/],
-    [{ every: "32d" }, /"every" must be .* from 1s to 31d/],
-    [{ every: "1h", wait: 0 }, /"wait" must be .* at least 1s/],
-    [{ every: "1h", repeatable: "yes" }, /"repeatable" must be a boolean/],
-    [{ every: "1h", skipIfHeld: true }, /Unknown option "skipIfHeld"/],
-  ])("%o is refused before any request", async ([options, message]) => {
-    const { locks, network } = virtualLocks();
+    await fleet.advanceTo(65.5 * MINUTE);
 
-    const error = await failsWith("OPTIONS", runScheduled(locks, "x", options as never, vi.fn()));
-
-    expect(error.message).toMatch(message);
-    expect(network.calls).toEqual([]);
+    expect([fleet.starts, fleet.errors]).toEqual([[1, 64, 65], []]);
   });
 
-  test("a missing job is refused before its start is recorded", async () => {
-    const { locks, network } = virtualLocks();
+  test("a run that ends just before a due time is followed by that one", async () => {
+    const fleet = new Fleet(EVERY_MINUTE);
+    fleet.add(() => fleet.starts.length === 1 && sleep(fleet.clock, 2 * MINUTE - 100));
 
-    await failsWith("OPTIONS", runScheduled(locks, "x", { every: "1h" }, undefined as never));
+    await fleet.advanceTo(3.5 * MINUTE);
 
-    expect(network.calls).toEqual([]);
+    expect(fleet.starts).toEqual([1, 3]);
+  });
+
+  test("a run waits for a request, and each one that it blocks is reported", async () => {
+    const fleet = new Fleet(HOURLY);
+    fleet.add();
+    void fleet.rival.request("x", { maxHold: "1d" }, () => sleep(fleet.clock, 2.5 * HOUR));
+
+    await fleet.advanceTo(2.9 * HOUR);
+
+    expect([fleet.starts, fleet.errors]).toEqual([[120], ["TIMEOUT"]]);
+  });
+
+  test("a hung run that keeps its lock is reported, as is each run that it blocks", async () => {
+    const fleet = new Fleet(HOURLY);
+    fleet.add(hang);
+
+    await fleet.advanceTo(4 * HOUR);
+
+    expect([fleet.starts, fleet.errors]).toEqual([[60], ["LOST", "TIMEOUT", "TIMEOUT"]]);
+  });
+
+  test("the schedule continues after a hung run has lost its lock", async () => {
+    const fleet = new Fleet({ ...HOURLY, maxHold: "1m" });
+    fleet.add(() => fleet.starts.length === 1 && hang());
+
+    await fleet.advanceTo(3.5 * HOUR);
+
+    expect([fleet.starts, fleet.errors]).toEqual([[60, 120, 180], ["LOST"]]);
   });
 
   test.for([
-    { wait: 0 },
-    { maxAttempts: 1 },
-    { minHold: "1h" },
-    { renew: false },
-    { fence: false },
-    { fair: true },
-    { steal: true },
-    { mode: "shared" },
-    { limit: 5, weight: 2 },
-    { retry: () => HOUR },
-  ] as const)("the instance's default %o does not apply", async (defaults) => {
-    const { clock, rival, schedule } = await setUp(defaults);
-    const previous = rival.request("x", async ({ signal }) => {
-      await sleep(clock, 5 * SECOND);
-      return signal.aborted;
-    });
-    const began = clock.monotonic();
+    { rejectsWith: "the loss", job: (fleet: Fleet) => fleet.workFor(HOUR), expected: ["LOST"] },
+    {
+      rejectsWith: "its own error",
+      job: (fleet: Fleet) => () => sleep(fleet.clock, 5 * MINUTE).then(fail),
+      expected: ["LOST", FAILURE],
+    },
+  ])("a job that loses its lock and rejects with $rejectsWith reports each error once", async ({ job, expected }) => {
+    const fleet = new Fleet({ ...HOURLY, maxHold: "1m" });
+    fleet.add(job(fleet));
 
-    const outcome = await schedule.call({}, async ({ mode }) => {
-      expect([mode, clock.monotonic() - began < 15 * SECOND]).toEqual(["exclusive", true]);
-      await sleep(clock, MINUTE);
-    });
+    await fleet.advanceTo(1.5 * HOUR);
 
-    expect([await previous, outcome]).toEqual([false, true]);
-    expect(await rival.query("x")).toMatchObject({ remaining: 0 });
-  });
-
-  test.for([
-    { repeatable: false, waited: MINUTE },
-    { repeatable: true, waited: 16 * MINUTE },
-  ])("the default wait is $waited ms, and takes under 50 requests", async ({ repeatable, waited }) => {
-    for (let seed = 1; seed <= 20; seed++) {
-      const { clock, rival, network, schedule } = await setUp({}, seed);
-      const lease = await rival.acquire("x", { maxHold: "1h" });
-
-      const { error } = await clock.runUntilSettled(schedule.start({ repeatable }));
-
-      expect(error).toMatchObject({ code: "TIMEOUT", waited: expect.closeTo(waited, -2) });
-      expect(network.calls.length).toBeLessThan(50);
-      await lease.release();
-    }
+    expect(fleet.errors).toEqual(expected);
   });
 });
 
-describe.for([
-  ["one server", virtualLocks],
-  ["a quorum", virtualQuorum],
-] as const)("the history on %s", ([, create]) => {
-  test("lastRun describes the run that started last", async () => {
-    const all = create();
-    const { clock, locks } = all;
-    const schedule = new Schedule(all);
-    const read = () => clock.runUntilSettled(lastRun(locks, "x"));
-    expect(await read()).toBeUndefined();
-    await schedule.call({ owner: "first" });
-    await clock.advance(SECOND);
+describe("wait", () => {
+  test("counts from the due time", async () => {
+    const fleet = await createFleetWithHistory({ wait: "4m" });
+    await fleet.advanceTo(2 * HOUR + 3 * MINUTE);
+    await fleet.rival.acquire("x", { ttl: "2m" });
 
-    const startedAt = new Date(clock.now());
-    const call = schedule.start({ ...schedule.before(HOUR), owner: "second" }, () => sleep(clock, 5 * SECOND));
-    await clock.advance(SECOND);
-    expect(await read()).toEqual({ startedAt, finishedAt: undefined, owner: "second" });
+    fleet.add();
+    await fleet.advanceTo(2.5 * HOUR);
 
-    await clock.runUntilSettled(call);
-    expect(await read()).toEqual({ startedAt, finishedAt: new Date(+startedAt + 5 * SECOND), owner: "second" });
-    await clock.advance(35 * DAY + SECOND);
-    expect(await read()).toBeUndefined();
+    expect([fleet.starts, fleet.errors]).toEqual([[60], ["TIMEOUT"]]);
   });
 
-  test("deleteResult forgets it, and a run in the same millisecond is recorded", async () => {
-    const all = create();
-    const schedule = new Schedule(all);
-    const failure = new Error("failed");
-    await schedule.call();
+  test("that passes while the process is paused is reported", async () => {
+    const fleet = new Fleet({ ...HOURLY, wait: "1m" });
+    fleet.add();
 
-    await all.clock.runUntilSettled(deleteResult(all.locks, "x"));
+    fleet.clock.block(1.5 * HOUR);
+    await fleet.advanceTo(2.5 * HOUR);
 
-    expect([await schedule.call({}, () => Promise.reject(failure)), await schedule.call()]).toEqual([failure, false]);
+    expect([fleet.starts, fleet.errors]).toEqual([[120], ["TIMEOUT"]]);
+  });
+});
+
+describe("ten instances that start together", () => {
+  test.for([false, true])("run nothing without a history, with repeatable: %s", async (repeatable) => {
+    const fleet = new Fleet({ ...HOURLY, repeatable });
+
+    fleet.addMany(10);
+    await fleet.advanceTo(59 * MINUTE);
+
+    expect([fleet.starts, fleet.errors, fleet.events]).toEqual([[], [], []]);
   });
 
-  test.for(["rates", { cron: 1, runs: "none" }, { cron: 1, runs: [[1]] }, { cron: 1, owner: 1, runs: [] }])(
-    "the single-flight result %j is refused, and kept",
-    async (value) => {
-      const all = create();
-      const { clock, locks } = all;
-      const cache = (result: unknown) => clock.runUntilSettled(singleFlight(locks, "x", { keep: "1h" }, () => result));
-      await cache(value);
+  test.for([
+    { late: 5 * MINUTE, repeatable: false, expected: [60, 180] },
+    { late: 5 * MINUTE + 1, repeatable: false, expected: [60] },
+    { late: 50 * MINUTE, repeatable: true, expected: [60, 180] },
+    { late: 50 * MINUTE, repeatable: true, wait: "10m", expected: [60] },
+    { late: HOUR - 10 * SECOND, repeatable: true, expected: [60] },
+  ])(
+    "$late ms after a missed run, with repeatable: $repeatable and wait: $wait",
+    async ({ late, expected, ...options }) => {
+      const fleet = await createFleetWithHistory(options);
+      await fleet.advanceTo(3 * HOUR + late);
 
-      expect(await new Schedule(all).call()).toBe("OPTIONS");
-      await failsWith("OPTIONS", clock.runUntilSettled(lastRun(locks, "x")));
-      expect(await cache("another")).toEqual(value);
+      fleet.addMany(10);
+      await fleet.advanceTo(4 * HOUR - 1);
+
+      expect([fleet.starts, fleet.errors]).toEqual([expected, []]);
     },
   );
+
+  test("do not repeat a finished run, however late they are", async () => {
+    const fleet = await createFleetWithHistory({ repeatable: true });
+    await fleet.advanceTo(1.9 * HOUR);
+
+    fleet.addMany(10);
+    await fleet.clock.advance(MINUTE);
+
+    expect([fleet.starts, fleet.errors]).toEqual([[60], []]);
+  });
+
+  test.for([
+    { cron: "30 0 * * *", expected: [60] },
+    { cron: "20 * * * *", expected: [60, 80] },
+  ])("after an edit to $cron count a run within its period", async ({ cron, expected }) => {
+    const fleet = await createFleetWithHistory({ repeatable: true });
+    await fleet.advanceTo(1.5 * HOUR);
+
+    fleet.addMany(10, undefined, { cron });
+    await fleet.advanceTo(2 * HOUR);
+
+    expect([fleet.starts, fleet.errors]).toEqual([expected, []]);
+  });
+
+  test("do not make up for a due time that the history may have forgotten", async () => {
+    const fleet = await createFleetWithHistory({ repeatable: true });
+    await fleet.advanceTo(34 * DAY);
+
+    fleet.addMany(10, undefined, { cron: "0 0 5 1 *" });
+    await fleet.clock.advance(MINUTE);
+
+    expect([fleet.starts, fleet.errors]).toEqual([[60], []]);
+  });
+});
+
+describe("a repeatable run", () => {
+  test("finishes once through three rolling deploys", async () => {
+    const fleet = new Fleet({ cron: "0 3 * * *", repeatable: true });
+    let finishes = 0;
+    const work = fleet.workFor(10 * MINUTE);
+    const addInstance = () =>
+      fleet.add(async (lease) => {
+        await work(lease);
+        finishes++;
+      });
+    const instances = [addInstance(), addInstance()];
+    await fleet.advanceTo(3 * HOUR);
+
+    for (let replaced = 0; replaced < 6; replaced++) {
+      await fleet.clock.advance(replaced % 2 ? 10 * SECOND : 3 * MINUTE);
+      instances.push(addInstance());
+      await fleet.stop(instances.shift()!, "10s");
+    }
+    await fleet.advanceTo(DAY);
+
+    expect([finishes, new Set(fleet.starts)]).toEqual([1, new Set([180])]);
+    expect(new Set(fleet.errors)).toEqual(new Set(["LOST"]));
+  });
+
+  test("that crashes its process is started by five new ones, and the next run by as many again", async () => {
+    const fleet = await createFleetWithHistory({ repeatable: true });
+
+    for (const hour of [2, 3]) {
+      await fleet.advanceTo(hour * HOUR + MINUTE);
+      for (let restart = 0; restart < 7; restart++) {
+        const instance = fleet.add(fail);
+        await fleet.clock.advance(SECOND);
+        await fleet.stop(instance);
+      }
+    }
+
+    expect(fleet.starts).toEqual([60, ...Array(5).fill(120), ...Array(5).fill(180)]);
+    expect(`${fleet.errors.at(-1)}`).toMatch(/not resumed, because 5 new processes/);
+  });
+
+  test("counts a new process once, although it has to record its start again", async () => {
+    const fleet = await createFleetWithHistory({ repeatable: true });
+    await fleet.advanceTo(2 * HOUR + MINUTE);
+
+    for (let restart = 0; restart < 5; restart++) {
+      const instance = fleet.add(fail, {}, ({ command, at }) => {
+        return command === "flight-store" && at % (5 * MINUTE) < 2 * MINUTE ? LOST_REPLY : undefined;
+      });
+      await fleet.clock.advance(5 * MINUTE);
+      await fleet.stop(instance);
+    }
+
+    expect(fleet.errors).toEqual(Array(5).fill(FAILURE));
+  });
+
+  test("is taken over after a crash", async () => {
+    const fleet = new Fleet({ ...HOURLY, repeatable: true });
+    const { network } = fleet.add(fleet.workFor(10 * MINUTE));
+    await fleet.advanceTo(HOUR + MINUTE);
+    fleet.add();
+
+    network.treat = () => BLACK_HOLE;
+    await fleet.advanceTo(HOUR + 5 * MINUTE);
+
+    expect([fleet.starts, await isFinished(fleet)]).toEqual([[60, 60], true]);
+  });
+});
+
+describe("an outage", () => {
+  test.for([
+    { until: 1.5 * HOUR, starts: [60, 120], errors: [] },
+    { until: 2.5 * HOUR, starts: [120], errors: ["BACKEND"] },
+  ])(
+    "from before a due time until $until ms only costs the runs that it outlasts",
+    async ({ until, starts, errors }) => {
+      const fleet = new Fleet(HOURLY);
+      const { network } = fleet.add();
+      await fleet.advanceTo(0.5 * HOUR);
+
+      network.treat = () => DOWN;
+      await fleet.advanceTo(until);
+      network.treat = () => undefined;
+      await fleet.advanceTo(2.9 * HOUR);
+
+      expect([fleet.starts, fleet.errors]).toEqual([starts, errors]);
+    },
+  );
+
+  test("at startup only delays the run that was missed", async () => {
+    const fleet = await createFleetWithHistory();
+    await fleet.advanceTo(2 * HOUR + MINUTE);
+
+    const { network } = fleet.add(undefined, {}, () => DOWN);
+    await fleet.clock.advance(20 * MINUTE);
+    network.treat = () => undefined;
+    await fleet.clock.advance(2 * MINUTE);
+
+    expect([fleet.starts, fleet.errors]).toEqual([[60, 120], []]);
+  });
+});
+
+describe("the clock", () => {
+  test("jumps forward: only the current period runs, within five minutes", async () => {
+    const fleet = new Fleet({ cron: "0 0 * * *" });
+    fleet.add();
+    await fleet.advanceTo(HOUR);
+
+    fleet.clock.jumpWall(3 * DAY);
+    await fleet.clock.advance(5 * MINUTE);
+
+    expect(fleet.starts).toEqual([3 * 24 * 60]);
+  });
+
+  test("jumps back: no run repeats, and none starts between due times", async () => {
+    const fleet = new Fleet(HOURLY);
+    fleet.add();
+    await fleet.advanceTo(2.5 * HOUR);
+
+    fleet.clock.jumpWall(-2 * HOUR);
+    await fleet.advanceTo(3.5 * HOUR);
+
+    expect([fleet.starts, fleet.errors]).toEqual([[60, 120, 180], []]);
+  });
+
+  test("is corrected after it was a month ahead: the schedule continues at the next due time", async () => {
+    const fleet = new Fleet(HOURLY);
+    fleet.add();
+    fleet.clock.jumpWall(30 * DAY);
+    await fleet.clock.advance(10 * MINUTE);
+
+    fleet.clock.jumpWall(-30 * DAY);
+    await fleet.advanceTo(2.5 * HOUR);
+
+    expect(fleet.starts).toEqual([30 * 24 * 60, 60, 120]);
+  });
+
+  describe.for([
+    { timeZone: "Europe/Berlin", day: "2027-03-28", time: "30 2" },
+    { timeZone: "Europe/Berlin", day: "2027-10-31", time: "30 2" },
+    { timeZone: "America/New_York", day: "2027-03-14", time: "30 2" },
+    { timeZone: "America/New_York", day: "2027-11-07", time: "30 1" },
+    { timeZone: "Australia/Lord_Howe", day: "2027-10-03", time: "15 2" },
+    { timeZone: "Australia/Lord_Howe", day: "2027-04-04", time: "45 1" },
+  ])("changes on $day in $timeZone", ({ timeZone, day, time }) => {
+    const midnight = Temporal.PlainDate.from(day).toZonedDateTime(timeZone);
+
+    /** Returns the starts from the day before the change through the day after it. */
+    async function collectStarts(cron: string): Promise<number[]> {
+      const [start, end] = [-1, 2].map((days) => midnight.add({ days }).epochMilliseconds) as [number, number];
+      const fleet = new Fleet({ cron, timeZone }, start);
+      fleet.add();
+      await fleet.advanceTo(end - start - 1);
+
+      expect(fleet.errors).toEqual([]);
+      return fleet.starts;
+    }
+
+    test("a time in the changed hour runs once on each day", async () => {
+      expect(await collectStarts(`${time} * * *`)).toHaveLength(3);
+      expect(await collectStarts(`${time},14 * * *`)).toHaveLength(6);
+    });
+
+    test("an interval keeps its length", async () => {
+      const starts = await collectStarts("*/30 * * * *");
+
+      expect(starts).toEqual(Array.from({ length: 95 + 2 * midnight.hoursInDay }, (_, index) => 30 * (index + 1)));
+    });
+  });
+});
+
+describe("errors", () => {
+  function spyOnLog() {
+    const log = vi.spyOn(console, "error").mockImplementation(() => {});
+    onTestFinished(() => log.mockRestore());
+    return log;
+  }
+
+  test.for([
+    { handler: "no onError", onError: undefined, start: MONDAY + DAY },
+    { handler: "an onError that rejects", onError: () => Promise.reject(new Error("no")), start: MONDAY + 2 * DAY },
+  ])("go to the default log with $handler, even with onEvent", async ({ onError, start }) => {
+    const log = spyOnLog();
+    const fleet = new Fleet({ ...HOURLY, onError }, start);
+    fleet.add(fail);
+
+    await fleet.advanceTo(2.5 * HOUR);
+
+    expect(log.mock.calls).toEqual(Array(2).fill(['holdfast: Scheduled job "x" failed: failed']));
+  });
+
+  test("that cannot be converted to a string do not end the schedule", async () => {
+    const log = spyOnLog();
+    const fleet = new Fleet({ ...HOURLY, onError: undefined }, MONDAY + 3 * DAY);
+    fleet.add(() => Promise.reject(Object.create(null)));
+
+    await fleet.advanceTo(2.5 * HOUR);
+
+    expect(log).toHaveBeenCalledTimes(2);
+  });
+
+  test.for<[unknown, RegExp]>([
+    [() => {}, /Options go before the job: schedule/],
+    [{}, /"cron" must be a cron expression/],
+    [{ every: "1h" }, /schedule\(\) does not support "every"/],
+    [{ ...HOURLY, at: new Date(0) }, /Unknown option "at"/],
+    [{ ...HOURLY, onError: "log" }, /"onError" must be a function/],
+    [{ ...HOURLY, ttl: 5 }, /"ttl" must be/],
+  ])("in the options %o reject immediately", async ([options, message]) => {
+    const { locks } = virtualLocks();
+
+    const error = await failsWith("OPTIONS", schedule(locks, "x", options as never, vi.fn()));
+
+    expect(error.message).toMatch(message);
+  });
+
+  test.for([
+    ["navigator", { userAgent: "Cloudflare-Workers" }],
+    ["EdgeRuntime", "edge-runtime"],
+  ] as const)("in a runtime with the global %s name runScheduled", async ([name, value]) => {
+    const { locks } = virtualLocks();
+    vi.stubGlobal(name, value);
+    onTestFinished(() => void vi.unstubAllGlobals());
+
+    const error = await failsWith("OPTIONS", schedule(locks, "x", HOURLY, vi.fn()));
+
+    expect(error.message).toContain("runScheduled()");
+  });
 });

@@ -1,5 +1,5 @@
-import { lastRun, runScheduled, type ScheduledOptions } from "../../src/cron.ts";
-import type { Lease, Locks } from "../../src/index.ts";
+import { lastRun, runScheduled, type ScheduledLease, type ScheduledOptions } from "../../src/cron.ts";
+import type { Locks } from "../../src/index.ts";
 import type { VirtualClock } from "../../src/testing.ts";
 import { type Outcome, outcome } from "../support/outcome.ts";
 
@@ -8,7 +8,19 @@ export const MINUTE = 60_000;
 export const HOUR = 3_600_000;
 export const DAY = 86_400_000;
 
-type Job = (lease: Lease) => unknown;
+export type Job = (lease: ScheduledLease) => unknown;
+
+export const FAILURE: Error = new Error("failed");
+export const fail = (): Promise<never> => Promise.reject(FAILURE);
+
+/** Monday at midnight in UTC. */
+export const MONDAY: number = Date.UTC(2027, 0, 4);
+
+/** Sets the clock to `start`, and returns a function that advances it to so many milliseconds after that. */
+export function startClockAt(clock: VirtualClock, start: number = MONDAY): (ms: number) => Promise<void> {
+  clock.jumpWall(start - clock.now());
+  return (ms) => clock.advance(Math.max(0, start + ms - clock.now()));
+}
 
 /** One scheduled job in virtual time. */
 export class Schedule {
@@ -32,7 +44,7 @@ export class Schedule {
 
   /** Starts a call without advancing the clock. By default, it is for `at`. */
   start(options: Partial<ScheduledOptions> = {}, job?: Job, locks: Locks = this.#locks): Promise<Outcome<boolean>> {
-    const schedule = "every" in options ? options : { at: this.at, ...options };
+    const schedule = "cron" in options ? options : { at: this.at, ...options };
     const counted: Job = (lease) => {
       this.starts++;
       return job?.(lease);

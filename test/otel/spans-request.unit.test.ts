@@ -1,6 +1,6 @@
 import { context, type Span, SpanStatusCode, trace } from "@opentelemetry/api";
 import { expect, test } from "vitest";
-import { runScheduled } from "../../src/cron.ts";
+import { runScheduled, schedule } from "../../src/cron.ts";
 import { locked } from "../../src/decorators.ts";
 import type { Locks } from "../../src/index.ts";
 import { respond } from "../../src/respond.ts";
@@ -340,8 +340,8 @@ test("runScheduled: the job runs in a hold span, and a duplicate has only a wait
   const { traced, tracer, spans } = watching();
   const job = () => tracer.startSpan("work").end();
 
-  await runScheduled(traced, "x", { every: "1h" }, job);
-  await runScheduled(traced, "x", { every: "1h" }, job);
+  await runScheduled(traced, "x", { cron: "0 * * * *" }, job);
+  await runScheduled(traced, "x", { cron: "0 * * * *" }, job);
 
   expect(spans().map(({ name, attributes }) => [name, attributes["holdfast.outcome"]])).toEqual([
     ["holdfast.wait", "acquired"],
@@ -349,6 +349,23 @@ test("runScheduled: the job runs in a hold span, and a duplicate has only a wait
     ["holdfast.hold", "released"],
     ["holdfast.wait", "busy"],
   ]);
+});
+
+test("schedule: each run has its own spans, and its job gets the scheduled time", async () => {
+  const { traced, clock, spans } = watching();
+  const start = clock.now();
+  const times: number[] = [];
+  const stopped = schedule(traced, "x", { cron: "30 * * * *" }, ({ at }) => times.push(+at - start));
+
+  await clock.advance("2h");
+  await clock.runUntilSettled(Promise.all([traced.close(), stopped]));
+
+  const run = [
+    ["holdfast.wait", "acquired"],
+    ["holdfast.hold", "released"],
+  ];
+  expect(spans().map(({ name, attributes }) => [name, attributes["holdfast.outcome"]])).toEqual([...run, ...run]);
+  expect(times).toEqual([1_800_000, 5_400_000]);
 });
 
 test("respond: the callback runs in the hold span, which lasts until the body ends", async () => {

@@ -44,6 +44,26 @@ export const INTENDED: Difference[] = [
     applies: ({ entry }, { lostReason }) => lostReason === "max-hold" && entry.startsWith("respond"),
   },
   {
+    reason: "A schedule resolves when it is stopped.",
+    fields: ERROR,
+    applies: ({ entry }, { outcome }) => entry === "schedule" && /^(CLOSED|aborted)/.test(`${outcome}`),
+  },
+  {
+    reason: "A schedule reports the signal's reason as soon as the lock is lost, without waiting for the work.",
+    fields: ["endedAt", "keptFor", "events", "message"],
+    applies: ({ entry }, { outcome }) => entry === "schedule" && outcome === "LOST",
+  },
+  {
+    reason: "An abort lets a scheduled run start once its start has been sent, because no other instance would run it.",
+    fields: [...ERROR, ...TIMING, "events"],
+    applies: ({ entry, situation }) => /schedule/i.test(entry) && situation.startsWith("aborted in request"),
+  },
+  {
+    reason: "A schedule reports that close() has used up a run whose start was sent.",
+    fields: ["blamesBackend"],
+    applies: ({ entry, situation }) => entry === "schedule" && situation.startsWith("closed in request"),
+  },
+  {
     reason: "A quorum reports the failure of each server.",
     fields: ["message"],
     applies: ({ kind }, { outcome }) => kind === "quorum" && outcome === "BACKEND",
@@ -57,7 +77,9 @@ export const INTENDED: Difference[] = [
     reason: "On a quorum, storing a result or a run is a separate request, which adds a command timeout in an outage.",
     fields: ["endedAt", "keptFor"],
     applies: ({ kind, entry, situation }) =>
-      kind === "quorum" && ["singleFlight", "runScheduled"].includes(entry) && situation === "down at the release",
+      kind === "quorum" &&
+      ["singleFlight", "runScheduled", "schedule"].includes(entry) &&
+      situation === "down at the release",
   },
   {
     reason: 'A forced release removes a permit without replacing its holder, so it is "deleted" instead of "taken".',

@@ -88,6 +88,7 @@ export async function observe(cell: Cell, situation: Situation): Promise<Observa
     wait: options.wait,
     kind,
     work,
+    scene,
   };
   const call = async () => ENTRY_POINTS[cell.entry]!.call(args);
   const { error } = await outcome(clock.runUntilSettled(call()));

@@ -1,11 +1,11 @@
 // The axes of the parity table. Each combination must behave like plain `request` on one exclusive lock.
-import { runScheduled } from "../../src/cron.ts";
+import { runScheduled, schedule } from "../../src/cron.ts";
 import { locked } from "../../src/decorators.ts";
 import type { AcquireOptions, Lease, Locks, RequestOptions } from "../../src/index.ts";
 import { respond } from "../../src/respond.ts";
 import { singleFlight } from "../../src/single-flight.ts";
 import { lockManager } from "../../src/web-locks.ts";
-import { HOUR, type Kind, MINUTE, NAME, SECOND } from "./scene.ts";
+import { HOUR, type Kind, MINUTE, NAME, type Scene, SECOND } from "./scene.ts";
 import type { Situation } from "./situations.ts";
 
 export type Options = RequestOptions & { wait?: number };
@@ -21,6 +21,7 @@ interface Call {
   wait: number | undefined;
   kind: Kind;
   work: Work;
+  scene: Scene;
 }
 
 export interface EntryPoint {
@@ -129,11 +130,27 @@ export const ENTRY_POINTS: Record<string, EntryPoint> = {
     },
   },
   runScheduled: {
-    // It has its own default `wait`, and overrides most other options.
-    supports: ({ names, sharing }, { wait = 0, ...others }) =>
-      !names && !sharing && wait >= SECOND && Object.keys(others).every((name) => ["ttl", "maxHold"].includes(name)),
+    supports: supportsScheduledRuns,
     call: ({ locks, options: { ifAvailable: _, ...options }, wait, work }) =>
-      runScheduled(locks, NAME, { ...options, wait, every: "1h" }, work),
+      runScheduled(locks, NAME, { ...options, wait, cron: "0 * * * *" }, work),
+  },
+  schedule: {
+    supports: supportsScheduledRuns,
+    // The first run is due in a millisecond, and the schedule stops after it.
+    async call({ locks, options: { ifAvailable: _, ...options }, wait, work, scene }) {
+      const errors: unknown[] = [];
+      function onError(error: unknown): void {
+        errors.push(error);
+        scene.abort();
+      }
+      scene.clock.jumpWall(-1);
+
+      await schedule(locks, NAME, { ...options, wait, cron: "0 0 * * *", onError }, (lease) => {
+        scene.abort();
+        return work(lease);
+      });
+      if (errors.length > 0) throw errors[0];
+    },
   },
   lockManager: {
     supports: (kind, { wait }) => !kind.names && !kind.isQuorum && !kind.sharing?.limit && wait === Infinity,
@@ -171,4 +188,9 @@ function restoring(
 
 function supportsSingleFlight({ names, sharing }: Kind, { ifAvailable, fence, fair, steal }: Options): boolean {
   return !(names || sharing || ifAvailable || fence === false || fair || steal);
+}
+
+/** They have their own default `wait`, and override most other options. */
+function supportsScheduledRuns({ names, sharing }: Kind, { wait = 0, ...others }: Options): boolean {
+  return !names && !sharing && wait >= SECOND && Object.keys(others).every((name) => ["ttl", "maxHold"].includes(name));
 }

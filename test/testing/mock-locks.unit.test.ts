@@ -2,7 +2,7 @@ import { mock } from "node:test";
 import { setImmediate as settle } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { memory } from "../../adapters/memory.ts";
-import { runScheduled } from "../../src/cron.ts";
+import { runScheduled, schedule } from "../../src/cron.ts";
 import { locked } from "../../src/decorators.ts";
 import {
   createLocks,
@@ -99,15 +99,30 @@ describe.for<[string, (locks: Locks) => Locks]>([
   test("runScheduled uses the current backend, whose history a reset forgets", async () => {
     const { locks, resetLocks, clock } = createMock();
     const derived = derive(locks);
-    const call = () => outcomeOf(runScheduled(derived, "job", { every: "1h" }, work));
+    const call = () => outcomeOf(runScheduled(derived, "job", { cron: "0 * * * *" }, work));
     expect([await call(), await call()]).toEqual([true, false]);
 
     resetLocks();
     expect(await call()).toBe(true);
 
     resetLocks().next("fail", OUTAGE);
-    const failed = rejection(runScheduled(derived, "job", { every: "1h", wait: "1s" }, work));
+    const failed = rejection(runScheduled(derived, "job", { cron: "0 * * * *", wait: "1s" }, work));
     expect(await clock.runUntilSettled(failed)).toMatchObject({ code: "BACKEND" });
+  });
+
+  test("schedule uses the current backend, and a reset stops it", async () => {
+    const { locks, resetLocks, clock } = createMock();
+    const derived = derive(locks);
+    const job = vi.fn();
+    resetLocks();
+    const stopped = schedule(derived, "job", { cron: "30 * * * *" }, job);
+    await clock.advance("2h");
+
+    resetLocks();
+    await stopped;
+    await clock.advance("2h");
+
+    expect(job).toHaveBeenCalledTimes(2);
   });
 
   test("lead and the other methods use the current backend", async () => {

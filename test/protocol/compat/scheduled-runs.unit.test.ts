@@ -23,7 +23,11 @@ test("a recorded history of format 1 is read whole", async () => {
   const { locks } = await openRecordedHistory();
   const job = vi.fn();
 
-  expect(await lastRun(locks, "report")).toEqual({ startedAt: new Date(1793491200030), owner: "web-1" });
+  expect(await lastRun(locks, "report")).toEqual({
+    at: INTERRUPTED,
+    startedAt: new Date(1793491200030),
+    owner: "web-1",
+  });
   expect(await runScheduled(locks, "report", { at: FINISHED, repeatable: true }, job)).toBe(false);
   expect(await runScheduled(locks, "report", { at: INTERRUPTED }, job)).toBe(false);
   expect(job).not.toHaveBeenCalled();
@@ -66,16 +70,6 @@ describe.each(PAIRS)("a run of $holder", ({ ours, theirs }) => {
     await clock.advance(HOUR);
     const next = { at: new Date(at.getTime() + HOUR) };
     expect([await runTheirs(next), await runOurs(next)]).toEqual([true, false]);
-  });
-
-  test("with `every` counts for the other version, which runs the next one", async () => {
-    const { clock, runOurs, runTheirs } = await setUp();
-    const hourly = { every: "1h" } as const;
-
-    expect([await runOurs(hourly), await runTheirs(hourly)]).toEqual([true, false]);
-
-    await clock.advance(HOUR);
-    expect([await runTheirs(hourly), await runOurs(hourly)]).toEqual([true, false]);
   });
 
   test("that fails is finished by the other version if it is repeatable", async () => {

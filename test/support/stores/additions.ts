@@ -12,7 +12,7 @@ export async function expectRecordedAdditions(locks: Locks, { heavy, list, run }
   for (const name of ["seat 1", "seat 2"]) expect(await locks.tryAcquire(name), name).toBeNull();
   expect(await locks.restore(list).release()).toBe(true);
 
-  expect(await lastRun(locks, "report")).toEqual({
+  expect(await lastRun(locks, "report")).toMatchObject({
     startedAt: new Date(run.startedAt),
     finishedAt: new Date(run.finishedAt),
     owner: "recorder",

@@ -15,7 +15,7 @@ export async function storeAdditions(locks: Locks): Promise<Additions> {
   const heavy = await locks.acquire("weighted", { limit: 5, weight: 3 });
   const list = await locks.acquire(["seat 1", "seat 2"]);
 
-  await runScheduled(locks, "report", { every: "1h" }, () => {});
+  await runScheduled(locks, "report", { cron: "0 * * * *" }, () => {});
   const run = await lastRun(locks, "report");
 
   return {

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { simulateScheduledRuns } from "./scheduled.ts";
+import { simulateSchedules } from "./schedules.ts";
 import { simulateFlights, simulateSeeds } from "./simulate.ts";
 import type { Tamper } from "./world.ts";
 
@@ -46,6 +47,7 @@ test.each<[string, Tamper, RegExp]>([
 });
 
 const SCHEDULED_SEEDS = 400;
+const SCHEDULE_SEEDS = 150;
 const HISTORY_TTL = `${35 * 86_400_000}`;
 
 test("no scheduled run starts twice, overlaps another or is skipped silently", async () => {
@@ -62,6 +64,15 @@ test("no scheduled run starts twice, overlaps another or is skipped silently", a
     "fault: reset",
   ]) {
     expect(tally.get(what), what).toBeGreaterThan(SCHEDULED_SEEDS / 20);
+  }
+});
+
+test("instances that come and go start each due time once, in order, and miss none silently", async () => {
+  const { failed, tally } = await simulateSeeds(SCHEDULE_SEEDS, simulateSchedules);
+
+  expect(failed).toEqual([]);
+  for (const what of ["start", "repeat", "deploy", "fault: crash", "fault: unanswered", "fault: reset"]) {
+    expect(tally.get(what), what).toBeGreaterThan(SCHEDULE_SEEDS / 20);
   }
 });
 

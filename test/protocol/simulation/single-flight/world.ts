@@ -1,4 +1,4 @@
-// The servers, networks and processes of the simulations of `singleFlight` and `runScheduled`.
+// The servers, networks and processes of the simulations of `singleFlight` and of scheduled runs.
 import { type MemoryTransport, memory } from "../../../../adapters/memory.ts";
 import { createLocks, type Lease, type Locks, type Transport } from "../../../../src/index.ts";
 import { quorum } from "../../../../src/quorum.ts";
@@ -74,10 +74,11 @@ export class World {
     });
   }
 
-  client(id: number): Client {
+  /** `maxSkew` is how far its wall clock may be off, in milliseconds. */
+  client(id: number, maxSkew = 1e6): Client {
     const random = this.#random;
     const rate = 1 + random.between(-0.0045, 0.0045);
-    const plan = { start: random.between(0, 1e6), offset: random.between(-1e6, 1e6), rate, frozen: false };
+    const plan = { start: random.between(0, 1e6), offset: random.between(-maxSkew, maxSkew), rate, frozen: false };
     const clock = new ClientClock(this.timeline, { ...plan, late: random.pick([0, 0, 3, 50]) }, random);
     const listens = random.chance(0.5);
     const longest = random.pick([5, FAR]);

@@ -1,0 +1,62 @@
+import { expect, test } from "vitest";
+import { isOverdue } from "../../src/cron.ts";
+import { failsWith } from "../support/outcome.ts";
+import { sleep } from "../support/virtual/faults-and-timing.ts";
+import { virtualLocks } from "../support/virtual/locks.ts";
+import { Fleet } from "./fleet.ts";
+import { DAY, fail, HOUR, MINUTE } from "./support.ts";
+
+const WEEKDAYS = { cron: "0 9 * * MON-FRI" };
+
+function setUp(schedule: { cron: string; timeZone?: string } = WEEKDAYS) {
+  const fleet = new Fleet(schedule);
+  async function isOverdueAt(ms: number, grace?: string): Promise<boolean> {
+    await fleet.advanceTo(ms);
+    return isOverdue(fleet.rival, "x", { ...schedule, grace });
+  }
+  return { fleet, isOverdueAt };
+}
+
+test("a job is never overdue in a healthy week", async () => {
+  const { fleet, isOverdueAt } = setUp({ ...WEEKDAYS, timeZone: "Europe/Berlin" });
+  fleet.add(() => sleep(fleet.clock, 10 * MINUTE));
+
+  for (let ms = 9 * HOUR; ms < 8 * DAY; ms += 55 * MINUTE) expect(await isOverdueAt(ms)).toBe(false);
+});
+
+test("a failed run is overdue after the grace, until a later one has finished", async () => {
+  const { fleet, isOverdueAt } = setUp();
+  fleet.add(() => fleet.starts.length === 2 && fail());
+
+  expect(await isOverdueAt(DAY + 9 * HOUR + 5 * MINUTE, "5m")).toBe(true);
+  expect([await isOverdueAt(DAY + 10 * HOUR - 1), await isOverdueAt(DAY + 10 * HOUR)]).toEqual([false, true]);
+  expect(await isOverdueAt(2 * DAY + 9 * HOUR + MINUTE)).toBe(false);
+});
+
+test("a job without a history is overdue, unless it was last due over 32 days ago", async () => {
+  const { isOverdueAt } = setUp({ cron: "0 0 4 1 *" });
+
+  expect([await isOverdueAt(32 * DAY), await isOverdueAt(32 * DAY + 1)]).toEqual([true, false]);
+});
+
+test("a run on a clock that was ahead does not hide a missing one", async () => {
+  const { fleet, isOverdueAt } = setUp();
+  const instance = fleet.add();
+  fleet.clock.jumpWall(30 * DAY);
+  await fleet.clock.advance(5 * MINUTE);
+  await fleet.stop(instance);
+
+  fleet.clock.jumpWall(-30 * DAY);
+
+  expect([fleet.starts.length, await isOverdueAt(11 * HOUR)]).toEqual([1, true]);
+});
+
+test.for<[unknown, RegExp]>([
+  [{}, /"cron" must be/],
+  [{ ...WEEKDAYS, grace: 3600 }, /looks like seconds/],
+  [{ ...WEEKDAYS, grace: "32d" }, /"grace" must be .* to 31d/],
+])("%o is refused", async ([options, message]) => {
+  const error = await failsWith("OPTIONS", isOverdue(virtualLocks().locks, "x", options as never));
+
+  expect(error.message).toMatch(message);
+});
