@@ -59,6 +59,8 @@ export class ScheduledRun {
   readonly #waitEndsAt: number;
   #occasion: Occasion;
   #history: History = NO_RUNS;
+  /** The history as it was known when the last attempt began. */
+  #earlierHistory: History = NO_RUNS;
   #plan: Plan;
   /** Set if the history has ended the wait with an error. */
   #refusal: unknown;
@@ -141,7 +143,10 @@ export class ScheduledRun {
     // A timeout with a cause has ended in an outage.
     if (!isLockError(error, "TIMEOUT") || error.cause) return false;
     if (!period || this.#waitEndsAt < period.end) return false;
-    return isRunInProgress(this.#history, this.#now(), this.#job.settings.maxHold);
+
+    // All waiters make their last attempts together. If that run has just ended, the winner has yet to record its start.
+    const histories = [this.#history, this.#earlierHistory];
+    return histories.some((history) => isRunInProgress(history, this.#now(), this.#job.settings.maxHold));
   }
 
   #reportUsedUp(): void {
@@ -171,6 +176,7 @@ export class ScheduledRun {
     // Polling at every expiry of a renewed lock would undo the backoff.
     const wantsTimeLeft = schedule.attempts === 1;
     this.#hasReleased = false;
+    this.#earlierHistory = this.#history;
 
     // A job without a history is new, and has missed nothing.
     if (this.#occasion.isStartup && this.#history === NO_RUNS) {

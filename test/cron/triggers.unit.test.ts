@@ -233,6 +233,17 @@ describe("with cron", () => {
     await clock.runUntilSettled(first);
   });
 
+  test("of two calls whose last attempts follow a slow run, the loser does not reject", async () => {
+    const { clock, advanceTo, rival, network, schedule } = setUp();
+    void schedule.start(EVERY_MINUTE, () => sleep(clock, 2 * MINUTE - 100), rival);
+    await advanceTo(MINUTE);
+    network.treat = () => ({ responseDelay: 20 });
+
+    const outcomes = await clock.runUntilSettled(Promise.all([1, 2].map(() => schedule.start(EVERY_MINUTE))));
+
+    expect(outcomes).toEqual(expect.arrayContaining([{ value: true }, { value: false }]));
+  });
+
   test("a call that times out behind a request rejects", async () => {
     const { advanceTo, rival, schedule } = setUp();
     await schedule.call(EVERY_MINUTE);
