@@ -15,6 +15,7 @@ import { namesSuite } from "./workloads/names.ts";
 import { processesSuite } from "./workloads/processes.ts";
 import { randomSuite } from "./workloads/random.ts";
 import { eventsSuite, restSuite } from "./workloads/rest.ts";
+import { schedulesSuite } from "./workloads/schedules.ts";
 import { uncontendedSuite } from "./workloads/uncontended.ts";
 import { waitersSuite } from "./workloads/waiters.ts";
 
@@ -27,6 +28,7 @@ export const WORKLOADS: readonly Suite[] = [
   processesSuite,
   waitersSuite,
   flightSuite,
+  schedulesSuite,
   coldSuite,
   manyRestSuite,
   restSuite,
