@@ -144,7 +144,7 @@ export async function runScheduled(
  * ```ts
  * import { isOverdue } from "holdfast/cron";
  *
- * if (await isOverdue(locks, "report", { cron: "0 8 * * *" })) console.error("The report is overdue");
+ * if (await isOverdue(locks, "report", { cron: "0 8 * * *" })) console.log("The report is overdue");
  * ```
  */
 export async function isOverdue(locks: Locks, name: string, options: OverdueOptions): Promise<boolean> {

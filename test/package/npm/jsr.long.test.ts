@@ -18,7 +18,7 @@ async function checkout(): Promise<string> {
     await cp(join(root, path), join(folder, path), { recursive: true });
   }
   // Offline, Deno resolves npm packages from node_modules as Node.js does.
-  const { peerDependencies: dependencies = {} } = npm;
+  const dependencies = { ...npm.peerDependencies, croner: npm.devDependencies.croner };
   await writeFile(join(folder, "package.json"), JSON.stringify({ dependencies }));
   for (const name of Object.keys(dependencies))
     await cp(join(root, "node_modules", name), join(folder, "node_modules", name), { recursive: true });
@@ -35,6 +35,10 @@ async function dryRun(folder: string, ...flags: string[]): Promise<string> {
   await rm(join(folder, ".deno"), { recursive: true, force: true });
   return stripVTControlCharacters(printed);
 }
+
+test("JSR gets the cron parser that the npm package bundles", () => {
+  expect(jsr.imports.croner).toBe(`npm:croner@${npm.devDependencies.croner}`);
+});
 
 test("deno publish reports no slow types or warnings, and includes no tests", async () => {
   const folder = await checkout();
