@@ -18,7 +18,16 @@ interface LockedPackage {
 }
 
 const root = dirname(import.meta.dirname);
-const BUILD_PACKAGES = ["@opentelemetry/api", "commander", "dotenv", "esbuild", "ioredis", "tsup", "typescript"];
+const BUILD_PACKAGES = [
+  "@opentelemetry/api",
+  "commander",
+  "croner",
+  "dotenv",
+  "esbuild",
+  "ioredis",
+  "tsup",
+  "typescript",
+];
 const DEMO_PACKAGES = ["ioredis"];
 /** npm writes this file at the end of an installation. */
 const NPM_RECORD = "node_modules/.package-lock.json";
