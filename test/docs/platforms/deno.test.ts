@@ -16,7 +16,11 @@ const FILES = filesOf(DENO_PAGE);
 const CONFIG = JSON.parse(findSample(DENO_PAGE, '"imports"'));
 
 /** The packages that Deno may install. */
-const PACKAGES = ["node_modules/@opentelemetry/api"];
+const PACKAGES = ["node_modules/@opentelemetry/api", "node_modules/croner"];
+
+test("the import map has the cron parser that the npm package bundles", () => {
+  expect(CONFIG.imports.croner).toBe(`npm:croner@${JSON.parse(read("package.json")).devDependencies.croner}`);
+});
 
 function createProject(): string {
   const folder = mkdtempSync(join(tmpdir(), "holdfast-deno-"));

@@ -163,15 +163,14 @@ test("the line for Fastify closes the application, and logs the error of a hook"
 });
 
 test("the cron sample does not keep a server running after SIGTERM", async () => {
-  const program = `${findSample("report.ts")}${findSample("docs/tasks/cron.md", "missedExecutionTolerance")}
-    import { createServer } from "node:http";
-    const server = createServer();
+  const program = `${findSample("report.ts")}${findSample("docs/tasks/cron.md", "void schedule(")}
+    ${SHUTDOWN.replace("process.exit(), 5000", "process.exit(1), 5000")}
     ${LISTEN}`;
   const service = await startService(...prepareProgram(program));
 
   await terminate(service);
 
-  expect(await service.ended).toMatchObject({ signal: "SIGTERM" });
+  await service.succeeds();
 });
 
 test("a Nest application serves requests during its shutdown delay, and then releases its locks", async () => {

@@ -1,5 +1,4 @@
-// Runs the examples of docs/tasks/cron.md, with the real schedulers and in virtual time.
-import { pathToFileURL } from "node:url";
+// Runs the examples of docs/tasks/cron.md, in real processes, in workerd and in virtual time.
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { upstash } from "../../../adapters/upstash.ts";
 import { runScheduled } from "../../../src/cron.ts";
@@ -9,14 +8,12 @@ import { createNodeProject } from "../../support/docs/node-project.ts";
 import { findSample, sampleBody } from "../../support/docs/samples.ts";
 import { HANGS, MINUTE, type Reply, service } from "../../support/docs/service.ts";
 import { SimulatedApp } from "../../support/docs/simulated-app.ts";
-import { CRONER, NODE_CRON } from "../../support/docs/type-check.ts";
 import { withWorkerLocks } from "../../support/docs/walkthroughs.ts";
 import { startSample } from "../../support/docs/worker-samples.ts";
 import { failsWith } from "../../support/outcome.ts";
 import { NODE } from "../../support/processes/executables.ts";
 import { startProcess } from "../../support/processes/start.ts";
 import { startRedis } from "../../support/servers/redis.ts";
-import { transpile } from "../../support/typescript.ts";
 
 const PAGE = "docs/tasks/cron.md";
 
@@ -25,107 +22,33 @@ import { createLocks } from "holdfast";
 import { ioredis } from "holdfast/ioredis";
 import { Redis } from "ioredis";
 
-const locks = createLocks(ioredis(new Redis(process.env.REDIS_URL)));
+const redis = new Redis(process.env.REDIS_URL);
+const locks = createLocks(ioredis(redis));
 const listShops = () => [42];
-const sendReport = () => {};
-process.on("SIGTERM", () => process.exit());
+const sendReport = ({ at }) => console.log("report", at.getTime());
+process.on("SIGTERM", () => locks.close({ grace: "10s" }).then(() => redis.disconnect()));
+console.log("started");
 `;
 
-const PRINT_OUTCOME = `
-async function runReport(options) {
-  const period = Math.floor((options.at ?? Date.now() + 250) / 2000);
-  console.log("cron:" + period, (await runQuietly(options)) ? "ran" : "skipped");
-}
-`;
-
-const NEST_APPLICATION = `
-import { Module } from "@nestjs/common";
-import { NestFactory } from "@nestjs/core";
-import { ScheduleModule } from "@nestjs/schedule";
-
-@Module({ imports: [ScheduleModule.forRoot()], providers: [Reports] })
-class AppModule {}
-await NestFactory.createApplicationContext(AppModule);`;
-
-test.for([
-  { name: "node-cron", scheduler: findSample(PAGE, "cron.schedule(") },
-  { name: "croner", scheduler: findSample(PAGE, "new Cron(") },
-  { name: "NestJS", scheduler: findSample(PAGE, "@Cron(") + NEST_APPLICATION },
-])("with $name, one of three instances does each run", async ({ scheduler }) => {
-  const report = findSample("report.ts").replace("runReport", "runQuietly") + PRINT_OUTCOME;
-  const everyTwoSeconds = scheduler.replace('"0 * * * *"', '"*/2 * * * * *"').replace('"1h"', '"2s"');
-  const outputText = transpile(PRELUDE + report + everyTwoSeconds, {
-    experimentalDecorators: true,
-    emitDecoratorMetadata: true,
-  });
-  const folder = createNodeProject({ "main.mjs": outputText });
+test("one of three processes does each run, and they exit once their locks are closed", async () => {
+  const everySecond = findSample(PAGE, "void schedule(").replace('"0 8 * * *"', '"* * * * * *"');
+  const folder = createNodeProject({ "main.ts": PRELUDE + findSample("report.ts") + everySecond });
   const redis = await startRedis();
   onTestFinished(() => redis.stop());
-  const instances = [1, 2, 3].map(() => startProcess(folder, [NODE, "main.mjs"], { REDIS_URL: redis.url }));
+  const instances = [1, 2, 3].map(() => startProcess(folder, [NODE, "main.ts"], { REDIS_URL: redis.url }));
+  const listRuns = () => instances.flatMap((instance) => instance.printed().match(/^report \d+$/gm) ?? []);
 
-  /** The outcomes of each run that all three instances have tried. */
-  function readOutcomes(): string[] {
-    const lines = instances.flatMap((instance) => [...instance.printed().matchAll(/^(cron:\S+) (\w+)\n/gm)]);
-    const runs = new Set(lines.map(([, run]) => run));
-    const outcomes = [...runs].map((run) => lines.filter((line) => line[1] === run).map((line) => line[2]));
-    return outcomes.filter(({ length }) => length >= 3).map((each) => each.sort().join());
-  }
-  await expect.poll(() => readOutcomes().length).toBeGreaterThan(1);
-
-  expect(new Set(readOutcomes())).toEqual(new Set(["ran,skipped,skipped"]));
+  await expect.poll(() => instances.every((instance) => instance.printed().includes("started"))).toBe(true);
+  const earlierRuns = listRuns().length;
+  await expect.poll(() => listRuns().length).toBeGreaterThan(earlierRuns + 1);
   for (const instance of instances) instance.kill("SIGTERM");
-  await Promise.all(instances.map(({ ended }) => ended));
+  await Promise.all(instances.map((instance) => instance.succeeds()));
+
+  expect(new Set(listRuns()).size).toBe(listRuns().length);
 });
 
-test.each([2500, 600_000])("node-cron starts a run %i ms late, unless another instance has", async (lateBy) => {
-  const { default: cron } = await import(pathToFileURL(NODE_CRON).href);
-  const app = new SimulatedApp();
-  const scheduledAt = app.clock.now();
-  const sendReport = vi.fn();
-  vi.useFakeTimers({ toFake: ["Date", "setTimeout", "clearTimeout"] });
-  onTestFinished(() => void vi.useRealTimers());
-
-  for (const delay of [lateBy, 2 * lateBy]) {
-    vi.setSystemTime(scheduledAt - 1000);
-    await app.run(sampleBody("report.ts") + sampleBody(PAGE, "cron.schedule("), {
-      cron,
-      sendReport,
-      listShops: () => [42],
-    });
-
-    vi.setSystemTime(Date.now() + delay);
-    await vi.advanceTimersByTimeAsync(1000);
-    await app.clock.advance(1000);
-    for (const task of cron.getTasks().values()) await task.destroy();
-
-    expect(sendReport).toHaveBeenCalledOnce();
-  }
-});
-
-test.each([
-  { change: "begins", day: "2027-03-13T12:00:00Z" },
-  { change: "ends", day: "2027-11-06T12:00:00Z" },
-])("croner's daily job runs once a day on two instances when summer time $change", async ({ day }) => {
-  const { Cron } = await import(pathToFileURL(CRONER).href);
-  const app = new SimulatedApp();
-  const sendReport = vi.fn();
-  const times: Date[] = new Cron("30 2 * * *", { timezone: "America/New_York" }).nextRuns(3, day);
-
-  for (const time of times) {
-    await app.clock.advance(time.getTime() - app.clock.now());
-    app.start(2, `${sampleBody("report.ts")} await runReport({ every: "1d" });`, () => ({
-      sendReport,
-      listShops: () => [42],
-    }));
-    await app.clock.advance(1000);
-  }
-
-  expect([sendReport.mock.calls.length, new Set(app.states)]).toEqual([3, new Set(["ended"])]);
-});
-
-const WORKER_JOB = `${findSample("report.ts")} const listShops = () => [42];`;
-const inWorker = (code: string): string =>
-  withWorkerLocks((WORKER_JOB + code).replace(/^export (?=function)/gm, "").replace(/\blocks(?=[.,])/g, "getLocks()"));
+const WORKER_JOB = `${findSample("report.ts").replace("export ", "")} const listShops = () => [42];`;
+const inWorker = (code: string): string => withWorkerLocks(WORKER_JOB + code);
 
 const LAST_MINUTE = Math.floor(Date.now() / 60_000 - 1) * 60_000;
 const atSecondOfLastMinute = (second: number): string => new Date(LAST_MINUTE + second * 1000).toISOString();
@@ -156,11 +79,10 @@ test("a Worker's repeatable job is retried until it succeeds", async () => {
 const HOUR = 60 * MINUTE;
 const REPORT = sampleBody("report.ts");
 
-/** Every virtual clock starts at this time. */
-const START = virtualClock().now();
+const SERVER = sampleBody(PAGE, "void schedule(");
 
-const scheduledRun = (hour: number, code = REPORT): string =>
-  `${code} await runReport({ at: new Date(${START + (hour - 1) * HOUR}) });`;
+/** Every virtual clock starts at midnight UTC in winter, so the server's sample is due after seven hours. */
+const DUE_AFTER = 7 * HOUR;
 
 function setUp(...replies: Reply[]) {
   const app = new SimulatedApp();
@@ -171,59 +93,65 @@ function setUp(...replies: Reply[]) {
 }
 
 describe("a scheduled run", () => {
-  test("reports on each shop once with twenty instances, and again at the next time", async () => {
+  test("reports on each shop once with twenty instances, and again on the next day", async () => {
     const { app, report, run } = setUp();
-    for (const hour of [0, 1]) {
-      for (let instances = 0; instances < 20; instances++)
-        await run(scheduledRun(hour), 50, { listShops: () => [1, 2] });
-    }
+    for (let instances = 0; instances < 20; instances++) await run(REPORT + SERVER, 50, { listShops: () => [1, 2] });
 
-    expect(app.states).toEqual(Array(40).fill("ended"));
-    expect(report.calls).toMatchObject([{ shop: 1 }, { shop: 2 }, { shop: 1 }, { shop: 2 }]);
-  });
-
-  test("fails loudly behind a long job, even one that ignores its signal", async () => {
-    const { report, run } = setUp({ ms: 30 * MINUTE, ignoresSignal: true });
-    await run(scheduledRun(0), 20 * MINUTE);
-
-    expect((await run(scheduledRun(1), 2 * MINUTE)).state).toMatchObject({ code: "TIMEOUT" });
-    expect(report.calls).toHaveLength(1);
-  });
-
-  test("takes turns with a manual run", async () => {
-    const { app, report, run } = setUp({ ms: 8000 });
-    const byHand = 'await locks.request("report", (lease) => sendReport(lease));';
-    for (const code of [byHand, scheduledRun(0)]) await run(code, 15_000);
-    await run(byHand);
+    await app.clock.advance(DUE_AFTER + 24 * HOUR);
     await app.clock.advance(MINUTE);
 
-    expect([report.calls.length, report.mostAtOnce]).toEqual([3, 1]);
+    expect(report.calls).toMatchObject([{ shop: 1 }, { shop: 2 }, { shop: 1 }, { shop: 2 }]);
   });
 
   test("takes turns with a route, once its loop has the route's lock", async () => {
     const { report, run } = setUp({ ms: 20_000 });
     const withShopLock = REPORT.replace(/await sendReport.*/, sampleBody(PAGE, "syncShop("));
-    await run('await locks.request("shop:42", { wait: 0 }, (lease) => syncShop(42, lease));');
+    await run(withShopLock + SERVER, DUE_AFTER - 1000);
 
-    await run(scheduledRun(0, withShopLock), MINUTE);
+    await run('await locks.request("shop:42", { wait: 0 }, (lease) => syncShop(42, lease));', MINUTE);
 
     expect([report.calls.length, report.mostAtOnce]).toEqual([2, 1]);
   });
 
-  test.each(["kill", "close"] as const)("is only finished after a %s if it is repeatable", async (mishap) => {
-    const { app, report, run } = setUp(HANGS, {});
-    const [call, check] = [REPORT + sampleBody(PAGE, "repeatable: true"), sampleBody(PAGE, "lastRun(")];
-    const warn = vi.fn();
-    const first = await run(call);
-    await run(call);
+  test("stops the work under a shop's lock when it loses its own", async () => {
+    const { report, run } = setUp(HANGS);
+    const withShopLock = REPORT.replace(/await sendReport.*/, sampleBody(PAGE, "syncShop("));
+    await run(withShopLock + SERVER, DUE_AFTER + 1000);
 
-    first[mishap]();
-    await run(check, 0, { console: { warn } });
-    await app.clock.advance(2 * MINUTE);
-    await run(check, 0, { console: { warn } });
+    await run('await locks.forceRelease("report");', MINUTE);
 
-    expect([report.calls.length, report.mostAtOnce, warn.mock.calls.length]).toEqual([2, 1, 1]);
+    expect(report.calls).toMatchObject([{ signal: { aborted: true } }]);
   });
+
+  test.each(["kill", "close"] as const)(
+    "is overdue after a %s, until a new instance has repeated it",
+    async (mishap) => {
+      const { report, run } = setUp(HANGS, {});
+      const [server, check] = [REPORT + sampleBody(PAGE, "repeatable: true"), sampleBody(PAGE, "isOverdue(")];
+      const error = vi.fn();
+      const first = await run(server, 3 * HOUR + 1000);
+
+      first[mishap]();
+      await run("", HOUR);
+      await run(check, 0, { console: { error } });
+      await run(server);
+      await run(check, 0, { console: { error } });
+
+      expect([report.calls.length, report.mostAtOnce, error.mock.calls.length]).toEqual([2, 1, 1]);
+    },
+  );
+});
+
+test("the Vercel function runs the job once for two calls, and not without the secret", async () => {
+  const { report, run } = setUp();
+  const call = async (secret: string) => {
+    const request = new Request("https://example.test", { headers: { authorization: `Bearer ${secret}` } });
+    const code = `${REPORT}${sampleBody(PAGE, "CRON_SECRET")} return (await GET(request)).status;`;
+    return (await run(code, 1000, { request, process: { env: { CRON_SECRET: "secret" } } })).value;
+  };
+
+  expect([await call("guess"), report.calls.length]).toEqual([401, 0]);
+  expect([await call("secret"), await call("secret"), report.calls.length]).toEqual([200, 200, 1]);
 });
 
 test.each<[string, () => Promise<Response>]>([
@@ -236,77 +164,10 @@ test.each<[string, () => Promise<Response>]>([
     const fetch = vi.fn(respond);
     const locks = createLocks(upstash({ url: "https://example.test", token: "local", fetch }), { clock, onEvent() {} });
 
-    await clock.runUntilSettled(failsWith("BACKEND", runScheduled(locks, "report", { every: "1h" }, vi.fn())));
+    await clock.runUntilSettled(failsWith("BACKEND", runScheduled(locks, "report", { cron: "0 * * * *" }, vi.fn())));
     await clock.advance(30_000);
 
     expect(fetch.mock.calls.length).toBeGreaterThan(5);
     expect(fetch.mock.calls.length).toBeLessThanOrEqual(50);
   }
-});
-
-describe("with setInterval", () => {
-  const sample = REPORT + sampleBody(PAGE, "setInterval(");
-
-  function setUpTimers() {
-    const app = new SimulatedApp();
-    /** The hour of each run, on the clock of the instance that ran it. */
-    const hours: number[] = [];
-
-    /** Starts an instance whose timer is `drift` ms late each time, and returns a function that crashes it. */
-    function start({ skew = 0, drift = 0 } = {}): () => void {
-      const now = () => app.clock.now() + skew;
-      let isAlive = true;
-      function setInterval(callback: () => void, ms: number): void {
-        app.clock.timer(ms + drift, () => {
-          if (!isAlive) return;
-          setInterval(callback, ms);
-          callback();
-        });
-      }
-
-      app.start(1, sample, () => ({
-        setInterval,
-        listShops: () => [1],
-        Date: Object.assign(class extends Date {}, { now }),
-        sendReport: () => hours.push(Math.floor((now() - START) / HOUR)),
-      }));
-      return () => {
-        isAlive = false;
-      };
-    }
-    return { app, hours, start };
-  }
-
-  test.each([
-    ["start at different times", {}],
-    ["have drifting timers", { drift: 7000 }],
-    ["have skewed clocks", { skew: -30_000 }],
-  ])("runs once in each hour if the instances %s", async (_, fault) => {
-    const { app, hours, start } = setUpTimers();
-    for (const options of [fault, {}, fault]) {
-      start(options);
-      await app.clock.advance(10 * MINUTE + 20_000);
-    }
-    await app.clock.advance(4 * HOUR);
-    expect(hours).toEqual([0, 1, 2, 3, 4]);
-  });
-
-  test("runs once in each hour if the only instance restarts every 25 minutes", async () => {
-    const { app, hours, start } = setUpTimers();
-    for (let restarts = 0; restarts < 11; restarts++) {
-      const crash = start();
-      await app.clock.advance(25 * MINUTE);
-      crash();
-    }
-    expect(hours).toEqual([0, 1, 2, 3, 4]);
-  });
-
-  test.each(["hang", "fail"] as const)("runs late if requests %s at the start of the hour", async (fault) => {
-    const { app, hours, start } = setUpTimers();
-    start();
-    await app.clock.advance(55 * MINUTE);
-    app.outage(10 * MINUTE, fault);
-    await app.clock.advance(15 * MINUTE);
-    expect(hours).toEqual([0, 1]);
-  });
 });

@@ -88,7 +88,7 @@ declare global {
   function sendReport(work?: object): Promise<void>;
   function listShops(): Promise<number[]>;
   /** From `report.ts` in docs/tasks/cron.md. */
-  function runReport(options: import("../../../src/cron.ts").ScheduledOptions): Promise<boolean>;
+  function sendReports(lease: import("../../../src/cron.ts").ScheduledLease): Promise<void>;
   function withOldLock(name: string, work: () => Promise<void>): Promise<void>;
   function rebuildCache(work?: object): Promise<void>;
   function syncInventory(work: Work): Promise<void>;

@@ -8,7 +8,6 @@ import { root } from "./markdown.ts";
 /** The packages that a program can import, by the folder that installs them. */
 const PACKAGES: Record<string, string[]> = {
   ".": ["@types/node", "ioredis", "pg", "vitest"],
-  "test/examples": ["croner", "node-cron"],
   "test/docs": [
     "@nestjs",
     "@types/express",

@@ -12,12 +12,6 @@ export const SOURCES: Record<string, string> = Object.fromEntries(
   ]),
 );
 
-/** The entry point of `croner`. */
-export const CRONER: string = join(root, "test/examples/node_modules/croner/dist/croner.js");
-
-/** The entry point of `node-cron`. */
-export const NODE_CRON: string = join(root, "test/examples/node_modules/node-cron/dist/node-cron.js");
-
 export const WORKERS_MODULE: string = join(root, "test/support/docs/workers-module.ts");
 
 /** Type-checks each example as a separate module, as a user's compiler would. Errors give the page and line. */
@@ -51,7 +45,6 @@ export function typeCheck(samples: Block[], options: object = {}): string {
           join(root, "test/adapters/database/node_modules/@neondatabase/serverless/index.d.mts"),
         ],
         "@nestjs/common": [join(root, "test/docs/node_modules/@nestjs/common/index.d.ts")],
-        "@nestjs/schedule": [join(root, "test/docs/node_modules/@nestjs/schedule/dist/index.d.ts")],
         ai: [join(root, "test/docs/node_modules/ai/dist/index.d.ts")],
         express: [join(root, "test/docs/node_modules/@types/express/index.d.ts")],
         hono: [join(root, "test/docs/node_modules/hono/dist/index.d.ts")],
@@ -67,7 +60,6 @@ export function typeCheck(samples: Block[], options: object = {}): string {
         "mysql2/promise": [join(root, "test/adapters/database/node_modules/mysql2/promise.d.ts")],
         "cloudflare:workers": [WORKERS_MODULE],
         supertest: [join(root, "test/docs/node_modules/@types/supertest/index.d.ts")],
-        "node-cron": [NODE_CRON.replace(".js", ".d.ts")],
         "@vercel/functions": [join(root, "test/support/docs/fake-clients.ts")],
       },
       ...options,
