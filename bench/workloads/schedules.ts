@@ -61,7 +61,10 @@ async function measureSchedules(url: string, count: number, timeZone: string): P
     await started.promise;
     const lastStart = Date.now() - dueAt;
     await locks.close({ grace: "1m" });
-    return [`${count}, ${timeZone}`, ...[creationCpu, heap / 1e6, lastStart, cpuSince(running)].map(number)];
+    return [
+      `holdfast, ${count} in ${timeZone}`,
+      ...[creationCpu, heap / 1e6, lastStart, cpuSince(running)].map(number),
+    ];
   } finally {
     await locks.close();
     redis.disconnect();
