@@ -11,6 +11,7 @@ export class Wait implements Work {
   readonly cancellation: Cancellation = new Cancellation();
   /** Whether `wake` was called since `forgetWake`. A notification may arrive before the sleep begins. */
   wasWoken = false;
+  onClose: Work["onClose"];
   readonly #context: Context;
   readonly #signal: Signal | undefined;
   readonly #getEndsAt: () => number;
