@@ -143,6 +143,8 @@ export class ScheduledRun {
     // A timeout with a cause has ended in an outage.
     if (!isLockError(error, "TIMEOUT") || error.cause) return false;
     if (!period || this.#waitEndsAt < period.end) return false;
+    // The unfinished run may be this call's own, which no job has begun.
+    if (this.#starts.size > 0) return false;
 
     // All waiters make their last attempts together. If that run has just ended, the winner has yet to record its start.
     const histories = [this.#history, this.#earlierHistory];

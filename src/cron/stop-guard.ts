@@ -26,7 +26,7 @@ export class StopGuard {
   listen(): void {
     const { context, settings } = this.#job;
     this.#removeAbortListener = onAbort(settings.signal, () => this.#onAbort());
-    context.closeListeners.add(this.#onClose);
+    this.#acquisition.wait.onClose = this.#onClose;
     if (context.closing) this.#onClose();
   }
 
@@ -50,7 +50,6 @@ export class StopGuard {
   /** Call this as soon as the wait has ended. */
   stopListening(): void {
     this.#removeAbortListener?.();
-    this.#job.context.closeListeners.delete(this.#onClose);
     this.#abortTimer?.cancel();
   }
 

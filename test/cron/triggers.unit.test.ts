@@ -6,6 +6,7 @@ import { failsWith } from "../support/outcome.ts";
 import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
 import { virtualQuorum } from "../support/virtual/quorum.ts";
+import { LOST_REPLY } from "../support/virtual/wire.ts";
 import { DAY, FAILURE, fail, HOUR, type Job, MINUTE, MONDAY, Schedule, SECOND, startClockAt } from "./support.ts";
 
 /** The clock starts on a Monday at midnight. */
@@ -249,6 +250,14 @@ describe("with cron", () => {
     await schedule.call(EVERY_MINUTE);
     await rival.acquire("x", { ttl: "1h" });
     await advanceTo(MINUTE);
+
+    expect(await schedule.call(EVERY_MINUTE)).toBe("TIMEOUT");
+  });
+
+  test("a call that times out behind a request after its own unconfirmed start rejects", async () => {
+    const { clock, rival, network, schedule } = setUp();
+    network.treat = ({ command, nth }) => (command === "flight-store" && nth === 1 ? LOST_REPLY : undefined);
+    clock.timer(SECOND, () => void rival.acquire("x", { ttl: "1h", steal: true }));
 
     expect(await schedule.call(EVERY_MINUTE)).toBe("TIMEOUT");
   });
