@@ -73,7 +73,7 @@ describe.for([
     expect(await call({}, () => 1)).toBe(1);
   });
 
-  test.for([
+  test.for<{ options: object; compute(): unknown; expected: unknown }>([
     { options: {}, compute: () => 1, expected: 1 },
     { options: { keep: 0 }, compute: () => 1, expected: 1 },
     { options: { onFailure: "fail" }, compute: fail, expected: FAILURE },
@@ -90,7 +90,7 @@ describe.for([
     const { clock, locks, rival, schedule } = setUp();
     const lease = await clock.runUntilSettled(rival.acquire("x"));
     const slow = { wait: "1m", retry: () => 10 * SECOND };
-    const call =
+    const call: Promise<unknown> =
       kind === "fresh" ? singleFlight(locks, "x", { ...FRESH, ...slow }, () => 1) : deleteResult(locks, "x", slow);
     await clock.advance(SECOND);
 

@@ -5,8 +5,7 @@ import { deleteResult, singleFlight } from "../../src/single-flight.ts";
 import { failsWith } from "../support/outcome.ts";
 import { DOWN, sleep } from "../support/virtual/faults-and-timing.ts";
 import { virtualLocks } from "../support/virtual/locks.ts";
-import { virtualQuorum } from "../support/virtual/quorum.ts";
-import { LOST_REPLY } from "../support/virtual/wire.ts";
+import { onlyForCommand, virtualQuorum } from "../support/virtual/quorum.ts";
 import { DAY, FAILURE, fail, HOUR, type Job, MINUTE, MONDAY, Schedule, SECOND, startClockAt } from "./support.ts";
 
 /** The clock starts on a Monday at midnight. */
@@ -256,8 +255,8 @@ describe("with cron", () => {
 
   test("a call that times out behind a request after its own unconfirmed start rejects", async () => {
     const { clock, rival, network, schedule } = setUp();
-    network.treat = ({ command, nth }) => (command === "flight-store" && nth === 1 ? LOST_REPLY : undefined);
-    clock.timer(SECOND, () => void rival.acquire("x", { ttl: "1h", steal: true }));
+    network.treat = onlyForCommand("flight-store", { throws: new Error("read ECONNRESET") });
+    clock.timer(10, () => void rival.acquire("x", { ttl: "1h", steal: true }));
 
     expect(await schedule.call(EVERY_MINUTE)).toBe("TIMEOUT");
   });
