@@ -52,10 +52,10 @@ async function measureSchedules(url: string, count: number, timeZone: string): P
     const heapBefore = measureHeap();
     const creation = process.cpuUsage();
     for (let index = 0; index < count; index++) schedule(locks, `job ${index}`, options, job).catch(started.reject);
+    if (Date.now() >= dueAt) throw new Error("the schedules were due before all of them had been created");
     await sleep(0);
     const creationCpu = cpuSince(creation);
     const heap = measureHeap() - heapBefore;
-    if (Date.now() >= dueAt) throw new Error("the schedules were due before all of them had been created");
 
     const running = process.cpuUsage();
     await started.promise;
