@@ -189,6 +189,7 @@ const LONG: Step[] = [
   simulation("leaders on a quorum", "--from", "2100000", "--seeds", "6000", "--stores", "3,5"),
   simulation("long lists of names", "--from", "3000000", "--seeds", "6000"),
   simulation("Workers", "--from", "5000000", "--seeds", "3000"),
+  simulation("local holders", "--contended", "--from", "6000000", "--seeds", "6000"),
   simulation("weights", "--sharing", "--from", "7000000", "--seeds", "6000"),
   { name: "soak, in which nothing grows", area: "redis", run: ["./test/protocol/soak/main.ts", "120"] },
 ];

@@ -2,7 +2,7 @@
 // the attempts. Times are on the monotonic clock, and durations are in milliseconds.
 import type { Failure } from "../../backend/failures.ts";
 import type { Granted, Served } from "../../backend/store.ts";
-import { atLeastShortestDelay, backoff } from "../backoff.ts";
+import { atLeastShortestDelay, backoff, DEFAULT_RETRY } from "../backoff.ts";
 import { isRetriedSingleAttempt } from "../settings.ts";
 import { type Acquisition, type AttemptResult, isTokenSpent } from "./acquisition.ts";
 import { NOT_SPREAD } from "./spread.ts";
@@ -54,9 +54,9 @@ async function waitForLock(acquisition: Acquisition): Promise<Ending> {
   return report.endWithoutGrant();
 }
 
+/** Sleeps until the next attempt, which takes several delays if this instance holds the lock itself. */
 async function sleepWhileWaiting(acquisition: Acquisition, result: AttemptResult, now: number): Promise<void> {
   const { context, schedule, report, wait } = acquisition;
-  const longestDelay = schedule.untilLastAttempt(now);
   report.onRetry();
 
   // A spent token says nothing about the lock, so try a new one immediately.
@@ -65,17 +65,42 @@ async function sleepWhileWaiting(acquisition: Acquisition, result: AttemptResult
   // The backend is overloaded, so callers must not return together, and a notification must not wake them.
   const retryAfter = failureOf(result)?.retryAfter;
   if (retryAfter) {
-    await wait.sleep(Math.min(retryAfter * (1 + context.clock.random()), longestDelay));
+    await wait.sleep(Math.min(retryAfter * (1 + context.clock.random()), schedule.untilLastAttempt(now)));
     return;
   }
 
   // Callers that split a quorum's votes would do so again if they retried together.
   const jitter = acquisition.hasReleased() ? 2 * context.clock.random() * schedule.attemptDuration(now) : 0;
-  const pause = atLeastShortestDelay(acquisition.chooseDelay());
+  for (let from = now; ;) {
+    const pause = atLeastShortestDelay(acquisition.chooseDelay()) + jitter;
+    const longestPause = untilRequiredAttempt(acquisition, from);
+    const delay = Math.min(pause, longestPause);
+    if (delay <= 0 || wait.wasWoken) return;
+    await wait.sleepUntilWoken(delay);
+
+    // A timer can fire early or late, so both its delay and the clock have to be short of that attempt.
+    const wokeAt = context.clock.monotonic();
+    if (Math.max(pause, wokeAt - from) >= longestPause) return;
+    if (!mayOmitPolls(acquisition, result)) return;
+    if (context.localHolders.claimPoll(acquisition.claim.keys.lock, wokeAt)) return;
+
+    schedule.omitAttempt();
+    from = wokeAt;
+  }
+}
+
+/** The last attempt, and the one at the holder's expiry, are never later than this and never omitted. */
+function untilRequiredAttempt(acquisition: Acquisition, now: number): number {
+  const { schedule } = acquisition;
   // A renewing holder's expiry passes again and again, which would use up a Worker's subrequests.
   const untilExpiry = acquisition.spreadDelay() === NOT_SPREAD ? schedule.untilHolderExpires(now) : Infinity;
-  const delay = Math.min(pause + jitter, untilExpiry, longestDelay);
-  if (delay > 0 && !wait.wasWoken) await wait.sleepUntilWoken(delay);
+  return Math.min(untilExpiry, schedule.untilLastAttempt(now));
+}
+
+/** A caller that has chosen its own delays, or that counts requests or responses, gets every poll. */
+function mayOmitPolls({ settings }: Acquisition, result: AttemptResult): boolean {
+  if (result.outcome !== "busy" || !result.isPlainPoll) return false;
+  return settings.retry === DEFAULT_RETRY && settings.maxAttempts === Infinity && settings.maxOutage === undefined;
 }
 
 /** Accepts the first result, except that it repeats a quorum's split vote. */

@@ -59,7 +59,7 @@ export class Client {
         clock: this.clock.face,
         ttl: `${world.longest}ms`,
         commandTimeout: plan.commandTimeout,
-        retry: plan.spreads ? undefined : plan.retry,
+        retry: plan.hasDefaultRetry ? undefined : plan.retry,
         onEvent: (event: LockEvent) => {
           world.witness.received(this, event);
           this.eventListeners.get(event.owner)?.(event);

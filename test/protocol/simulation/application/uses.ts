@@ -1,4 +1,5 @@
 import { isLockError } from "../../../../src/index.ts";
+import { recordEnding } from "../checks/facts.ts";
 import { namesOf } from "../checks/holdings.ts";
 import type { Use } from "../planner/plan.ts";
 import { codeOf } from "./call.ts";
@@ -115,7 +116,7 @@ function handOver(session: Session): void {
   const { world, holding, client, witness, fenced } = session;
   try {
     const serialized = holding.lease.handOver();
-    holding.ended ??= "handed over";
+    recordEnding(holding, "handed over");
     witness.count("lease: handed over");
     world.history.add(() => `c${client.id} hands over ${holding.token.label}`);
     world.handedOver.push({ serialized, fenced });

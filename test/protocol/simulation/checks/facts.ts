@@ -112,6 +112,8 @@ export interface Holding {
   renewsUntil: number;
   /** Set when the application gave up the lease or was told that it was lost. */
   ended: "released" | "handed over" | "lost" | undefined;
+  /** When that was, on its client's running clock. */
+  endedAt?: number;
   /** Whether the application began its release before the deadline. */
   workEndedInTime: boolean;
   /** Whether `close` has aborted its signal. The application may use the lease for as long as it is held. */
@@ -151,4 +153,10 @@ export function newToken(token: string, client: Client, lock: string): TokenFact
     denied: false,
     ballots: [],
   };
+}
+
+/** Only the first ending counts. */
+export function recordEnding(holding: Holding, ending: Holding["ended"]): void {
+  holding.ended ??= ending;
+  holding.endedAt ??= holding.client.clock.running();
 }

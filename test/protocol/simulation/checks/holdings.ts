@@ -1,6 +1,6 @@
 import type { Lease } from "../../../../src/index.ts";
 import type { Client } from "../application/client.ts";
-import type { Holding } from "./facts.ts";
+import { type Holding, recordEnding } from "./facts.ts";
 import { checkWholeTtl, spentOnTheWay } from "./leases.ts";
 import type { Witness } from "./witness.ts";
 
@@ -59,7 +59,7 @@ export function hold(witness: Witness, client: Client, lease: Lease, terms: Term
 
 /** Call this just before the lease's release begins. */
 export function endWork(holding: Holding): void {
-  holding.ended ??= "released";
+  recordEnding(holding, "released");
   // `expiresAt` is rounded to milliseconds.
   holding.workEndedInTime = holding.lease.expiresAt + 1 > holding.client.clock.now();
 }

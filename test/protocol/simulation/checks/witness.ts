@@ -5,7 +5,7 @@ import type { World } from "../world/world.ts";
 import { checkBeliefs } from "./beliefs.ts";
 import { checkExecution } from "./execution.ts";
 import type { Holding, TokenFacts } from "./facts.ts";
-import { newToken } from "./facts.ts";
+import { newToken, recordEnding } from "./facts.ts";
 import { INVARIANTS, type InvariantName, type Violation } from "./invariants.ts";
 import { checkLost } from "./leases.ts";
 import { checkQueue } from "./queue.ts";
@@ -125,7 +125,7 @@ export class Witness {
       if (holding.client !== client || holding.token.label !== owner) continue;
       checkLost(this, holding, `${reason}`);
       if (reason === "closed") holding.isStopped = true;
-      else holding.ended ??= "lost";
+      else recordEnding(holding, "lost");
     }
   }
 

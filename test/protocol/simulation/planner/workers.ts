@@ -13,7 +13,7 @@ export function planWorkers(plan: Plan): Plan {
     if (random.chance(0.25)) return { ...client, programs };
 
     const retry = { min: 100, max: LONGEST_SPREAD_DELAY };
-    return { ...client, programs, spreads: true, retry, listens: false, shares: false };
+    return { ...client, programs, spreads: true, hasDefaultRetry: true, retry, listens: false, shares: false };
   });
   return { ...plan, clients };
 }
