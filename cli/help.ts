@@ -75,7 +75,7 @@ Columns:
            shared x3 is a holder of three permits
   LEFT     time until the lock expires
   HELD     how long an exclusive holder has had it
-  SINCE    when it was acquired or became shared, by the server's clock
+  SINCE    when an exclusive holder acquired it, by the server's clock
   WAITING  callers in the wait queue, without those that only poll
   OWNER    the holder's owner label
 Piped output omits HELD, WAITING and x3, so use --json in scripts.

@@ -5,7 +5,7 @@ import { rowKeyOf } from "../adapters/database/row-key.ts";
 import { DEFAULT_POSTGRES_TABLE } from "../adapters/support/default-tables.ts";
 import { CliError, EXIT, type Exit, usageError } from "./exits.ts";
 import type { GlobalOptions } from "./flags.ts";
-import { describeSearchScope, hasWildcard, isInUse, listAll, matchesPattern } from "./lookup.ts";
+import { describeSearchScope, hasWildcard, isInUse, listSorted } from "./lookup.ts";
 import { escapeControls } from "./output.ts";
 import { inSession, type Session } from "./session.ts";
 import { prepareShardWarning } from "./shards.ts";
@@ -86,18 +86,15 @@ async function confirm(found: readonly LockSnapshot[], warnings: readonly string
   if (!/^\s*y(es)?\s*$/i.test(answer)) throw new CliError(EXIT.refused, "canceled, no locks released");
 }
 
-/** Explains why names that look like patterns release nothing. Expanding them could release locks by surprise. */
-async function patternNotes(locks: Locks, names: readonly string[]): Promise<string[]> {
+/** Explains why a name that looks like a pattern releases nothing. Expanding it could release locks by surprise. */
+async function notePattern({ locks, session }: Context, pattern: string): Promise<void> {
   // A user who may not list locks can still reset them.
-  const listed = names.some(hasWildcard) ? await listAll(locks).catch(() => []) : [];
-  return names.filter(hasWildcard).flatMap((pattern) => {
-    const [first, ...others] = listed.filter(({ name }) => matchesPattern(pattern, name));
-    if (!first) return [];
-    const matching = `"${first.name}"${others.length > 0 ? ` and ${others.length} more` : ""}`;
-    return escapeControls(
-      `"${pattern}" matches ${matching}, but reset does not expand patterns. Pass the exact names.`,
-    );
-  });
+  const [first, ...others] = await listSorted(locks, pattern).catch(() => []);
+  if (!first) return;
+
+  const matching = `"${first.name}"${others.length > 0 ? ` and ${others.length} more` : ""}`;
+  const note = `"${pattern}" matches ${matching}, but reset does not expand patterns. Pass the exact names.`;
+  session.output.note(escapeControls(note));
 }
 
 /** A string literal that is safe to paste into psql. */
@@ -115,15 +112,7 @@ function rollbackSql({ table = DEFAULT_POSTGRES_TABLE, prefix }: GlobalOptions, 
   AND (classid::bigint << 32) | objid::bigint = hashtextextended(${sqlLiteral(key)}, 0);`;
 }
 
-/** The holders that the earlier snapshot did not show. */
-function newHolders(now: LockSnapshot, shown: LockSnapshot): LockHolder[] {
-  const known = [...shown.holders];
-  return now.holders.filter(({ owner, fence }) => {
-    const index = known.findIndex((holder) => holder.owner === owner && holder.fence === fence);
-    if (index >= 0) known.splice(index, 1);
-    return index < 0;
-  });
-}
+const identityOf = ({ id, owner, fence }: LockHolder): string => JSON.stringify([id, owner, fence]);
 
 /** Releases the holders that were shown, and no later one. */
 async function releaseShown(context: Context, shown: LockSnapshot): Promise<Outcome> {
@@ -132,10 +121,11 @@ async function releaseShown(context: Context, shown: LockSnapshot): Promise<Outc
   const now = await locks.query(name);
   if (!isInUse(now)) return "free";
 
-  const arrived = newHolders(now, shown);
+  const known = new Set(holders.map(identityOf));
+  const hasNewHolder = now.holders.some((holder) => !known.has(identityOf(holder)));
   const haveHoldersLeft = holders.length > 0 && !now.held;
-  if (arrived.length > 0 || haveHoldersLeft) {
-    await releaseShownPermits(context, shown, arrived);
+  if (hasNewHolder || haveHoldersLeft) {
+    await releaseShownPermits(context, shown);
     return "changed";
   }
 
@@ -156,20 +146,11 @@ function conditionFor(holder: LockHolder | undefined): { fence: number } | { own
   return undefined;
 }
 
-/** The holders of a shared lock have the same fencing token, so only their owners tell them from those that arrived. */
-async function releaseShownPermits(
-  { locks, session }: Context,
-  { name, holders }: LockSnapshot,
-  arrived: readonly LockHolder[],
-): Promise<void> {
-  for (const { owner, fence, mode } of holders) {
-    const isExclusive = mode === undefined;
-    if (isExclusive || !owner) continue;
-    // Releasing this owner would also release its new permit.
-    if (arrived.some((holder) => holder.owner === owner)) continue;
-
-    const isReleased = await locks.forceRelease(name, { owner, fence });
-    if (isReleased) session.output.note(escapeControls(`force-released the permits of "${owner}" on lock "${name}"`));
+async function releaseShownPermits({ locks, session }: Context, { name, holders }: LockSnapshot): Promise<void> {
+  for (const permit of holders.filter(({ id }) => id)) {
+    const isReleased = await locks.forceRelease(name, permit);
+    const label = permit.owner ?? permit.id;
+    if (isReleased) session.output.note(escapeControls(`force-released a permit of "${label}" on lock "${name}"`));
   }
 }
 
@@ -199,15 +180,16 @@ async function releaseAll(context: Context, shown: readonly LockSnapshot[]): Pro
 
 /** Reads the named locks, or all of them if there are no names, and says why some may be missing. */
 async function findLocks(
-  { globalOptions, session, locks }: Context,
+  context: Context,
   names: readonly string[],
 ): Promise<{ inUse: LockSnapshot[]; freeNames: string[] }> {
+  const { globalOptions, session, locks } = context;
   const wantsAll = names.length === 0;
   const warning = wantsAll ? prepareShardWarning(session, globalOptions.prefix) : undefined;
-  const snapshots = await (wantsAll ? listAll(locks) : Promise.all(names.map((name) => locks.query(name))));
+  const snapshots = await (wantsAll ? listSorted(locks) : Promise.all(names.map((name) => locks.query(name))));
   const freeNames = snapshots.filter((lock) => !isInUse(lock)).map(({ name }) => name);
 
-  for (const note of await patternNotes(locks, freeNames)) session.output.note(note);
+  for (const pattern of freeNames.filter(hasWildcard)) await notePattern(context, pattern);
   const warnIfPartial = await warning;
   warnIfPartial?.();
 

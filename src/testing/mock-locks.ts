@@ -164,7 +164,7 @@ function createForwardingLocks(getTarget: () => Locks, close: Locks["close"]): L
     tryAcquire: async (...args) => getTarget().tryAcquire(...args),
     query: async (...args: unknown[]) => Reflect.apply(getTarget().query, undefined, args),
     forceRelease: async (...args: unknown[]) => Reflect.apply(getTarget().forceRelease, undefined, args),
-    list: () => getTarget().list(),
+    list: (...args) => getTarget().list(...args),
     restore: (...args) => getTarget().restore(...args),
 
     wrap<This, Args extends unknown[], Result>(fn: (this: This, ...args: Args) => Result, options: WrapOptions<Args>) {

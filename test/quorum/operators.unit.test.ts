@@ -16,7 +16,7 @@ test("query reports the majority's holder, with the lease's fencing token and th
   for (const [index, member] of all.members.entries()) member.ahead = index * 10;
   const lease = await all.locks.acquire("x", { owner: "worker 7" });
   await all.clock.advance(1000);
-  const holders = [{ owner: "worker 7", fence: lease.fence, remaining: 29_000 }];
+  const holders = [{ owner: "worker 7", fence: lease.fence, since: Math.floor(lease.fence / 1000), remaining: 29_000 }];
   expect(await all.locks.query("x")).toEqual({ name: "x", held: true, kept: false, holders, remaining: 29_000 });
   await lease.release();
   expect(await all.locks.query("x")).toMatchObject({ held: false, remaining: 0, holders: [] });

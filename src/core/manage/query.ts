@@ -1,12 +1,14 @@
 import type { LockHolder, LockSnapshot } from "../../api/locks.ts";
 import type { SendRequest } from "../../backend/store.ts";
 import type { Keys } from "../../protocol/keys.ts";
-import { keysOf } from "../../protocol/keys.ts";
-import { ownerOf, termsOf } from "../../protocol/token.ts";
+import { isWellFormedWithin, keysOf } from "../../protocol/keys.ts";
+import { ownerOf, permitIdOf, termsOf } from "../../protocol/token.ts";
 import type { Context } from "../context.ts";
 import { retryBriefly } from "../send/retry.ts";
 import type { Settings } from "../settings.ts";
 import { settleAll } from "../settle-all.ts";
+import { rejectValue } from "../validation.ts";
+import { literalStartOf, matchesPattern } from "./pattern.ts";
 
 /** How many locks `list` queries at a time. */
 const LIST_BATCH = 16;
@@ -22,7 +24,7 @@ export async function query(context: Context, settings: Settings, keys: Keys): P
   const remaining = outcome === "free" ? 0 : timeLeft;
 
   const holders = tokens.map(([token, time]) => describePermit(token, fence, time));
-  if (outcome === "held") holders.push({ owner: owner || undefined, fence, remaining });
+  if (outcome === "held") holders.push(describeExclusive(owner || undefined, fence, remaining));
 
   const held = holders.length > 0;
   const snapshot: LockSnapshot = { name, held, kept: !held && outcome !== "free", holders, remaining };
@@ -30,12 +32,30 @@ export async function query(context: Context, settings: Settings, keys: Keys): P
   return snapshot;
 }
 
-function describePermit(token: string, fence: number | undefined, remaining: number): LockHolder {
-  const { weight } = termsOf(token);
-  return { owner: ownerOf(token), fence, remaining, mode: "shared", ...(weight > 1 && { weight }) };
+/** A fencing token is the backend's time in microseconds. That of a permit dates from the lock's first holder. */
+function describeExclusive(owner: string | undefined, fence: number | undefined, remaining: number): LockHolder {
+  return { owner, fence, remaining, ...(fence && { since: Math.floor(fence / 1000) }) };
 }
 
-export async function* list(context: Context, settings: Settings, prefix: string): AsyncGenerator<LockSnapshot> {
+function describePermit(token: string, fence: number | undefined, remaining: number): LockHolder {
+  const { weight } = termsOf(token);
+  const id = permitIdOf(token);
+  return { ...(id && { id }), owner: ownerOf(token), fence, remaining, mode: "shared", ...(weight > 1 && { weight }) };
+}
+
+/** A pattern that is missing by mistake must not list everyone's locks, so `undefined` is refused too. */
+export function readPattern(args: readonly unknown[]): string {
+  const [pattern] = args.length > 0 ? args : ["*"];
+  if (pattern && isWellFormedWithin(pattern, 1024)) return pattern;
+  rejectValue("The pattern of list()", pattern, 'a string of 1 to 1024 bytes, such as "tenant:7:*"');
+}
+
+export async function* list(
+  context: Context,
+  settings: Settings,
+  prefix: string,
+  pattern: string,
+): AsyncGenerator<LockSnapshot> {
   const seen = new Set<string>();
   const send: SendRequest = (command) =>
     retryBriefly(context, settings, prefix, "list locks with prefix", (limited) => limited(command));
@@ -46,9 +66,11 @@ export async function* list(context: Context, settings: Settings, prefix: string
     return snapshots.filter(({ remaining }) => remaining);
   }
 
-  for await (const key of context.store.scan(prefix, send)) {
+  for await (const key of context.store.scan(prefix + literalStartOf(pattern), send)) {
     const keys = keysOf(prefix, key.slice(prefix.length));
     if (!keys || seen.has(key)) continue;
+    if (!matchesPattern(pattern, keys.name)) continue;
+
     seen.add(key);
     batch.push(keys);
     if (batch.length === LIST_BATCH) yield* await queryBatch();

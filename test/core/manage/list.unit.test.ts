@@ -1,15 +1,15 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { memory } from "../../../adapters/memory.ts";
 import type { Locks } from "../../../src/index.ts";
+import { mockLocks } from "../../../src/testing.ts";
 import { failsWith, rejection } from "../../support/outcome.ts";
 import { listFirst, startStopwatch } from "../../support/virtual/inspect.ts";
 import { virtualLocks } from "../../support/virtual/locks.ts";
 
 const NAMES = Array.from({ length: 100 }, (_, index) => `${index}`);
 
-async function listNames(locks: Locks): Promise<string[]> {
-  const names: string[] = [];
-  for await (const { name } of locks.list()) names.push(name);
-  return names;
+function listNames(locks: Locks, ...pattern: [] | [string]): Promise<string[]> {
+  return Array.fromAsync(locks.list(...(pattern as [string])), ({ name }) => name);
 }
 
 test("list() yields each held lock once", async () => {
@@ -60,4 +60,48 @@ test.for([
   const error = await failsWith("BACKEND", clock.runUntilSettled(locks.query("x")));
 
   expect(error.message).toContain("unexpected response");
+});
+
+describe("a pattern", () => {
+  test.each([
+    ["a*a", ["aa", "aba"]],
+    ["*b*a", ["aba", "b\na"]],
+    ["a.*", ["a.b"]],
+    ["a", ["a"]],
+    ["a?*", []],
+    ["[a]*", ["[a]"]],
+  ])("%j must match the whole name, and only * is special in it", async (pattern, expected) => {
+    const { locks } = virtualLocks();
+    await locks.acquire(["a", "aa", "aba", "a.b", "b\na", "[a]"]);
+
+    expect((await listNames(locks, pattern)).toSorted()).toEqual(expected);
+  });
+
+  test("gives the backend its start, and only the matching names are queried", async () => {
+    const { locks, rival, network } = virtualLocks();
+    await rival.acquire(["t:7:sync", "t:7:mail", "t:8:sync"]);
+
+    const listed = await listNames(locks, "t:7:*c");
+
+    expect(listed).toEqual(["t:7:sync"]);
+    expect(network.calls).toMatchObject([{ command: "scan", args: ["0", "lock:t:7:*"] }, { command: "query" }]);
+  });
+
+  test.each([undefined, null, "", 7, { prefix: "t:7:" }, /t:7/, "*".repeat(1025)])(
+    "is rejected instead of listing every lock: case %#",
+    async (pattern) => {
+      const { locks, network } = virtualLocks();
+
+      await failsWith("OPTIONS", listNames(locks, pattern as string));
+
+      expect(network.calls).toEqual([]);
+    },
+  );
+
+  test("is forwarded by mockLocks", async () => {
+    await using locks = mockLocks(memory).locks;
+    await locks.request(["t:7:sync", "t:8:sync"], async () => {
+      expect([await listNames(locks, "t:7:*"), (await listNames(locks)).length]).toEqual([["t:7:sync"], 2]);
+    });
+  });
 });
