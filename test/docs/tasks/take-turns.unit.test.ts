@@ -78,3 +78,22 @@ describe.each([
     expect(importBatch).toHaveBeenCalledTimes(1);
   });
 });
+
+describe("a function with an optional lease", () => {
+  const refresh = sample("function refresh").split("await refresh(42);")[0];
+
+  test.each([
+    ["alone", "await refresh(42);"],
+    ["under its lock", 'await locks.request("shop:42", (lease) => refresh(42, lease));'],
+    ["under a list with its lock", 'await locks.request(["tax", "shop:42"], (lease) => refresh(42, lease));'],
+    ["under another lock", 'await locks.request("shop:7", (lease) => refresh(42, lease));'],
+  ])("takes turns with the route when it is called %s", async (_, call) => {
+    const app = new SimulatedApp();
+    const sync = service(app, { ms: 3000 });
+    await app.run(ROUTE, { syncShop: sync.call });
+
+    const { state } = await app.run(`${refresh} ${call}`, { syncShop: sync.call }, MINUTE);
+
+    expect([state, sync.calls.length, sync.mostAtOnce]).toEqual(["ended", 2, 1]);
+  });
+});
