@@ -45,7 +45,7 @@ function withNetwork(work: (network: Network) => Promise<void>): Promise<void> {
     failing: new Set(),
     async send(ms, options) {
       const transport = upstash({ url: network.url, token: "token", ...options });
-      requests.push(outcome(transport.set("key", "token", { px: 1000 })));
+      requests.push(outcome(transport.set("key", "token", { nx: true, px: 1000 })));
       await vi.advanceTimersByTimeAsync(ms);
     },
   };

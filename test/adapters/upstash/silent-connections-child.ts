@@ -13,7 +13,7 @@ if (WRAPPER_PROXY) {
   const packageName = "undici";
   const dispatcher = new (await import(packageName)).ProxyAgent(WRAPPER_PROXY);
   const original = fetch;
-  globalThis.fetch = (target, init) => original(target, { dispatcher, ...init });
+  globalThis.fetch = (target, init) => original(target, { dispatcher, ...init } as RequestInit);
 }
 
 if (REFUSES_DISPATCHER) {
