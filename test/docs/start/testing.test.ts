@@ -140,8 +140,8 @@ test("is busy", async () => {
 });`;
 
 /** The arguments of the page's command that loads this file. */
-function argumentsFor(preload: string): string[] {
-  return findSample(PAGE, `./${preload}`)
+function argumentsFor(preload: string, page = PAGE): string[] {
+  return findSample(page, `./${preload}`)
     .trim()
     .split(/[\s\\]+/)
     .slice(1);
@@ -181,13 +181,14 @@ require.extensions[".ts"] = (module, file) =>
   module._compile(transformSync(readFileSync(file, "utf8"), { loader: "ts", format: "cjs" }).code, file);`;
 
 test("the CommonJS preload file mocks locks.ts", async () => {
+  const page = "docs/operate/errors.md";
   const folder = createNodeProject({
     ...preloadFilesWith(""),
     "package.json": "{}",
     "register.cjs": REGISTER,
-    "locks.preload.cjs": findSample(PAGE, "// locks.preload.cjs"),
+    "locks.preload.cjs": findSample(page, "// locks.preload.cjs"),
   });
-  const args = argumentsFor("locks.preload.cjs").map((arg) => arg.replace("ts-node/register", "./register.cjs"));
+  const args = argumentsFor("locks.preload.cjs", page).map((arg) => arg.replace("ts-node/register", "./register.cjs"));
 
   expect(await startProcess(folder, [NODE, ...args]).succeeds()).toMatch(/pass 1\b/);
 });

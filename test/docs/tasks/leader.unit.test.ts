@@ -10,7 +10,7 @@ const RELAY = sampleBody("outbox.ts") + sampleBody("relay.ts");
 
 /** A server's shutdown that only closes the locks. */
 const CLOSE_ON_SIGTERM = 'process.on("SIGTERM", closeLocks);';
-const programOf = (part: string) => CLOSE_ON_SIGTERM + sampleBody(PAGE, part);
+const programOf = (part: string, page = PAGE) => CLOSE_ON_SIGTERM + sampleBody(page, part);
 
 type Send = (options: { signal: AbortSignal; fence: number }, instance: Instance) => unknown;
 
@@ -232,7 +232,7 @@ test("a bot that ends by itself is started again", async () => {
   const app = new SimulatedApp();
   const bot = { start: vi.fn(() => app.sleep(1000)), stop() {} };
 
-  await app.run(programOf("bot.start"), { bot }, 7000);
+  await app.run(programOf("bot.start", "docs/reference/versions.md"), { bot }, 7000);
 
   expect(bot.start).toHaveBeenCalledTimes(2);
 });
