@@ -276,8 +276,9 @@ async function requests(hears: boolean, options: LocksOptions, seeds: number): P
   const sent: number[] = [];
   for (let seed = 1; seed <= seeds; seed++) {
     const clock = virtualClock(seed);
-    const locks = createLocks(memory({ clock, wakeups: hears }), { clock, ...options });
-    await locks.acquire("busy", { ttl: "1h" });
+    const backend = memory({ clock, wakeups: hears });
+    const locks = createLocks(backend, { clock, ...options });
+    await createLocks(backend, { clock }).acquire("busy", { ttl: "1h" });
     const { error } = await clock.runUntilSettled(outcome(locks.acquire("busy")));
     sent.push((error as LockTimeoutError).attempts);
   }
