@@ -62,6 +62,7 @@ function createPostgresJsPool(driver: typeof postgres, url: string, timeout: num
 
   // `query_timeout` cancels a commit's wait for a synchronous standby, and the statement then succeeds with a warning.
   // A warning does not name its statement, so all that are in flight fail.
+  // This misses the warning if `client_min_messages` hides it.
   async function unsafe(text: string, values?: string[]): Promise<unknown[]> {
     const before = canceledWaits;
     const rows = await sql.unsafe(text, values);
