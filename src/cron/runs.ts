@@ -1,5 +1,6 @@
 // What a job's history says about a call, and how a run changes it. Times and durations are in milliseconds.
 import { LockOptionsError } from "../api/errors.ts";
+import type { LockHolder } from "../api/locks.ts";
 import { decodeHistory, type History, type Run } from "../protocol/history.ts";
 import type { Occasion } from "./occasion.ts";
 import { duplicateWindowOf, formatTime, isWithin, MAX_LEAD } from "./time.ts";
@@ -129,6 +130,12 @@ export function isRunInProgress(history: History, now: number, maxHold: number):
   const run = findLastStart(history);
   if (!run || run.finishedAt !== undefined) return false;
   return run.startedAt <= now + MAX_LEAD && now - run.startedAt < maxHold;
+}
+
+/** Whether the holder has recorded no start, although it had `timeToStart` to do so. */
+export function isStranger({ runs }: History, { fence, since }: LockHolder, now: number, timeToStart: number): boolean {
+  if (runs.some((run) => run.fence === fence)) return false;
+  return since === undefined || now - since > MAX_LEAD + timeToStart;
 }
 
 /** Whether a run for this time or a later one has finished. */

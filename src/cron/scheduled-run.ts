@@ -1,6 +1,7 @@
 // One call for one scheduled run. See "Scheduled runs" in docs/internals/protocol.md for the interleavings.
 import { isLockError, type LockBackendError, type LockLostError } from "../api/errors.ts";
 import type { Lease } from "../api/lease.ts";
+import type { LockHolder } from "../api/locks.ts";
 import { AdapterError } from "../backend/adapter-error.ts";
 import { backendError } from "../backend/backend-error.ts";
 import { classify } from "../backend/failures.ts";
@@ -13,6 +14,7 @@ import { emitFailure } from "../core/failed-event.ts";
 import { runAndRelease } from "../core/hold/callback.ts";
 import { Hold } from "../core/hold/hold.ts";
 import { keepAlive } from "../core/keep-alive.ts";
+import { query } from "../core/manage/query.ts";
 import { encodeHistory, type History, type Run } from "../protocol/history.ts";
 import { resultValueOf } from "../protocol/stored-result.ts";
 import { ANY_RESULT } from "../single-flight/flight.ts";
@@ -21,7 +23,16 @@ import { type ResultStore, reportRefusal } from "../single-flight/result-store.t
 import { AnyResult, NewerHistory } from "./history-flight.ts";
 import { type Job, type JobFunction, rejectUnfinishedWork } from "./job.ts";
 import type { Occasion } from "./occasion.ts";
-import { correctOccasion, isRunInProgress, NO_RUNS, type Plan, planStart, readHistory, withRun } from "./runs.ts";
+import {
+  correctOccasion,
+  isRunInProgress,
+  isStranger,
+  NO_RUNS,
+  type Plan,
+  planStart,
+  readHistory,
+  withRun,
+} from "./runs.ts";
 import { StopGuard } from "./stop-guard.ts";
 import { toDate } from "./time.ts";
 import type { ScheduledLease } from "./types.ts";
@@ -126,7 +137,7 @@ export class ScheduledRun {
       if (this.#refusal) throw this.#refusal;
       return undefined;
     } catch (error) {
-      if (this.#isCrowdedOut(error)) return undefined;
+      if (this.#isCrowdedOut(error) && !(await this.#findStranger())) return undefined;
 
       this.#guard.end();
       this.wasStopped = !!this.#acquisition.wait.cancellation.cancelled;
@@ -149,6 +160,13 @@ export class ScheduledRun {
     // All waiters make their last attempts together. If that run has just ended, the winner has yet to record its start.
     const histories = [this.#history, this.#earlierHistory];
     return histories.some((history) => isRunInProgress(history, this.#now(), this.#job.settings.maxHold));
+  }
+
+  /** A run that has failed or crashed stays unfinished, so only the lock shows whether it is still the holder. */
+  async #findStranger(): Promise<LockHolder | undefined> {
+    const { keys, settings } = this.#job;
+    const snapshot = await query(this.#context, settings, keys).catch(() => undefined);
+    return snapshot?.holders.find((holder) => isStranger(this.#history, holder, this.#now(), settings.commandTimeout));
   }
 
   #reportUsedUp(): void {

@@ -247,11 +247,23 @@ describe("with cron", () => {
   test("a call that times out behind a request rejects", async () => {
     const { advanceTo, rival, schedule } = setUp();
     await schedule.call(EVERY_MINUTE);
-    await rival.acquire("x", { ttl: "1h" });
     await advanceTo(MINUTE);
+    await rival.acquire("x", { ttl: "1h" });
 
     expect(await schedule.call(EVERY_MINUTE)).toBe("TIMEOUT");
   });
+
+  test.for([{ fence: true }, { fence: false }, { limit: 2 }])(
+    "a failed run does not hide a request with %o that stays",
+    async (options) => {
+      const { clock, advanceTo, rival, schedule } = setUp();
+      await clock.runUntilSettled(schedule.start(EVERY_MINUTE, () => Promise.reject(new Error("failed"))));
+      await rival.acquire("x", { ttl: "1h", ...options });
+      await advanceTo(MINUTE);
+
+      expect(await schedule.call(EVERY_MINUTE)).toBe("TIMEOUT");
+    },
+  );
 
   test("a call that times out behind a request after its own unconfirmed start rejects", async () => {
     const { clock, rival, network, schedule } = setUp();
