@@ -31,6 +31,10 @@ export function readCondition(name: unknown, rest: readonly unknown[]): HolderCo
   }
 
   const identifiesHolder = id !== undefined || fence !== undefined || isText(owner);
-  if (!identifiesHolder) rejectOption("holder", given, 'an object with an "id", a non-empty "owner" or a "fence"');
-  return { id, owner, fence };
+  if (identifiesHolder) return { id, owner, fence };
+
+  // A lock that is held for very long outlasts the record of its fencing token.
+  throw new LockOptionsError(
+    'This "holder" has no "id", "owner" or "fence" to tell it from a later one. To free any holder, leave it out.',
+  );
 }
