@@ -1,7 +1,7 @@
 /**
- * Thrown with `onFailure: "fail"` when another caller's computation fails while this caller is waiting for it. It is
- * not a `LockError`, because the lock itself worked. If both callers shared a wait in the same process, `cause` is the
- * other caller's error.
+ * Thrown with `onFailure: "fail"`, which is the default with `fresh`, when another caller's computation fails while
+ * this caller is waiting for it. It is not a `LockError`, because the lock itself worked. If both callers shared a wait
+ * in the same process, `cause` is the other caller's error.
  */
 export class SingleFlightError extends Error {
   /** The class name, which is printed before the message. */

@@ -78,7 +78,7 @@ export const INTENDED: Difference[] = [
     fields: ["endedAt", "keptFor"],
     applies: ({ kind, entry, situation }) =>
       kind === "quorum" &&
-      ["singleFlight", "runScheduled", "schedule"].includes(entry) &&
+      ["singleFlight", "singleFlight with fresh", "runScheduled", "schedule"].includes(entry) &&
       situation === "down at the release",
   },
   {

@@ -120,6 +120,11 @@ export const ENTRY_POINTS: Record<string, EntryPoint> = {
     supports: supportsSingleFlight,
     call: ({ locks, options, work }) => singleFlight(locks, NAME, { ...options, keep: "24h", share: false }, work),
   },
+  "singleFlight with fresh": {
+    supports: supportsSingleFlight,
+    call: ({ locks, options, work }) =>
+      singleFlight(locks, NAME, { ...options, fresh: true, keep: "10s", share: false }, work),
+  },
   "singleFlight behind another call": {
     // If the first call ran its work, this one would only get the result.
     supports: (kind, options, situation) => supportsSingleFlight(kind, options) && !!situation.neverAcquires,

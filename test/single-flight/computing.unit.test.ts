@@ -360,14 +360,20 @@ test.each(["unavailable", "rejecting commands"])("nothing is computed without th
   expect(compute).not.toHaveBeenCalled();
 });
 
-test('onFailure: "fail": waiters poll at least once a second, so that none misses the failure', async () => {
+test('onFailure: "fail": waiters poll every 30 seconds, so that none misses the failure', async () => {
   const { clock, store } = virtualLocks();
-  const [one, ...others] = createCallers(4, store, clock) as [never, never, never, never];
+  const [one, ...others] = createCallers(4, { set: store.set, eval: store.eval }, clock) as [
+    never,
+    never,
+    never,
+    never,
+  ];
   const options = {
     keep: "1h",
     onFailure: "fail",
-    wait: "1m",
-    retry: { min: 20_000, max: 20_000, jitter: 0 },
+    ttl: "5m",
+    wait: "5m",
+    retry: { min: 100_000, max: 100_000, jitter: 0 },
   } as const;
   const compute = vi.fn(() => sleep(clock, 1500).then(() => Promise.reject(new Error("broken"))));
   const first = rejection(singleFlight(one, "x", options, compute));
@@ -375,7 +381,7 @@ test('onFailure: "fail": waiters poll at least once a second, so that none misse
   const began = clock.monotonic();
   const told = others.map((locks) => rejection(singleFlight(locks, "x", options, compute)));
   expect(await clock.runUntilSettled(Promise.all(told))).toEqual(Array(3).fill(expect.any(SingleFlightError)));
-  expect(clock.monotonic() - began).toBeLessThanOrEqual(3000);
+  expect(clock.monotonic() - began).toBe(30_000);
   await first;
   expect(compute).toHaveBeenCalledTimes(1);
 });

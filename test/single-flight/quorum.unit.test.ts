@@ -328,3 +328,22 @@ test("a result is stored on a majority although one server has lost the lock and
 
   expect(await all.clock.runUntilSettled(singleFlight(all.rival, "x", KEEP, () => "second"))).toBe("first");
 });
+
+test('onFailure: "fail": a later caller ignores a failure that it first saw on a minority', async () => {
+  const { clock, down, locks } = world();
+  const [failing, holder, later] = locks;
+  down.add(0);
+  const fail = () => Promise.reject(new Error("broken"));
+  await clock.runUntilSettled(rejection(singleFlight(failing, "x", SHARING_FAILURES, fail)));
+  const lease = await clock.runUntilSettled(holder.acquire("x"));
+  down.clear();
+  down.add(1);
+  await clock.advance(10_000);
+
+  const call = singleFlight(later, "x", SHARING_FAILURES, () => "made");
+  await clock.advance(100);
+  down.clear();
+  const [outcome] = await settle<unknown>(clock, [call, sleep(clock, 5000).then(() => lease.release())]);
+
+  expect(outcome).toEqual({ status: "fulfilled", value: "made" });
+});

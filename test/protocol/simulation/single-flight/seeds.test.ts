@@ -11,6 +11,7 @@ test("no caller gets a stale result, and no finished call still holds the lock",
   expect(failed).toEqual([]);
   for (const what of [
     "fresh: done",
+    "fresh: FAILED",
     "accept: done",
     "plain: done",
     "delete: done",

@@ -34,6 +34,8 @@ export class World {
   version = 0;
   /** The oldest version that a new caller may get. */
   dropped = 0;
+  /** The newest version that a failed run has read. */
+  failedVersion = -1;
   lastTrigger = 0;
   readonly runs: { lease: Lease; began: number }[] = [];
   readonly #random: Random;
