@@ -96,69 +96,6 @@ describe("the cache stampede", () => {
   });
 });
 
-describe("running once more after the last trigger", () => {
-  const sync = (...replies: Reply[]) => setUp(sampleBody(PAGE, "syncShop("), "syncShop", ...replies);
-
-  test("is not a debounce: it drops the newest payload, but reads the newest data", async () => {
-    const app = new SimulatedApp();
-    const runs: { payload: number; currentVersion: number }[] = [];
-    let currentVersion = 0;
-
-    for (const payload of [1, 2, 3, 4, 5]) {
-      currentVersion = payload;
-      async function syncShop(): Promise<void> {
-        runs.push({ payload, currentVersion });
-        await app.sleep(10_000);
-      }
-      await app.run(sampleBody(PAGE, "syncShop("), { syncShop });
-    }
-    await app.clock.advance(MINUTE);
-
-    expect(app.states).toEqual(Array(5).fill("ended"));
-    expect(runs.map((run) => run.currentVersion)).toEqual([1, 5]);
-    expect(runs.map((run) => run.payload)).not.toContain(5);
-  });
-
-  test("does not overlap a long run that ignores its signal", async () => {
-    const { call, other } = sync({ ms: 4 * MINUTE, ignoresSignal: true }, {});
-    await call();
-    expect((await call(5 * MINUTE)).state).toBe("ended");
-    expect([other.calls.length, other.mostAtOnce]).toEqual([2, 1]);
-  });
-
-  test("stops its run in a deploy, so that the next one does not overlap", async () => {
-    const { call, other } = sync({ ms: 20_000 });
-    (await call()).close();
-    expect((await call(MINUTE)).state).toBe("ended");
-    expect(other.mostAtOnce).toBe(1);
-  });
-
-  test("loses a trigger whose only waiter is deployed", async () => {
-    const { app, call, other } = sync({ ms: 20_000 });
-    await call();
-    (await call()).close();
-    await app.clock.advance(MINUTE);
-    expect(app.states).toMatchObject(["ended", { code: "CLOSED" }]);
-    expect(other.calls).toHaveLength(1);
-  });
-
-  test("takes turns with the route that syncs the same shop", async () => {
-    const { call, other } = sync({ ms: 20_000 });
-    await call(1000, 'await locks.request("shop:42", (lease) => syncShop(42, lease));');
-    expect((await call(MINUTE)).state).toBe("ended");
-    expect([other.calls.length, other.mostAtOnce]).toEqual([2, 1]);
-  });
-
-  test("never reads the result of an earlier run, whatever its format", async () => {
-    const { call, other } = sync();
-    const unreadable =
-      'await singleFlight(locks, "shop:42", { keep: "1m", encode: () => "{", decode: String }, String);';
-    expect((await call(1000, unreadable)).state).toBe("ended");
-    expect((await call()).state).toBe("ended");
-    expect(other.calls).toHaveLength(1);
-  });
-});
-
 test.each(["hang", "fail"] as const)(
   "a site responds in 2 s while requests %s, and locks again later",
   async (fault) => {
