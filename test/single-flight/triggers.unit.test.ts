@@ -118,20 +118,15 @@ describe.each(BACKENDS)("triggers on $backend", (backend) => {
     expect([clock.monotonic() - began, await call]).toMatchObject([1000, { code: "CLOSED" }]);
   });
 
-  test.for<[string, (locks: Locks) => unknown, boolean]>([
-    ["loses its lock", (locks) => locks.forceRelease("x"), false],
-    ["is stopped by close", (locks) => locks.close(), false],
-    ["is refused another lock by close", (locks) => locks.close(), true],
-  ])("get another run if the further one %s", async ([, interrupt, needsLock]) => {
+  test.for<[string, (locks: Locks) => unknown]>([
+    ["loses its lock", (locks) => locks.forceRelease("x")],
+    ["is stopped by close", (locks) => locks.close()],
+  ])("get another run if the further one %s", async ([, interrupt]) => {
     const { clock, instances, trigger, work } = setUp(backend);
     const holder = await clock.runUntilSettled(instances[0].acquire("x"));
-    await clock.runUntilSettled(instances[0].acquire("busy"));
     const workIn = (locks: Locks) => (lease: Lease) => {
-      const running = work(lease);
-      if (work.mock.calls.length > 1) return running;
-
-      clock.timer(100, () => void interrupt(locks));
-      return needsLock ? Promise.all([running, locks.acquire("busy")]) : running;
+      if (work.mock.calls.length === 0) clock.timer(100, () => void interrupt(locks));
+      return work(lease);
     };
     const calls = instances.slice(1).map((locks) => trigger(locks, {}, workIn(locks)));
     await clock.advance(500);
@@ -140,6 +135,20 @@ describe.each(BACKENDS)("triggers on $backend", (backend) => {
 
     expect(await Promise.all(calls)).toContain(2);
   });
+});
+
+test("work that close has refused another lock does not fail the callers of other processes", async () => {
+  const { clock, instances, trigger } = setUp({});
+  const [other, closing] = instances;
+  const earlierLease = await closing.acquire("earlier");
+  const closed = closing.close({ grace: "1m" });
+  const refused = trigger(closing, {}, () => sleep(clock, 1000).then(() => closing.acquire("nested")));
+  await clock.advance(500);
+  const waiting = trigger(other, { fresh: false, onFailure: "fail" });
+
+  await settle<unknown>(clock, [earlierLease.release(), closed, waiting]);
+
+  expect([await refused, await waiting]).toMatchObject([{ code: "CLOSED" }, 1]);
 });
 
 test("failing refreshes of a cache run once in each process that shares its waits", async () => {
