@@ -42,7 +42,7 @@ const ALL = [
 ].join("\n");
 
 const FORBIDDEN =
-  "setTimeout setInterval setImmediate clearTimeout clearInterval queueMicrotask scheduler crypto performance Date " +
+  "setTimeout setInterval setImmediate clearTimeout clearInterval queueMicrotask scheduler crypto performance " +
   "AbortController AbortSignal fetch Request Response Headers Event EventTarget MessageChannel process Buffer " +
   "require module global eval Function navigator window document";
 
@@ -56,7 +56,10 @@ function forbidding(): { found?: unknown[] } {
     `for (const name of ${JSON.stringify(FORBIDDEN.split(" "))}) {
        Object.defineProperty(globalThis, name, { get() { throw new Error(name + " was touched at import"); } });
      }
-     Math.random = () => { throw new Error("Math.random was called at import"); };`,
+     Math.random = () => { throw new Error("Math.random was called at import"); };
+     // croner computes a constant with Date.UTC, which reads no clock.
+     const readClock = function () { throw new Error("The clock was read at import"); };
+     Date = Object.assign(readClock, { UTC: Date.UTC, now: readClock });`,
     realm,
   );
   return realm;
@@ -67,7 +70,7 @@ test("imports and factories touch nothing that Workers forbid at import or that 
   runInContext(await bundle(ALL, { format: "iife" }), realm);
   expect(realm.found).toHaveLength(4);
   // Check that the realm detects forbidden access.
-  for (const code of ["new AbortController()", "Date.now()", "Math.random()", "typeof process"]) {
+  for (const code of ["new AbortController()", "Date.now()", "new Date()", "Math.random()", "typeof process"]) {
     expect(() => runInContext(code, forbidding())).toThrow("at import");
   }
 });
