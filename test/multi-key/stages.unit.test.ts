@@ -250,20 +250,22 @@ test.for(["abort", "close"])("%s at any time ends a call immediately, without a 
   }
 });
 
-test.for([3, 26])("close between two steps of a call for %i names reports no loss", async (length) => {
+test.for([3, 26])("close between two steps of a call for %i names waits for their release", async (length) => {
   const names = NAMES.slice(0, length);
 
   for (const last of names) {
     const events: LockEvent[] = [];
+    let heldAfterClose: Promise<string> | undefined;
     const onEvent = (event: LockEvent): void => {
       events.push(event);
-      if (event.name === last) void locks.close();
+      if (event.name === last) heldAfterClose ??= locks.close().then(() => heldNames(store));
     };
-    const { locks, clock, store } = virtualLocksWithoutGetMany({ onEvent });
+    const { locks, clock, store, network } = virtualLocksWithoutGetMany({ onEvent });
+    network.treat = () => ({ requestDelay: 10 });
 
-    await failsWith("CLOSED", locks.acquire(names));
+    await clock.runUntilSettled(failsWith("CLOSED", locks.acquire(names)));
     await clock.runUntilSettled(locks.close());
-    expect(heldNames(store)).toBe("");
+    expect(await heldAfterClose).toBe("");
     expect(problems(events)).toEqual([]);
   }
 });
