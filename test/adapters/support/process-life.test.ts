@@ -53,7 +53,13 @@ test("no entry point touches timers, clocks, randomness, crypto, the network or 
   const { stdout } = await touching(...files.map((file) => new URL(file, root).href));
   expect(Number(stdout)).toBeGreaterThan(files.length);
   // Check that the detection works.
-  for (const code of ["setTimeout(() => {}, 1)", "new AbortController()", "Math.random()", "new Date()", "Date.now()"]) {
+  for (const code of [
+    "setTimeout(() => {}, 1)",
+    "new AbortController()",
+    "Math.random()",
+    "new Date()",
+    "Date.now()",
+  ]) {
     const module = `data:text/javascript,export const x = ${encodeURIComponent(code)}`;
     await expect(touching(module)).rejects.toThrow("was touched at import");
   }
