@@ -12,6 +12,12 @@ test("every mutant still matches the source", () => {
   expect(mutants).not.toHaveLength(0);
 });
 
+test("no two mutants have the same name", () => {
+  const names = mutants.map(({ name }) => name);
+
+  expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
+});
+
 test("a killer is missing if no file has its title", () => {
   const report = [{ assertionResults: [] }, { assertionResults: [{ ancestorTitles: ["group"], title: "new name" }] }];
   const killers = ["group > new name", "group > old name", "simulation: 5 --seed 33"];
