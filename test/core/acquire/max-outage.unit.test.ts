@@ -293,6 +293,22 @@ describe("a single attempt at a multi-key lock", () => {
     expect(elapsed()).toBeCloseTo(20_000);
   });
 
+  test.each([
+    ["is slow", 15_000],
+    ["gets no response", Infinity],
+  ])("has only one maxOutage if the cleanup between two steps %s", async (_, cleanupEndsAt) => {
+    const { clock, locks, network, elapsed } = inOutage(0, DOWN, { maxOutage: "20s", ttl: "2m" });
+    network.treat = ({ command }) => {
+      if (elapsed() < 5000) return DOWN;
+      if (command === "list-acquire") return { throws: new Error("ERR Error running script: execution timed out") };
+      return command === "release" && elapsed() >= cleanupEndsAt ? undefined : BLACK_HOLE;
+    };
+
+    await clock.runUntilSettled(failsWith("BACKEND", locks.tryAcquire(["a", "b"])));
+
+    expect(elapsed()).toBeCloseTo(20_000);
+  });
+
   test("does not count the round trips to a healthy backend", async () => {
     const { clock, locks, network } = inOutage(Infinity, { responseDelay: 300 }, { maxOutage: "2s" });
     delete network.getMany;
