@@ -12,6 +12,8 @@ interface Extendable {
   readonly claim: Claim;
   readonly fence: number | undefined;
   readonly ttl: number;
+  readonly requests: RequestOrder;
+  readonly pace: Pace;
   readonly deadline: Readonly<Pick<LeaseDeadline, "mono">>;
   /** Whether the backend has confirmed the lock, and it has not ended since. */
   readonly isHeld: boolean;
@@ -27,19 +29,14 @@ interface Extendable {
 export class Extensions {
   readonly #context: Context;
   readonly #lock: Extendable;
-  /** The lock's release uses these two as well. */
-  readonly #requests: RequestOrder;
-  readonly #pace: Pace;
-  /** Lets one check at a time join `#requests`, so that a renewal never waits for more than one. */
+  /** Lets one check at a time join the lock's requests, so that a renewal never waits for more than one. */
   readonly #checks: RequestOrder;
   readonly #unconfirmed: UnconfirmedExtensions = new UnconfirmedExtensions();
   readonly #renewalCancellation: Cancellation = new Cancellation();
 
-  constructor(context: Context, lock: Extendable, requests: RequestOrder, pace: Pace) {
+  constructor(context: Context, lock: Extendable) {
     this.#context = context;
     this.#lock = lock;
-    this.#requests = requests;
-    this.#pace = pace;
     this.#checks = new RequestOrder(lock.claim.settings.commandTimeout);
   }
 
@@ -52,12 +49,12 @@ export class Extensions {
       until: NO_RETRIES,
       usefulUntil: lock.deadline.mono,
       cancellation: this.#renewalCancellation,
-      pace: this.#pace,
+      pace: lock.pace,
     };
 
     // With a short TTL, the timeout of an unanswered `verify` or `extend` would outlast the lock.
     const send = () => this.#sendRefresh("renew lock", lock.ttl, limits, onLate);
-    return this.#requests.take(limits.clock, send, lock.ttl / 3);
+    return lock.requests.take(limits.clock, send, lock.ttl / 3);
   }
 
   /** Stops waiting for the renewal in flight, once the lock has ended. */
@@ -69,7 +66,7 @@ export class Extensions {
   refresh(verb: string, ttl?: number): Promise<boolean> {
     const { clock } = this.#context;
     const { commandTimeout } = this.#lock.claim.settings;
-    const send = () => this.#requests.take(clock, () => this.#sendRefresh(verb, ttl, { clock, commandTimeout }));
+    const send = () => this.#lock.requests.take(clock, () => this.#sendRefresh(verb, ttl, { clock, commandTimeout }));
     if (ttl !== undefined) return send();
 
     return this.#checks.take(clock, send);

@@ -56,6 +56,9 @@ export class HeldLock implements OwnLock {
   /** The longest TTL that the application has requested, in milliseconds. */
   ttl: number;
   readonly deadline: LeaseDeadline;
+  /** The release follows the extensions, and continues at their pace. */
+  readonly requests: RequestOrder;
+  readonly pace: Pace;
   /** The loss that the holder was told about. */
   loss: LockLostError | undefined;
   /** Why the lock itself has ended, in the "lost" state. */
@@ -75,9 +78,6 @@ export class HeldLock implements OwnLock {
   /** When `minHold` and `maxHold` started, on the monotonic clock. */
   #began: number;
   readonly #renewal: Renewal;
-  /** The extensions and the release share these two. */
-  readonly #pace: Pace;
-  readonly #requests: RequestOrder;
   #extensions: Extensions | undefined;
   #release: Release | undefined;
   #renewalsWhileKept = 0;
@@ -96,8 +96,8 @@ export class HeldLock implements OwnLock {
     this.ttl = settings.ttl;
 
     this.deadline = new LeaseDeadline(context.clock);
-    this.#pace = pace ?? new Pace(context.store, settings.commandTimeout);
-    this.#requests = new RequestOrder(settings.commandTimeout);
+    this.pace = pace ?? new Pace(context.store, settings.commandTimeout);
+    this.requests = new RequestOrder(settings.commandTimeout);
     this.#began = context.clock.monotonic();
     this.#renewal = new Renewal(this, context.background);
   }
@@ -184,7 +184,7 @@ export class HeldLock implements OwnLock {
 
   /** Most locks are released before their first renewal, so this is created on first use. */
   #getExtensions(): Extensions {
-    this.#extensions ??= new Extensions(this.#context, this, this.#requests, this.#pace);
+    this.#extensions ??= new Extensions(this.#context, this);
     return this.#extensions;
   }
 
@@ -297,7 +297,7 @@ export class HeldLock implements OwnLock {
     // Ending a lock runs the application's listeners, which may have started the release themselves.
     if (this.#release) return this.#release;
 
-    this.#release = new Release(this.#context, this, this.#requests, this.#pace);
+    this.#release = new Release(this.#context, this);
     if (this.#isLossWithheld) this.#emitLoss(this.lossError());
     return this.#release;
   }
