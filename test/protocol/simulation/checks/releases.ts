@@ -30,6 +30,7 @@ const countUpsets = ({ losses, jumps }: Server): number => losses + jumps;
 export class Releases {
   readonly #witness: Witness;
   readonly #commands = new Map<Message, Command>();
+  #lastAnswered: Message | undefined;
 
   constructor(witness: Witness) {
     this.#witness = witness;
@@ -51,6 +52,7 @@ export class Releases {
     const command = this.#commands.get(message);
     if (!command) return;
 
+    this.#lastAnswered = message;
     if ("error" in answer) command.response = "error";
     else command.response = NO_LOCK.includes(outcomeOf(answer.value)) ? "no lock" : "other";
   }
@@ -62,10 +64,17 @@ export class Releases {
       // Two leases with one token have a release each.
       if (holding.client !== client || token.label !== owner || token.lock !== `lock:${name}` || token.shared) continue;
       if (holding.ended !== "released") continue;
+      if (this.#followsOtherToken(holding)) continue;
 
       if (type === "lost" && reason === "deleted") this.#checkLoss(holding);
       if (type === "released") this.#checkSuccess(holding);
     }
+  }
+
+  /** A multi-key call that has started over may still be releasing its earlier locks, whose events look the same. */
+  #followsOtherToken({ client, token }: Holding): boolean {
+    const last = this.#lastAnswered;
+    return last?.client === client && last.lock === token.lock && !last.token.startsWith(token.id);
   }
 
   #listByServer({ client, token }: Holding): Command[][] {
