@@ -66,7 +66,9 @@ export class WaitReport {
   }
 
   #emitProgress(type: "waiting" | "acquired", keys: Keys): void {
-    const { emit, clock } = this.#context;
+    const { emit, clock, hasOnEvent } = this.#context;
+    if (!hasOnEvent) return;
+
     const { settings } = this.#subject;
     const { calledAt, requestsSent } = this.#schedule;
     emit({ type, name: keys.name, ms: clock.monotonic() - calledAt, attempts: requestsSent, owner: settings.owner });

@@ -315,11 +315,15 @@ export class HeldLock implements OwnLock {
   }
 
   emit(event: LeaseEvent): void {
-    if (this.isKept && event.type === "renewed") this.#repeatKeptLine();
-
-    const { emit, clock } = this.#context;
+    const { emit, clock, hasOnEvent } = this.#context;
     const { keys, token } = this.claim;
-    emit({ name: keys.name, ms: clock.monotonic() - this.#began, attempts: 1, owner: ownerOf(token), ...event });
+
+    // The default log only prints errors.
+    if (hasOnEvent || event.error) {
+      emit({ name: keys.name, ms: clock.monotonic() - this.#began, attempts: 1, owner: ownerOf(token), ...event });
+    } else if (this.isKept && event.type === "renewed") {
+      this.#repeatKeptLine();
+    }
   }
 
   #emitLoss(error: LockLostError): void {
@@ -329,7 +333,6 @@ export class HeldLock implements OwnLock {
   /** A hung job blocks its lock until the process ends, and a single line is easy to miss. */
   #repeatKeptLine(): void {
     this.#renewalsWhileKept++;
-    if (this.#context.hasOnEvent) return;
     if (this.#renewalsWhileKept % RENEWALS_PER_REMINDER !== 0) return;
 
     const { message } = this.createLostError("max-hold", KEPT_AFTER_MAX_HOLD);
