@@ -36,19 +36,14 @@ export function listPermitExpiries(places: Company["places"]): number[] {
 
 const isFurtherPermit = (member: string): boolean => /^\.\S+#\d+$/.test(member);
 
-function membersOf(server: Server, key: string): [member: string, score: number][] {
-  const entry = server.peek(key);
-  return entry ? JSON.parse(entry.value) : [];
-}
-
 export function companyOf(server: Server, lock: string): Company {
   const now = Math.floor(server.clock());
   const { value, expires = 0 } = server.peek(lock) ?? {};
   const [, fence] = /^t(\d+):$/.exec(value ?? "") ?? [];
-  const listed = membersOf(server, `shared.nla:${lock}`).filter(([member]) => !isFurtherPermit(member));
+  const listed = server.listMembers(`shared.nla:${lock}`).filter(([member]) => !isFurtherPermit(member));
   const alone: typeof listed = value === undefined ? [] : [[value.replace("?", ""), expires]];
   const holders = fence ? listed.filter(([, end]) => end > now) : alone;
-  const members = membersOf(server, `queue.b0v5:${lock}`);
+  const members = server.listMembers(`queue.b0v5:${lock}`);
   const queue: Place[] = [];
   for (const [member, score] of members) {
     const space = member.indexOf(" ");

@@ -43,7 +43,7 @@ export class ClientClock {
       monotonic: () => this.#monotonic(),
       timer: (ms, callback) => this.#timer(this.#borrowed, ms, callback),
       random: () => random.next(),
-      randomBytes: (length) => Uint8Array.from({ length }, () => bytes.whole(0, 255)),
+      randomBytes: (length) => new Uint8Array(length).map(() => bytes.whole(0, 255)),
     };
   }
 

@@ -1,3 +1,4 @@
+import type { Member } from "../../../../adapters/js-scripts/sorted-set.ts";
 import { MemoryData, nameOf, portFor, type ScriptName } from "../../../support/lua/js-scripts.ts";
 import type { ServerPlan } from "../planner/plan.ts";
 import type { Timeline } from "./timeline.ts";
@@ -73,6 +74,11 @@ export class Server {
   peek(key: string): Entry | undefined {
     const value = this.#data.get(key);
     return value === undefined ? undefined : { value, expires: Math.floor(this.clock()) + this.#data.pttl(key) };
+  }
+
+  /** Like `peek` for a sorted set, which it does not serialize. */
+  listMembers(key: string): Readonly<Member>[] {
+    return this.#data.pttl(key) < 0 ? [] : this.#data.getSorted(key).slice(0);
   }
 
   keys(): string[] {
