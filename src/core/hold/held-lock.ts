@@ -305,7 +305,10 @@ export class HeldLock implements OwnLock {
   /** The error to throw from a call that requires a held lock. */
   lossError(): LockLostError {
     if (this.loss) return this.loss;
-    if (!this.hasEnded) return this.createLostError("closed");
+
+    // `close` hands over a restored lock that is not confirmed yet.
+    const isLeftByClose = this.isHandedOver && this.#context.isClosed;
+    if (!this.hasEnded || isLeftByClose) return this.createLostError("closed");
     return this.createLostError("deleted", `it was already ${this.#state}`);
   }
 

@@ -63,6 +63,15 @@ test.each<[string, (lease: Lease) => Promise<unknown>]>([
   expect([lease.held, await lease.release(), lockKeys(store)]).toEqual([false, false, ["lock:x"]]);
 });
 
+test("a lease that close has left for the next receiver does not claim that its key is gone", async () => {
+  const { locks, rival } = virtualLocks();
+  const lease = locks.restore((await rival.acquire("x")).handOver());
+  await locks.close();
+  await failsWith("CLOSED", lease.verify());
+
+  expect(await failsWith("LOST", lease.extend())).toMatchObject({ reason: "closed" });
+});
+
 test("a first verify that has failed does not use up the grace", async () => {
   const { clock, locks, rival, network } = virtualLocks();
   const lease = locks.restore((await rival.acquire("x")).handOver());
