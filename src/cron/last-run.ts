@@ -1,5 +1,6 @@
 import type { Locks } from "../api/locks.ts";
-import { internalsOf } from "../core/context.ts";
+import type { LockTarget } from "../backend/store.ts";
+import { type Context, internalsOf } from "../core/context.ts";
 import { retryBriefly } from "../core/send/retry.ts";
 import type { History } from "../protocol/history.ts";
 import { openResultStore } from "../single-flight/open-result-store.ts";
@@ -40,8 +41,11 @@ export async function lastRun(locks: Locks, name: string): Promise<LastRun | und
 
 export async function fetchHistory(locks: Locks, caller: string, name: string): Promise<History> {
   const { context, settingsFor, keysFor } = internalsOf(locks, caller);
-  const target = { keys: keysFor(name), settings: settingsFor(FIXED_OPTIONS, { heldBy: "callback" }) };
+  return fetchHistoryOf(context, { keys: keysFor(name), settings: settingsFor(FIXED_OPTIONS, { heldBy: "callback" }) });
+}
 
+export async function fetchHistoryOf(context: Context, target: LockTarget): Promise<History> {
+  const { name } = target.keys;
   const results = openResultStore(context, new NewerHistory());
   const stored = await retryBriefly(context, target.settings, name, "read the last run of", (send) =>
     results.read(target, send),

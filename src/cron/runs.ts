@@ -1,6 +1,5 @@
 // What a job's history says about a call, and how a run changes it. Times and durations are in milliseconds.
 import { LockOptionsError } from "../api/errors.ts";
-import type { LockHolder } from "../api/locks.ts";
 import { decodeHistory, type History, type Run } from "../protocol/history.ts";
 import type { Occasion } from "./occasion.ts";
 import { duplicateWindowOf, formatTime, isWithin, MAX_LEAD } from "./time.ts";
@@ -125,17 +124,13 @@ export function findLastStart({ runs }: History): Run | undefined {
   return runs.toSorted((a, b) => b.fence - a.fence)[0];
 }
 
-/** Whether the lock's holder is probably a run that is only slow, and neither a hung one nor another caller. */
-export function isRunInProgress(history: History, now: number, maxHold: number): boolean {
+/** Returns the last start, unless it has finished or is so old that it must be hung. */
+export function findRunInProgress(history: History, now: number, maxHold: number): Run | undefined {
   const run = findLastStart(history);
-  if (!run || run.finishedAt !== undefined) return false;
-  return run.startedAt <= now + MAX_LEAD && now - run.startedAt < maxHold;
-}
+  if (!run || run.finishedAt !== undefined) return undefined;
 
-/** Whether the holder has recorded no start, although it had `timeToStart` to do so. */
-export function isStranger({ runs }: History, { fence, since }: LockHolder, now: number, timeToStart: number): boolean {
-  if (runs.some((run) => run.fence === fence)) return false;
-  return since === undefined || now - since > MAX_LEAD + timeToStart;
+  const isRecent = run.startedAt <= now + MAX_LEAD && now - run.startedAt < maxHold;
+  return isRecent ? run : undefined;
 }
 
 /** Whether a run for this time or a later one has finished. */

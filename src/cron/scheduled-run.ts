@@ -1,7 +1,6 @@
 // One call for one scheduled run. See "Scheduled runs" in docs/internals/protocol.md for the interleavings.
 import { isLockError, type LockBackendError, type LockLostError } from "../api/errors.ts";
 import type { Lease } from "../api/lease.ts";
-import type { LockHolder } from "../api/locks.ts";
 import { AdapterError } from "../backend/adapter-error.ts";
 import { backendError } from "../backend/backend-error.ts";
 import { classify } from "../backend/failures.ts";
@@ -14,7 +13,6 @@ import { emitFailure } from "../core/failed-event.ts";
 import { runAndRelease } from "../core/hold/callback.ts";
 import { Hold } from "../core/hold/hold.ts";
 import { keepAlive } from "../core/keep-alive.ts";
-import { query } from "../core/manage/query.ts";
 import { encodeHistory, type History, type Run } from "../protocol/history.ts";
 import { resultValueOf } from "../protocol/stored-result.ts";
 import { ANY_RESULT } from "../single-flight/flight.ts";
@@ -23,16 +21,8 @@ import { type ResultStore, reportRefusal } from "../single-flight/result-store.t
 import { AnyResult, NewerHistory } from "./history-flight.ts";
 import { type Job, type JobFunction, rejectUnfinishedWork } from "./job.ts";
 import type { Occasion } from "./occasion.ts";
-import {
-  correctOccasion,
-  isRunInProgress,
-  isStranger,
-  NO_RUNS,
-  type Plan,
-  planStart,
-  readHistory,
-  withRun,
-} from "./runs.ts";
+import { correctOccasion, findRunInProgress, NO_RUNS, type Plan, planStart, readHistory, withRun } from "./runs.ts";
+import { confirmSlowRun } from "./slow-run.ts";
 import { StopGuard } from "./stop-guard.ts";
 import { toDate } from "./time.ts";
 import type { ScheduledLease } from "./types.ts";
@@ -137,7 +127,8 @@ export class ScheduledRun {
       if (this.#refusal) throw this.#refusal;
       return undefined;
     } catch (error) {
-      if (this.#isCrowdedOut(error) && !(await this.#findStranger())) return undefined;
+      const slowRun = this.#findSlowRun(error);
+      if (slowRun && (await confirmSlowRun(this.#job, slowRun).catch(() => false))) return undefined;
 
       this.#guard.end();
       this.wasStopped = !!this.#acquisition.wait.cancellation.cancelled;
@@ -148,25 +139,18 @@ export class ScheduledRun {
     }
   }
 
-  /** Whether a slow run has taken up the rest of the period, in which case the next run replaces this one. */
-  #isCrowdedOut(error: unknown): boolean {
+  /** Returns the run that seems to have taken up the rest of the period, in which case the next run replaces this one. */
+  #findSlowRun(error: unknown): Run | undefined {
     const { period } = this.#occasion;
     // A timeout with a cause has ended in an outage.
-    if (!isLockError(error, "TIMEOUT") || error.cause) return false;
-    if (!period || this.#waitEndsAt < period.end) return false;
+    if (!isLockError(error, "TIMEOUT") || error.cause) return undefined;
+    if (!period || this.#waitEndsAt < period.end) return undefined;
     // The unfinished run may be this call's own, which no job has begun.
-    if (this.#starts.size > 0) return false;
+    if (this.#starts.size > 0) return undefined;
 
     // All waiters make their last attempts together. If that run has just ended, the winner has yet to record its start.
-    const histories = [this.#history, this.#earlierHistory];
-    return histories.some((history) => isRunInProgress(history, this.#now(), this.#job.settings.maxHold));
-  }
-
-  /** A run that has failed or crashed stays unfinished, so only the lock shows whether it is still the holder. */
-  async #findStranger(): Promise<LockHolder | undefined> {
-    const { keys, settings } = this.#job;
-    const snapshot = await query(this.#context, settings, keys).catch(() => undefined);
-    return snapshot?.holders.find((holder) => isStranger(this.#history, holder, this.#now(), settings.commandTimeout));
+    const findIn = (history: History) => findRunInProgress(history, this.#now(), this.#job.settings.maxHold);
+    return findIn(this.#earlierHistory) ?? findIn(this.#history);
   }
 
   #reportUsedUp(): void {

@@ -265,6 +265,52 @@ describe("with cron", () => {
     },
   );
 
+  test("a failed run does not hide requests that take turns", async () => {
+    const { clock, advanceTo, rival, schedule } = setUp();
+    await schedule.call(EVERY_MINUTE, fail);
+    const holdInTurn = () => rival.request("x", { fair: true, wait: "5m" }, () => sleep(clock, 35 * SECOND));
+    const requests = Array.from({ length: 4 }, holdInTurn);
+    await advanceTo(MINUTE);
+
+    expect(await schedule.call(EVERY_MINUTE)).toBe("TIMEOUT");
+    await clock.runUntilSettled(Promise.all(requests));
+  });
+
+  test("a call that cannot tell who holds the lock rejects", async () => {
+    const { advanceTo, rival, network, schedule } = setUp();
+    await schedule.call(EVERY_MINUTE, fail);
+    await rival.acquire("x", { ttl: "1h" });
+    await advanceTo(MINUTE);
+    network.treat = onlyForCommand("query", DOWN);
+
+    expect(await schedule.call(EVERY_MINUTE)).toBe("TIMEOUT");
+  });
+
+  test("a call does not reject if the slow run hands over to the next period just after its last attempt", async () => {
+    const { clock, advanceTo, rival, network, schedule } = setUp();
+    void schedule.start(EVERY_MINUTE, () => sleep(clock, 2 * MINUTE + 100), rival);
+    clock.timer(2 * MINUTE + 200, () => void schedule.start(EVERY_MINUTE, () => sleep(clock, SECOND), rival));
+    await advanceTo(MINUTE);
+    network.treat = onlyForCommand("query", { requestDelay: 500 });
+
+    expect(await schedule.call(EVERY_MINUTE)).toBe(false);
+    await clock.advance(MINUTE);
+  });
+
+  test.for([0, 1, 2])("on a quorum whose server %i is down, a call behind a slow run does not reject", async (down) => {
+    const { clock, locks, wires } = virtualQuorum();
+    const advanceTo = startClockAt(clock);
+    const schedule = new Schedule({ clock, locks });
+    // The servers then issue different fencing tokens.
+    for (const [index, network] of wires.entries()) network.treat = () => ({ requestDelay: 1 + index });
+    const slow = schedule.start(EVERY_MINUTE, () => sleep(clock, 3 * MINUTE));
+    await advanceTo(MINUTE);
+    for (const [index, network] of wires.entries()) network.treat = () => (index === down ? DOWN : undefined);
+
+    expect(await schedule.call(EVERY_MINUTE)).toBe(false);
+    await clock.runUntilSettled(slow);
+  });
+
   test("a call that times out behind a request after its own unconfirmed start rejects", async () => {
     const { clock, rival, network, schedule } = setUp();
     network.treat = onlyForCommand("flight-store", { throws: new Error("read ECONNRESET") });
