@@ -135,6 +135,43 @@ describe.each(BACKENDS)("triggers on $backend", (backend) => {
 
     expect(await Promise.all(calls)).toContain(2);
   });
+
+  test.for<[string, (locks: Locks, caller: AbortController) => unknown]>([
+    ["has lost its lock unnoticed", (locks) => locks.forceRelease("x")],
+    ["was aborted by its caller", (_, caller) => caller.abort()],
+  ])("do not share the failure of a run that %s", async ([, interrupt]) => {
+    const { clock, instances, trigger } = setUp(backend);
+    const [other, locks] = instances;
+    const holder = await clock.runUntilSettled(other.acquire("x"));
+    let runs = 0;
+    const calls = Array.from({ length: 3 }, () => {
+      const caller = new AbortController();
+      return trigger(locks, { signal: caller.signal }, async () => {
+        if (++runs > 1) return "synced";
+        await interrupt(other, caller);
+        throw BROKEN;
+      });
+    });
+    await clock.advance(500);
+
+    await settle<unknown>(clock, [holder.release(), ...calls]);
+
+    expect((await Promise.all(calls)).filter((outcome) => outcome !== "synced")).toEqual([BROKEN]);
+  });
+
+  test("do not use up the grace of close if their run hangs and has lost its lock", async () => {
+    const { clock, instances, trigger } = setUp(backend);
+    const [other, closing] = instances;
+    void trigger(closing, {}, () => new Promise(() => {}));
+    await clock.advance(500);
+    await clock.runUntilSettled(other.forceRelease("x"));
+    await clock.advance(15_000);
+    const began = clock.monotonic();
+
+    await clock.runUntilSettled(closing.close({ grace: "1m" }));
+
+    expect(clock.monotonic()).toBe(began);
+  });
 });
 
 test("work that close has refused another lock does not fail the callers of other processes", async () => {
