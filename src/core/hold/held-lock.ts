@@ -307,7 +307,7 @@ export class HeldLock implements OwnLock {
     if (this.loss) return this.loss;
 
     // `close` hands over a restored lock that is not confirmed yet.
-    const isLeftByClose = this.isHandedOver && this.#context.isClosed;
+    const isLeftByClose = this.isRestored && this.isHandedOver && this.#context.isClosed;
     if (!this.hasEnded || isLeftByClose) return this.createLostError("closed");
     return this.createLostError("deleted", `it was already ${this.#state}`);
   }

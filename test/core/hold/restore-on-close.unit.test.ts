@@ -72,6 +72,15 @@ test("a lease that close has left for the next receiver does not claim that its 
   expect(await failsWith("LOST", lease.extend())).toMatchObject({ reason: "closed" });
 });
 
+test("close takes no blame for a lease that its holder has handed over", async () => {
+  const { locks } = virtualLocks();
+  const lease = await locks.acquire("x");
+  lease.handOver();
+  await locks.close();
+
+  await expect(lease.extend()).rejects.toThrow("it was already handed over");
+});
+
 test("a first verify that has failed does not use up the grace", async () => {
   const { clock, locks, rival, network } = virtualLocks();
   const lease = locks.restore((await rival.acquire("x")).handOver());
