@@ -72,7 +72,9 @@ export class Releases {
   }
 
   /** A multi-key call that has started over may still be releasing its earlier locks, whose events look the same. */
-  #followsOtherToken({ client, token }: Holding): boolean {
+  #followsOtherToken({ client, token, lease }: Holding): boolean {
+    if (namesOf(lease).length === 1) return false;
+
     const last = this.#lastAnswered;
     return last?.client === client && last.lock === token.lock && !last.token.startsWith(token.id);
   }
