@@ -11,7 +11,6 @@ export class ListLength {
   current: number;
   readonly #context: Context;
   readonly #store: BackendStore;
-  #hasSplit = false;
 
   constructor(context: Context, { steal }: Settings) {
     this.#context = context;
@@ -26,8 +25,7 @@ export class ListLength {
 
   /** A list of this length has failed. Upstash stops a script that takes too long, so a shorter one gets one chance. */
   shorten(obstacle: "split" | "distrust", failedLength: number): void {
-    if (obstacle === "split" && !this.#hasSplit) {
-      this.#hasSplit = true;
+    if (obstacle === "split" && this.current === MAX_LIST_LENGTH) {
       this.current = Math.ceil(failedLength / 2);
       return;
     }

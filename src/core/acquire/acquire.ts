@@ -154,7 +154,7 @@ async function tryThroughOutage(acquisition: Acquisition): Promise<Ending> {
     }
   } finally {
     // The rule for `minHold` allows for one `maxOutage`, so the later steps of the call only get the rest.
-    if (report.failure) schedule.outageLimit?.carryOver();
+    if (report.failure) schedule.outageLimit.carryOver();
     acquisition.leave();
   }
 

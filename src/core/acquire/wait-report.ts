@@ -126,8 +126,8 @@ export class WaitReport {
   /** Reports that `maxOutage` has run out, and returns the error. */
   giveUp(): LockBackendError {
     // If it ran out while the process was not running, the backend may be healthy.
-    const hasStalled = this.#schedule.outageLimit?.isMissedInStall;
-    if (this.failure && hasStalled) this.failure = this.#withHint(this.failure, STALL_HINT);
+    const { isMissedInStall } = this.#schedule.outageLimit;
+    if (this.failure && isMissedInStall) this.failure = this.#withHint(this.failure, STALL_HINT);
 
     this.hasReachedLimit = true;
     return this.reportOutage();
