@@ -313,8 +313,12 @@ describe("with cron", () => {
 
   test("a call that times out behind a request after its own unconfirmed start rejects", async () => {
     const { clock, rival, network, schedule } = setUp();
-    network.treat = onlyForCommand("flight-store", { throws: new Error("read ECONNRESET") });
-    clock.timer(10, () => void rival.acquire("x", { ttl: "1h", steal: true }));
+    // The lock is free again by the time that a query could arrive.
+    network.treat = ({ command }) => {
+      if (command === "query") return { requestDelay: 100 };
+      return command === "flight-store" ? { throws: new Error("read ECONNRESET") } : undefined;
+    };
+    clock.timer(10, () => void rival.acquire("x", { ttl: "1m", steal: true }));
 
     expect(await schedule.call(EVERY_MINUTE)).toBe("TIMEOUT");
   });
@@ -323,7 +327,7 @@ describe("with cron", () => {
     const { clock, advanceTo, rival, network, schedule } = setUp();
     const first = schedule.start(EVERY_MINUTE, () => sleep(clock, 5 * MINUTE), rival);
     await advanceTo(MINUTE);
-    clock.timer(SECOND, () => (network.treat = () => DOWN));
+    clock.timer(SECOND, () => (network.treat = ({ command }) => (command === "query" ? undefined : DOWN)));
 
     expect(await schedule.call(EVERY_MINUTE)).toBe("TIMEOUT");
     await clock.runUntilSettled(first);

@@ -294,14 +294,14 @@ describe("a single attempt at a multi-key lock", () => {
   });
 
   test.each([
-    ["is slow", 15_000],
-    ["gets no response", Infinity],
-  ])("has only one maxOutage if the cleanup between two steps %s", async (_, cleanupEndsAt) => {
+    ["is slow", { responseDelay: 1500 }],
+    ["gets no response", BLACK_HOLE],
+  ])("has only one maxOutage if the cleanup between two steps %s", async (_, cleanup) => {
     const { clock, locks, network, elapsed } = inOutage(0, DOWN, { maxOutage: "20s", ttl: "2m" });
     network.treat = ({ command }) => {
       if (elapsed() < 5000) return DOWN;
       if (command === "list-acquire") return { throws: new Error("ERR Error running script: execution timed out") };
-      return command === "release" && elapsed() >= cleanupEndsAt ? undefined : BLACK_HOLE;
+      return command === "release" ? cleanup : BLACK_HOLE;
     };
 
     await clock.runUntilSettled(failsWith("BACKEND", locks.tryAcquire(["a", "b"])));
