@@ -67,6 +67,11 @@ export class Pacing {
     return age > this.#timeout - ROUNDING && age < this.#oldestUsefulGrant - ROUNDING;
   }
 
+  /** Whether the call may have stopped waiting for every copy of a request that it first sent `age` ms ago. */
+  mayGiveUpAfter(age: number): boolean {
+    return age > Math.max(this.#timeout, this.#oldestUsefulGrant) - ROUNDING;
+  }
+
   /** If the reply that has just arrived belongs to a request that was since repeated, how long it took. Otherwise 0. */
   get tripOfOriginal(): number {
     const reply = this.#replyToOriginal;

@@ -214,7 +214,11 @@ export class Waits {
     wait.knows ||= isQueued(reply);
     if (token === wait.token && isQueued(reply)) wait.knownAt = Math.min(wait.knownAt, this.#now);
     const starves = reply[0] === (kind === "shared-acquire" ? "busy" : "relayed");
-    const waited = client.clock.face.monotonic() - wait.began;
+    const now = client.clock.face.monotonic();
+    // Even a prompt reply to a repeat can come too late for the attempt.
+    if (wait.poll && wait.pacing.mayGiveUpAfter(now - wait.poll.sentAt)) return;
+
+    const waited = now - wait.began;
     if (starves && !this.#witness.requests.thieves.has(wait.label))
       wait.mustQueue ||= waited > QUEUE_AFTER + this.#slack(client);
   }
