@@ -84,6 +84,9 @@ function checkRelease(witness: Witness, execution: Execution, first: Place | und
   const label = labelOf(message.token);
   if (first && before.places.has(message.token) && hasRoom(after, first.token))
     witness.fail("handover", `the release of ${label} does not hand the lock over to ${labelOf(first.token)}`);
+  // A copy that finds its receipt changes nothing, not even an entry that a late copy of the acquire has since created.
+  if (execution.hadReceipt) return;
+
   // An entry under another address is harmless once Redis knows that its token is spent.
   const isSpent =
     after.listed.has(message.token) || execution.server.peek(message.record)?.value.includes(idOf(message.token));
