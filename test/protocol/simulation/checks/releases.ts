@@ -18,14 +18,22 @@ interface Command {
   message: Message;
   /** What its sender has been told. */
   response: "none" | "error" | "no lock" | "other";
-  /** Set once it has freed the lock. The count is from `countUpsets`. */
-  freed?: { upsets: number };
+  /** Set once it has freed the lock. The count is from `countUpsets`, and the time is on the server's clock. */
+  freed?: { upsets: number; receiptExpires: number };
 }
 
 const outcomeOf = (reply: unknown): unknown => (Array.isArray(reply) ? reply[0] : reply);
 
 /** Counts the events after which a server may lack a receipt that should still be there. */
 const countUpsets = ({ losses, jumps }: Server): number => losses + jumps;
+
+function mayHaveLostReceipt({ freed }: Command, server: Server): boolean {
+  if (!freed) return false;
+  if (freed.upsets !== countUpsets(server)) return true;
+
+  // A renamed key keeps the lock's expiry, which even an earlier jump of the server's clock has brought forward.
+  return freed.upsets > 0 && server.clock() > freed.receiptExpires;
+}
 
 export class Releases {
   readonly #witness: Witness;
@@ -45,7 +53,10 @@ export class Releases {
     if (!command) return;
 
     if (hadReceipt) this.#witness.count("receipt: recognized a copy");
-    if (!NO_LOCK.includes(outcomeOf(reply))) command.freed ??= { upsets: countUpsets(server) };
+    if (NO_LOCK.includes(outcomeOf(reply))) return;
+
+    const receipt = message.receipt ? server.peek(message.receipt) : undefined;
+    command.freed ??= { upsets: countUpsets(server), receiptExpires: receipt?.expires ?? Infinity };
   }
 
   answered(message: Message, answer: Answer): void {
@@ -95,8 +106,7 @@ export class Releases {
     const mayBeForgotten = this.#witness.companies?.deleted.has(holding.token.lock);
     const leftTrace = ({ freed, message }: Command) => freed && (message.receipt || !mayBeForgotten);
     const knowsOfRelease = (commands: Command[], store: number) =>
-      commands.some(leftTrace) &&
-      commands.every(({ freed }) => !freed || freed.upsets === countUpsets(servers[store] as Server));
+      commands.some(leftTrace) && !commands.some((command) => mayHaveLostReceipt(command, servers[store] as Server));
 
     if (this.#listByServer(holding).filter(knowsOfRelease).length >= majority) {
       const { label } = holding.token;
