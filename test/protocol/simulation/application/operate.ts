@@ -41,9 +41,9 @@ async function close(world: World, client: Client, grace: number): Promise<void>
   client.closed = true;
   // A second `close` waits for the first one.
   client.grace = Math.max(client.grace, grace);
-  await call(world, client, `close c${client.id}`, client.grace + 6 * client.plan.commandTimeout, () =>
-    client.locks.close({ grace }),
-  );
+  // Each of its steps has a timer of its own, which can be late.
+  const limit = client.grace + 6 * (client.plan.commandTimeout + client.clock.lateness);
+  await call(world, client, `close c${client.id}`, limit, () => client.locks.close({ grace }));
   client.closedAt = Math.min(client.closedAt, world.timeline.now);
   // Calls that settle on the same reply as `close` may need a few more microtasks.
   for (let hop = 0; hop < 16; hop++) await undefined;
