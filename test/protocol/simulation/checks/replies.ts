@@ -20,6 +20,8 @@ export function checkReply(witness: Witness, message: Message, value: unknown): 
     if (holding.client !== client || holding.token.id !== token.slice(0, 23)) continue;
     if (took > Math.min(client.plan.commandTimeout, holding.ttl / 3) / 1.01 - 1) continue;
     timeline.after(0, () => {
+      // A lease only reports its first loss, which may have been that `close` stopped it.
+      if (holding.isStopped && !holding.lease.held) return;
       if (!holding.ended && holding.wasHeld && !holding.token.releaseSent)
         witness.fail("signalBeforeExpiry", `${holding.token.label} continues after the response ${value[0]}`);
     });
